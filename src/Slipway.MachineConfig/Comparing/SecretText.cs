@@ -16,12 +16,7 @@ internal static partial class SecretText
             return Sensitive.Mask;
         }
 
-        if (text.Contains("://", StringComparison.Ordinal))
-        {
-            text = Url().Replace(text, match => MaskUrl(match.Groups));
-        }
-
-        return MaskAssignments(text);
+        return MaskAssignments(Url().Replace(text, match => MaskUrl(match.Groups)));
     }
 
     /// <summary>A value that sounds harmless may hold another assignment: <c>rw,uid=5,pass=…</c></summary>
@@ -60,14 +55,15 @@ internal static partial class SecretText
             url["path"].Value.Split('/').Select(part => part.Length == 0 || PathWord().IsMatch(part) ? part : Sensitive.Mask)
         );
         var query = url["query"].Success ? QueryValue().Replace(url["query"].Value, Sensitive.Mask) : "";
-        return $"{url["scheme"].Value}://{user}{url["host"].Value}{path}{query}";
+        return $"://{user}{url["host"].Value}{path}{query}";
     }
 
     [GeneratedRegex("UFJJVkFURSBLRV|BSSVZBVEUgS0VZ|QUklWQVRFIEtFW", RegexOptions.CultureInvariant)]
     private static partial Regex EncodedKey();
 
+    /// <summary>A URL without its scheme. Looks back for the scheme, so that long words take linear time.</summary>
     [GeneratedRegex(
-        @"(?<scheme>[A-Za-z][A-Za-z0-9+.-]*)://((?<user>[^\s""'/?\#]*)@)?(?<host>[^\s""'/?\#@]*)(?<path>/[^\s""'?\#]*)?"
+        @"://(?<=[A-Za-z][0-9+.-]*://)((?<user>[^\s""'/?\#]*)@)?(?<host>[^\s""'/?\#@]*)(?<path>/[^\s""'?\#]*)?"
             + @"(?<query>[?\#][^\s""']*)?",
         RegexOptions.CultureInvariant
     )]
@@ -77,12 +73,13 @@ internal static partial class SecretText
     private static partial Regex PathWord();
 
     /// <summary>Values of parameters, parameters without one, and the fragment.</summary>
-    [GeneratedRegex(@"(?<==)[^&\#]+|(?<=[?&])[^=&\#]+(?=&|\#|$)|(?<=\#).+", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"(?<==)[^&\#]+|(?<=^\?|&)[^=&\#]+(?=&|\#|$)|(?<=\#).+", RegexOptions.CultureInvariant)]
     private static partial Regex QueryValue();
 
     [GeneratedRegex(@"^[A-Za-z_][A-Za-z0-9_]{0,60}=", RegexOptions.CultureInvariant)]
     private static partial Regex Variable();
 
-    [GeneratedRegex("(?<name>[A-Za-z0-9_.-]+)=", RegexOptions.CultureInvariant)]
+    /// <summary>Starts only where a word starts: trying each letter of a long word takes quadratic time.</summary>
+    [GeneratedRegex("(?<![A-Za-z0-9_.-])(?<name>[A-Za-z0-9_.-]+)=", RegexOptions.CultureInvariant)]
     private static partial Regex Assignment();
 }

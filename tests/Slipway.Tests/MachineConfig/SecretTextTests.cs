@@ -1,0 +1,23 @@
+using Slipway.MachineConfig.Comparing;
+
+namespace Slipway.Tests.MachineConfig;
+
+public sealed class SecretTextTests
+{
+    /// <summary>A node chooses the values of the config that it reports. In quadratic time, each of these takes many minutes.</summary>
+    [Theory]
+    [InlineData("", "n", "")]
+    [InlineData("", "a1", " ://")]
+    [InlineData("", "1://", "")]
+    [InlineData("https://host/", "?", "=")]
+    public async Task A_long_value_is_masked_in_linear_time(string start, string repeated, string end)
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
+        var harmless = start + string.Concat(Enumerable.Repeat(repeated, 4_000_000 / repeated.Length)) + end;
+
+        var masked = await Task.Run(() => SecretText.Mask($"{harmless} token=a h2://me:b@host"), cancellationToken)
+            .WaitAsync(TimeSpan.FromSeconds(30), cancellationToken);
+
+        Assert.Equal($"{harmless} token=*** h2://***@host", masked);
+    }
+}
