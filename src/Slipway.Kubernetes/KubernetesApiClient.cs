@@ -38,6 +38,8 @@ internal sealed record ApiAnswer(HttpStatusCode Status, string Body)
 /// </summary>
 internal sealed class KubernetesApiClient : IDisposable
 {
+    public const string Json = "application/json";
+
     /// <summary>
     /// Every API server's certificate has this name (Talos' kubernetes_cert_sans.go), and no other certificate of the cluster's CA.
     /// </summary>
@@ -82,12 +84,25 @@ internal sealed class KubernetesApiClient : IDisposable
         socket.ConnectAsync(new UriBuilder(new Uri(Server, path)) { Scheme = Uri.UriSchemeWss }.Uri, _sockets, cancellationToken);
 
     public Task<ApiAnswer> GetAsync(string path, TimeSpan deadline, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Get, path, null, deadline, cancellationToken);
+        GetAsync(path, Json, deadline, cancellationToken);
+
+    /// <param name="accept">The media type of the answer.</param>
+    public Task<ApiAnswer> GetAsync(string path, string accept, TimeSpan deadline, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Get, path, accept, null, deadline, cancellationToken);
 
     /// <exception cref="SlipwayException">Unreachable, UntrustedPeer or TimedOut; an answer of any status is returned.</exception>
-    public async Task<ApiAnswer> SendAsync(
+    public Task<ApiAnswer> SendAsync(
         HttpMethod method,
         string path,
+        (string Type, JsonNode Body)? content,
+        TimeSpan deadline,
+        CancellationToken cancellationToken
+    ) => SendAsync(method, path, Json, content, deadline, cancellationToken);
+
+    private async Task<ApiAnswer> SendAsync(
+        HttpMethod method,
+        string path,
+        string accept,
         (string Type, JsonNode Body)? content,
         TimeSpan deadline,
         CancellationToken cancellationToken
@@ -96,7 +111,7 @@ internal sealed class KubernetesApiClient : IDisposable
         using var timeout = StartDeadline(deadline);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         using var request = new HttpRequestMessage(method, path);
-        request.Headers.Accept.ParseAdd("application/json");
+        request.Headers.Accept.ParseAdd(accept);
         if (content is { } sent)
         {
             request.Content = new StringContent(sent.Body.ToJsonString(), Encoding.UTF8, new MediaTypeHeaderValue(sent.Type));

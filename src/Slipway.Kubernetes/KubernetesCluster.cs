@@ -148,7 +148,8 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
         string path,
         Func<JsonObject, T> read,
         CancellationToken cancellationToken,
-        string query = ""
+        string query = "",
+        string accept = KubernetesApiClient.Json
     )
     {
         var (items, next) = (new List<T>(), "");
@@ -157,6 +158,7 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
         {
             var answer = await api.GetAsync(
                 $"{path}?limit={PageSize}{query}{(next.Length > 0 ? $"&continue={Uri.EscapeDataString(next)}" : "")}",
+                accept,
                 KubernetesDeadlines.Read,
                 cancellationToken
             );

@@ -44,7 +44,7 @@ internal sealed partial record ClusterSession
         var now = request.Time.GetUtcNow();
         var own = ReadSecrets(spec.SecretsFile, files, warnings);
         // Without a secrets file generate new secrets; the first phase of a run saves them before they are used.
-        var secrets = own ?? NewSecrets(spec, now);
+        var secrets = own ?? NewSecrets(spec, now, request.IsCheck);
         var talosconfig = OperatorTalosconfig.Write(
             spec,
             secrets.Os,
@@ -60,14 +60,13 @@ internal sealed partial record ClusterSession
         var fleet = new TalosFleet(request.Time, secrets.Os.Certificate, () => identity);
         // Network calls use the system clock, also in a rehearsal: virtual time could skip their deadlines.
         var clusters = new KubernetesConnector(TimeProvider.System);
-        var helm = new DeferredHelm(() => new HelmCli(HelmLocator.Find(), folder.HelmHome, request.Time));
         return new ClusterSession
         {
             Desired = desired,
             Folder = folder,
             Fleet = fleet,
             Clusters = clusters,
-            Helm = helm,
+            Helm = new HelmCli(program: null, folder.HelmHome, request.Time),
             Factory = new Talos.Api.ImageFactoryClient(),
             Time = request.Time,
             Options = request.Options,
@@ -105,10 +104,12 @@ internal sealed partial record ClusterSession
         return bundle;
     }
 
-    private static SecretsBundle NewSecrets(ClusterSpec spec, DateTimeOffset now)
+    private static SecretsBundle NewSecrets(ClusterSpec spec, DateTimeOffset now, bool isCheck)
     {
         using var random = RandomNumberGenerator.Create();
-        return SecretsFactory.Create(spec.Talos, now, random);
+        // A check throws its secrets away, and an RSA key takes seconds.
+        var options = isCheck ? new SecretsOptions { ServiceAccountKey = KeyAlgorithm.EcdsaP256 } : SecretsOptions.Default;
+        return SecretsFactory.Create(spec.Talos, now, random, options);
     }
 
     /// <summary>Resolves the path of a local chart. Allows the stand-in chart only for rehearsals, which use localhost.</summary>

@@ -31,6 +31,9 @@ public interface ICluster : INodeWork, ILeases, IPods, IDisposable
     /// <summary>Server-side apply as field manager <c>slipway</c> with strict field validation; returns the live object.</summary>
     Task<JsonObject> ApplyAsync(Manifest manifest, CancellationToken cancellationToken);
 
+    /// <summary>The newest revision of a helm release, in any state; null when there is none.</summary>
+    Task<ReleaseObservation?> FindReleaseAsync(string ns, string name, CancellationToken cancellationToken);
+
     /// <summary>DaemonSets and Deployments of a namespace.</summary>
     Task<IReadOnlyList<Workload>> WorkloadsAsync(string ns, CancellationToken cancellationToken);
 }

@@ -14,9 +14,6 @@ public interface IHelm
     /// <summary>Fails unless helm can get the chart, and in this version, from where it is to come.</summary>
     Task CheckChartAsync(ChartSource chart, string version, CancellationToken cancellationToken);
 
-    /// <summary>The release in whatever state it is, or null.</summary>
-    Task<ReleaseObservation?> FindAsync(HelmTarget target, CancellationToken cancellationToken);
-
     /// <summary><c>helm upgrade --install</c> without --wait: readiness is Slipway's own to judge.</summary>
     Task UpgradeAsync(HelmTarget target, HelmUpgrade upgrade, CancellationToken cancellationToken);
 

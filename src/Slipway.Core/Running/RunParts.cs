@@ -58,7 +58,7 @@ internal sealed class RunParts(RunContext run)
 
     public NodeFacts NodeFacts => new(Fleet, State, Clock);
 
-    public KubernetesFacts KubernetesFacts => new(Kubernetes, run.Ports.Helm, State, Clock);
+    public KubernetesFacts KubernetesFacts => new(Kubernetes, State, Clock);
 
     public FactGatherer Facts => new(LocalFacts, NodeFacts, KubernetesFacts, State);
 

@@ -14,7 +14,8 @@ public sealed partial class HelmCli
     /// </remarks>
     public async Task ClearPendingAsync(HelmTarget target, ReleaseObservation pending, CancellationToken cancellationToken)
     {
-        var history = await HistoryAsync(target, cancellationToken);
+        using var cluster = new KubernetesCluster(new KubernetesApiClient(target.Access, time));
+        var history = await cluster.ListRevisionsAsync(target.Namespace, target.Release, cancellationToken);
         if (history is not [.., var newest] || newest.Revision != pending.Revision || newest.Status != pending.Status)
         {
             // Another process changed the release, or the old helm finished: the run must plan again.
@@ -43,7 +44,7 @@ public sealed partial class HelmCli
         }
         else
         {
-            await ForgetAsync(target, newest.Revision, cancellationToken);
+            await ForgetAsync(cluster, newest.Secret, cancellationToken);
         }
     }
 
@@ -60,10 +61,8 @@ public sealed partial class HelmCli
             $"rolling the release back to revision {revision}"
         );
 
-    private async Task ForgetAsync(HelmTarget target, int revision, CancellationToken cancellationToken)
+    private static async Task ForgetAsync(KubernetesCluster cluster, ManifestId record, CancellationToken cancellationToken)
     {
-        using var cluster = new KubernetesCluster(new KubernetesApiClient(target.Access, time));
-        var record = new ManifestId("v1", "Secret", target.Namespace, $"sh.helm.release.v1.{target.Release}.v{revision}");
         var live = await cluster.GetAsync(record, cancellationToken);
         // Do not delete a record that was finished in the meantime.
         if (live is not null && ((string?)live["metadata"]?["labels"]?["status"])?.StartsWith("pending", StringComparison.Ordinal) == true)

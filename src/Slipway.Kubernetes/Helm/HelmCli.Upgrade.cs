@@ -65,7 +65,7 @@ public sealed partial class HelmCli
     private async Task<IReadOnlyList<string>> ChartAsync(ChartSource chart, string version, CancellationToken cancellationToken) =>
         chart.Digest is null
             ? ChartArguments.For(chart, version, workFolder)
-            : [await new PinnedChart(_helm, workFolder).FetchAsync(chart, version, cancellationToken)];
+            : [await new PinnedChart(Helm, workFolder).FetchAsync(chart, version, cancellationToken)];
 
     public async Task<string> RenderAsync(HelmRendering rendering, CancellationToken cancellationToken)
     {
@@ -74,7 +74,7 @@ public sealed partial class HelmCli
             await CheckChartAsync(rendering.Chart, rendering.ChartVersion, cancellationToken);
         }
 
-        var result = await _helm.RunAsync(
+        var result = await Helm.RunAsync(
             [
                 "template",
                 rendering.Release,
@@ -98,7 +98,7 @@ public sealed partial class HelmCli
     public async Task CheckChartAsync(ChartSource chart, string version, CancellationToken cancellationToken)
     {
         var shown = Succeeded(
-            await _helm.RunAsync(
+            await Helm.RunAsync(
                 ["show", "chart", .. await ChartAsync(chart, version, cancellationToken)],
                 HelmSecrets.None,
                 s_query,

@@ -78,8 +78,6 @@ internal static partial class HelmErrors
         };
     }
 
-    public static bool IsNotFound(HelmResult result) => result.Errors.Contains("release: not found", StringComparison.Ordinal);
-
     /// <summary>Owners of fields that caused server-side apply conflicts; empty for other errors.</summary>
     public static IReadOnlyList<string> ConflictingManagers(HelmResult result) =>
         [.. Manager().Matches(result.Errors).Select(match => match.Groups[1].Value).Distinct(StringComparer.Ordinal)];

@@ -1,19 +1,22 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
+using Slipway.Core.Policies;
 
 namespace Slipway.Kubernetes.Helm;
 
-/// <summary>One line of <c>helm history</c>.</summary>
-/// <param name="Updated">When it was made, to the nanosecond.</param>
-internal sealed record HelmRevision(int Revision, string Updated, string Status, string Chart)
+/// <summary>One revision of a release, by the labels of its Secret (helm: pkg/storage/driver/secrets.go).</summary>
+internal sealed record HelmRevision(ManifestId Secret, int Revision, string Status)
 {
-    public static HelmRevision From(JsonObject entry) =>
-        new(
-            entry["revision"]?.GetValue<int>() ?? 0,
-            entry["updated"]?.GetValue<string>() ?? "",
-            entry["status"]?.GetValue<string>() ?? "unknown",
-            entry["chart"]?.GetValue<string>() ?? ""
-        );
-
     /// <summary>True when the revision was active, so that helm can roll back to it.</summary>
     public bool WasDeployed => Status is "deployed" or "superseded";
+
+    /// <exception cref="Core.Failures.SlipwayException">The Secret has no number (Helm).</exception>
+    public static HelmRevision From(string ns, JsonObject secret)
+    {
+        var id = new ManifestId("v1", "Secret", ns, (string?)secret["metadata"]?["name"] ?? "");
+        var labels = secret["metadata"]?["labels"];
+        return int.TryParse((string?)labels?["version"], NumberStyles.None, CultureInfo.InvariantCulture, out var revision)
+            ? new(id, revision, (string?)labels?["status"] ?? "unknown")
+            : throw ReleaseRecord.Damaged(id, "its label 'version' is not a number");
+    }
 }

@@ -266,7 +266,8 @@ internal sealed class FakeWorld : ITalosFleet, IClusterConnector, ICluster, IHel
     public Task CheckChartAsync(ChartSource chart, string version, CancellationToken cancellationToken) =>
         ChartProblem is null ? Task.CompletedTask : Task.FromException(ChartProblem);
 
-    public Task<ReleaseObservation?> FindAsync(HelmTarget target, CancellationToken cancellationToken) => Task.FromResult(Release);
+    public Task<ReleaseObservation?> FindReleaseAsync(string ns, string name, CancellationToken cancellationToken) =>
+        Task.FromResult(Release);
 
     public Task UpgradeAsync(HelmTarget target, HelmUpgrade upgrade, CancellationToken cancellationToken)
     {

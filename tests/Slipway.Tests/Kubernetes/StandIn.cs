@@ -1,7 +1,9 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
+using Slipway.Kubernetes;
 using Slipway.Kubernetes.Helm;
 using Slipway.MachineConfig;
 using Slipway.Tests.Cilium;
@@ -64,6 +66,14 @@ internal sealed class StandIn : IAsyncDisposable
             Assert.Skip(error.Message);
             throw;
         }
+    }
+
+    public async Task<ReleaseObservation?> FindReleaseAsync()
+    {
+        using var clusters = new KubernetesConnector(TimeProvider.System);
+        return await clusters
+            .Connect(Target.Access)
+            .FindReleaseAsync(Target.Namespace, Target.Release, TestContext.Current.CancellationToken);
     }
 
     public void Write(ClusterSpec spec) => File.WriteAllText(ValuesPath, CiliumValues.ToYaml(CiliumValues.For(spec)));

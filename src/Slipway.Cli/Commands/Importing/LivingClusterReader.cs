@@ -10,7 +10,6 @@ using Slipway.Core.Running;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.Kubernetes;
-using Slipway.Kubernetes.Helm;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.Talos.Pki;
 
@@ -41,7 +40,7 @@ internal sealed class LivingClusterReader(CommandContext context, TalosconfigNod
         context.Output.Redactor.Register(access.Client.Key);
         using var clusters = new KubernetesConnector(TimeProvider.System);
         using var kubernetes = clusters.Connect(access);
-        var cluster = await ObserveAsync(kubernetes, access, cancellationToken);
+        var cluster = await ObserveAsync(kubernetes, cancellationToken);
         // The talosconfig often names a few control planes only.
         var others = (cluster.Nodes ?? [])
             .SelectMany(node => node.InternalAddresses.Take(1))
@@ -85,7 +84,7 @@ internal sealed class LivingClusterReader(CommandContext context, TalosconfigNod
         return new KubernetesAccess("imported", endpoint, secrets.Kubernetes.Certificate, identity.Pair);
     }
 
-    private async Task<ClusterObservation> ObserveAsync(ICluster kubernetes, KubernetesAccess access, CancellationToken cancellationToken)
+    private async Task<ClusterObservation> ObserveAsync(ICluster kubernetes, CancellationToken cancellationToken)
     {
         try
         {
@@ -98,25 +97,13 @@ internal sealed class LivingClusterReader(CommandContext context, TalosconfigNod
                 }
             }
 
-            var folder = Directory.CreateTempSubdirectory("slipway-import-");
-            try
+            return new ClusterObservation
             {
-                var helm = new HelmCli(HelmLocator.Find(), folder.FullName, context.Environment.Time);
-                return new ClusterObservation
-                {
-                    ApiReady = true,
-                    Nodes = await kubernetes.NodesAsync(cancellationToken),
-                    OwnedPolicies = owned,
-                    Release = await helm.FindAsync(
-                        new HelmTarget(CiliumPlanner.Release, CiliumPlanner.ReleaseNamespace, access),
-                        cancellationToken
-                    ),
-                };
-            }
-            finally
-            {
-                folder.Delete(recursive: true);
-            }
+                ApiReady = true,
+                Nodes = await kubernetes.NodesAsync(cancellationToken),
+                OwnedPolicies = owned,
+                Release = await kubernetes.FindReleaseAsync(CiliumPlanner.ReleaseNamespace, CiliumPlanner.Release, cancellationToken),
+            };
         }
         catch (SlipwayException error)
             when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut or FailureReason.Kubernetes)

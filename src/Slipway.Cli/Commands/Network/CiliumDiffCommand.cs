@@ -1,7 +1,6 @@
 using Slipway.Cli.Composition;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Cilium;
-using Slipway.Core.Ports;
 using Slipway.MachineConfig;
 using Spectre.Console;
 
@@ -17,10 +16,8 @@ internal sealed class CiliumDiffCommand()
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var live = await session.Helm.FindAsync(
-            new HelmTarget(CiliumPlanner.Release, CiliumPlanner.ReleaseNamespace, session.Desired.Kubernetes),
-            cancellationToken
-        );
+        var kubernetes = session.Clusters.Connect(session.Desired.Kubernetes);
+        var live = await kubernetes.FindReleaseAsync(CiliumPlanner.ReleaseNamespace, CiliumPlanner.Release, cancellationToken);
         var reasons = CiliumValues.Explain(session.Spec, reveal: false).All.ToDictionary(value => value.Path, value => value.Reason);
         var changes = (live is null ? [] : CiliumPlanner.FindChanges(session.Desired, live))
             .Select(change => change with { Note = change.Note ?? reasons.GetValueOrDefault(change.Path) })

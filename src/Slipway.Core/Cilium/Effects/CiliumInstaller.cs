@@ -11,13 +11,15 @@ namespace Slipway.Core.Cilium.Effects;
 /// <summary>Installs and upgrades the release by helm.</summary>
 internal sealed class CiliumInstaller(IHelm helm, KubernetesFacts facts, RunState state, RunLog log, RunClock clock)
 {
+    private HelmTarget Release => new(CiliumPlanner.Release, CiliumPlanner.ReleaseNamespace, state.Desired.Kubernetes);
+
     public Task ObserveAsync(CancellationToken cancellationToken) => facts.AwaitAsync(facts.ObserveReleaseAsync, cancellationToken);
 
     public Task UpgradeAsync(CancellationToken cancellationToken) =>
-        RepeatAsync(() => UpgradeAsync(facts.Release, cancellationToken), cancellationToken);
+        RepeatAsync(() => UpgradeAsync(Release, cancellationToken), cancellationToken);
 
     public Task RollBackAsync(int revision, CancellationToken cancellationToken) =>
-        RepeatAsync(() => helm.RollbackAsync(facts.Release, revision, cancellationToken), cancellationToken);
+        RepeatAsync(() => helm.RollbackAsync(Release, revision, cancellationToken), cancellationToken);
 
     /// <summary>helm gives up at once when the API goes away under it; what it asks for can be asked for again.</summary>
     private async Task RepeatAsync(Func<Task> call, CancellationToken cancellationToken)

@@ -8,11 +8,9 @@ using Slipway.Core.Running;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>What the Kubernetes API and helm tell. Changes nothing.</summary>
-internal sealed class KubernetesFacts(ICluster kubernetes, IHelm helm, RunState state, RunClock clock)
+/// <summary>Reads nodes, Cilium's release and policies from the Kubernetes API. Changes nothing.</summary>
+internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunClock clock)
 {
-    public HelmTarget Release => new(CiliumPlanner.Release, CiliumPlanner.ReleaseNamespace, state.Desired.Kubernetes);
-
     /// <summary>An API that does not answer, or refuses us, is an observation too.</summary>
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
@@ -53,7 +51,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, IHelm helm, RunState 
         {
             state.Cluster = state.Cluster with
             {
-                Release = await helm.FindAsync(Release, cancellationToken),
+                Release = await kubernetes.FindReleaseAsync(CiliumPlanner.ReleaseNamespace, CiliumPlanner.Release, cancellationToken),
                 Gaps = state.Cluster.Gaps with { Release = null },
             };
         }

@@ -33,10 +33,7 @@ public sealed class ChartRepositoryTests : IAsyncDisposable
         await stand.Helm.CheckChartAsync(Repository, "1.16.19", Token);
         await stand.Helm.UpgradeAsync(stand.Target, stand.Upgrade with { Chart = Repository }, Token);
 
-        Assert.Equal(
-            ("deployed", "cilium-1.16.19"),
-            ((await stand.Helm.FindAsync(stand.Target, Token))!.Status, (await stand.Helm.FindAsync(stand.Target, Token))!.Chart)
-        );
+        Assert.Equal(("deployed", "cilium-1.16.19"), ((await stand.FindReleaseAsync())!.Status, (await stand.FindReleaseAsync())!.Chart));
         Assert.Contains("/cilium-1.16.19.tgz", _server.Asked);
     }
 

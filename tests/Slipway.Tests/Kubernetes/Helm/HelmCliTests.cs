@@ -20,11 +20,11 @@ public sealed class HelmCliTests
         await using var cluster = await RehearsedCluster.StartAsync();
         await using var stand = StandIn.On(cluster);
         Assert.StartsWith("v", await stand.Helm.VersionAsync(Token), StringComparison.Ordinal);
-        Assert.Null(await stand.Helm.FindAsync(stand.Target, Token));
+        Assert.Null(await stand.FindReleaseAsync());
 
         await stand.Helm.UpgradeAsync(stand.Target, stand.Upgrade, Token);
 
-        var first = await stand.Helm.FindAsync(stand.Target, Token);
+        var first = await stand.FindReleaseAsync();
         Assert.Equal(
             ("cilium", "kube-system", 1, "deployed", "cilium-1.16.19"),
             (first!.Name, first.Namespace, first.Revision, first.Status, first.Chart)
@@ -35,7 +35,7 @@ public sealed class HelmCliTests
 
         stand.Write(Clusters.Usual.WithValues("operator: {replicas: 1}\nbandwidthManager: null\n"));
         await stand.Helm.UpgradeAsync(stand.Target, stand.Upgrade, Token);
-        var second = await stand.Helm.FindAsync(stand.Target, Token);
+        var second = await stand.FindReleaseAsync();
         Assert.Equal((2, "deployed", 1), (second!.Revision, second.Status, (int)second.Values["operator"]!["replicas"]!));
         Assert.True(
             JsonNode.DeepEquals(
@@ -52,7 +52,7 @@ public sealed class HelmCliTests
         await using var cluster = await RehearsedCluster.StartAsync(workers: 0, controlPlanes: 0);
         await using var stand = StandIn.On(cluster);
         await KillHalfWayAsync(cluster, stand, "pending-install");
-        var pending = await stand.Helm.FindAsync(stand.Target, Token);
+        var pending = await stand.FindReleaseAsync();
         Assert.Equal("pending-install", pending!.Status);
 
         var refused = await Assert.ThrowsAsync<SlipwayException>(() => stand.Helm.UpgradeAsync(stand.Target, stand.Upgrade, Token));
@@ -61,10 +61,10 @@ public sealed class HelmCliTests
             "uid"
         ]!.ToString();
         await stand.Helm.ClearPendingAsync(stand.Target, pending, Token);
-        Assert.Null(await stand.Helm.FindAsync(stand.Target, Token));
+        Assert.Null(await stand.FindReleaseAsync());
         await stand.Helm.UpgradeAsync(stand.Target, stand.Upgrade, Token);
 
-        Assert.Equal("deployed", (await stand.Helm.FindAsync(stand.Target, Token))!.Status);
+        Assert.Equal("deployed", (await stand.FindReleaseAsync())!.Status);
         Assert.Equal(
             before,
             (await cluster.GetAsync("/apis/apps/v1/namespaces/kube-system/daemonsets/cilium")).Body["metadata"]!["uid"]!.ToString()
@@ -77,15 +77,15 @@ public sealed class HelmCliTests
         await using var cluster = await RehearsedCluster.StartAsync(workers: 0, controlPlanes: 0);
         await using var stand = await StandIn.InstallAsync(cluster);
         await KillHalfWayAsync(cluster, stand, "pending-upgrade");
-        var pending = await stand.Helm.FindAsync(stand.Target, Token);
+        var pending = await stand.FindReleaseAsync();
         Assert.Equal((2, "pending-upgrade"), (pending!.Revision, pending.Status));
 
         await stand.Helm.ClearPendingAsync(stand.Target, pending, Token);
 
-        var cleared = await stand.Helm.FindAsync(stand.Target, Token);
+        var cleared = await stand.FindReleaseAsync();
         Assert.Equal((3, "deployed"), (cleared!.Revision, cleared.Status));
         await stand.Helm.UpgradeAsync(stand.Target, stand.Upgrade, Token);
-        Assert.Equal(4, (await stand.Helm.FindAsync(stand.Target, Token))!.Revision);
+        Assert.Equal(4, (await stand.FindReleaseAsync())!.Revision);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class HelmCliTests
         var error = await Assert.ThrowsAsync<SlipwayException>(() => stand.Helm.ClearPendingAsync(stand.Target, stale, Token));
 
         Assert.Equal(FailureReason.NotYet, error.Reason);
-        Assert.Equal("deployed", (await stand.Helm.FindAsync(stand.Target, Token))!.Status);
+        Assert.Equal("deployed", (await stand.FindReleaseAsync())!.Status);
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class HelmCliTests
         stand.Write(Clusters.Usual);
         await stand.Helm.UpgradeAsync(stand.Target, stand.Upgrade, Token);
 
-        Assert.Equal("deployed", (await stand.Helm.FindAsync(stand.Target, Token))!.Status);
+        Assert.Equal("deployed", (await stand.FindReleaseAsync())!.Status);
     }
 
     [Theory]
@@ -163,7 +163,7 @@ public sealed class HelmCliTests
         );
 
         Assert.Equal((FailureReason.BadInput, "1.17.0"), (error.Reason, error.Found));
-        Assert.Null(await stand.Helm.FindAsync(stand.Target, Token));
+        Assert.Null(await stand.FindReleaseAsync());
     }
 
     /// <summary>helm waits for what can never be ready here, as no node is there; once its record is written it is killed.</summary>

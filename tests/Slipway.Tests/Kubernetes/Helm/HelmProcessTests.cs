@@ -90,8 +90,8 @@ public sealed class HelmProcessTests : IDisposable
         await File.WriteAllTextAsync(Path.Combine(work.FullName, "kubeconfig1"), "of a run that was killed", Token);
         using var running = TemporarySecretFile.Create(work.FullName, "kubeconfig", new Sensitive("of a run that is alive"));
 
-        Assert.Null(await Script("for last; do :; done; test -s \"$last\" && echo '[]'").FindAsync(Target(), Token));
-        await Assert.ThrowsAsync<SlipwayException>(() => Script("exit 1").FindAsync(Target(), Token));
+        await Script("for last; do :; done; test -s \"$last\"").RollbackAsync(Target(), 1, Token);
+        await Assert.ThrowsAsync<SlipwayException>(() => Script("exit 1").RollbackAsync(Target(), 1, Token));
 
         Assert.Equal([running.Path], Directory.GetFiles(work.FullName, "kubeconfig*"));
         Assert.Equal(2, (await File.ReadAllLinesAsync(Path.Combine(work.FullName, ".gitignore"), Token)).Length);

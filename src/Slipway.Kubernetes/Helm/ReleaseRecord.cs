@@ -1,0 +1,76 @@
+using System.IO.Compression;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Policies;
+
+namespace Slipway.Kubernetes.Helm;
+
+/// <summary>The Secret in which helm 3 and 4 keep one revision: JSON, gzip, then base64 (helm: pkg/storage/driver/util.go).</summary>
+internal static class ReleaseRecord
+{
+    private const string SecretType = "helm.sh/release.v1";
+
+    /// <summary>A Secret holds up to 1 MiB, which can unpack to a thousand times as much.</summary>
+    private const int MostBytes = 16 << 20;
+
+    /// <exception cref="SlipwayException">The record is damaged or has another format (Helm).</exception>
+    public static ReleaseObservation Decode(string name, HelmRevision revision, JsonObject secret)
+    {
+        if ((string?)secret["type"] != SecretType)
+        {
+            throw Damaged(revision.Secret, $"its type is not {SecretType}");
+        }
+
+        try
+        {
+            using var json = Unpack(revision.Secret, (string?)secret["data"]?["release"] ?? "");
+            using var record = JsonDocument.Parse(json, ApiAnswer.Options);
+            var chart = record.RootElement.GetProperty("chart").GetProperty("metadata");
+            // helm leaves empty values out. Writing them again finds broken text now, and not in the planner.
+            var values = record.RootElement.TryGetProperty("config", out var config) ? JsonSerializer.SerializeToNode(config) : null;
+            return new ReleaseObservation(
+                name,
+                revision.Secret.Namespace,
+                revision.Revision,
+                record.RootElement.GetProperty("info").GetProperty("status").GetString() ?? "unknown",
+                $"{chart.GetProperty("name").GetString()}-{chart.GetProperty("version").GetString()}",
+                values?.AsObject() ?? []
+            );
+        }
+        catch (Exception error)
+            when (error is FormatException or InvalidDataException or JsonException or KeyNotFoundException or InvalidOperationException)
+        {
+            // Without the cause: it can quote the values.
+            throw Damaged(revision.Secret, "its data is not a helm release");
+        }
+    }
+
+    public static SlipwayException Damaged(ManifestId secret, string reason) =>
+        new(FailureReason.Helm, $"could not read helm's {secret}: {reason}")
+        {
+            Hint = $"compare with 'helm history'; to see the Secret: kubectl -n {secret.Namespace} describe secrets -l owner=helm",
+        };
+
+    private static MemoryStream Unpack(ManifestId secret, string data)
+    {
+        // Kubernetes adds a second base64 to helm's.
+        var packed = Convert.FromBase64String(Encoding.ASCII.GetString(Convert.FromBase64String(data)));
+        using var gzip = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
+        var (json, buffer) = (new MemoryStream(), new byte[1 << 16]);
+        while (gzip.Read(buffer) is > 0 and var count)
+        {
+            if (json.Length + count > MostBytes)
+            {
+                throw Damaged(secret, $"it unpacks to more than {MostBytes >> 20} MiB");
+            }
+
+            json.Write(buffer, 0, count);
+        }
+
+        json.Position = 0;
+        return json;
+    }
+}

@@ -1,0 +1,33 @@
+using Slipway.Core.Observing;
+using Slipway.Kubernetes.Helm;
+
+namespace Slipway.Kubernetes;
+
+/// <content>Reads helm's releases from its Secrets. One start of helm costs more CPU time than a whole check of a small cluster.</content>
+internal sealed partial class KubernetesCluster
+{
+    /// <summary>Each Secret of a release holds the whole chart, so lists leave the data out.</summary>
+    private const string MetadataOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+
+    public async Task<ReleaseObservation?> FindReleaseAsync(string ns, string name, CancellationToken cancellationToken)
+    {
+        if (await ListRevisionsAsync(ns, name, cancellationToken) is not [.., var newest])
+        {
+            return null;
+        }
+
+        var path = $"{SecretsPath(ns)}/{Uri.EscapeDataString(newest.Secret.Name)}";
+        var answer = await api.GetAsync(path, KubernetesDeadlines.Read, cancellationToken);
+        return Read(answer, $"reading {newest.Secret}", secret => ReleaseRecord.Decode(name, newest, secret));
+    }
+
+    /// <summary>Lists the revisions of a release, oldest first; empty when there is no release.</summary>
+    public async Task<IReadOnlyList<HelmRevision>> ListRevisionsAsync(string ns, string name, CancellationToken cancellationToken)
+    {
+        var query = $"&labelSelector={Uri.EscapeDataString($"owner=helm,name={name}")}";
+        var revisions = await ListAsync(SecretsPath(ns), secret => HelmRevision.From(ns, secret), cancellationToken, query, MetadataOnly);
+        return [.. revisions.OrderBy(revision => revision.Revision)];
+    }
+
+    private static string SecretsPath(string ns) => $"/api/v1/namespaces/{Uri.EscapeDataString(ns)}/secrets";
+}

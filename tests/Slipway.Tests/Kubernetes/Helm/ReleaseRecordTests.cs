@@ -1,0 +1,80 @@
+using System.IO.Compression;
+using System.Net;
+using System.Text;
+using Slipway.Core.Failures;
+using Slipway.Tests.Rehearsal.Kubernetes;
+
+namespace Slipway.Tests.Kubernetes.Helm;
+
+/// <summary>Secrets that helm would not write. <see cref="HelmCliTests"/> reads those that it does write.</summary>
+public sealed class ReleaseRecordTests
+{
+    private const string Head = """{"info": {"status": "deployed"}, "chart": {"metadata": {"name": "cilium", "version": "1.16.19"}}""";
+
+    [Fact]
+    public async Task The_highest_revision_of_this_release_counts_and_needs_no_values()
+    {
+        await using var cluster = await RehearsedCluster.StartAsync();
+        await StoreAsync(cluster, "older ones are not read", version: "9");
+        await StoreAsync(cluster, Head + "}", version: "10");
+        await StoreAsync(cluster, Head + "}", version: "11", name: "another");
+
+        var release = await StandIn.On(cluster).FindReleaseAsync();
+
+        Assert.Equal((10, "cilium-1.16.19", 0), (release!.Revision, release.Chart, release.Values.Count));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("null")]
+    [InlineData("{}")]
+    [InlineData(Head + """, "config": ["hunter2"]}""")]
+    [InlineData(Head + """, "config": {"hunter2": 1, "hunter2": 2}}""")]
+    [InlineData(Head + """, "config": {"key": "hunter2\ud800"}}""")]
+    [InlineData(Head + "}", "one")]
+    [InlineData(Head + "}", "1", "helm.sh/release.v2")]
+    public async Task A_damaged_record_is_named_and_not_quoted(string record, string version = "1", string type = "helm.sh/release.v1")
+    {
+        await using var cluster = await RehearsedCluster.StartAsync();
+        await StoreAsync(cluster, record, version, type);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(StandIn.On(cluster).FindReleaseAsync);
+
+        Assert.Contains($"sh.helm.release.v1.cilium.v{version}", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", error.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_small_secret_cannot_fill_the_memory()
+    {
+        await using var cluster = await RehearsedCluster.StartAsync();
+        await StoreAsync(cluster, Head + new string(' ', 17 << 20) + "}", version: "1");
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(StandIn.On(cluster).FindReleaseAsync);
+
+        Assert.Contains("unpacks to more than", error.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task StoreAsync(
+        RehearsedCluster cluster,
+        string record,
+        string version,
+        string type = "helm.sh/release.v1",
+        string name = "cilium"
+    )
+    {
+        using var packed = new MemoryStream();
+        using (var gzip = new GZipStream(packed, CompressionLevel.Optimal))
+        {
+            gzip.Write(Encoding.UTF8.GetBytes(record));
+        }
+
+        var secret = $$"""
+            {"apiVersion": "v1", "kind": "Secret", "type": "{{type}}",
+             "metadata": {"name": "sh.helm.release.v1.{{name}}.v{{version}}",
+                          "labels": {"owner": "helm", "name": "{{name}}", "version": "{{version}}"} },
+             "data": {"release": "{{Convert.ToBase64String(Encoding.ASCII.GetBytes(Convert.ToBase64String(packed.ToArray())))}}"} }
+            """;
+        Assert.Equal(HttpStatusCode.Created, (await cluster.PostAsync("/api/v1/namespaces/kube-system/secrets", secret)).Code);
+    }
+}
