@@ -18,16 +18,13 @@ public static class ReportedConfig
     public static string? Problem(string config)
     {
         var findings = new List<Diagnostic>();
-        if (YamlText.Load("config", config, findings, s_limits).Count > MostDocuments)
+        var roots = YamlText.Load("config", config, findings, s_limits);
+        if (roots.Count > MostDocuments)
         {
             return $"more than {MostDocuments:N0} documents";
         }
 
-        if (findings.Count == 0)
-        {
-            MachineConfigText.Parse("config", config, findings);
-        }
-
+        MachineConfigText.Parse("config", roots, findings);
         return findings is [var first, ..] ? $"line {first.Line}: {first.Message}" : null;
     }
 }

@@ -103,12 +103,14 @@ public static class ConfigPlanner
 
     private static PlannedAction? Change(DesiredState desired, NodeSpec node, NodeObservation seen, string live)
     {
-        var changes = ConfigDiff.Between(live, desired.Configs[node.Name].Reveal());
-        if (changes.Count > 0 && KubernetesImages.Compare(live, desired.Configs[node.Name].Reveal()) is { Count: > 0 } images)
+        var wanted = desired.Configs[node.Name].Reveal();
+        // Most nodes report the text that they were sent, which needs no parsing.
+        var changes = live == wanted ? [] : ConfigDiff.Between(live, wanted);
+        if (changes.Count > 0 && KubernetesImages.Compare(live, wanted) is { Count: > 0 } images)
         {
             // They have a phase of their own before this one.
             live = KubernetesImages.Replace(live, images);
-            changes = ConfigDiff.Between(live, desired.Configs[node.Name].Reveal());
+            changes = ConfigDiff.Between(live, wanted);
         }
 
         if (changes.Count == 0)
@@ -119,9 +121,7 @@ public static class ConfigPlanner
         // The config is sent after the upgrade, so what it costs is up to the Talos that the node has then.
         var talos = seen.Boot is null ? seen.Talos : desired.Spec.TalosOf(node);
         var cost = ApplyCost.Estimate(changes, talos);
-        var trial = NetworkTrial.For(changes, cost, talos, () =>
-            NetworkFirst.Select(live, desired.Configs[node.Name].Reveal(), talos) is not null
-        );
+        var trial = NetworkTrial.For(changes, cost, talos, () => NetworkFirst.Select(live, wanted, talos) is not null);
         return new PlannedAction
         {
             Target = node.Name,

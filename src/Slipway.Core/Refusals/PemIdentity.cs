@@ -1,3 +1,4 @@
+using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -17,9 +18,36 @@ internal static class PemIdentity
             return pem.Trim();
         }
 
+        if (pem[found.Label] == "RSA PRIVATE KEY")
+        {
+            return RsaPublicKey(Convert.FromBase64String(pem[found.Base64Data])) ?? pem.Trim();
+        }
+
         return pem[found.Label].EndsWith(" KEY", StringComparison.Ordinal)
             ? PublicKey(pem) ?? pem.Trim()
             : string.Concat(pem[found.Base64Data].Where(letter => !char.IsWhiteSpace(letter)));
+    }
+
+    /// <summary>Reads only modulus and exponent (RFC 8017, A.1.2). Importing the private key would test its primes, which is slow.</summary>
+    private static string? RsaPublicKey(byte[] privateKey)
+    {
+        try
+        {
+            var fields = new AsnReader(privateKey, AsnEncodingRules.BER).ReadSequence();
+            _ = fields.ReadInteger();
+            var writer = new AsnWriter(AsnEncodingRules.DER);
+            using (writer.PushSequence())
+            {
+                writer.WriteInteger(fields.ReadInteger());
+                writer.WriteInteger(fields.ReadInteger());
+            }
+
+            return PublicKey(PemEncoding.WriteString("RSA PUBLIC KEY", writer.Encode()));
+        }
+        catch (AsnContentException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Talos signs tokens with RSA or with an elliptic curve.</summary>

@@ -193,8 +193,8 @@ public static class UpgradePlanner
     /// <returns>The image that the node runs; null when it is the wanted one, or not known.</returns>
     private static string? IsAnotherImage(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
-        var live = seen.Config is { } config ? InstallImages.In(config.Reveal()) : null;
-        if (live is null || live == image.Reference || image.IsStock)
+        var live = !image.IsStock && seen.Config is { } config ? InstallImages.In(config.Reveal()) : null;
+        if (live is null || live == image.Reference)
         {
             return null;
         }

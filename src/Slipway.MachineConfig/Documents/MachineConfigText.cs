@@ -16,11 +16,15 @@ public static class MachineConfigText
     /// a missing kind or apiVersion, and the same document twice.
     /// </summary>
     /// <param name="file">The name that findings carry.</param>
-    public static IReadOnlyList<ConfigDocument> Parse(string file, string text, ICollection<Diagnostic> findings)
+    public static IReadOnlyList<ConfigDocument> Parse(string file, string text, ICollection<Diagnostic> findings) =>
+        Parse(file, YamlText.Load(file, text, findings), findings);
+
+    /// <summary>The same for YAML that is already loaded.</summary>
+    internal static IReadOnlyList<ConfigDocument> Parse(string file, IReadOnlyList<YamlNode> roots, ICollection<Diagnostic> findings)
     {
         var documents = new List<ConfigDocument>();
         var lines = new Dictionary<(string, string, string?), int>();
-        foreach (var root in Roots(file, text, findings))
+        foreach (var root in ExpandAliases(file, roots, findings))
         {
             if (root is not YamlMappingNode map)
             {
@@ -52,11 +56,11 @@ public static class MachineConfigText
         string.Join("---\n", documents.Select(document => ConfigWriter.Write(document.Root)));
 
     /// <summary>The roots of all non-empty documents with their aliases expanded.</summary>
-    internal static IReadOnlyList<YamlNode> Roots(string file, string text, ICollection<Diagnostic> findings)
-    {
-        var roots = YamlText.Load(file, text, findings);
-        return roots.All(root => new AliasExpander(file, findings).Expand(root)) ? roots : [];
-    }
+    internal static IReadOnlyList<YamlNode> Roots(string file, string text, ICollection<Diagnostic> findings) =>
+        ExpandAliases(file, YamlText.Load(file, text, findings), findings);
+
+    private static IReadOnlyList<YamlNode> ExpandAliases(string file, IReadOnlyList<YamlNode> roots, ICollection<Diagnostic> findings) =>
+        roots.All(root => new AliasExpander(file, findings).Expand(root)) ? roots : [];
 
     /// <summary>Whether a map without a kind is the v1alpha1 document.</summary>
     internal static bool IsLegacy(YamlMappingNode map) => LegacyKeys.Any(key => map.Find(key) is not null);
