@@ -26,10 +26,16 @@ public sealed partial class VirtualClock
     private long _poolChanged;
     private long _poolCompleted;
 
+    /// <summary>Grows with the wait: many clocks in one process would keep a CPU busy by polling.</summary>
+    private TimeSpan PollInterval => TimeSpan.FromMilliseconds(1) + (Stopwatch.GetElapsedTime(_touched) / 5);
+
     private void Touch()
     {
         _touched = Stopwatch.GetTimestamp();
-        Monitor.PulseAll(_gate);
+        if (_busy == 0)
+        {
+            Monitor.PulseAll(_gate);
+        }
     }
 
     private void Drive()
@@ -63,7 +69,7 @@ public sealed partial class VirtualClock
         }
 
         // A timer that is due already needs no jump.
-        return next.Due <= _now || IsQuiet(next.Due - _now) ? null : TimeSpan.FromMilliseconds(1);
+        return next.Due <= _now || IsQuiet(next.Due - _now) ? null : PollInterval;
     }
 
     private bool IsQuiet(long leap)
