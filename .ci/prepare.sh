@@ -12,6 +12,8 @@ HELM_SUM="210d576a6dc04b7864af4b5d9a5af58860bbc03d19174ffeddbd29d01d1b59a9"
 KUBECTL_SUM="924eb50779153f20cb668117d141440b95df2f325a64452d78dff9469145e277"
 
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
+# The compiler is done before profiling its own code would pay off.
+export DOTNET_TieredPGO=0
 
 say() { printf '%s\n' "$*" >&2; }
 

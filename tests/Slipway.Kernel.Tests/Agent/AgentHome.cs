@@ -1,4 +1,5 @@
 using Slipway.Kernel.Tests.Machine;
+using Slipway.Kernel.Tests.Service;
 using Slipway.Xdp.Attaching;
 using Slipway.Xdp.Failures;
 using Slipway.Xdp.Status;
@@ -57,7 +58,7 @@ internal sealed class AgentHome : IDisposable
     public AgentProcess Start(params IReadOnlyList<string> before)
     {
         File.Delete(Path.Combine(StatusFolder, "status.json"));
-        var agent = new AgentProcess(Node, [.. before, .. AgentProcess.Line, "run", .. Options]);
+        var agent = new AgentProcess(Node, [.. before, AgentBuild.Checkout.Agent, "run", .. Options]);
         _agents.Add(agent);
         return agent;
     }
@@ -116,7 +117,7 @@ internal sealed class AgentHome : IDisposable
 
     /// <summary>A command of the agent's, as a person on the node gives it.</summary>
     public (int Code, string Output, string Errors) Command(params IEnumerable<string> words) =>
-        Node.Try(AgentProcess.Line[0], [.. AgentProcess.Line.Skip(1), .. words, "--status", StatusFolder, .. Options]);
+        Node.Try(AgentBuild.Checkout.Agent, [.. words, "--status", StatusFolder, .. Options]);
 
     public void Dispose()
     {

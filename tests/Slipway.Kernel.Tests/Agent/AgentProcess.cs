@@ -16,15 +16,9 @@ internal sealed class AgentProcess : IDisposable
     public AgentProcess(NetworkNamespace node, IReadOnlyList<string> line)
     {
         var start = new ProcessStartInfo("nsenter", [$"--net={node.Path}", "--", .. line]) { RedirectStandardError = true };
-        // Else the runtime opens a socket for debuggers, which is more to clear away after a kill.
-        start.Environment["DOTNET_EnableDiagnostics"] = "0";
         _process = Process.Start(start)!;
         _words = new ProcessWords(_process);
     }
-
-    /// <summary>Program and arguments that every command begins with.</summary>
-    public static IReadOnlyList<string> Line { get; } =
-    [Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet", Path.Combine(AppContext.BaseDirectory, "xdp-agent.dll")];
 
     public int Id => _process.Id;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Slipway.Kernel.Tests.Machine;
+using Slipway.Kernel.Tests.Service;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal;
 
@@ -32,7 +33,7 @@ public sealed class RehearsedFilterTests
                     Filter = true,
                     Installers = SpecInstallers.In(spec),
                     Factory = SpecSchematics.In(spec),
-                    Agent = new AgentProgram { Agent = AgentProcess.Line[^1], Filter = TheFilter.File },
+                    Agent = new AgentProgram { Agent = AgentBuild.Checkout.Agent, Filter = TheFilter.File },
                 },
                 cancellationToken
             )

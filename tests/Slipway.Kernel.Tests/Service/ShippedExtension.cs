@@ -10,8 +10,8 @@ namespace Slipway.Kernel.Tests.Service;
 public sealed class ShippedExtension : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("slipway-ship-").FullName;
-    private SourceCopy? _built;
-    private SourceCopy? _again;
+    private AgentBuild? _built;
+    private AgentBuild? _again;
     private ServiceDefinition? _service;
 
     /// <summary>The image as one file, as <c>slipway extension build</c> writes it.</summary>
@@ -26,9 +26,9 @@ public sealed class ShippedExtension : IAsyncLifetime
     /// <summary>What lay there before the first service ran; one root serves all tests.</summary>
     internal IReadOnlyList<string> Unpacked { get; private set; } = [];
 
-    internal SourceCopy Built => _built!;
+    internal AgentBuild Built => _built!;
 
-    internal SourceCopy BuiltElsewhere => _again!;
+    internal AgentBuild BuiltElsewhere => _again!;
 
     /// <summary>The definition that is in the image.</summary>
     internal ServiceDefinition Service => _service!;
@@ -36,8 +36,8 @@ public sealed class ShippedExtension : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Root.Require();
-        _built = SourceCopy.Build(Path.Combine(_folder, "here"));
-        _again = SourceCopy.Build(Path.Combine(_folder, "and-far/away-from-it"));
+        _built = AgentBuild.Checkout;
+        _again = AgentBuild.InCopy(Path.Combine(_folder, "and-far/away-from-it"));
         var image = ImageOf(_built);
         await LayoutWriter.WriteAsync(image, Tar, CancellationToken.None);
         await LayoutWriter.WriteAsync(ImageOf(_again), TarOfElsewhere, CancellationToken.None);
@@ -71,7 +71,7 @@ public sealed class ShippedExtension : IAsyncLifetime
         return ValueTask.CompletedTask;
     }
 
-    private static OciImage ImageOf(SourceCopy built) =>
+    private static OciImage ImageOf(AgentBuild built) =>
         ExtensionBuilder.Build(
             new ExtensionContent
             {

@@ -2,16 +2,14 @@ using System.Diagnostics;
 
 namespace Slipway.Kernel.Tests.Service;
 
-/// <summary>
-/// The sources of agent and filter in a folder of their own, and what image/build.sh makes of them there. A copy, so that nothing that was
-/// built before has a part in it, and that two of them show whether the folder has.
-/// </summary>
-internal sealed class SourceCopy
+/// <summary>Agent and filter, built from the sources in one folder.</summary>
+internal sealed class AgentBuild
 {
     private static readonly string[] s_parts = ["bpf", "src/Slipway.Agent", "src/Slipway.Xdp", "src/Slipway.MachineConfig/Diagnostics"];
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(15);
+    private static readonly Lazy<AgentBuild> s_checkout = new(InCheckout);
 
-    private SourceCopy(string folder)
+    private AgentBuild(string folder)
     {
         Folder = folder;
     }
@@ -22,7 +20,18 @@ internal sealed class SourceCopy
 
     public string XdpObject => Path.Combine(Folder, "artifacts/bpf/solana_xdp.bpf.o");
 
-    public static SourceCopy Build(string folder)
+    /// <summary>The build that all tests run. It is made again only when a source is newer.</summary>
+    public static AgentBuild Checkout => s_checkout.Value;
+
+    private static AgentBuild InCheckout()
+    {
+        var checkout = new AgentBuild(Root());
+        checkout.Run("bash", "-ec", ". .ci/prepare.sh; . .ci/machines.sh; prepare_agent");
+        return checkout;
+    }
+
+    /// <summary>Builds a copy of the sources as image/build.sh does. No earlier build has a part in it.</summary>
+    public static AgentBuild InCopy(string folder)
     {
         var root = Root();
         foreach (var file in Directory.GetFiles(Path.Combine(root, "src")).Append(Path.Combine(root, ".editorconfig")))
@@ -40,7 +49,7 @@ internal sealed class SourceCopy
             }
         }
 
-        var copy = new SourceCopy(folder);
+        var copy = new AgentBuild(folder);
         copy.Run("bash", "bpf/build.sh", "artifacts/bpf");
         copy.Run(
             "dotnet",
@@ -53,6 +62,7 @@ internal sealed class SourceCopy
             "-v",
             "q",
             "-nologo",
+            "-p:RunAnalyzers=false",
             "-nodeReuse:false"
         );
         return copy;
