@@ -13,8 +13,6 @@ internal sealed class RunState
 
     public DateTimeOffset? Finished { get; private set; }
 
-    public int PhaseCount { get; private set; }
-
     public List<PhaseLine> Phases { get; } = [];
 
     /// <summary>In the order of their first event.</summary>
@@ -36,7 +34,6 @@ internal sealed class RunState
                 (Cluster, Started) = (started.Cluster, started.Time);
                 break;
             case PhaseStarted phase:
-                PhaseCount = phase.Of;
                 Phases.Add(new PhaseLine(phase.Phase, phase.Title, phase.Number, phase.Time));
                 break;
             case PhaseFinished phase:

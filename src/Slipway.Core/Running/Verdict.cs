@@ -13,9 +13,6 @@ public readonly record struct Verdict(ConditionState State, string? Reason, stri
     public static Verdict Waiting(string reason, string? node = null, FailureReason? cause = null) =>
         new(ConditionState.Waiting, reason, node, cause);
 
-    /// <summary>Does not apply here.</summary>
-    public static Verdict Skipped(string reason) => new(ConditionState.Skipped, reason);
-
     /// <summary>Waiting longer cannot help.</summary>
     public static Verdict Failed(string reason, string? node = null, FailureReason cause = FailureReason.Rejected) =>
         new(ConditionState.Failed, reason, node, cause);

@@ -12,7 +12,6 @@ public static class ExtensionLayout
     internal const string Rootfs = "rootfs";
     internal const string Services = "/usr/local/etc/containers";
     internal const string Containers = "/usr/local/lib/containers";
-    internal const string ServiceFile = $"{Services}/{Name}.yaml";
 
     private const string Root = $"{Rootfs}{Containers}/{Name}";
     private const string Agent = $"{Root}/usr/bin/xdp-agent";

@@ -13,8 +13,6 @@ internal sealed class FindingList(string image)
 
     public IReadOnlyList<Diagnostic> All => _all;
 
-    public bool HasErrors => _all.Any(finding => finding.Severity == Severity.Error);
-
     /// <param name="path">Path in the image.</param>
     public void Error(string path, string message, string? expected = null, string? hint = null) =>
         Add(Severity.Error, path, message, expected, hint);

@@ -29,9 +29,6 @@ public sealed record ServiceDefinition
     /// <summary>Talos services that must run first.</summary>
     public IReadOnlyList<string> After { get; init; } = [];
 
-    /// <summary>Paths that must exist first.</summary>
-    public IReadOnlyList<string> AfterPaths { get; init; } = [];
-
     /// <summary><c>always</c>, <c>never</c> or <c>untilSuccess</c>.</summary>
     public required string Restart { get; init; }
 }

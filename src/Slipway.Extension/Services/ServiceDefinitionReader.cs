@@ -82,7 +82,6 @@ public static partial class ServiceDefinitionReader
             MaskedPaths = security?.Has("maskedPaths") == true ? security.Texts("maskedPaths") : null,
             ReadonlyPaths = security?.Has("readonlyPaths") == true ? security.Texts("readonlyPaths") : null,
             After = services,
-            AfterPaths = paths,
             Restart = restart,
         };
         if (container.Text("environmentFile") is { Length: > 0 } awaited)

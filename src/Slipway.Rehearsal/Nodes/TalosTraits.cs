@@ -16,8 +16,5 @@ internal sealed class TalosTraits(ReleaseVersion version)
     /// <summary>1.14: no apply ever reboots, and the first config lets the node boot on (Talos commit 995bc30d5).</summary>
     public bool AppliesWithoutReboot { get; } = version.IsAtLeast(1, 14);
 
-    /// <summary>1.14: the boot id is a resource that a reader sees.</summary>
-    public bool HasBootIdResource { get; } = version.IsAtLeast(1, 14);
-
     public static bool IsRehearsed(ReleaseVersion version) => version is { Major: 1, Minor: >= 10 and <= 14 };
 }

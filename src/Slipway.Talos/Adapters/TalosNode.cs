@@ -156,7 +156,8 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
     public Task<PulledImage> PullAsync(string image, Action<string> progress, CancellationToken cancellationToken) =>
         CallAsync(maintenance: false, async connection =>
         {
-            if (!TalosCapabilities.ForVersion(await new SystemApi(connection).VersionAsync(cancellationToken)).HasLifecycleService)
+            // Since 1.13 ImageService and LifecycleService replace MachineService.Upgrade.
+            if (!(await new SystemApi(connection).VersionAsync(cancellationToken)).IsAtLeast(1, 13))
             {
                 return new PulledImage(image, DoesTheRest: true);
             }

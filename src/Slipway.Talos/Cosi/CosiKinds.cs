@@ -29,10 +29,6 @@ public static class CosiKinds
     /// <summary>Since 1.11, and only where a unified kernel image was booted.</summary>
     public static CosiKind BootedEntry { get; } = new("runtime", "BootedEntries.talos.dev", "bootedentry");
 
-    public static CosiKind KernelParamStatus { get; } = new("runtime", "KernelParamStatuses.runtime.talos.dev");
-
-    public static CosiKind Diagnostic { get; } = new("runtime", "Diagnostics.runtime.talos.dev");
-
     public static CosiKind Service { get; } = new("runtime", "Services.v1alpha1.talos.dev");
 
     public static CosiKind CpuStatistics { get; } = new("perf", "CPUStats.perf.talos.dev", "latest");
@@ -59,9 +55,6 @@ public static class CosiKinds
     public static CosiKind LinkStatus { get; } = new("network", "LinkStatuses.net.talos.dev");
 
     public static CosiKind AddressStatus { get; } = new("network", "AddressStatuses.net.talos.dev");
-
-    /// <summary>Ids: <c>default</c>, <c>current</c>, <c>routed</c> and others.</summary>
-    public static CosiKind NodeAddress { get; } = new("network", "NodeAddresses.net.talos.dev");
 
     public static CosiKind Hostname { get; } = new("network", "HostnameStatuses.net.talos.dev", "hostname");
 

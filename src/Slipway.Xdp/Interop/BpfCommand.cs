@@ -15,8 +15,6 @@ internal enum BpfCommand
     MapFdById = 14,
     InfoByFd = 15,
     ProgramQuery = 16,
-    MapFreeze = 22,
-    MapLookupBatch = 24,
     LinkCreate = 28,
     LinkUpdate = 29,
     LinkFdById = 30,

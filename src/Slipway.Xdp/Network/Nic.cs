@@ -19,8 +19,6 @@ public sealed record Nic
 
     public required bool Up { get; init; }
 
-    public required bool Carrier { get; init; }
-
     /// <summary>What kind of virtual interface it is (veth, bond, vlan, ...); empty for hardware.</summary>
     public required string Kind { get; init; }
 
@@ -29,10 +27,6 @@ public sealed record Nic
 
     /// <summary>Where the device sits (a PCI address); empty for virtual ones.</summary>
     public required string Bus { get; init; }
-
-    public required int RxQueues { get; init; }
-
-    public required int TxQueues { get; init; }
 
     /// <summary>The bond or bridge that it belongs to, 0 for none.</summary>
     public required int Master { get; init; }

@@ -49,8 +49,8 @@ internal static class RouteLinks
         return errno is 0 or Errno.NoDevice ? found : throw XdpException.FromErrno(errno, $"looking at network interface {index}");
     }
 
-    /// <summary>One RTM_NEWLINK or RTM_DELLINK body.</summary>
-    public static Nic Parse(ReadOnlySpan<byte> body)
+    /// <summary>One RTM_NEWLINK body.</summary>
+    private static Nic Parse(ReadOnlySpan<byte> body)
     {
         var flags = BinaryPrimitives.ReadUInt32LittleEndian(body[8..]);
         var nic = new Nic
@@ -61,12 +61,9 @@ internal static class RouteLinks
             Mac = "",
             PermanentMac = "",
             Mtu = 0,
-            Carrier = false,
             Kind = "",
             Driver = "",
             Bus = "",
-            RxQueues = 0,
-            TxQueues = 0,
             Master = 0,
             XdpMode = XdpAttachMode.None,
             DriverProgram = 0,
@@ -92,9 +89,6 @@ internal static class RouteLinks
             10 => nic with { Master = (int)attribute.UInt32 },
             18 => nic with { Kind = KindOf(attribute.Value) },
             23 => nic with { Traffic = TrafficOf(attribute.Value) },
-            31 => nic with { TxQueues = (int)attribute.UInt32 },
-            32 => nic with { RxQueues = (int)attribute.UInt32 },
-            33 => nic with { Carrier = attribute.Value is [1, ..] },
             43 => WithXdp(nic, attribute.Value),
             54 => nic with { PermanentMac = MacOf(attribute.Value) },
             56 => nic with { Bus = attribute.Text },

@@ -10,8 +10,6 @@ internal sealed class ManagedFields
 
     private ManagedFields(List<Entry> entries) => _entries = entries;
 
-    public IReadOnlyList<Entry> Entries => _entries;
-
     public static ManagedFields Read(JsonNode? managedFields) =>
         new([
             .. managedFields

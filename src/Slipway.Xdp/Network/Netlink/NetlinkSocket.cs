@@ -7,7 +7,7 @@ namespace Slipway.Xdp.Network.Netlink;
 
 /// <summary>
 /// A netlink socket of the calling thread's network namespace. Requests are answered at once by the kernel, so that they block
-/// for microseconds; events wait in the socket until they are read.
+/// for microseconds.
 /// </summary>
 internal sealed unsafe class NetlinkSocket : IDisposable
 {
@@ -25,15 +25,13 @@ internal sealed unsafe class NetlinkSocket : IDisposable
     private uint _sequence;
 
     /// <param name="protocol">One of the constants of this type.</param>
-    /// <param name="groups">Bit mask of the multicast groups to hear.</param>
-    public NetlinkSocket(int protocol, uint groups = 0)
+    public NetlinkSocket(int protocol)
     {
         _socket = new FileDescriptor(Libc.Socket(Family, RawCloseOnExec, protocol));
         Check(_socket.IsInvalid ? -1 : 0, "opening a netlink socket");
         Span<byte> address = stackalloc byte[12];
         address.Clear();
         BinaryPrimitives.WriteUInt16LittleEndian(address, Family);
-        BinaryPrimitives.WriteUInt32LittleEndian(address[8..], groups);
         fixed (byte* bytes = address)
         {
             Check(Libc.Bind(_socket.Fd, bytes, 12), "binding a netlink socket");
@@ -42,8 +40,6 @@ internal sealed unsafe class NetlinkSocket : IDisposable
 
     /// <summary>What a caller makes of one answer: <paramref name="body"/> begins after the netlink header.</summary>
     public delegate void Handler(ushort type, ReadOnlySpan<byte> body);
-
-    public int Fd => _socket.Fd;
 
     /// <summary>Sends a request and hands over each answer; gives the errno of the kernel's refusal, or 0.</summary>
     public int TryRequest(NetlinkWriter request, Handler handle)
@@ -57,7 +53,7 @@ internal sealed unsafe class NetlinkSocket : IDisposable
 
         while (true)
         {
-            var rest = Receive(0);
+            var rest = Receive();
             while (ReadMessage(ref rest, out var type, out var flags, out var answered, out var body))
             {
                 if (answered != sequence)
@@ -76,28 +72,6 @@ internal sealed unsafe class NetlinkSocket : IDisposable
                         break;
                 }
             }
-        }
-    }
-
-    /// <summary>Reads the events that wait, without waiting for more. False when the kernel had to throw some away.</summary>
-    public bool Drain(Handler handle)
-    {
-        const int doNotWait = 0x40;
-        try
-        {
-            for (var rest = Receive(doNotWait); !rest.IsEmpty; rest = Receive(doNotWait))
-            {
-                while (ReadMessage(ref rest, out var type, out _, out _, out var body))
-                {
-                    handle(type, body);
-                }
-            }
-
-            return true;
-        }
-        catch (XdpException overrun) when (overrun.Errno == Errno.NoBufferSpace)
-        {
-            return false;
         }
     }
 
@@ -140,23 +114,18 @@ internal sealed unsafe class NetlinkSocket : IDisposable
         return true;
     }
 
-    /// <summary>The next datagram, or nothing when none waits and we do not want to.</summary>
-    private ReadOnlySpan<byte> Receive(int flags)
+    /// <summary>Waits for the next datagram.</summary>
+    private ReadOnlySpan<byte> Receive()
     {
         fixed (byte* data = _buffer)
         {
             while (true)
             {
-                var received = (int)Libc.Receive(_socket.Fd, data, (nuint)_buffer.Length, flags);
+                var received = (int)Libc.Receive(_socket.Fd, data, (nuint)_buffer.Length, 0);
                 var errno = received < 0 ? Marshal.GetLastPInvokeError() : 0;
-                if (errno == Errno.Interrupted)
+                if (errno is Errno.Interrupted or Errno.Again)
                 {
                     continue;
-                }
-
-                if (errno == Errno.Again)
-                {
-                    return default;
                 }
 
                 return errno == 0 ? _buffer.AsSpan(0, received) : throw XdpException.FromErrno(errno, "reading from netlink");
