@@ -1,55 +1,77 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Slipway.Xdp.Status;
 
 /// <summary>
-/// The two files as bytes. Names are camelCase, enums their C# names; null fields are left out. Field by field, since the serializer's
-/// generated code would be a sixth of the agent's memory; a test holds both equal.
+/// The two files as bytes. Names are camelCase, enums their C# names; null fields are left out. A required field that is missing, or a
+/// field of another kind, makes the whole file unreadable; a missing list is empty.
 /// </summary>
 public static partial class StatusJson
 {
     /// <summary>Null for what is not the file, or that of a schema which this code does not know.</summary>
-    public static AgentStatus? ReadStatus(ReadOnlyMemory<byte> json) => Read(json, StatusOf);
+    public static AgentStatus? ReadStatus(ReadOnlyMemory<byte> json) =>
+        Read(json, Generated.Default.AgentStatus) is { Schema: AgentStatus.CurrentSchema } status
+            ? status with
+            {
+                Config = status.Config with { Findings = WithoutNulls(status.Config.Findings) },
+                Interfaces = WithoutNulls(status.Interfaces),
+                Counters = WithoutNulls(status.Counters),
+                Unsupported = WithoutNulls(status.Unsupported),
+                Problems = WithoutNulls(status.Problems),
+            }
+            : null;
 
     /// <summary>Null for what is not the file, or that of a schema which this code does not know.</summary>
-    public static AgentTables? ReadTables(ReadOnlyMemory<byte> json) => Read(json, TablesOf);
+    public static AgentTables? ReadTables(ReadOnlyMemory<byte> json) =>
+        Read(json, Generated.Default.AgentTables) is { Schema: AgentStatus.CurrentSchema } tables
+            ? tables with
+            {
+                OwnAddresses = WithoutNulls(tables.OwnAddresses),
+                Ports = WithoutNulls(tables.Ports),
+                Limits = WithoutNulls(tables.Limits),
+                Peers = WithoutNulls(tables.Peers),
+            }
+            : null;
 
-    public static byte[] Write(AgentStatus status) => Write(json => Object(json, status, Put));
+    public static byte[] Write(AgentStatus status) => JsonSerializer.SerializeToUtf8Bytes(status, Generated.Default.AgentStatus);
 
-    public static byte[] Write(AgentTables tables) => Write(json => Object(json, tables, Put));
+    public static byte[] Write(AgentTables tables) => JsonSerializer.SerializeToUtf8Bytes(tables, Generated.Default.AgentTables);
 
-    public static void Write(Stream file, AgentStatus status) => Write(file, json => Object(json, status, Put));
+    public static void Write(Stream file, AgentStatus status) => JsonSerializer.Serialize(file, status, Generated.Default.AgentStatus);
 
     /// <summary>However many peers there are, a few of them are in memory at a time.</summary>
-    public static void Write(Stream file, AgentTables tables) => Write(file, json => Object(json, tables, Put));
+    public static void Write(Stream file, AgentTables tables) => JsonSerializer.Serialize(file, tables, Generated.Default.AgentTables);
 
-    public static byte[] Write(IReadOnlyList<CounterStatus> counters) => Write(json => List(json, counters, Put));
+    public static byte[] Write(IReadOnlyList<CounterStatus> counters) =>
+        JsonSerializer.SerializeToUtf8Bytes(counters, Generated.Default.IReadOnlyListCounterStatus);
 
-    private static byte[] Write(Action<Utf8JsonWriter> put)
-    {
-        using var text = new MemoryStream();
-        Write(text, put);
-        return text.ToArray();
-    }
-
-    private static void Write(Stream file, Action<Utf8JsonWriter> put)
-    {
-        using var json = new Utf8JsonWriter(file);
-        put(json);
-    }
-
-    private static T? Read<T>(ReadOnlyMemory<byte> json, Func<JsonElement, T> parse)
+    private static T? Read<T>(ReadOnlyMemory<byte> json, JsonTypeInfo<T> type)
         where T : class
     {
         try
         {
-            using var document = JsonDocument.Parse(json);
-            var root = document.RootElement;
-            return Number(root, "schema") == AgentStatus.CurrentSchema ? parse(root) : null;
+            return JsonSerializer.Deserialize(json.Span, type);
         }
-        catch (Exception strange) when (strange is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        catch (JsonException)
         {
             return null;
         }
     }
+
+    /// <summary>The serializer gives null for a missing list, and does not check the items of a list for null.</summary>
+    private static List<T> WithoutNulls<T>(IReadOnlyList<T>? list) => [.. list?.OfType<T>() ?? []];
+
+    // Metadata only: generated writers would hold a whole file in memory.
+    [JsonSourceGenerationOptions(
+        GenerationMode = JsonSourceGenerationMode.Metadata,
+        PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        RespectNullableAnnotations = true,
+        UseStringEnumConverter = true
+    )]
+    [JsonSerializable(typeof(AgentStatus))]
+    [JsonSerializable(typeof(AgentTables))]
+    private sealed partial class Generated : JsonSerializerContext;
 }

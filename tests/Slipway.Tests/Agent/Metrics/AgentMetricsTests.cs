@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.Time.Testing;
 using Slipway.Agent.Configuration;
@@ -67,6 +68,31 @@ public sealed class AgentMetricsTests
         Assert.Equal((Samples.Full.Stake, Samples.Full.Tables, Samples.Full.Audit), (read.Stake, read.Tables, read.Audit));
         Assert.Null(StatusJson.ReadStatus("{}"u8.ToArray()));
         Assert.Null(StatusJson.ReadStatus(StatusJson.Write(Samples.Full with { Schema = 2 })));
+    }
+
+    [Theory]
+    [InlineData("schema", null, false)]
+    [InlineData("version", null, false)]
+    [InlineData("version", "null", false)]
+    [InlineData("config", "null", false)]
+    [InlineData("mode", "\"Other\"", false)]
+    [InlineData("everySeconds", "\"5\"", false)]
+    [InlineData("counters", "[{}]", false)]
+    [InlineData("counters", null, true)]
+    [InlineData("counters", "[null]", true)]
+    [InlineData("newField", "1", true)]
+    public void A_damaged_status_is_refused_or_read_without_nulls(string key, string? value, bool isRead)
+    {
+        var json = JsonNode.Parse(StatusJson.Write(Samples.Full with { Counters = [] }))!.AsObject();
+        json.Remove(key);
+        if (value is not null)
+        {
+            json[key] = JsonNode.Parse(value);
+        }
+
+        var read = StatusJson.ReadStatus(Encoding.UTF8.GetBytes(json.ToJsonString()));
+
+        Assert.Equal(isRead ? 0 : null, read?.Counters.Count);
     }
 
     [Fact]
