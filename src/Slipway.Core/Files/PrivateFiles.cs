@@ -53,40 +53,17 @@ public static class PrivateFiles
     {
         EnsureFolder(FolderOf(path));
         FileStream? stream = null;
-        Guard(path, () => stream = new FileStream(
-                path,
-                new FileStreamOptions
-                {
-                    Mode = FileMode.Append,
-                    Access = FileAccess.Write,
-                    Share = FileShare.Read,
-                    // Without a buffer: what a full disk did not take would come up again at the end, and hide the error that was told.
-                    BufferSize = 0,
-                    UnixCreateMode = OwnerOnly,
-                }
-            ));
+        Guard(path, () => stream = Open(path, FileMode.Append, FileShare.Read));
         return stream!;
     }
 
     /// <summary>A finished file next to <paramref name="path"/>, to be moved to its name.</summary>
     internal static string WriteBeside(string path, string content)
     {
-        var temporary = Path.Combine(
-            FolderOf(path),
-            DraftsOf(Path.GetFileName(path)).Replace("*", Guid.NewGuid().ToString("N"), StringComparison.Ordinal)
-        );
+        var temporary = DraftBeside(path);
         try
         {
-            using var stream = new FileStream(
-                temporary,
-                new FileStreamOptions
-                {
-                    Mode = FileMode.CreateNew,
-                    Access = FileAccess.Write,
-                    // At creation and not afterwards, so that no moment is left in which others could open it.
-                    UnixCreateMode = OwnerOnly,
-                }
-            );
+            using var stream = CreateNew(temporary);
             stream.Write(Encoding.UTF8.GetBytes(content));
             // Before the rename: else a power cut can leave the new name with nothing in it.
             stream.Flush(flushToDisk: true);
@@ -99,7 +76,12 @@ public static class PrivateFiles
         }
     }
 
-    /// <summary>The pattern of the names that <see cref="WriteBeside"/> gives.</summary>
+    /// <summary>Creates a file that must not exist yet.</summary>
+    internal static FileStream CreateNew(string path, FileShare share = FileShare.Read) => Open(path, FileMode.CreateNew, share);
+
+    internal static string DraftBeside(string path) => Path.Combine(FolderOf(path), $".{Path.GetFileName(path)}.{Guid.NewGuid():N}");
+
+    /// <summary>The pattern of the names that <see cref="DraftBeside"/> gives.</summary>
     internal static string DraftsOf(string name) => $".{name}.*";
 
     internal static string FolderOf(string path) => Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/";
@@ -119,4 +101,19 @@ public static class PrivateFiles
             };
         }
     }
+
+    private static FileStream Open(string path, FileMode mode, FileShare share) =>
+        new(
+            path,
+            new FileStreamOptions
+            {
+                Mode = mode,
+                Access = FileAccess.Write,
+                Share = share,
+                // Without a buffer: what a full disk did not take would come up again at the end, and hide the error that was told.
+                BufferSize = 0,
+                // At creation and not afterwards, so that no moment is left in which others could open it.
+                UnixCreateMode = OwnerOnly,
+            }
+        );
 }

@@ -34,17 +34,7 @@ public sealed partial class TemporarySecretFile : IDisposable
         {
             SecretFiles.Prepare(System.IO.Path.Combine(folder, $"{name}*"));
             created = new TemporarySecretFile(
-                new FileStream(
-                    System.IO.Path.Combine(folder, $"{name}{Guid.NewGuid():N}"),
-                    new FileStreamOptions
-                    {
-                        Mode = FileMode.CreateNew,
-                        Access = FileAccess.Write,
-                        Share = FileShare.None,
-                        BufferSize = 0,
-                        UnixCreateMode = PrivateFiles.OwnerOnly,
-                    }
-                )
+                PrivateFiles.CreateNew(System.IO.Path.Combine(folder, $"{name}{Guid.NewGuid():N}"), FileShare.None)
             );
             try
             {

@@ -22,7 +22,7 @@ public static class SnapshotFile
     public static async Task<EtcdSnapshot> SaveAsync(ITalosNode node, string path, bool replace, CancellationToken cancellationToken)
     {
         PrivateFiles.EnsureFolder(PrivateFiles.FolderOf(path));
-        var draft = Path.Combine(PrivateFiles.FolderOf(path), $".{Path.GetFileName(path)}.{Guid.NewGuid():N}");
+        var draft = PrivateFiles.DraftBeside(path);
         try
         {
             await using (var file = Create(draft))
@@ -117,15 +117,7 @@ public static class SnapshotFile
     private static FileStream Create(string path)
     {
         FileStream? file = null;
-        PrivateFiles.Guard(path, () => file = new FileStream(
-                path,
-                new FileStreamOptions
-                {
-                    Mode = FileMode.CreateNew,
-                    Access = FileAccess.Write,
-                    UnixCreateMode = PrivateFiles.OwnerOnly,
-                }
-            ));
+        PrivateFiles.Guard(path, () => file = PrivateFiles.CreateNew(path));
         return file!;
     }
 

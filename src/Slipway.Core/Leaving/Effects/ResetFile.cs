@@ -1,5 +1,3 @@
-using System.Text.Json;
-using Slipway.Core.Files;
 using Slipway.Core.Journal;
 using Slipway.Core.Spec;
 
@@ -15,20 +13,7 @@ public sealed class ResetFile(StateFolder folder)
     private static readonly TimeSpan Remembered = TimeSpan.FromDays(1);
 
     /// <summary>Empty as well when the file cannot be read: then an operator has to confirm fingerprints.</summary>
-    public IReadOnlyDictionary<string, ResetRecord> Read()
-    {
-        try
-        {
-            return File.Exists(folder.ResetRecord)
-                ? JsonSerializer.Deserialize<Dictionary<string, ResetRecord>>(RegularFile.ReadText(folder.ResetRecord), FileJournal.Json)
-                    ?? []
-                : new Dictionary<string, ResetRecord>();
-        }
-        catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
-        {
-            return new Dictionary<string, ResetRecord>();
-        }
-    }
+    public IReadOnlyDictionary<string, ResetRecord> Read() => NodeRecords.Read<ResetRecord>(folder.ResetRecord);
 
     public IReadOnlySet<string> FindUnfinished(DateTimeOffset now) =>
         Read().Where(pair => now - pair.Value.Wiped < Remembered).Select(pair => pair.Key).ToHashSet();
@@ -51,10 +36,5 @@ public sealed class ResetFile(StateFolder folder)
     public void Note(string node, DateTimeOffset? wiped) =>
         Change(records => records[node] = new ResetRecord(records.GetValueOrDefault(node)?.Fingerprint, wiped));
 
-    private void Change(Action<SortedDictionary<string, ResetRecord>> change)
-    {
-        var records = new SortedDictionary<string, ResetRecord>(Read().ToDictionary(), StringComparer.Ordinal);
-        change(records);
-        PrivateFiles.Write(folder.ResetRecord, JsonSerializer.Serialize(records, FileJournal.Json));
-    }
+    private void Change(Action<SortedDictionary<string, ResetRecord>> change) => NodeRecords.Change(folder.ResetRecord, change);
 }

@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
 using Slipway.Core.Failures;
+using Slipway.Core.Files;
 
 namespace Slipway.Core.Support.Effects;
 
@@ -17,15 +18,7 @@ public static class SupportBundle
     {
         try
         {
-            using var file = new FileStream(
-                path,
-                new FileStreamOptions
-                {
-                    Mode = FileMode.CreateNew,
-                    Access = FileAccess.Write,
-                    UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-                }
-            );
+            using var file = PrivateFiles.CreateNew(path);
             using (var zip = new GZipStream(file, CompressionLevel.Optimal, leaveOpen: true))
             using (var tar = new TarWriter(zip))
             {

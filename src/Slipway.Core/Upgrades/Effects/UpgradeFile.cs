@@ -1,5 +1,3 @@
-using System.Text.Json;
-using Slipway.Core.Files;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 
@@ -16,35 +14,14 @@ internal sealed class UpgradeFile(StateFolder folder)
     private static readonly Lock s_gate = new();
 
     /// <summary>Empty as well when the file cannot be read: the worst that follows is an upgrade to what is there.</summary>
-    public IReadOnlyDictionary<string, UpgradeRecord> Read()
-    {
-        try
-        {
-            return File.Exists(folder.UpgradeRecord)
-                ? JsonSerializer.Deserialize<Dictionary<string, UpgradeRecord>>(
-                    RegularFile.ReadText(folder.UpgradeRecord),
-                    FileJournal.Json
-                ) ?? []
-                : new Dictionary<string, UpgradeRecord>();
-        }
-        catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
-        {
-            return new Dictionary<string, UpgradeRecord>();
-        }
-    }
+    public IReadOnlyDictionary<string, UpgradeRecord> Read() => NodeRecords.Read<UpgradeRecord>(folder.UpgradeRecord);
 
     public void Note(string node, UpgradeRecord record)
     {
         // Workers come back side by side.
         lock (s_gate)
         {
-            PrivateFiles.Write(
-                folder.UpgradeRecord,
-                JsonSerializer.Serialize(
-                    new SortedDictionary<string, UpgradeRecord>(Read().ToDictionary(), StringComparer.Ordinal) { [node] = record },
-                    FileJournal.Json
-                )
-            );
+            NodeRecords.Change<UpgradeRecord>(folder.UpgradeRecord, records => records[node] = record);
         }
     }
 }

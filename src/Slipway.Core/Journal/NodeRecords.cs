@@ -1,0 +1,30 @@
+using System.Text.Json;
+using Slipway.Core.Files;
+
+namespace Slipway.Core.Journal;
+
+/// <summary>JSON files of the state folder with one record for each node name.</summary>
+internal static class NodeRecords
+{
+    /// <summary>Empty when the file is missing or cannot be read.</summary>
+    public static Dictionary<string, T> Read<T>(string path)
+    {
+        try
+        {
+            return File.Exists(path)
+                ? JsonSerializer.Deserialize<Dictionary<string, T>>(RegularFile.ReadText(path), FileJournal.Json) ?? []
+                : [];
+        }
+        catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    public static void Change<T>(string path, Action<SortedDictionary<string, T>> change)
+    {
+        var records = new SortedDictionary<string, T>(Read<T>(path), StringComparer.Ordinal);
+        change(records);
+        PrivateFiles.Write(path, JsonSerializer.Serialize(records, FileJournal.Json));
+    }
+}
