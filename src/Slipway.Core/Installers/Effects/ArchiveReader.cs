@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Slipway.Core.Failures;
+using Slipway.Core.Files;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 
@@ -12,28 +13,15 @@ namespace Slipway.Core.Installers.Effects;
 /// </summary>
 /// <param name="planned">What was seen of it.</param>
 /// <param name="progress">Is told about every tenth part.</param>
-internal sealed class ArchiveReader(string path, ArchiveObservation planned, Action<string> progress) : Stream
+internal sealed class ArchiveReader(string path, ArchiveObservation planned, Action<string> progress) : ForwardStream
 {
     private const int Parts = 10;
 
     private readonly FileStream _file = File.OpenRead(path);
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-    private long _read;
     private long _told = -1;
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
     public override long Length => _file.Length;
-
-    public override long Position
-    {
-        get => _read;
-        set => throw new NotSupportedException();
-    }
 
     /// <exception cref="SlipwayException">LocalState: it was written to since, so nobody knows what the node has got.</exception>
     public void RequireAll(NodeSpec node)
@@ -50,8 +38,6 @@ internal sealed class ArchiveReader(string path, ArchiveObservation planned, Act
             };
         }
     }
-
-    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
     public override int Read(Span<byte> buffer)
     {
@@ -70,14 +56,6 @@ internal sealed class ArchiveReader(string path, ArchiveObservation planned, Act
         return count;
     }
 
-    public override void Flush() { }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
     protected override void Dispose(bool disposing)
     {
         _file.Dispose();
@@ -88,15 +66,15 @@ internal sealed class ArchiveReader(string path, ArchiveObservation planned, Act
     private void Note(ReadOnlySpan<byte> bytes)
     {
         _hash.AppendData(bytes);
-        _read += bytes.Length;
-        var part = planned.Bytes == 0 ? Parts : _read * Parts / planned.Bytes;
+        Count += bytes.Length;
+        var part = planned.Bytes == 0 ? Parts : Count * Parts / planned.Bytes;
         if (part != _told)
         {
             _told = part;
             progress(
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"sending {Path.GetFileName(path)}: {_read / 1e6:0.#} of {planned.Bytes / 1e6:0.#} MB"
+                    $"sending {Path.GetFileName(path)}: {Count / 1e6:0.#} of {planned.Bytes / 1e6:0.#} MB"
                 )
             );
         }
