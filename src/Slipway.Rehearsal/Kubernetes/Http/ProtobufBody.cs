@@ -12,6 +12,70 @@ internal static class ProtobufBody
 {
     public const string ContentType = "application/vnd.kubernetes.protobuf";
 
+    private static readonly Dictionary<int, Field> s_typeMeta = new() { [1] = Text("apiVersion"), [2] = Text("kind") };
+
+    private static readonly Dictionary<int, Field> s_owner = new()
+    {
+        [1] = Text("kind"),
+        [3] = Text("name"),
+        [4] = Text("uid"),
+        [5] = Text("apiVersion"),
+        [6] = Flag("controller"),
+        [7] = Flag("blockOwnerDeletion"),
+    };
+
+    // Times, generation and managed fields are the server's own.
+    private static readonly Dictionary<int, Field> s_metadata = new()
+    {
+        [1] = Text("name"),
+        [2] = Text("generateName"),
+        [3] = Text("namespace"),
+        [5] = Text("uid"),
+        [6] = Text("resourceVersion"),
+        [11] = Map("labels", value => value.ToStringUtf8()),
+        [12] = Map("annotations", value => value.ToStringUtf8()),
+        [13] = Repeated("ownerReferences", input => ReadInto([], input.ReadBytes(), s_owner)),
+        [14] = Repeated("finalizers", input => input.ReadString()),
+    };
+
+    private static readonly Dictionary<int, Field> s_deleteOptions = new()
+    {
+        [1] = (json, input) => json["gracePeriodSeconds"] = input.ReadInt64(),
+        [2] = Message("preconditions", new() { [1] = Text("uid"), [2] = Text("resourceVersion") }),
+        [3] = Flag("orphanDependents"),
+        [4] = Text("propagationPolicy"),
+        [5] = Repeated("dryRun", input => input.ReadString()),
+    };
+
+    private static readonly Dictionary<int, Field> s_secret = new()
+    {
+        [1] = Message("metadata", s_metadata),
+        [2] = Map("data", value => value.ToBase64()),
+        [3] = Text("type"),
+        [4] = Map("stringData", value => value.ToStringUtf8()),
+        [5] = Flag("immutable"),
+    };
+
+    private static readonly Dictionary<int, Field> s_configMap = new()
+    {
+        [1] = Message("metadata", s_metadata),
+        [2] = Map("data", value => value.ToStringUtf8()),
+        [3] = Map("binaryData", value => value.ToBase64()),
+        [4] = Flag("immutable"),
+    };
+
+    // spec and status of a Namespace are the server's own.
+    private static readonly Dictionary<int, Field> s_namespace = new() { [1] = Message("metadata", s_metadata) };
+
+    private static readonly Dictionary<int, Field> s_eviction = new()
+    {
+        [1] = Message("metadata", s_metadata),
+        [2] = Message("deleteOptions", s_deleteOptions),
+    };
+
+    /// <summary>Reads the value of one field into the object.</summary>
+    private delegate void Field(JsonObject json, CodedInputStream input);
+
     private static ReadOnlySpan<byte> Magic => "k8s\0"u8;
 
     /// <exception cref="ApiException">415 for another kind, 400 for bytes that are no such message.</exception>
@@ -24,30 +88,14 @@ internal static class ProtobufBody
 
         try
         {
-            var (json, raw) = (new JsonObject(), Array.Empty<byte>());
-            Each(body[Magic.Length..], (field, input) =>
+            var raw = ByteString.Empty;
+            var envelope = new Dictionary<int, Field>
             {
-                switch (field)
-                {
-                    case 1:
-                        Each(Bytes(input), (part, meta) => Put(
-                                json,
-                                part == 1 ? "apiVersion"
-                                    : part == 2 ? "kind"
-                                    : null,
-                                meta
-                            ));
-                        break;
-                    case 2:
-                        raw = Bytes(input);
-                        break;
-                    default:
-                        input.SkipLastField();
-                        break;
-                }
-            });
-            Content(json, raw);
-            return json;
+                [1] = (json, input) => ReadInto(json, input.ReadBytes(), s_typeMeta),
+                [2] = (_, input) => raw = input.ReadBytes(),
+            };
+            var typed = ReadInto([], ByteString.CopyFrom(body.AsSpan(Magic.Length)), envelope);
+            return Content(typed, raw);
         }
         catch (InvalidProtocolBufferException error)
         {
@@ -55,264 +103,65 @@ internal static class ProtobufBody
         }
     }
 
-    private static void Content(JsonObject json, byte[] raw)
-    {
-        switch (json["kind"]?.GetValue<string>())
+    private static JsonObject Content(JsonObject json, ByteString raw) =>
+        json["kind"]?.GetValue<string>() switch
         {
-            case "Secret":
-                Each(raw, (field, input) => SecretField(json, field, input));
-                break;
-            case "ConfigMap":
-                Each(raw, (field, input) => ConfigMapField(json, field, input));
-                break;
-            case "Namespace":
-                Each(raw, (field, input) => NamespaceField(json, field, input));
-                break;
-            case "DeleteOptions":
-                Each(raw, (field, input) => DeleteOptionsField(json, field, input));
-                break;
-            case "Eviction":
-                Each(raw, (field, input) => EvictionField(json, field, input));
-                break;
-            case "SelfSubjectReview" or "SelfSubjectAccessReview" or "SelfSubjectRulesReview" or "SubjectAccessReview":
-                // What they ask does not matter: everything is allowed.
-                break;
-            case var kind:
-                throw new ApiException(415, "UnsupportedMediaType", $"a {kind} is read as JSON only here, not as {ContentType}");
-        }
-    }
+            "Secret" => ReadInto(json, raw, s_secret),
+            "ConfigMap" => ReadInto(json, raw, s_configMap),
+            "Namespace" => ReadInto(json, raw, s_namespace),
+            "DeleteOptions" => ReadInto(json, raw, s_deleteOptions),
+            "Eviction" => ReadInto(json, raw, s_eviction),
+            // What they ask does not matter: everything is allowed.
+            "SelfSubjectReview" or "SelfSubjectAccessReview" or "SelfSubjectRulesReview" or "SubjectAccessReview" => json,
+            var kind => throw new ApiException(415, "UnsupportedMediaType", $"a {kind} is read as JSON only here, not as {ContentType}"),
+        };
 
-    private static void SecretField(JsonObject json, int field, CodedInputStream input)
+    private static JsonObject ReadInto(JsonObject json, ByteString message, Dictionary<int, Field> fields)
     {
-        switch (field)
+        using var input = message.CreateCodedInput();
+        while (input.ReadTag() is not 0 and var tag)
         {
-            case 1:
-                json["metadata"] = Metadata(Bytes(input));
-                break;
-            case 2:
-                Entry(json, "data", input, value => Convert.ToBase64String(value.ToByteArray()));
-                break;
-            case 3:
-                Put(json, "type", input);
-                break;
-            case 4:
-                Entry(json, "stringData", input, value => value.ToStringUtf8());
-                break;
-            case 5:
-                json["immutable"] = input.ReadBool();
-                break;
-            default:
-                input.SkipLastField();
-                break;
-        }
-    }
-
-    private static void ConfigMapField(JsonObject json, int field, CodedInputStream input)
-    {
-        switch (field)
-        {
-            case 1:
-                json["metadata"] = Metadata(Bytes(input));
-                break;
-            case 2:
-                Entry(json, "data", input, value => value.ToStringUtf8());
-                break;
-            case 3:
-                Entry(json, "binaryData", input, value => Convert.ToBase64String(value.ToByteArray()));
-                break;
-            case 4:
-                json["immutable"] = input.ReadBool();
-                break;
-            default:
-                input.SkipLastField();
-                break;
-        }
-    }
-
-    // spec and status of a Namespace are the server's own.
-    private static void NamespaceField(JsonObject json, int field, CodedInputStream input)
-    {
-        if (field == 1)
-        {
-            json["metadata"] = Metadata(Bytes(input));
-        }
-        else
-        {
-            input.SkipLastField();
-        }
-    }
-
-    private static void EvictionField(JsonObject json, int field, CodedInputStream input)
-    {
-        switch (field)
-        {
-            case 1:
-                json["metadata"] = Metadata(Bytes(input));
-                break;
-            case 2:
-                var options = new JsonObject();
-                Each(Bytes(input), (part, inner) => DeleteOptionsField(options, part, inner));
-                json["deleteOptions"] = options;
-                break;
-            default:
-                input.SkipLastField();
-                break;
-        }
-    }
-
-    private static void DeleteOptionsField(JsonObject json, int field, CodedInputStream input)
-    {
-        switch (field)
-        {
-            case 1:
-                json["gracePeriodSeconds"] = input.ReadInt64();
-                break;
-            case 2:
-                var preconditions = new JsonObject();
-                Each(Bytes(input), (part, inner) => Put(
-                        preconditions,
-                        part == 1 ? "uid"
-                            : part == 2 ? "resourceVersion"
-                            : null,
-                        inner
-                    ));
-                json["preconditions"] = preconditions;
-                break;
-            case 3:
-                json["orphanDependents"] = input.ReadBool();
-                break;
-            case 4:
-                Put(json, "propagationPolicy", input);
-                break;
-            case 5:
-                Append(json, "dryRun", input.ReadString());
-                break;
-            default:
-                input.SkipLastField();
-                break;
-        }
-    }
-
-    private static JsonObject Metadata(byte[] raw)
-    {
-        var json = new JsonObject();
-        Each(raw, (field, input) =>
-        {
-            switch (field)
+            if (fields.TryGetValue(WireFormat.GetTagFieldNumber(tag), out var read))
             {
-                case 1 or 2 or 3 or 5 or 6:
-                    Put(
-                        json,
-                        field switch
-                        {
-                            1 => "name",
-                            2 => "generateName",
-                            3 => "namespace",
-                            5 => "uid",
-                            _ => "resourceVersion",
-                        },
-                        input
-                    );
-                    break;
-                case 11 or 12:
-                    Entry(json, field == 11 ? "labels" : "annotations", input, value => value.ToStringUtf8());
-                    break;
-                case 13:
-                    Append(json, "ownerReferences", Owner(Bytes(input)));
-                    break;
-                case 14:
-                    Append(json, "finalizers", input.ReadString());
-                    break;
-                default:
-                    // Times, generation and managed fields are the server's own.
-                    input.SkipLastField();
-                    break;
+                read(json, input);
             }
-        });
+            else
+            {
+                input.SkipLastField();
+            }
+        }
+
         return json;
-    }
-
-    private static JsonObject Owner(byte[] raw)
-    {
-        var json = new JsonObject();
-        Each(raw, (field, input) =>
-        {
-            switch (field)
-            {
-                case 1 or 3 or 4 or 5:
-                    Put(
-                        json,
-                        field switch
-                        {
-                            1 => "kind",
-                            3 => "name",
-                            4 => "uid",
-                            _ => "apiVersion",
-                        },
-                        input
-                    );
-                    break;
-                case 6 or 7:
-                    json[field == 6 ? "controller" : "blockOwnerDeletion"] = input.ReadBool();
-                    break;
-                default:
-                    input.SkipLastField();
-                    break;
-            }
-        });
-        return json;
-    }
-
-    private static void Entry(JsonObject json, string name, CodedInputStream input, Func<ByteString, string> read)
-    {
-        var (key, value) = ("", ByteString.Empty);
-        Each(Bytes(input), (field, entry) =>
-        {
-            switch (field)
-            {
-                case 1:
-                    key = entry.ReadString();
-                    break;
-                case 2:
-                    value = entry.ReadBytes();
-                    break;
-                default:
-                    entry.SkipLastField();
-                    break;
-            }
-        });
-        json[name] ??= new JsonObject();
-        json[name]![key] = read(value);
-    }
-
-    private static void Append(JsonObject json, string name, JsonNode value)
-    {
-        json[name] ??= new JsonArray();
-        json[name]!.AsArray().Add(value);
     }
 
     // Go writes empty strings too; as JSON they are absent.
-    private static void Put(JsonObject json, string? name, CodedInputStream input)
-    {
-        if (name is null)
+    private static Field Text(string name) =>
+        (json, input) =>
         {
-            input.SkipLastField();
-        }
-        else if (input.ReadString() is { Length: > 0 } text)
-        {
-            json[name] = text;
-        }
-    }
+            if (input.ReadString() is { Length: > 0 } text)
+            {
+                json[name] = text;
+            }
+        };
 
-    private static byte[] Bytes(CodedInputStream input) => input.ReadBytes().ToByteArray();
+    private static Field Flag(string name) => (json, input) => json[name] = input.ReadBool();
 
-    private static void Each(byte[] message, Action<int, CodedInputStream> field)
-    {
-        using var input = new CodedInputStream(message);
-        uint tag;
-        while ((tag = input.ReadTag()) != 0)
+    private static Field Message(string name, Dictionary<int, Field> fields) =>
+        (json, input) => json[name] = ReadInto([], input.ReadBytes(), fields);
+
+    private static Field Repeated(string name, Func<CodedInputStream, JsonNode> read) =>
+        (json, input) => (json[name] ??= new JsonArray()).AsArray().Add(read(input));
+
+    private static Field Map(string name, Func<ByteString, string> read) =>
+        (json, input) =>
         {
-            field(WireFormat.GetTagFieldNumber(tag), input);
-        }
-    }
+            var (key, value) = ("", ByteString.Empty);
+            var fields = new Dictionary<int, Field>
+            {
+                [1] = (_, entry) => key = entry.ReadString(),
+                [2] = (_, entry) => value = entry.ReadBytes(),
+            };
+            ReadInto(json, input.ReadBytes(), fields);
+            (json[name] ??= new JsonObject())[key] = read(value);
+        };
 }
