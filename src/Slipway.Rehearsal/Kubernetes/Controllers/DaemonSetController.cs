@@ -13,25 +13,10 @@ internal sealed class DaemonSetController(ObjectAccess objects, WorkQueue queue,
 
     public void Observe(StoreEvent change)
     {
-        foreach (var owner in pods.OwnersIn(change, BuiltInResources.DaemonSets))
+        queue.AddAll(this, pods.AffectedBy(change, BuiltInResources.DaemonSets));
+        if (change.StorageKey == BuiltInResources.Nodes.StorageKey && ChangesPlacement(change))
         {
-            queue.Add(this, ObjectKey.Create(owner));
-        }
-
-        if (change.StorageKey == BuiltInResources.DaemonSets.StorageKey && change.Change != StoreChange.Deleted)
-        {
-            queue.Add(this, ObjectKey.Create(change.Object));
-        }
-        else if (change.StorageKey == BuiltInResources.Pods.StorageKey && WorkloadPods.OwnerKey(change.Object, "DaemonSet") is { } owner)
-        {
-            queue.Add(this, owner);
-        }
-        else if (change.StorageKey == BuiltInResources.Nodes.StorageKey && ChangesPlacement(change))
-        {
-            foreach (var item in objects.Store.List(BuiltInResources.DaemonSets).Items)
-            {
-                queue.Add(this, ObjectKey.Create(item));
-            }
+            queue.AddAll(this, objects.Store.List(BuiltInResources.DaemonSets).Items.Select(ObjectKey.Create));
         }
     }
 

@@ -7,22 +7,7 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 /// <summary>Jobs run their pods, which all succeed.</summary>
 internal sealed class JobController(ObjectAccess objects, WorkQueue queue, WorkloadPods pods, TimeProvider time) : IController
 {
-    public void Observe(StoreEvent change)
-    {
-        foreach (var owner in pods.OwnersIn(change, BuiltInResources.Jobs))
-        {
-            queue.Add(this, ObjectKey.Create(owner));
-        }
-
-        if (change.StorageKey == BuiltInResources.Jobs.StorageKey && change.Change != StoreChange.Deleted)
-        {
-            queue.Add(this, ObjectKey.Create(change.Object));
-        }
-        else if (change.StorageKey == BuiltInResources.Pods.StorageKey && WorkloadPods.OwnerKey(change.Object, "Job") is { } owner)
-        {
-            queue.Add(this, owner);
-        }
-    }
+    public void Observe(StoreEvent change) => queue.AddAll(this, pods.AffectedBy(change, BuiltInResources.Jobs));
 
     public void Reconcile(string key)
     {

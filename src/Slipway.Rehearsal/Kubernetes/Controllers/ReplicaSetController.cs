@@ -7,22 +7,7 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 /// <summary>As many pods as asked for.</summary>
 internal sealed class ReplicaSetController(ObjectAccess objects, WorkQueue queue, WorkloadPods pods) : IController
 {
-    public void Observe(StoreEvent change)
-    {
-        foreach (var owner in pods.OwnersIn(change, BuiltInResources.ReplicaSets))
-        {
-            queue.Add(this, ObjectKey.Create(owner));
-        }
-
-        if (change.StorageKey == BuiltInResources.ReplicaSets.StorageKey && change.Change != StoreChange.Deleted)
-        {
-            queue.Add(this, ObjectKey.Create(change.Object));
-        }
-        else if (change.StorageKey == BuiltInResources.Pods.StorageKey && WorkloadPods.OwnerKey(change.Object, "ReplicaSet") is { } owner)
-        {
-            queue.Add(this, owner);
-        }
-    }
+    public void Observe(StoreEvent change) => queue.AddAll(this, pods.AffectedBy(change, BuiltInResources.ReplicaSets));
 
     public void Reconcile(string key)
     {

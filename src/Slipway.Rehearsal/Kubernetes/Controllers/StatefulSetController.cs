@@ -13,22 +13,7 @@ internal sealed class StatefulSetController(ObjectAccess objects, WorkQueue queu
 {
     private const string HashLabel = "controller-revision-hash";
 
-    public void Observe(StoreEvent change)
-    {
-        foreach (var owner in pods.OwnersIn(change, BuiltInResources.StatefulSets))
-        {
-            queue.Add(this, ObjectKey.Create(owner));
-        }
-
-        if (change.StorageKey == BuiltInResources.StatefulSets.StorageKey && change.Change != StoreChange.Deleted)
-        {
-            queue.Add(this, ObjectKey.Create(change.Object));
-        }
-        else if (change.StorageKey == BuiltInResources.Pods.StorageKey && WorkloadPods.OwnerKey(change.Object, "StatefulSet") is { } owner)
-        {
-            queue.Add(this, owner);
-        }
-    }
+    public void Observe(StoreEvent change) => queue.AddAll(this, pods.AffectedBy(change, BuiltInResources.StatefulSets));
 
     public void Reconcile(string key)
     {

@@ -62,6 +62,14 @@ internal sealed class WorkQueue : IDisposable
         }
     }
 
+    public void AddAll(IController controller, IEnumerable<string> keys)
+    {
+        foreach (var key in keys)
+        {
+            Add(controller, key);
+        }
+    }
+
     public void Dispose()
     {
         lock (_gate)

@@ -17,11 +17,22 @@ internal sealed class WorkloadPods(ObjectAccess objects, PodSecurity security, T
 
     public void Delete(StoredObject pod) => objects.Delete(BuiltInResources.Pods, pod);
 
-    /// <summary>Owners whose pods a namespace may refuse no longer, or from now on.</summary>
-    public IEnumerable<StoredObject> OwnersIn(StoreEvent change, ResourceType type) =>
-        change.StorageKey == BuiltInResources.Namespaces.StorageKey
-            ? objects.Store.List(type).Items.Where(owner => owner.Namespace == change.Object.Name)
-            : [];
+    /// <summary>Keys of the workloads of one type that must be reconciled after a change.</summary>
+    public IEnumerable<string> AffectedBy(StoreEvent change, ResourceType type)
+    {
+        if (change.StorageKey == BuiltInResources.Namespaces.StorageKey)
+        {
+            // The namespace may refuse their pods no longer, or from now on.
+            return objects.Store.List(type).Items.Where(owner => owner.Namespace == change.Object.Name).Select(ObjectKey.Create);
+        }
+
+        if (change.StorageKey == type.StorageKey && change.Change != StoreChange.Deleted)
+        {
+            return [ObjectKey.Create(change.Object)];
+        }
+
+        return change.StorageKey == BuiltInResources.Pods.StorageKey && OwnerKey(change.Object, type.Kind) is { } key ? [key] : [];
+    }
 
     /// <param name="node">Bound at once, as pods of a DaemonSet are; empty for the scheduler to decide.</param>
     /// <param name="name">Null for one that nobody has.</param>
