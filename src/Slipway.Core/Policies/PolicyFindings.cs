@@ -16,17 +16,5 @@ internal sealed class PolicyFindings(ManifestId id, ReleaseVersion cilium, IColl
         Add(Severity.Warning, path, message, expected, hint);
 
     private void Add(Severity severity, string path, string message, string? expected, string? hint) =>
-        findings.Add(
-            new Diagnostic
-            {
-                Severity = severity,
-                File = id.ToString(),
-                Line = 0,
-                Column = 0,
-                Path = path,
-                Message = message,
-                Expected = expected,
-                Hint = hint,
-            }
-        );
+        findings.Add(Diagnostic.ForFile(id.ToString(), message, expected, hint) with { Severity = severity, Path = path });
 }

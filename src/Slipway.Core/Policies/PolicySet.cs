@@ -151,14 +151,9 @@ public static class PolicySet
     }
 
     private static Diagnostic Finding(Severity severity, string file, string path, string message, string expected) =>
-        new()
+        Diagnostic.ForFile(file, message, expected) with
         {
             Severity = severity,
-            File = file,
-            Line = 0,
-            Column = 0,
             Path = path,
-            Message = message,
-            Expected = expected,
         };
 }

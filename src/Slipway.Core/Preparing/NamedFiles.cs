@@ -33,14 +33,8 @@ public static class NamedFiles
     }
 
     private static Diagnostic Error(string file, string path, string message, string expected) =>
-        new()
+        Diagnostic.ForFile(file, message, expected) with
         {
-            Severity = Severity.Error,
-            File = file,
-            Line = 0,
-            Column = 0,
             Path = path,
-            Message = message,
-            Expected = expected,
         };
 }

@@ -50,19 +50,7 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
     }
 
     public void Error(YamlNode? at, string path, string message, string? expected = null, string? hint = null) =>
-        findings.Add(
-            new Diagnostic
-            {
-                Severity = Severity.Error,
-                File = file,
-                Line = (int)(at?.Start.Line ?? 0),
-                Column = (int)(at?.Start.Column ?? 0),
-                Path = path,
-                Message = message,
-                Expected = expected,
-                Hint = hint,
-            }
-        );
+        findings.Add(Diagnostic.At(file, at, path, message, expected, hint));
 
     /// <summary>Null, with a finding, unless it is a private key.</summary>
     public Sensitive? Key(SecretField field) => Pem(field, "PRIVATE KEY") is { } key ? new Sensitive(key) : null;

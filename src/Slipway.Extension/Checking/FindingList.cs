@@ -33,19 +33,7 @@ internal sealed class FindingList(string image)
     public string FileIn(string path) => $"{image}/{path}";
 
     private void Add(Severity severity, string path, string message, string? expected, string? hint) =>
-        Add(
-            new Diagnostic
-            {
-                Severity = severity,
-                File = image,
-                Line = 0,
-                Column = 0,
-                Path = Printable(path),
-                Message = message,
-                Expected = expected,
-                Hint = hint,
-            }
-        );
+        Add(Diagnostic.ForFile(image, message, expected, hint) with { Severity = severity, Path = Printable(path) });
 
     private void Add(Diagnostic finding)
     {

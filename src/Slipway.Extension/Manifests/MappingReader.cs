@@ -41,13 +41,9 @@ internal sealed class MappingReader(string file, string path, YamlMappingNode ma
         if (roots.Count > 1)
         {
             findings.Add(
-                new Diagnostic
+                Diagnostic.At(file, roots[1], "", "Talos ignores all documents after the first") with
                 {
                     Severity = Severity.Warning,
-                    File = file,
-                    Line = (int)roots[1].Start.Line,
-                    Column = (int)roots[1].Start.Column,
-                    Message = "Talos ignores all documents after the first",
                 }
             );
         }
@@ -167,17 +163,5 @@ internal sealed class MappingReader(string file, string path, YamlMappingNode ma
     private void Error(string key, YamlNode node, string message) => Add(Severity.Error, key, node, message, null, null);
 
     private void Add(Severity severity, string key, YamlNode node, string message, string? expected, string? hint) =>
-        findings.Add(
-            new Diagnostic
-            {
-                Severity = severity,
-                File = file,
-                Line = (int)node.Start.Line,
-                Column = (int)node.Start.Column,
-                Path = PathOf(key),
-                Message = message,
-                Expected = expected,
-                Hint = hint,
-            }
-        );
+        findings.Add(Diagnostic.At(file, node, PathOf(key), message, expected, hint) with { Severity = severity });
 }

@@ -1,3 +1,5 @@
+using YamlDotNet.RepresentationModel;
+
 namespace Slipway.MachineConfig.Diagnostics;
 
 /// <summary>How much a finding weighs: an error stops what was asked for, a warning is only told.</summary>
@@ -52,6 +54,15 @@ public sealed record Diagnostic
             Message = message,
             Expected = expected,
             Hint = hint,
+        };
+
+    /// <summary>An error at a YAML node; about the whole file when there is no node.</summary>
+    public static Diagnostic At(string file, YamlNode? node, string path, string message, string? expected = null, string? hint = null) =>
+        ForFile(file, message, expected, hint) with
+        {
+            Line = (int)(node?.Start.Line ?? 0),
+            Column = (int)(node?.Start.Column ?? 0),
+            Path = path,
         };
 
     /// <summary><c>file:line:col: error: what; expected …; hint: …</c>, the form that editors jump to.</summary>

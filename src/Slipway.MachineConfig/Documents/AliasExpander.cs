@@ -151,15 +151,6 @@ internal sealed class AliasExpander(string file, ICollection<Diagnostic> finding
     private void Fail(YamlNode node, string what)
     {
         _failed = true;
-        findings.Add(
-            new Diagnostic
-            {
-                Severity = Severity.Error,
-                File = file,
-                Line = (int)node.Start.Line,
-                Column = (int)node.Start.Column,
-                Message = $"{what} cannot stand in a machine config",
-            }
-        );
+        findings.Add(Diagnostic.At(file, node, "", $"{what} cannot stand in a machine config"));
     }
 }

@@ -92,13 +92,5 @@ public static class MachineConfigText
     }
 
     private static Diagnostic Finding(string file, YamlNode node, string message, string? expected = null) =>
-        new()
-        {
-            Severity = Severity.Error,
-            File = file,
-            Line = (int)node.Start.Line,
-            Column = (int)node.Start.Column,
-            Message = message,
-            Expected = expected,
-        };
+        Diagnostic.At(file, node, "", message, expected);
 }

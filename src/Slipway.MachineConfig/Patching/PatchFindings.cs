@@ -31,17 +31,5 @@ internal sealed class PatchFindings(string patch, ICollection<Diagnostic> findin
         Add(Severity.Warning, at, path, message, null, hint);
 
     private void Add(Severity severity, YamlNode? at, string path, string message, string? expected, string? hint) =>
-        findings.Add(
-            new Diagnostic
-            {
-                Severity = severity,
-                File = patch,
-                Line = (int)(at?.Start.Line ?? 0),
-                Column = (int)(at?.Start.Column ?? 0),
-                Path = path,
-                Message = message,
-                Expected = expected,
-                Hint = hint,
-            }
-        );
+        findings.Add(Diagnostic.At(patch, at, path, message, expected, hint) with { Severity = severity });
 }

@@ -154,17 +154,6 @@ public static class TalosconfigText
             mapping.Children.FirstOrDefault(pair => pair.Key is YamlScalarNode scalar && scalar.Value == key).Value;
 
         private void Bad(YamlNode node, string path, string message, string expected) =>
-            findings.Add(
-                new Diagnostic
-                {
-                    Severity = Severity.Error,
-                    File = file,
-                    Line = (int)node.Start.Line,
-                    Column = (int)node.Start.Column,
-                    Path = path,
-                    Message = message,
-                    Expected = expected,
-                }
-            );
+            findings.Add(Diagnostic.At(file, node, path, message, expected));
     }
 }

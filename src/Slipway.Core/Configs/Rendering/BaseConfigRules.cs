@@ -16,7 +16,7 @@ internal static class BaseConfigRules
         var type = config.Text(ConfigDocument.LegacyKind, "machine.type");
         if (type != role && !(role == "controlplane" && type == "init"))
         {
-            yield return Error(
+            yield return Diagnostic.At(
                 file,
                 config.Find(ConfigDocument.LegacyKind, "machine.type"),
                 "machine.type",
@@ -27,7 +27,7 @@ internal static class BaseConfigRules
 
         if (config.Text(ConfigDocument.LegacyKind, "machine.token") is null)
         {
-            yield return Error(
+            yield return Diagnostic.At(
                 file,
                 null,
                 "machine.token",
@@ -57,7 +57,7 @@ internal static class BaseConfigRules
             && !request.Spec.Talos.IsAtLeast(VersionContract.Range.First.Major, VersionContract.Range.First.Minor)
         )
         {
-            yield return Error(
+            yield return Diagnostic.At(
                 file,
                 null,
                 "",
@@ -74,23 +74,11 @@ internal static class BaseConfigRules
     }
 
     private static Diagnostic Foreign(string file, BaseConfig config, string path) =>
-        Error(
+        Diagnostic.At(
             file,
             config.Find(ConfigDocument.LegacyKind, path),
             path,
             "this config was generated from the secrets of another cluster",
             "a config generated from the secrets file in cluster.yaml"
         );
-
-    private static Diagnostic Error(string file, YamlNode? at, string path, string message, string expected) =>
-        new()
-        {
-            Severity = Severity.Error,
-            File = file,
-            Line = (int)(at?.Start.Line ?? 0),
-            Column = (int)(at?.Start.Column ?? 0),
-            Path = path,
-            Message = message,
-            Expected = expected,
-        };
 }
