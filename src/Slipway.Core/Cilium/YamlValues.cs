@@ -143,18 +143,18 @@ internal sealed partial class YamlValues(string file, int lineOffset, ICollectio
             );
         }
 
-        return text switch
+        return YamlScalars.KindOf(text) switch
         {
-            "" or "~" or "null" or "Null" or "NULL" => null,
-            "true" or "True" or "TRUE" => JsonValue.Create(true),
-            "false" or "False" or "FALSE" => JsonValue.Create(false),
+            YamlScalarKind.Null => null,
+            YamlScalarKind.Boolean => JsonValue.Create(bool.Parse(text)),
+            YamlScalarKind.Text => JsonValue.Create(text),
             _ => Number(text) ?? JsonValue.Create(text),
         };
     }
 
     private static JsonValue? Number(string text)
     {
-        if (Integer().IsMatch(text) && long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var integer))
+        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var integer))
         {
             return Json(integer);
         }
@@ -167,19 +167,12 @@ internal sealed partial class YamlValues(string file, int lineOffset, ICollectio
             return Json(hex);
         }
 
-        if (
-            text.StartsWith("0o", StringComparison.Ordinal)
-            && text.Length is > 2 and < 22
-            && text.AsSpan(2).IndexOfAnyExceptInRange('0', '7') < 0
-        )
+        if (text.StartsWith("0o", StringComparison.Ordinal) && text.Length < 22)
         {
             return Json(Convert.ToInt64(text[2..], 8));
         }
 
-        return
-            Float().IsMatch(text)
-            && double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real)
-            && double.IsFinite(real)
+        return double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) && double.IsFinite(real)
             ? JsonNode.Parse(real.ToString("R", CultureInfo.InvariantCulture))!.AsValue()
             : null;
     }
@@ -209,12 +202,6 @@ internal sealed partial class YamlValues(string file, int lineOffset, ICollectio
             YamlSequenceNode => "list",
             _ => "scalar",
         };
-
-    [GeneratedRegex("^[-+]?[0-9]+$", RegexOptions.CultureInvariant)]
-    private static partial Regex Integer();
-
-    [GeneratedRegex(@"^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$", RegexOptions.CultureInvariant)]
-    private static partial Regex Float();
 
     [GeneratedRegex("^(yes|Yes|YES|no|No|NO|on|On|ON|off|Off|OFF)$", RegexOptions.CultureInvariant)]
     private static partial Regex Yaml11Boolean();

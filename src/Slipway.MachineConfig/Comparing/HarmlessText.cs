@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Comparing;
@@ -15,8 +16,8 @@ internal static partial class HarmlessText
     public static bool IsNumberOrBoolean(YamlScalarNode scalar) =>
         Scalars.TypeOf(scalar) switch
         {
-            ScalarType.Boolean => true,
-            ScalarType.Integer or ScalarType.Float => scalar.Value!.Length <= LongestNumber,
+            YamlScalarKind.Boolean => true,
+            YamlScalarKind.Integer or YamlScalarKind.Float => scalar.Value!.Length <= LongestNumber,
             _ => false,
         };
 

@@ -1,5 +1,6 @@
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Schema;
+using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
@@ -124,7 +125,7 @@ internal readonly record struct ShownField(MergeType Type, string Name, bool IsH
                 || HarmlessText.IsPlain(text),
             // Text in the place of a whole map or list.
             MergeForm.Struct or MergeForm.Map or MergeForm.Pem or MergeForm.List or MergeForm.KeyedMerge or MergeForm.KeyedSwap =>
-                text.Length == 0 || Scalars.TypeOf(scalar) == ScalarType.Null,
+                text.Length == 0 || Scalars.TypeOf(scalar) == YamlScalarKind.Null,
             _ => HarmlessText.IsWord(text),
         };
         return harmless || HarmlessText.IsCertificate(text) ? SecretText.Mask(text)

@@ -87,7 +87,7 @@ internal sealed class AliasExpander(string file, ICollection<Diagnostic> finding
             }
 
             // It has several spellings, and would not be found again under the one that is written.
-            if (Scalars.TypeOf(scalar) == ScalarType.Null || !IsPlain(scalar.Tag))
+            if (Scalars.TypeOf(scalar) == YamlScalarKind.Null || !IsPlain(scalar.Tag))
             {
                 Fail(key, IsPlain(scalar.Tag) ? "a key that is null" : "a tag of one's own");
                 return;

@@ -1,3 +1,4 @@
+using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
@@ -26,6 +27,10 @@ internal static class NodeExtensions
         return null;
     }
 
+    /// <summary>The value at a dotted path, or null when a step is not there.</summary>
+    public static YamlNode? FindPath(this YamlNode? root, string path) =>
+        path.Split('.').Aggregate(root, (node, key) => (node as YamlMappingNode)?.Find(key));
+
     /// <summary>Sets the value of a key and keeps its place; null takes the key away.</summary>
     public static void Put(this YamlMappingNode map, string key, YamlNode? value) => map.Put(Key(key), value);
 
@@ -53,7 +58,7 @@ internal static class NodeExtensions
 
     /// <summary>A key, quoted when it would read as something else than text.</summary>
     public static YamlScalarNode Key(string text) =>
-        new(text) { Style = Scalars.Resolve(text) == ScalarType.Text ? ScalarStyle.Plain : ScalarStyle.DoubleQuoted };
+        new(text) { Style = Scalars.Resolve(text) == YamlScalarKind.Text ? ScalarStyle.Plain : ScalarStyle.DoubleQuoted };
 
     public static string? Text(this YamlNode? node) => (node as YamlScalarNode)?.Value;
 
@@ -64,7 +69,7 @@ internal static class NodeExtensions
 
     /// <summary>True when the key is absent or its value is null, which is the same to a Go decoder.</summary>
     public static bool IsNil(this YamlNode? node) =>
-        node is null || (node is YamlScalarNode scalar && Scalars.TypeOf(scalar) == ScalarType.Null);
+        node is null || (node is YamlScalarNode scalar && Scalars.TypeOf(scalar) == YamlScalarKind.Null);
 
     public static string FormName(this YamlNode node) =>
         node switch
@@ -73,9 +78,9 @@ internal static class NodeExtensions
             YamlSequenceNode => "a list",
             YamlScalarNode scalar => Scalars.TypeOf(scalar) switch
             {
-                ScalarType.Null => "null",
-                ScalarType.Boolean => "a boolean",
-                ScalarType.Integer or ScalarType.Float => "a number",
+                YamlScalarKind.Null => "null",
+                YamlScalarKind.Boolean => "a boolean",
+                YamlScalarKind.Integer or YamlScalarKind.Float => "a number",
                 _ => "text",
             },
             _ => "something else",

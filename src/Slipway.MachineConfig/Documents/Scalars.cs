@@ -1,19 +1,11 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Slipway.MachineConfig.Patching;
+using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Documents;
-
-internal enum ScalarType
-{
-    Null,
-    Boolean,
-    Integer,
-    Float,
-    Text,
-}
 
 /// <summary>
 /// What a scalar is to Talos, which decodes with go-yaml: the YAML 1.2 core schema plus octal with a bare leading zero,
@@ -21,38 +13,39 @@ internal enum ScalarType
 /// </summary>
 internal static partial class Scalars
 {
-    public static ScalarType TypeOf(YamlScalarNode scalar)
+    public static YamlScalarKind TypeOf(YamlScalarNode scalar)
     {
         var tag = scalar.Tag.IsEmpty || scalar.Tag.IsNonSpecific ? "" : scalar.Tag.Value;
         return tag switch
         {
-            "tag:yaml.org,2002:str" or "tag:yaml.org,2002:binary" => ScalarType.Text,
-            "tag:yaml.org,2002:null" => ScalarType.Null,
-            "tag:yaml.org,2002:bool" => ScalarType.Boolean,
-            "tag:yaml.org,2002:int" => ScalarType.Integer,
-            "tag:yaml.org,2002:float" => ScalarType.Float,
-            _ => scalar.Style is ScalarStyle.Plain or ScalarStyle.Any ? Resolve(scalar.Value ?? "") : ScalarType.Text,
+            "tag:yaml.org,2002:str" or "tag:yaml.org,2002:binary" => YamlScalarKind.Text,
+            "tag:yaml.org,2002:null" => YamlScalarKind.Null,
+            "tag:yaml.org,2002:bool" => YamlScalarKind.Boolean,
+            "tag:yaml.org,2002:int" => YamlScalarKind.Integer,
+            "tag:yaml.org,2002:float" => YamlScalarKind.Float,
+            _ => scalar.Style is ScalarStyle.Plain or ScalarStyle.Any ? Resolve(scalar.Value ?? "") : YamlScalarKind.Text,
         };
     }
 
     /// <summary>The type of an unquoted scalar.</summary>
-    public static ScalarType Resolve(string text) =>
+    public static YamlScalarKind Resolve(string text) =>
         text switch
         {
-            "" or "~" or "null" or "Null" or "NULL" => ScalarType.Null,
-            "true" or "True" or "TRUE" or "false" or "False" or "FALSE" => ScalarType.Boolean,
-            _ when text[0] is not ((>= '0' and <= '9') or '+' or '-' or '.') => ScalarType.Text,
+            "" or "~" or "null" or "Null" or "NULL" => YamlScalarKind.Null,
+            "true" or "True" or "TRUE" or "false" or "False" or "FALSE" => YamlScalarKind.Boolean,
+            _ when text[0] is not ((>= '0' and <= '9') or '+' or '-' or '.') => YamlScalarKind.Text,
             // Addresses and networks, of which a config may have thousands.
-            _ when text.AsSpan().ContainsAny('/', ':') => ScalarType.Text,
-            _ when IntegerPattern().IsMatch(text) => ScalarType.Integer,
-            _ when FloatPattern().IsMatch(text) => ScalarType.Float,
-            _ => ScalarType.Text,
+            _ when text.AsSpan().ContainsAny('/', ':') => YamlScalarKind.Text,
+            _ when IntegerPattern().IsMatch(text) => YamlScalarKind.Integer,
+            _ when FloatPattern().IsMatch(text) => YamlScalarKind.Float,
+            _ => YamlScalarKind.Text,
         };
 
     /// <summary>
     /// True for what go-yaml takes for a field of booleans: there the words of YAML 1.1 are booleans too, in quotes or not.
     /// </summary>
-    public static bool IsBoolean(YamlScalarNode scalar) => TypeOf(scalar) == ScalarType.Boolean || ParseBoolean(scalar.Value) is not null;
+    public static bool IsBoolean(YamlScalarNode scalar) =>
+        TypeOf(scalar) == YamlScalarKind.Boolean || ParseBoolean(scalar.Value) is not null;
 
     /// <summary>The boolean that a word of YAML 1.1 stands for; null for other text.</summary>
     public static bool? ParseBoolean(string? text) =>
@@ -69,7 +62,7 @@ internal static partial class Scalars
 
     /// <summary>The number that an unquoted scalar is; null when it is none, or larger than a decimal.</summary>
     public static decimal? Number(YamlScalarNode scalar) =>
-        TypeOf(scalar) is ScalarType.Integer or ScalarType.Float
+        TypeOf(scalar) is YamlScalarKind.Integer or YamlScalarKind.Float
         && decimal.TryParse(NodeComparer.Canonical(scalar).Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
             ? number
             : null;

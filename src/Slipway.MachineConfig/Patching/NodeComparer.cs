@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Patching;
@@ -20,17 +21,17 @@ internal static class NodeComparer
         };
 
     /// <summary>Type and value of a scalar: <c>0x10</c> and <c>16</c> are one, <c>"16"</c> is another.</summary>
-    public static (ScalarType Type, string Text) Canonical(YamlScalarNode scalar)
+    public static (YamlScalarKind Type, string Text) Canonical(YamlScalarNode scalar)
     {
         var (type, text) = (Scalars.TypeOf(scalar), scalar.Value ?? "");
         return type switch
         {
-            ScalarType.Null => (type, ""),
-            ScalarType.Boolean => (type, text.ToLowerInvariant()),
-            ScalarType.Integer => (type, Integer(text)),
-            ScalarType.Float
+            YamlScalarKind.Null => (type, ""),
+            YamlScalarKind.Boolean => (type, text.ToLowerInvariant()),
+            YamlScalarKind.Integer => (type, Integer(text)),
+            YamlScalarKind.Float
                 when double.TryParse(text.Replace("_", "", StringComparison.Ordinal), CultureInfo.InvariantCulture, out var number) => (
-                ScalarType.Float,
+                YamlScalarKind.Float,
                 number.ToString("R", CultureInfo.InvariantCulture)
             ),
             _ => (type, text),

@@ -2,6 +2,7 @@ using System.Globalization;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Schema;
 using Slipway.MachineConfig.Validation;
+using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
@@ -85,15 +86,15 @@ internal static class PatchDecoding
     private static YamlScalarNode Scalar(MergeType type, YamlScalarNode scalar, bool inMap) =>
         (type.Format, Scalars.TypeOf(scalar)) switch
         {
-            (ScalarFormat.Text, ScalarType.Null) when inMap && !type.Pointer => Quoted(""),
-            (ScalarFormat.Text, ScalarType.Boolean or ScalarType.Integer or ScalarType.Float) => Quoted(scalar.Value ?? ""),
-            (ScalarFormat.Boolean, ScalarType.Text) when Scalars.ParseBoolean(scalar.Value) is { } word => new YamlScalarNode(
+            (ScalarFormat.Text, YamlScalarKind.Null) when inMap && !type.Pointer => Quoted(""),
+            (ScalarFormat.Text, YamlScalarKind.Boolean or YamlScalarKind.Integer or YamlScalarKind.Float) => Quoted(scalar.Value ?? ""),
+            (ScalarFormat.Boolean, YamlScalarKind.Text) when Scalars.ParseBoolean(scalar.Value) is { } word => new YamlScalarNode(
                 word ? "true" : "false"
             )
             {
                 Style = ScalarStyle.Plain,
             },
-            (ScalarFormat.Integer, ScalarType.Float) when Scalars.Number(scalar) is { } number => new YamlScalarNode(
+            (ScalarFormat.Integer, YamlScalarKind.Float) when Scalars.Number(scalar) is { } number => new YamlScalarNode(
                 decimal.Truncate(number).ToString("0", CultureInfo.InvariantCulture)
             )
             {

@@ -1,5 +1,6 @@
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Schema;
+using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
@@ -116,8 +117,8 @@ internal sealed partial class StrategicMerge
             case (YamlScalarNode leftScalar, YamlScalarNode rightScalar) when Scalars.TypeOf(leftScalar) == Scalars.TypeOf(rightScalar):
                 var zero = Scalars.TypeOf(rightScalar) switch
                 {
-                    ScalarType.Text => rightScalar.Value!.Length == 0,
-                    ScalarType.Integer or ScalarType.Float => Scalars.IsZeroNumber(rightScalar.Value!),
+                    YamlScalarKind.Text => rightScalar.Value!.Length == 0,
+                    YamlScalarKind.Integer or YamlScalarKind.Float => Scalars.IsZeroNumber(rightScalar.Value!),
                     _ => false,
                 };
                 return zero ? left : right;

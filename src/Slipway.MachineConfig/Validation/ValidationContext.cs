@@ -41,16 +41,7 @@ internal sealed class ValidationContext(
     public bool IsControlPlane => MachineType is "controlplane" or "init";
 
     /// <summary>A value of the v1alpha1 document by its dotted path.</summary>
-    public YamlNode? Find(string path)
-    {
-        YamlNode? node = Legacy;
-        foreach (var step in path.Split('.'))
-        {
-            node = (node as YamlMappingNode)?.Find(step);
-        }
-
-        return node;
-    }
+    public YamlNode? Find(string path) => Legacy.FindPath(path);
 
     /// <summary>The key of the v1alpha1 document at a dotted path; null when it is not there.</summary>
     public YamlNode? KeyOf(string path)
@@ -78,12 +69,7 @@ internal sealed class ValidationContext(
     /// <summary>The value at a dotted path of the last document of a kind; null when it is not there or is null.</summary>
     public YamlNode? Find(string kind, string field)
     {
-        YamlNode? node = Documents.LastOrDefault(document => document.Kind == kind)?.Root;
-        foreach (var step in field.Split('.'))
-        {
-            node = (node as YamlMappingNode)?.Find(step);
-        }
-
+        var node = Documents.LastOrDefault(document => document.Kind == kind)?.Root.FindPath(field);
         return node.IsNil() ? null : node;
     }
 

@@ -1,6 +1,6 @@
 namespace Slipway.MachineConfig.Yaml;
 
-/// <summary>What an unquoted scalar means in YAML 1.2's core schema (section 10.3.2); a quoted one is always text.</summary>
+/// <summary>The type of an unquoted scalar, as YAML 1.2's core schema names them (section 10.3.2); a quoted one is always text.</summary>
 internal enum YamlScalarKind
 {
     Text,

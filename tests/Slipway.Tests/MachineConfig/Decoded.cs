@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Patching;
+using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Tests.MachineConfig;
@@ -33,7 +34,7 @@ internal static class Decoded
         {
             YamlMappingNode map => Map(map),
             YamlSequenceNode { Children.Count: > 0 } list => new JsonArray([.. list.Children.Select(Node)]),
-            YamlScalarNode scalar when NodeComparer.Canonical(scalar) is (not ScalarType.Null, { Length: > 0 } text) canonical =>
+            YamlScalarNode scalar when NodeComparer.Canonical(scalar) is (not YamlScalarKind.Null, { Length: > 0 } text) canonical =>
                 $"{canonical.Type}:{text}",
             _ => null,
         };

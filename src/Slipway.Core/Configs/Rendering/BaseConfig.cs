@@ -24,12 +24,7 @@ internal sealed class BaseConfig(ReleaseVersion talos, IReadOnlyList<ConfigDocum
     /// <summary>The node under a dotted path of the first document of a kind; null when it is not there or is null.</summary>
     public YamlNode? Find(string kind, string path)
     {
-        YamlNode? node = documents.FirstOrDefault(document => document.Kind == kind)?.Root;
-        foreach (var key in path.Split('.'))
-        {
-            node = (node as YamlMappingNode)?.Find(key);
-        }
-
+        var node = documents.FirstOrDefault(document => document.Kind == kind)?.Root.FindPath(path);
         return node.IsNil() ? null : node;
     }
 
