@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
-using Slipway.Agent.Configuration;
 using Slipway.Xdp;
 using Slipway.Xdp.Maps;
 using Slipway.Xdp.Reference;

@@ -1,4 +1,5 @@
 using Slipway.Agent.Configuration;
+using Slipway.Xdp;
 using Slipway.Xdp.Maps;
 
 namespace Slipway.Agent.Filtering;

@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Slipway.Agent.Configuration;
 using Slipway.Agent.Files;
+using Slipway.Xdp;
 
 namespace Slipway.Agent.Stake;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Numerics;
 using Slipway.Xdp;
 using Slipway.Xdp.Reference;
 using Slipway.Xdp.Status;
@@ -42,20 +41,8 @@ internal static class AgentTablesReader
         };
     }
 
-    /// <summary>Solana encodes its 32-byte keys in base58.</summary>
-    private static byte[] PublicKey(string text)
-    {
-        const string alphabet = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
-        var value = text.Aggregate(BigInteger.Zero, (sum, letter) =>
-            alphabet.IndexOf(letter, StringComparison.Ordinal) is >= 0 and var digit
-                ? (sum * 58) + digit
-                : throw new FormatException($"'{text}' is not a key")
-        );
-        var bytes = value.ToByteArray(isUnsigned: true, isBigEndian: true);
-        return text.Length <= 44 && bytes.Length <= 32
-            ? [.. new byte[32 - bytes.Length], .. bytes]
-            : throw new FormatException($"'{text}' is not a key");
-    }
+    private static byte[] PublicKey(string text) =>
+        Base58.TryDecode32(text, out var key) ? key : throw new FormatException($"'{text}' is not a key");
 
     private static Dictionary<ushort, PortRole> Roles(AgentTables tables, string protocol)
     {

@@ -16,6 +16,18 @@ internal static class Cidrs
         return IPNetwork.TryParse(text, out network);
     }
 
+    /// <summary>Skips texts that are no range.</summary>
+    public static IEnumerable<IPNetwork> ParseAll(IEnumerable<string> ranges)
+    {
+        foreach (var range in ranges)
+        {
+            if (TryParse(range, out var network))
+            {
+                yield return network;
+            }
+        }
+    }
+
     /// <summary>The one way to write a range that can be written in many; what is none stays as it is.</summary>
     public static string Canonical(string range) => TryParse(range.Trim(), out var network) ? network.ToString() : range;
 

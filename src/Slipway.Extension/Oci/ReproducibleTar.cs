@@ -1,4 +1,5 @@
 using System.Formats.Tar;
+using Slipway.Extension.Checking;
 
 namespace Slipway.Extension.Oci;
 
@@ -15,7 +16,7 @@ internal static class ReproducibleTar
         var all = files.ToList();
         using var writer = new TarWriter(target, TarEntryFormat.Ustar, leaveOpen: true);
         foreach (
-            var folder in all.SelectMany(file => FoldersAbove(file.Path))
+            var folder in all.SelectMany(file => TarNames.Above(file.Path))
                 .Concat(all.Where(file => file.IsFolder).Select(file => file.Path))
                 .Distinct()
                 .Order(StringComparer.Ordinal)
@@ -39,13 +40,5 @@ internal static class ReproducibleTar
         entry.ModificationTime = DateTimeOffset.UnixEpoch;
         (entry.Uid, entry.Gid, entry.UserName, entry.GroupName) = (0, 0, "", "");
         return entry;
-    }
-
-    private static IEnumerable<string> FoldersAbove(string path)
-    {
-        for (var slash = path.IndexOf('/', StringComparison.Ordinal); slash > 0; slash = path.IndexOf('/', slash + 1))
-        {
-            yield return path[..slash];
-        }
     }
 }

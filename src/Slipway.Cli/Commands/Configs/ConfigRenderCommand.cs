@@ -68,7 +68,10 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
             AccessFile.RequireSecrets(session);
         }
 
-        var configs = Chosen(session.Spec, context.Get(_nodes) ?? []).Select(node => Render(session, node, reveal)).ToList();
+        var configs = ChosenNodes
+            .Select(session.Spec, session.Spec.Nodes, context.Get(_nodes) ?? [])
+            .Select(node => Render(session, node, reveal))
+            .ToList();
         if (context.Get(_folder) is { } folder)
         {
             Write(context, context.FullPath(folder), configs, reveal);
@@ -79,19 +82,6 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
         }
 
         return ExitCodes.Ok;
-    }
-
-    internal static IEnumerable<NodeSpec> Chosen(ClusterSpec spec, string[] names)
-    {
-        var unknown = names.FirstOrDefault(name => spec.Nodes.All(node => node.Name != name));
-        return unknown is null
-            ? spec.Nodes.Where(node => names.Length == 0 || names.Contains(node.Name))
-            : throw TextFiles.Bad(
-                "--node",
-                $"the spec has no node '{unknown}'",
-                $"one of {string.Join(", ", spec.Nodes.Select(node => node.Name).Take(20))}",
-                null
-            );
     }
 
     private static RenderedConfig Render(ClusterSession session, NodeSpec node, bool reveal)

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Slipway.Cli.Commands.Configs;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
@@ -38,7 +37,7 @@ internal sealed class SchematicCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var spec = WithBaseInstallers(context, await LoadedSpec.LoadAsync(context, cancellationToken));
-        var images = ConfigRenderCommand.Chosen(spec, context.Get(_nodes) ?? []).Select(node => SelectInstaller(spec, node)).ToList();
+        var images = ChosenNodes.Select(spec, spec.Nodes, context.Get(_nodes) ?? []).Select(node => SelectInstaller(spec, node)).ToList();
         if (context.Settings.Format == OutputFormat.Table)
         {
             context.Output.Text(string.Join("---\n", images.GroupBy(image => (image.Image, image.Schematic)).Select(Text)));

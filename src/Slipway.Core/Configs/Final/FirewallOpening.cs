@@ -1,4 +1,3 @@
-using System.Net;
 using Slipway.Core.Policies;
 using Slipway.MachineConfig.Validation;
 using Slipway.MachineConfig.Validation.Kinds;
@@ -34,16 +33,5 @@ internal sealed record FirewallOpening(
 
     /// <summary>The host firewall of the spec names each node: 500 nodes would be compared with 500 subnets, on each of them.</summary>
     private static bool Contains(IReadOnlySet<string> subnets, string range) =>
-        subnets.Contains(range) || (Cidrs.TryParse(range, out var inner) && Cidrs.Cover([.. Parse(subnets)], inner));
-
-    private static IEnumerable<IPNetwork> Parse(IEnumerable<string> subnets)
-    {
-        foreach (var subnet in subnets)
-        {
-            if (Cidrs.TryParse(subnet, out var range))
-            {
-                yield return range;
-            }
-        }
-    }
+        subnets.Contains(range) || (Cidrs.TryParse(range, out var inner) && Cidrs.Cover([.. Cidrs.ParseAll(subnets)], inner));
 }

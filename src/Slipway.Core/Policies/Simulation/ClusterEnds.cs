@@ -66,30 +66,24 @@ public static class ClusterEnds
     /// <summary>One address of each network of operators; none when the spec has no such networks.</summary>
     public static IReadOnlyList<NetworkEnd> Operators(ClusterSpec spec) =>
         [
-            .. Networks(spec.Network.OperatorCidrs)
+            .. Cidrs
+                .ParseAll(spec.Network.OperatorCidrs)
                 .Select(range => NetworkEnd.Outside(range.BaseAddress) with { Name = $"operators {range}" }),
         ];
 
     /// <summary>One address of each denied network.</summary>
     public static IReadOnlyList<NetworkEnd> Denied(ClusterSpec spec) =>
-        [.. Networks(spec.Policies.DenyCidrs).Select(range => NetworkEnd.Outside(range.BaseAddress) with { Name = $"denied {range}" })];
+        [
+            .. Cidrs
+                .ParseAll(spec.Policies.DenyCidrs)
+                .Select(range => NetworkEnd.Outside(range.BaseAddress) with { Name = $"denied {range}" }),
+        ];
 
     /// <summary>An address that the spec does not know.</summary>
     public static NetworkEnd Stranger(ClusterSpec spec)
     {
-        var known = Networks([.. spec.Network.OperatorCidrs, .. spec.Policies.DenyCidrs, .. spec.Policies.JupiterClients]).ToList();
+        var known = Cidrs.ParseAll([.. spec.Network.OperatorCidrs, .. spec.Policies.DenyCidrs, .. spec.Policies.JupiterClients]).ToList();
         var address = s_strangers.Select(IPAddress.Parse).FirstOrDefault(address => !known.Exists(range => range.Contains(address)));
         return NetworkEnd.Outside(address ?? IPAddress.Parse(s_strangers[0])) with { Name = "strangers" };
-    }
-
-    private static IEnumerable<IPNetwork> Networks(IEnumerable<string> ranges)
-    {
-        foreach (var range in ranges)
-        {
-            if (Cidrs.TryParse(range, out var network))
-            {
-                yield return network;
-            }
-        }
     }
 }

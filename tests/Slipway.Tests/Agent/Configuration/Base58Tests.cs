@@ -1,6 +1,6 @@
 using System.Numerics;
 using CsCheck;
-using Slipway.Agent.Configuration;
+using Slipway.Xdp;
 
 namespace Slipway.Tests.Agent.Configuration;
 

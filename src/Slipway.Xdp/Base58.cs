@@ -1,7 +1,7 @@
-namespace Slipway.Agent.Configuration;
+namespace Slipway.Xdp;
 
 /// <summary>Solana's public keys as text: 32 bytes in Bitcoin's base58 alphabet.</summary>
-internal static class Base58
+public static class Base58
 {
     private const string Alphabet = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
     private const int KeyLength = 32;
