@@ -3,7 +3,6 @@ using Slipway.Core.Configs.Generation;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
-using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
