@@ -57,27 +57,29 @@ public sealed class ServicesApi(TalosConnection connection)
         int? lastLines,
         bool follow,
         CancellationToken cancellationToken
-    ) =>
-        Messages.PiecesAsync(
-            () =>
-                _machine.Logs(
-                    new Wire.Machine.LogsRequest
-                    {
-                        Namespace = "system",
-                        Id = service,
-                        Driver = Wire.Common.ContainerDriver.Containerd,
-                        TailLines = lastLines ?? AllLines,
-                        Follow = follow,
-                    },
-                    cancellationToken: cancellationToken
-                ),
-            cancellationToken
-        );
+    ) => StreamLogAsync("system", Wire.Common.ContainerDriver.Containerd, service, lastLines, follow, cancellationToken);
 
     /// <summary>Streams the log of a Kubernetes container, by its id in the node's container list.</summary>
     /// <inheritdoc cref="LogsAsync"/>
     public IAsyncEnumerable<ReadOnlyMemory<byte>> ContainerLogsAsync(
         string container,
+        int? lastLines,
+        bool follow,
+        CancellationToken cancellationToken
+    ) => StreamLogAsync("k8s.io", Wire.Common.ContainerDriver.Cri, container, lastLines, follow, cancellationToken);
+
+    /// <summary>Streams the kernel log since boot.</summary>
+    /// <param name="onlyNew">Leaves out what was logged before the call.</param>
+    public IAsyncEnumerable<ReadOnlyMemory<byte>> DmesgAsync(bool follow, bool onlyNew, CancellationToken cancellationToken) =>
+        Messages.PiecesAsync(
+            () => _machine.Dmesg(new Wire.Machine.DmesgRequest { Follow = follow, Tail = onlyNew }, cancellationToken: cancellationToken),
+            cancellationToken
+        );
+
+    private IAsyncEnumerable<ReadOnlyMemory<byte>> StreamLogAsync(
+        string ns,
+        Wire.Common.ContainerDriver driver,
+        string id,
         int? lastLines,
         bool follow,
         CancellationToken cancellationToken
@@ -87,22 +89,14 @@ public sealed class ServicesApi(TalosConnection connection)
                 _machine.Logs(
                     new Wire.Machine.LogsRequest
                     {
-                        Namespace = "k8s.io",
-                        Id = container,
-                        Driver = Wire.Common.ContainerDriver.Cri,
+                        Namespace = ns,
+                        Id = id,
+                        Driver = driver,
                         TailLines = lastLines ?? AllLines,
                         Follow = follow,
                     },
                     cancellationToken: cancellationToken
                 ),
-            cancellationToken
-        );
-
-    /// <summary>Streams the kernel log since boot.</summary>
-    /// <param name="onlyNew">Leaves out what was logged before the call.</param>
-    public IAsyncEnumerable<ReadOnlyMemory<byte>> DmesgAsync(bool follow, bool onlyNew, CancellationToken cancellationToken) =>
-        Messages.PiecesAsync(
-            () => _machine.Dmesg(new Wire.Machine.DmesgRequest { Follow = follow, Tail = onlyNew }, cancellationToken: cancellationToken),
             cancellationToken
         );
 }
