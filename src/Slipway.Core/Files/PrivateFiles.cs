@@ -25,7 +25,18 @@ public static class PrivateFiles
     public static void Write(string path, string content)
     {
         EnsureFolder(FolderOf(path));
-        Guard(path, () => File.Move(WriteBeside(path, content), path, overwrite: true));
+        Guard(path, () =>
+        {
+            var draft = WriteBeside(path, content);
+            try
+            {
+                File.Move(draft, path, overwrite: true);
+            }
+            finally
+            {
+                File.Delete(draft);
+            }
+        });
     }
 
     /// <summary>
