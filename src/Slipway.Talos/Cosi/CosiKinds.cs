@@ -29,6 +29,8 @@ public static class CosiKinds
     /// <summary>Since 1.11, and only where a unified kernel image was booted.</summary>
     public static CosiKind BootedEntry { get; } = new("runtime", "BootedEntries.talos.dev", "bootedentry");
 
+    public static CosiKind KernelParamStatus { get; } = new("runtime", "KernelParamStatuses.runtime.talos.dev");
+
     public static CosiKind Service { get; } = new("runtime", "Services.v1alpha1.talos.dev");
 
     public static CosiKind CpuStatistics { get; } = new("perf", "CPUStats.perf.talos.dev", "latest");
