@@ -28,7 +28,7 @@ internal static class PemIdentity
             : string.Concat(pem[found.Base64Data].Where(letter => !char.IsWhiteSpace(letter)));
     }
 
-    /// <summary>Reads only modulus and exponent (RFC 8017, A.1.2). Importing the private key would test its primes, which is slow.</summary>
+    /// <summary>Reads only modulus and exponent (RFC 8017, A.1.2). Importing a private key runs a slow test of its primes.</summary>
     private static string? RsaPublicKey(byte[] privateKey)
     {
         try
