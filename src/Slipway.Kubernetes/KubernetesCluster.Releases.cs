@@ -16,6 +16,7 @@ internal sealed partial class KubernetesCluster
             return null;
         }
 
+        // A Secret that is deleted right now is an error, not "no release": older revisions may still be there.
         var path = $"{SecretsPath(ns)}/{Uri.EscapeDataString(newest.Secret.Name)}";
         var answer = await api.GetAsync(path, KubernetesDeadlines.Read, cancellationToken);
         return Read(answer, $"reading {newest.Secret}", secret => ReleaseRecord.Decode(name, newest, secret));

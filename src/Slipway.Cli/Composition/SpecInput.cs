@@ -31,7 +31,7 @@ internal sealed record SpecInput
     /// <summary>Changes the spec before it is used.</summary>
     public Func<ClusterSpec, ClusterSpec> Place { get; init; } = spec => spec;
 
-    /// <summary>True to only check the spec; works without its secrets file.</summary>
+    /// <summary>True when no config is sent and no secrets are saved. A missing secrets file is replaced by throw-away keys.</summary>
     public bool IsCheck { get; init; }
 
     /// <summary>Reads the spec that -f names.</summary>

@@ -1,5 +1,6 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
 namespace Slipway.Core.Refusals;
@@ -28,7 +29,7 @@ internal static class PemIdentity
             : string.Concat(pem[found.Base64Data].Where(letter => !char.IsWhiteSpace(letter)));
     }
 
-    /// <summary>Reads only modulus and exponent (RFC 8017, A.1.2). Importing a private key runs a slow test of its primes.</summary>
+    /// <summary>Reads only modulus and exponent (RFC 8017, A.1.2). Importing the key would run a slow primality test.</summary>
     private static string? RsaPublicKey(byte[] privateKey)
     {
         try
@@ -42,7 +43,9 @@ internal static class PemIdentity
                 writer.WriteInteger(fields.ReadInteger());
             }
 
-            return PublicKey(PemEncoding.WriteString("RSA PUBLIC KEY", writer.Encode()));
+            // rsaEncryption, whose parameters are NULL (RFC 8017, A.1).
+            var key = new PublicKey(new Oid("1.2.840.113549.1.1.1"), new AsnEncodedData([0x05, 0x00]), new AsnEncodedData(writer.Encode()));
+            return Convert.ToBase64String(key.ExportSubjectPublicKeyInfo());
         }
         catch (AsnContentException)
         {

@@ -97,6 +97,12 @@ public sealed partial class HelmCli
 
     public async Task CheckChartAsync(ChartSource chart, string version, CancellationToken cancellationToken)
     {
+        // It is part of the program, and gets whichever version is asked for.
+        if (chart.Kind == ChartSourceKind.StandIn)
+        {
+            return;
+        }
+
         var shown = Succeeded(
             await Helm.RunAsync(
                 ["show", "chart", .. await ChartAsync(chart, version, cancellationToken)],

@@ -51,6 +51,9 @@ internal sealed class BcServer(BcTlsCrypto crypto, BcTlsServerOptions options) :
         Protocol = m_context.SecurityParameters.ApplicationProtocol?.GetUtf8Decoding();
     }
 
+    // In the order of Go's TLS, which Talos uses. BouncyCastle's own choice costs a second round trip and a slower curve.
+    public override int[] GetSupportedGroups() => [NamedGroup.x25519, NamedGroup.secp256r1, NamedGroup.secp384r1];
+
     // In TLS 1.2 the suite names the kind of certificate, and both ECDSA and Ed25519 go by ECDSA (RFC 8422).
     protected override int[] GetSupportedCipherSuites() =>
         TlsUtilities.GetSupportedCipherSuites(
