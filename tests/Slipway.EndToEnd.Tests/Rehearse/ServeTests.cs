@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using Slipway.EndToEnd.Tests.Kills;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 
@@ -61,6 +62,49 @@ public sealed class ServeTests(StandingCluster cluster)
         Assert.All((await log).Split('\n', StringSplitOptions.RemoveEmptyEntries), line =>
             Assert.StartsWith("{", line, StringComparison.Ordinal)
         );
+    }
+
+    [Fact]
+    public async Task Changes_behind_its_back_show_in_the_metrics_and_it_needs_no_helm()
+    {
+        await using var lab = await Lab.StartAsync(1, 1, Cancel);
+        Assert.Equal(0, (await lab.UpAsync()).ExitCode);
+        File.Copy(Path.Combine(lab.Folder, "cluster.yaml"), Path.Combine(lab.Folder, "watched.yaml"));
+        var listen = $"127.0.0.1:{FreePort()}";
+        using var http = new HttpClient { BaseAddress = new Uri($"http://{listen}") };
+        var start = new SlipwayProcess.Start
+        {
+            Folder = lab.Folder,
+            Variables = new Dictionary<string, string> { ["SLIPWAY_HELM"] = "/nowhere" },
+        };
+        using var daemon = SlipwayProcess.Launch(start, "serve", "-f", "watched.yaml", "--interval", "3s", "--listen", listen);
+        var log = daemon.StandardOutput.ReadToEndAsync(Cancel);
+        try
+        {
+            await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
+
+            // A colleague with another spec changes a worker's config and a value of the chart.
+            const string Chart = "  chart: {standIn: true}";
+            await File.WriteAllTextAsync(Path.Combine(lab.Folder, "label.yaml"), "machine: {nodeLabels: {rack: r7}}\n", Cancel);
+            await lab.ChangeSpecAsync(
+                spec =>
+                    spec.Replace(Chart, Chart + "\n  values: {debug: {enabled: true}}", StringComparison.Ordinal)
+                    + "patches: {worker: [label.yaml]}\n",
+                Cancel
+            );
+            var up = await lab.UpAsync();
+            Assert.True(up.ExitCode == 0, up.Error);
+
+            await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 2", StringComparison.Ordinal));
+        }
+        finally
+        {
+            // SIGTERM lets it write the rest of its log.
+            using var stop = Process.Start("kill", $"{daemon.Id}");
+        }
+
+        Assert.Contains("nodeLabels", await log, StringComparison.Ordinal);
+        Assert.Contains("debug", await log, StringComparison.Ordinal);
     }
 
     private static async Task UntilAsync(HttpClient http, string path, Func<string, bool> holds)
