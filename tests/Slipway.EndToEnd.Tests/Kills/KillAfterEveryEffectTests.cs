@@ -19,6 +19,12 @@ public sealed class KillAfterEveryEffectTests
 
     private const int Workers = 2;
 
+    /// <summary>
+    /// The first effect saves new secrets, and the second sends them to a machine. Runs that die later are given their secrets, because an
+    /// RSA key costs as much as the rest of a run. They have one effect less.
+    /// </summary>
+    private const int EffectsWithNewSecrets = 2;
+
     [Fact]
     public async Task Killed_at_every_single_effect_in_turn_the_next_run_converges()
     {
@@ -49,6 +55,7 @@ public sealed class KillAfterEveryEffectTests
     private static async Task<int> CountEffectsAsync(CancellationToken cancellationToken)
     {
         await using var lab = await StartAsync(cancellationToken);
+        lab.ForgetSecrets();
         var run = await lab.UpAsync();
         Assert.True(run.ExitCode == 0, run.Error);
         var record = JournalReader.Last(new StateFolder(Path.Combine(lab.Folder, ".slipway", "rehearsal")))!;
@@ -62,7 +69,6 @@ public sealed class KillAfterEveryEffectTests
     private static async Task<Lab> StartAsync(CancellationToken cancellationToken)
     {
         var lab = await Lab.StartAsync(ControlPlanes, Workers, cancellationToken);
-        lab.ForgetSecrets();
         await File.WriteAllBytesAsync(
             Path.Combine(lab.Folder, "installer.tar"),
             DockerArchive.Create(DockerArchive.Installer("v1.13.9")),
@@ -84,7 +90,13 @@ public sealed class KillAfterEveryEffectTests
     private static async Task<string?> DieAndGoOnAsync(CrashPoint death, CancellationToken cancellationToken)
     {
         await using var lab = await StartAsync(cancellationToken);
-        var killed = await lab.UpAsync(death);
+        var makesSecrets = death.Effect <= EffectsWithNewSecrets;
+        if (makesSecrets)
+        {
+            lab.ForgetSecrets();
+        }
+
+        var killed = await lab.UpAsync(makesSecrets ? death : death with { Effect = death.Effect - 1 });
         if (killed.ExitCode != Killed)
         {
             return $"the first run ended with {killed.ExitCode} instead of being killed\n{killed.Error}";

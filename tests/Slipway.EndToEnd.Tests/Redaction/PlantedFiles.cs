@@ -52,8 +52,7 @@ internal static partial class PlantedFiles
                 + "patches: {all: [all.yaml], controlPlane: [manifests.yaml]}\n",
             cancellationToken
         );
-        var start = new SlipwayProcess.Start { Folder = lab.Folder };
-        var config = await SlipwayProcess.RunAsync(start, "config", "render", "--node", "cp1", "--show-secrets");
+        var config = await lab.SlipwayAsync("config", "render", "--node", "cp1", "--show-secrets");
         Assert.True(config.ExitCode == 0, config.Error);
         var planted = PlantedPatch.For(config.Out);
         var names = planted.Select((_, index) => $"generated-{index}.yaml").ToList();

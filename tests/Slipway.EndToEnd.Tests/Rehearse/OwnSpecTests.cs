@@ -71,12 +71,5 @@ public sealed class OwnSpecTests : IDisposable
         File.WriteAllTextAsync(Path.Combine(_folder.FullName, name), text, TestContext.Current.CancellationToken);
 
     private Task<SlipwayProcess> RehearseAsync() =>
-        SlipwayProcess.RunAsync(
-            new SlipwayProcess.Start { Folder = _folder.FullName, Timeout = TimeSpan.FromMinutes(3) },
-            "rehearse",
-            "-f",
-            "cluster.yaml",
-            "--progress",
-            "plain"
-        );
+        SlipwayProcess.InMemoryAsync(_folder.FullName, "rehearse", "-f", "cluster.yaml", "--progress", "plain");
 }

@@ -110,8 +110,7 @@ public sealed class TroubleTests
             Content = text,
         };
 
-    private static Task<SlipwayProcess> RunAsync(Lab lab, params string[] args) =>
-        SlipwayProcess.RunAsync(new SlipwayProcess.Start { Folder = lab.Folder }, args);
+    private static Task<SlipwayProcess> RunAsync(Lab lab, params string[] args) => lab.SlipwayAsync(args);
 
     private static async Task<IReadOnlyList<(string Name, string Text)>> UnpackAsync(string path)
     {

@@ -12,12 +12,11 @@ public sealed class ValidatorManifestTests
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var lab = await Lab.StartAsync(1, 1, cancellationToken);
         string[] manifest = ["validator", "manifest", "-f", "cluster.yaml", "--node", "w1", "--image", "registry.example/agave:v3.1.8"];
-        var start = new SlipwayProcess.Start { Folder = lab.Folder, Timeout = TimeSpan.FromMinutes(1) };
 
-        var refused = await SlipwayProcess.RunAsync(start, manifest);
+        var refused = await lab.SlipwayAsync(manifest);
         await lab.ChangeSpecAsync(text => text + "policies: {gossip: 8000-8030}\n", cancellationToken);
         var up = await lab.UpAsync();
-        var printed = await SlipwayProcess.RunAsync(start, [.. manifest, "--", "--entrypoint", "entrypoint.testnet.solana.com:8001"]);
+        var printed = await lab.SlipwayAsync([.. manifest, "--", "--entrypoint", "entrypoint.testnet.solana.com:8001"]);
 
         Assert.Equal(3, refused.ExitCode);
         Assert.Contains("policies.gossip: Agave does not start with the 3 ports 8000-8002", refused.Error, StringComparison.Ordinal);

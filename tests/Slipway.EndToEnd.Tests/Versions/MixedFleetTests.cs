@@ -102,16 +102,7 @@ public sealed class MixedFleetTests
                 TestContext.Current.CancellationToken
             );
 
-            var run = await SlipwayProcess.RunAsync(
-                new SlipwayProcess.Start { Folder = folder, Timeout = TimeSpan.FromMinutes(3) },
-                "rehearse",
-                "-f",
-                "cluster.yaml",
-                "-o",
-                "json",
-                "--progress",
-                "plain"
-            );
+            var run = await SlipwayProcess.InMemoryAsync(folder, "rehearse", "-f", "cluster.yaml", "-o", "json", "--progress", "plain");
 
             // The doctor's list at the end looks at the VLAN, the bond and both NICs of each.
             Assert.True(run.ExitCode == 0, run.Error);
@@ -147,16 +138,7 @@ public sealed class MixedFleetTests
                 TestContext.Current.CancellationToken
             );
 
-            var run = await SlipwayProcess.RunAsync(
-                new SlipwayProcess.Start { Folder = folder, Timeout = TimeSpan.FromMinutes(3) },
-                "rehearse",
-                "-f",
-                "cluster.yaml",
-                "-o",
-                "json",
-                "--progress",
-                "none"
-            );
+            var run = await SlipwayProcess.InMemoryAsync(folder, "rehearse", "-f", "cluster.yaml", "-o", "json", "--progress", "none");
 
             Assert.True(run.ExitCode == 0, run.Error);
             using var result = JsonDocument.Parse(run.Out);

@@ -72,15 +72,7 @@ public sealed class XdpCommandsTests
         // The way out of a filter that drops too much needs no disk that can be written to. No draft fits beside a file with so long a name.
         var locked = Path.Combine(lab.Folder, $"{new string('a', 240)}.yaml");
         File.Copy(spec, locked);
-        var unwritten = await SlipwayProcess.RunAsync(
-            new SlipwayProcess.Start { Folder = lab.Folder, Timeout = TimeSpan.FromMinutes(2) },
-            "xdp",
-            "mode",
-            "observe",
-            "-f",
-            locked,
-            "--yes"
-        );
+        var unwritten = await lab.SlipwayAsync("xdp", "mode", "observe", "-f", locked, "--yes");
         Assert.True(unwritten.ExitCode == 0, unwritten.Out + unwritten.Error);
         Assert.Contains("mode observe sent to: w1", unwritten.Out, StringComparison.Ordinal);
         Assert.Contains("the spec still has the old mode", unwritten.Error, StringComparison.Ordinal);
@@ -125,8 +117,5 @@ public sealed class XdpCommandsTests
     }
 
     private static Task<SlipwayProcess> XdpAsync(Lab lab, string command, params string[] args) =>
-        SlipwayProcess.RunAsync(
-            new SlipwayProcess.Start { Folder = lab.Folder, Timeout = TimeSpan.FromMinutes(2) },
-            ["xdp", command, "-f", "cluster.yaml", .. args]
-        );
+        lab.SlipwayAsync(["xdp", command, "-f", "cluster.yaml", .. args]);
 }
