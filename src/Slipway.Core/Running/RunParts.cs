@@ -107,6 +107,18 @@ internal sealed class RunParts(RunContext run)
 
     private ConfigChangeGuard ConfigGuard => new(Drain, State, Options);
 
+    private SettledNode SettledNode => new(Connector, Waiter, Options);
+
+    private NodeReboot NodeReboot => new(Fleet, DownRequest, Effects, Log);
+
+    private EtcdStarter EtcdStarter => new(Fleet, BootstrapFile, State, Log, Clock);
+
+    private CiliumInstaller CiliumInstaller => new(run.Ports.Helm, KubernetesFacts, State, Log, Clock);
+
+    private CiliumStatus CiliumStatus => new(Kubernetes, RegisteredNodes, State, Options);
+
+    private NodeRestarter Restarter => new(SettledNode, Drain, DrainedReboot, NodeReboot, Waiter, Effects, Options);
+
     private NodeConfigurer Configurer =>
         new(
             Connector,
@@ -115,7 +127,7 @@ internal sealed class RunParts(RunContext run)
                 new NetworkChanger(new NetworkTrialRunner(Fleet, Waiter, State, Log, Clock), Sender, State, Effects),
                 DrainedReboot,
                 Sender,
-                new NodeReboot(Fleet, DownRequest, Effects, Log),
+                NodeReboot,
                 Log
             ),
             new ConfiguredNode(Waiter, Pods, Drain, State, Options),
@@ -158,13 +170,12 @@ internal sealed class RunParts(RunContext run)
 
     private UpgradePhase CreateUpgrade(UpgradeStage stage)
     {
-        var settled = new SettledNode(Connector, Waiter, Options);
         var images = new NodeImages(Fleet, UpgradeFile, State, Effects, Log);
         var installer = new ImageInstaller(images, new UpgradeRequest(Fleet, Waiter, Log, Clock), Drain, DrainedReboot);
         var upgrader = new NodeUpgrader(installer, new UpgradeResult(stage, State), Waiter, Drain, Options);
-        var upgrade = new NodeUpgrade(stage, settled, upgrader, State, Effects, Log);
+        var upgrade = new NodeUpgrade(stage, SettledNode, upgrader, State, Effects, Log);
         var order = new UpgradeOrder(new UpgradeGuard(Drain, State), Backup, Quorum, upgrade, State, Clock);
-        return new UpgradePhase(LocalFacts, settled, order, State, Clock);
+        return new UpgradePhase(LocalFacts, SettledNode, order, State, Clock);
     }
 
     public KubernetesPhase KubernetesUpgrade =>
@@ -188,12 +199,7 @@ internal sealed class RunParts(RunContext run)
     public InstallPhase Install => new(Waiter, Checkups, State, Clock);
 
     public BootstrapPhase Bootstrap =>
-        new(
-            LocalFacts,
-            new BootstrapFacts(Connector, NodeFacts, BootstrapFile, State, Clock),
-            new EtcdStarter(Fleet, BootstrapFile, State, Log, Clock),
-            Effects
-        );
+        new(LocalFacts, new BootstrapFacts(Connector, NodeFacts, BootstrapFile, State, Clock), EtcdStarter, Effects);
 
     public EtcdPhase Etcd => new(NodeFacts, State, Options);
 
@@ -206,14 +212,7 @@ internal sealed class RunParts(RunContext run)
     private PolicyModeChange PolicyMode =>
         new(Policies, new EnforcementTrial(Fleet, new AgentPods(Kubernetes, State), State, Effects, Log, Clock), State);
 
-    public CiliumPhase Cilium =>
-        new(
-            new CiliumInstaller(run.Ports.Helm, KubernetesFacts, State, Log, Clock),
-            PolicyMode,
-            new CiliumStatus(Kubernetes, RegisteredNodes, State, Options),
-            State,
-            Effects
-        );
+    public CiliumPhase Cilium => new(CiliumInstaller, PolicyMode, CiliumStatus, State, Effects);
 
     public NodesPhase Nodes => new(RegisteredNodes, State, Options);
 
@@ -234,57 +233,23 @@ internal sealed class RunParts(RunContext run)
         );
 
     // The phases of other runs.
-    public PreflightPhase FormerConfigs => new(LocalFacts, [new ConfigDryRun(Fleet, State, Log, Clock)]);
+    public PreflightPhase FormerConfigs => new(LocalFacts, [ConfigDryRun]);
 
     /// <param name="snapshot">Path of the file.</param>
     /// <param name="planned">etcd as the plan showed it.</param>
     public EtcdRestorePhase RestoreEtcd(string snapshot, EtcdPicture planned) =>
         new(
-            snapshot,
             LocalFacts,
             Connector,
-            DownRequest,
-            new RestoreGuard(planned, NodeFacts, Fleet, State),
-            Waiter,
-            Backup,
-            new EtcdStarter(Fleet, BootstrapFile, State, Log, Clock),
-            Lock,
-            Fleet,
-            State,
-            Effects,
-            Log,
-            Clock
+            new RestoreGuard(planned, NodeFacts, Fleet, Backup, State),
+            new EtcdRecovery(snapshot, new EtcdDataWipe(Fleet, DownRequest, Waiter, Log, Options), Lock, EtcdStarter, State, Effects),
+            new KubeletRestart(Fleet, Effects, Clock),
+            State
         );
 
     /// <param name="otherEntry">Boots the system from before the last upgrade.</param>
     public RebootPhase Reboot(IReadOnlyCollection<string> nodes, bool otherEntry) =>
-        new(
-            nodes,
-            otherEntry,
-            LocalFacts,
-            KubernetesFacts,
-            Connector,
-            Drain,
-            new NodeRestarter(
-                new SettledNode(Connector, Waiter, Options),
-                Drain,
-                DrainedReboot,
-                new NodeReboot(Fleet, DownRequest, Effects, Log),
-                Waiter,
-                Effects,
-                Options
-            ),
-            State,
-            Options
-        );
+        new(nodes, LocalFacts, KubernetesFacts, Connector, new RebootOrder(otherEntry, Drain, Restarter, State, Options), State);
 
-    public CiliumRollbackPhase RollBackCilium(int revision) =>
-        new(
-            revision,
-            new CiliumInstaller(run.Ports.Helm, KubernetesFacts, State, Log, Clock),
-            PolicyMode,
-            new CiliumStatus(Kubernetes, RegisteredNodes, State, Options),
-            State,
-            Effects
-        );
+    public CiliumRollbackPhase RollBackCilium(int revision) => new(revision, CiliumInstaller, PolicyMode, CiliumStatus, State, Effects);
 }

@@ -10,8 +10,17 @@ namespace Slipway.Core.Etcd.Effects;
 /// run: that one may have restored etcd since.
 /// </summary>
 /// <param name="planned">What the plan was made from.</param>
-internal sealed class RestoreGuard(EtcdPicture planned, NodeFacts nodes, ITalosFleet fleet, RunState state)
+internal sealed class RestoreGuard(EtcdPicture planned, NodeFacts nodes, ITalosFleet fleet, EtcdBackup backup, RunState state)
 {
+    public async Task BackUpAsync(CancellationToken cancellationToken)
+    {
+        if ((await EtcdSurvey.AskAsync(fleet, [.. state.Spec.ControlPlanes], cancellationToken)).HasQuorum)
+        {
+            // Whoever chose the wrong file can go back.
+            await backup.SaveAsync(cancellationToken);
+        }
+    }
+
     /// <exception cref="SlipwayException">Unsafe.</exception>
     public async Task ThrowIfChangedAsync(CancellationToken cancellationToken)
     {

@@ -1,5 +1,3 @@
-using Slipway.Core.Draining.Effects;
-using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
@@ -8,17 +6,14 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Reboots.Effects;
 
-/// <summary>Reboots nodes: control planes and validators one at a time, a few of the other workers together.</summary>
+/// <summary>Connects to the chosen nodes and reboots them.</summary>
 internal sealed class RebootPhase(
     IReadOnlyCollection<string> nodes,
-    bool otherEntry,
     LocalFacts local,
     KubernetesFacts kubernetes,
     NodeConnector connector,
-    NodeDrain drain,
-    NodeRestarter restarter,
-    RunState state,
-    RunOptions options
+    RebootOrder order,
+    RunState state
 ) : Phase
 {
     private List<NodeSpec> Chosen => [.. state.Spec.Nodes.Where(node => nodes.Contains(node.Name))];
@@ -30,34 +25,6 @@ internal sealed class RebootPhase(
         await connector.ReachAsync(Chosen, cancellationToken);
     }
 
-    public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
-    {
-        if (!state.Cluster.ApiReady && !options.Drain.Skip)
-        {
-            throw new SlipwayException(
-                FailureReason.Unsafe,
-                "nothing was rebooted: the Kubernetes API does not answer, so no node can be drained"
-            )
-            {
-                Expected = "the Kubernetes API is ready",
-                Found = state.Cluster.Gaps.Kubernetes,
-                Hint = "'slipway status' shows the control planes; --no-drain reboots nodes with whatever runs on them",
-            };
-        }
-
-        await drain.CheckAsync(Chosen, cancellationToken);
-        var chosen = Chosen.ToDictionary(node => node.Name);
-        foreach (var action in actions.Where(action => chosen[action.Target].Role == NodeRole.ControlPlane))
-        {
-            await restarter.RestartAsync(chosen[action.Target], action, otherEntry, cancellationToken);
-        }
-
-        await MaxUnavailable.ForWorkersAsync(
-            actions.Where(action => chosen[action.Target].Role != NodeRole.ControlPlane),
-            state,
-            options,
-            async (action, token) => await restarter.RestartAsync(chosen[action.Target], action, otherEntry, token),
-            cancellationToken
-        );
-    }
+    public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) =>
+        order.RunAsync(Chosen, actions, cancellationToken);
 }
