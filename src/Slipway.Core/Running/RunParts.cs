@@ -28,7 +28,7 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Running;
 
 /// <summary>
-/// Puts a run together: the one place that knows which class uses what. Classes themselves get what they use, and nothing else.
+/// Puts a run together: only the entry points of runs use it. Other classes get what they use by constructor.
 /// </summary>
 internal sealed class RunParts(RunContext run)
 {
@@ -151,14 +151,16 @@ internal sealed class RunParts(RunContext run)
         );
 
     /// <summary>What an installation needs from elsewhere than its machine.</summary>
-    public IReadOnlyList<IPreflightCheck> InstallChecks =>
+    private IReadOnlyList<IPreflightCheck> InstallChecks =>
         [
             new ArchiveCheck(State),
             new HelmCheck(run.Ports.Helm, run.Journal, State),
             new SchematicRegistration(run.Ports.Factory, State, Log),
         ];
 
-    public ConfigDryRun ConfigDryRun => new(Fleet, State, Log, Clock);
+    public ReinstallCheck Reinstall => new(Connect, InstallChecks, ConfigDryRun);
+
+    private ConfigDryRun ConfigDryRun => new(Fleet, State, Log, Clock);
 
     public SecretsPhase Secrets => new(LocalFacts, State, Effects);
 
@@ -215,6 +217,8 @@ internal sealed class RunParts(RunContext run)
     public CiliumPhase Cilium => new(CiliumInstaller, PolicyMode, CiliumStatus, State, Effects);
 
     public NodesPhase Nodes => new(RegisteredNodes, State, Options);
+
+    public FilterSettingsSender FilterSender => new(Fleet, State, Effects, Log, Clock);
 
     public EnforcementStop EnforcementStop => new(Kubernetes, Effects);
 

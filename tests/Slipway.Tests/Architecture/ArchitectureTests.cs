@@ -42,6 +42,34 @@ public sealed class ArchitectureTests
         Assert.DoesNotContain(files, file => File.ReadLines(Path.Combine(Sources, file)).Count() > LongestFile);
     }
 
+    [Fact]
+    public void Only_the_entry_points_of_runs_can_reach_all_parts()
+    {
+        string[] wiring = ["PhaseDefinition", "RunContext", "RunParts"];
+        string[] entryPoints =
+        [
+            "ClusterExaminer",
+            "ClusterStatus",
+            "EnforcementStop",
+            "EtcdRestore",
+            "EvidenceGatherer",
+            "FilterSettingsChange",
+            "LeavingRun",
+            "NodeOverview",
+            "NodeReboots",
+            "RefusedPlan",
+            "Rollback",
+            "Runner",
+        ];
+        var core = Path.Combine(Sources, "Slipway.Core");
+
+        var found = SourceTree
+            .Files(core)
+            .Where(file => Regex.IsMatch(File.ReadAllText(Path.Combine(core, file)), @"\bRun(Context|Parts)\b"));
+
+        Assert.Equal(wiring.Concat(entryPoints).Order(), found.Select(file => Path.GetFileNameWithoutExtension(file)).Order());
+    }
+
     /// <summary>The formatter breaks code, but neither strings nor comments.</summary>
     [Fact]
     public void No_source_line_is_longer_than_140_characters()

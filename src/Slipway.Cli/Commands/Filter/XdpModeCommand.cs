@@ -103,11 +103,11 @@ internal sealed class XdpModeCommand : SlipwayCommand
     )
     {
         if (
-            await FilterSettingsSender.PrepareAsync(
+            await FilterSettingsChange.PrepareAsync(
                 session.Context(new ReadOnlyJournal(session.Folder.Path), new NoReporter()),
                 cancellationToken
             )
-            is not { } sender
+            is not { } settings
         )
         {
             return null;
@@ -115,13 +115,13 @@ internal sealed class XdpModeCommand : SlipwayCommand
 
         await Approval.RequireAsync(
             context,
-            sender.Plan,
+            settings.Plan,
             refusal: null,
             cancellationToken,
             unchanged: "No changes to the filter's settings; other settings were not checked."
         );
         using var journal = new OptionalJournal(session.Folder, session.Time);
-        var problems = await sender.SendAsync(session.Context(journal, new NoReporter(), sender.Plan), cancellationToken);
+        var problems = await settings.SendAsync(session.Context(journal, new NoReporter(), settings.Plan), cancellationToken);
         if (journal.Problem is { } unrecorded)
         {
             context.Output.Warn($"this change is not in the journal: {unrecorded}");
@@ -138,8 +138,8 @@ internal sealed class XdpModeCommand : SlipwayCommand
             );
         }
 
-        var observing = sender.Plan.Actions.Select(action => action.Target).Where(node => !problems.ContainsKey(node)).ToList();
-        var failed = sender
+        var observing = settings.Plan.Actions.Select(action => action.Target).Where(node => !problems.ContainsKey(node)).ToList();
+        var failed = settings
             .Plan.Unknown.Select(part => part.ToString())
             .Concat(problems.Select(problem => $"{problem.Key}: {problem.Value}"))
             .ToList();

@@ -7,7 +7,7 @@ namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>Checks once, without waiting, the conditions that a run ends with.</summary>
 /// <param name="checkups">False for somebody who examines the nodes by himself.</param>
-internal sealed class SingleCheck(RunParts parts, bool checkups)
+internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool checkups)
 {
     /// <summary>What does not hold now. A phase with pending changes is left out: those are the answer there.</summary>
     public async Task<IReadOnlyList<UnmetVerification>> FindUnmetAsync(Plan pending, CancellationToken cancellationToken)
@@ -15,7 +15,7 @@ internal sealed class SingleCheck(RunParts parts, bool checkups)
         var unmet = new List<UnmetVerification>();
         foreach (var phase in DayZero.Phases.Where(phase => !IsPending(phase, pending)))
         {
-            var verification = phase.Create(parts) switch
+            var verification = create(phase) switch
             {
                 VerifyPhase last => last.VerifyObserved(checkups),
                 var other => other.Verify(),

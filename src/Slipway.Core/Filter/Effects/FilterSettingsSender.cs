@@ -1,102 +1,44 @@
 using System.Collections.Concurrent;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 
 namespace Slipway.Core.Filter.Effects;
 
-/// <summary>
-/// Sends nodes the filter's settings and nothing else: the way out of a filter that drops too much. It needs no lock and waits for no run.
-/// The lock keeps two runs from installing and rebooting nodes at the same time, from bootstrapping etcd twice and from mixing what they
-/// remember.
-/// Here a node gets its own live config back, in which only the agent's file is another, and the state folder gets a journal of its own.
-/// A run that began before may still send the former mode.
-/// </summary>
-public sealed class FilterSettingsSender
+/// <summary>Applies the configs of a <see cref="FilterSettingsChange"/>, and records them in the journal.</summary>
+internal sealed class FilterSettingsSender(ITalosFleet fleet, RunState state, EffectRecorder effects, RunLog log, RunClock clock)
 {
-    private readonly Dictionary<string, (NodeObservation Before, Sensitive Config)> _nodes;
-
-    private FilterSettingsSender(Plan plan, Dictionary<string, (NodeObservation Before, Sensitive Config)> nodes) =>
-        (Plan, _nodes) = (plan, nodes);
-
-    public Plan Plan { get; }
-
-    /// <summary>
-    /// Looks at the nodes whose filter the spec wants; null when none that answers has one whose settings could be changed.
-    /// </summary>
-    public static async Task<FilterSettingsSender?> PrepareAsync(RunContext run, CancellationToken cancellationToken)
+    public async Task<IReadOnlyDictionary<string, string>> SendAsync(
+        Plan plan,
+        IReadOnlyDictionary<string, (NodeObservation Before, Sensitive Config)> nodes,
+        CancellationToken cancellationToken
+    )
     {
-        var guarded = run.Desired.Spec.Nodes.Where(node => FilterSettings.AreIn(run.Desired.Configs[node.Name])).ToList();
-        await run.Parts.NodeFacts.ObserveAsync(guarded, ObservationDepth.Full, cancellationToken);
-        var (nodes, actions, unknown) = (
-            new Dictionary<string, (NodeObservation, Sensitive)>(StringComparer.Ordinal),
-            new List<PlannedAction>(),
-            new List<UnknownPart>()
-        );
-        foreach (var node in guarded)
-        {
-            var seen = run.Parts.State.Nodes[node.Name];
-            if (seen.Config is not { } live || FilterSettings.PutInto(live, run.Desired.Configs[node.Name]) is not { } config)
-            {
-                unknown.Add(new UnknownPart(node.Name, seen.Failure?.Message ?? "cannot read the filter settings from its machine config"));
-                continue;
-            }
-
-            nodes[node.Name] = (seen, config);
-            if (ConfigDiff.Between(live.Reveal(), config.Reveal()) is { Count: > 0 } changes)
-            {
-                actions.Add(Action(node, changes));
-            }
-        }
-
-        return nodes.Count == 0 ? null : new FilterSettingsSender(new Plan(actions, []) { Unknown = unknown }, nodes);
-    }
-
-    /// <summary>Sends them to all nodes at once: one that fails keeps none from the others.</summary>
-    /// <returns>What went wrong, by node.</returns>
-    public async Task<IReadOnlyDictionary<string, string>> SendAsync(RunContext run, CancellationToken cancellationToken)
-    {
-        var (started, problems) = (run.Ports.Time.GetTimestamp(), new ConcurrentDictionary<string, string>(StringComparer.Ordinal));
-        await Parallel.ForEachAsync(Plan.Actions, run.Parts.Clock.Parallel(cancellationToken), async (action, _) =>
+        var (started, problems) = (clock.Time.GetTimestamp(), new ConcurrentDictionary<string, string>(StringComparer.Ordinal));
+        await Parallel.ForEachAsync(plan.Actions, clock.Parallel(cancellationToken), async (action, _) =>
         {
             try
             {
-                var node = run.Desired.Spec.Nodes.First(node => node.Name == action.Target);
-                var (before, config) = _nodes[node.Name];
-                FormerFiles.KeepConfig(run.Parts.Effects, before);
+                var node = state.Spec.Nodes.First(node => node.Name == action.Target);
+                var (before, config) = nodes[node.Name];
+                FormerFiles.KeepConfig(effects, before);
                 var request = new ApplyRequest(config, ApplyMode.NoReboot, Maintenance: false);
-                await run.Parts.Effects.EffectAsync(action, () =>
-                    run.Ports.Fleet.Node(node).ApplyConfigurationAsync(request, CancellationToken.None)
-                );
+                await effects.EffectAsync(action, () => fleet.Node(node).ApplyConfigurationAsync(request, CancellationToken.None));
             }
             catch (SlipwayException error)
             {
                 problems[action.Target] = error.Message;
             }
         });
-        run.Parts.Log.Report(
-            new RunFinished(problems.IsEmpty, run.Parts.Effects.Done.Count, run.Ports.Time.GetElapsedTime(started))
-            {
-                Time = run.Ports.Time.GetUtcNow(),
-            }
+        log.Report(
+            new RunFinished(problems.IsEmpty, effects.Done.Count, clock.Time.GetElapsedTime(started)) { Time = clock.Time.GetUtcNow() }
         );
         return problems;
     }
-
-    private static PlannedAction Action(NodeSpec node, IReadOnlyList<ConfigChange> changes) =>
-        new()
-        {
-            Phase = node.Role == NodeRole.ControlPlane ? PhaseIds.ControlPlanes : PhaseIds.Workers,
-            Target = node.Name,
-            Kind = ActionKind.Update,
-            Cost = ActionCost.Live,
-            Summary = "change the filter's settings",
-            Changes = changes,
-        };
 }

@@ -115,7 +115,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         var name = departure.Node.Name;
         return
         [
-            new("look", $"Find {name}", null, run => new FindPhase(departure, before, wanted, run)),
+            new("look", $"Find {name}", null, run => new FindPhase(departure, before, wanted, Facts(run), run.Reinstall, run.State)),
             new(
                 DeparturePlanner.DrainId,
                 $"Drain {name}",
@@ -151,6 +151,8 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                 run => new DeleteNodePhase(departure, run.Kubernetes, run.KubernetesFacts, run.State, run.Effects)
             ),
         ];
+
+        DepartureFacts Facts(RunParts run) => new(departure, run.LocalFacts, run.NodeFacts, run.KubernetesFacts, run.Waiter, run.Options);
 
         DepartureGuard Guard(RunParts run) => new(departure, before, wanted, run.NodeFacts, run.Backup, run.State);
     }

@@ -51,7 +51,8 @@ public sealed record ClusterStatus
             return seen;
         }
 
-        var problems = await new SingleCheck(run.Parts, checkups).FindUnmetAsync(seen.Pending, cancellationToken);
+        var check = new SingleCheck(phase => phase.Create(run.Parts), checkups);
+        var problems = await check.FindUnmetAsync(seen.Pending, cancellationToken);
         return seen with
         {
             Pending = seen.Pending with

@@ -1,0 +1,72 @@
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig;
+
+namespace Slipway.Core.Filter.Effects;
+
+/// <summary>
+/// Sends nodes the filter's settings and nothing else: the way out of a filter that drops too much. It needs no lock and waits for no run.
+/// The lock keeps two runs from installing and rebooting nodes at the same time, from bootstrapping etcd twice and from mixing what they
+/// remember.
+/// Here a node gets its own live config back, in which only the agent's file is another, and the state folder gets a journal of its own.
+/// A run that began before may still send the former mode.
+/// </summary>
+public sealed class FilterSettingsChange
+{
+    private readonly Dictionary<string, (NodeObservation Before, Sensitive Config)> _nodes;
+
+    private FilterSettingsChange(Plan plan, Dictionary<string, (NodeObservation Before, Sensitive Config)> nodes) =>
+        (Plan, _nodes) = (plan, nodes);
+
+    public Plan Plan { get; }
+
+    /// <summary>
+    /// Looks at the nodes whose filter the spec wants; null when none that answers has one whose settings could be changed.
+    /// </summary>
+    public static async Task<FilterSettingsChange?> PrepareAsync(RunContext run, CancellationToken cancellationToken)
+    {
+        var guarded = run.Desired.Spec.Nodes.Where(node => FilterSettings.AreIn(run.Desired.Configs[node.Name])).ToList();
+        await run.Parts.NodeFacts.ObserveAsync(guarded, ObservationDepth.Full, cancellationToken);
+        var (nodes, actions, unknown) = (
+            new Dictionary<string, (NodeObservation, Sensitive)>(StringComparer.Ordinal),
+            new List<PlannedAction>(),
+            new List<UnknownPart>()
+        );
+        foreach (var node in guarded)
+        {
+            var seen = run.Parts.State.Nodes[node.Name];
+            if (seen.Config is not { } live || FilterSettings.PutInto(live, run.Desired.Configs[node.Name]) is not { } config)
+            {
+                unknown.Add(new UnknownPart(node.Name, seen.Failure?.Message ?? "cannot read the filter settings from its machine config"));
+                continue;
+            }
+
+            nodes[node.Name] = (seen, config);
+            if (ConfigDiff.Between(live.Reveal(), config.Reveal()) is { Count: > 0 } changes)
+            {
+                actions.Add(Action(node, changes));
+            }
+        }
+
+        return nodes.Count == 0 ? null : new FilterSettingsChange(new Plan(actions, []) { Unknown = unknown }, nodes);
+    }
+
+    /// <summary>Sends them to all nodes at once: one that fails keeps none from the others.</summary>
+    /// <returns>What went wrong, by node.</returns>
+    public Task<IReadOnlyDictionary<string, string>> SendAsync(RunContext run, CancellationToken cancellationToken) =>
+        run.Parts.FilterSender.SendAsync(Plan, _nodes, cancellationToken);
+
+    private static PlannedAction Action(NodeSpec node, IReadOnlyList<ConfigChange> changes) =>
+        new()
+        {
+            Phase = node.Role == NodeRole.ControlPlane ? PhaseIds.ControlPlanes : PhaseIds.Workers,
+            Target = node.Name,
+            Kind = ActionKind.Update,
+            Cost = ActionCost.Live,
+            Summary = "change the filter's settings",
+            Changes = changes,
+        };
+}
