@@ -13,6 +13,9 @@ public sealed record ClusterAnswers
     /// <summary>In the order of the spec.</summary>
     public required IReadOnlyList<NodeAnswers> Nodes { get; init; }
 
+    /// <summary>Pending changes and unmet conditions of the phases of a day-0 run.</summary>
+    public Answer<Plan> Pending { get; init; } = Answer.NotAsked<Plan>();
+
     public Answer<ReleaseObservation> Release { get; init; } = Answer.NotAsked<ReleaseObservation>();
 
     public Answer<IReadOnlyList<Component>> Workloads { get; init; } = Answer.NotAsked<IReadOnlyList<Component>>();

@@ -18,6 +18,12 @@ public sealed class CriteriaTests
     /// <summary>One wrong answer for each judgement, after the id of its criterion.</summary>
     private static readonly Dictionary<string, Func<ClusterAnswers, ClusterAnswers>> s_failures = new()
     {
+        ["cluster.converged: condition"] = all =>
+            all with
+            {
+                Pending = Told(new Plan([], []) { Problems = [new(PhaseIds.Etcd, "3 members", "cp2", "2 members")] }),
+            },
+        ["cluster.converged: change"] = all => all with { Pending = Told(Core.Policies.Effects.EnforcementStop.Plan) },
         ["cilium.installed: release"] = all => all with { Release = Told(all.Release.Value! with { Status = "failed" }) },
         ["cilium.installed: pods"] = all =>
             all with
@@ -120,6 +126,7 @@ public sealed class CriteriaTests
         ["xdp.counters: once"] = OnNode(node => node with { Filter = Change(node.Filter, words => [words[0]]) }),
         ["xdp.limits"] = OnFilter(filter => filter with { Counters = [] }),
         ["hubble.export"] = OnNode(node => node with { ExportSize = Told("0") }),
+        ["cluster.converged"] = all => all with { Pending = Told(new Plan([], []) { Unknown = [new("w1", "no answer")] }) },
         ["node.sriov"] = OnCheck("link.sriov", CheckOutcome.Unknown),
     };
 

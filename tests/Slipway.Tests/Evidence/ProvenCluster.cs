@@ -36,6 +36,7 @@ internal static class ProvenCluster
             HubbleNodes = Told<IReadOnlyList<HubbleNode>>([
                 .. Desired.Spec.Nodes.Select(node => new HubbleNode(node.Name, true, "NODE_CONNECTED", 7)),
             ]),
+            Pending = Told(new Plan([], [])),
             HubbleUi = Told("<html></html>"),
             Suite = Told(new SuiteResult(true, "all tests passed")),
             Bench = Bench(60_000),

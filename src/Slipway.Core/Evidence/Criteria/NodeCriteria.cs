@@ -1,3 +1,5 @@
+using Slipway.Core.Planning;
+
 namespace Slipway.Core.Evidence.Criteria;
 
 /// <summary>What the nodes bring along.</summary>
@@ -9,5 +11,23 @@ internal static class NodeCriteria
             DoctorProofs.FindWorking(answers, "kernel.version", "bpf.mount", "bpf.btf", "bpf.jit")
         ),
         new("node.sriov", "It is known what the NICs offer for SR-IOV", answers => DoctorProofs.FindFacts(answers, "link.sriov")),
+        new("cluster.converged", "The conditions of every phase of 'slipway up' hold", answers =>
+            [Proof.From(answers.Pending, JudgePhases)]
+        ),
     ];
+
+    private static Finding JudgePhases(Plan plan) =>
+        plan switch
+        {
+            { Problems.Count: > 0 } => Finding.Failed(
+                $"unmet conditions: {plan.Problems.Count}",
+                "run 'slipway doctor' to find the cause"
+            ) with
+            {
+                Details = [.. plan.Problems.Select(problem => $"{problem.Node ?? problem.Phase}: {problem}")],
+            },
+            { ChangesCluster: true } => Finding.Failed("changes are pending", "'slipway plan' shows them, 'slipway up' applies them"),
+            { Unknown.Count: > 0 } => Finding.Unknown(string.Join("; ", plan.Unknown)),
+            _ => Finding.Proven("no pending changes, no unmet conditions"),
+        };
 }

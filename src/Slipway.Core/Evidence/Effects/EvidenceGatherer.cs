@@ -28,7 +28,7 @@ public static class EvidenceGatherer
     )
     {
         var parts = run.Parts;
-        await parts.Facts.ObserveAllAsync(cancellationToken);
+        var status = await ClusterStatus.JudgeAsync(run, checkups: false, cancellationToken);
         var agents = await new AgentPods(parts.Kubernetes, parts.State).FindAsync(run.Desired.Spec.Nodes, cancellationToken);
         var filters = await FilterWords.BeginAsync(
             run.Ports.Fleet,
@@ -56,6 +56,9 @@ public static class EvidenceGatherer
                     }
                 ),
             ],
+            Pending = status.ApiReady
+                ? new("slipway status", status.Pending)
+                : new("slipway status", null, "the Kubernetes API is not ready"),
             Probes = probes,
             Suite = suite,
             Bench = new BenchHistory(run.Folder).Read() is [.., var last] ? last : null,
