@@ -89,11 +89,9 @@ internal sealed class SpecTree(LivingCluster cluster)
     {
         var release = cluster.Cluster.Release;
         var version = release?.Chart[(release.Chart.IndexOf('-', StringComparison.Ordinal) + 1)..];
-        var isLocal = Uri.TryCreate(_lead.Settings.Trust.Endpoint, UriKind.Absolute, out var endpoint) && endpoint.IsLoopback;
         return Tree.Map(
             ("version", Tree.Text(ReleaseVersion.TryParse(version, out var runs) ? runs.ToString() : CiliumSpec.DefaultVersion.ToString())),
-            // Only a rehearsal is on this very machine.
-            ("chart", isLocal ? Tree.Map(("standIn", Tree.True)) : null),
+            ("chart", _lead.Seen.IsRehearsed ? Tree.Map(("standIn", Tree.True)) : null),
             ("masquerade", $"{Values["bpf"]?["masquerade"]}" == "true" ? Tree.Text("ebpf") : null),
             (
                 "acceleration",

@@ -33,6 +33,9 @@ public enum NodeStage
 /// <summary>What one node says of itself at one moment. Fields that the node's mode or version does not tell are null.</summary>
 public sealed record NodeObservation
 {
+    /// <summary>The SMBIOS manufacturer of simulated machines.</summary>
+    public const string RehearsalManufacturer = "Slipway rehearsal";
+
     /// <summary>The node's name in the spec.</summary>
     public required string Name { get; init; }
 
@@ -45,6 +48,9 @@ public sealed record NodeObservation
     public string? Uuid { get; init; }
 
     public string? Serial { get; init; }
+
+    /// <summary>The machine says that it is simulated. A loopback address does not tell: it may be a tunnel to a real one.</summary>
+    public bool IsRehearsed { get; init; }
 
     /// <summary>Permanent MACs of the physical links, lower case.</summary>
     public IReadOnlyList<string> Macs { get; init; } = [];

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Slipway.Core.Observing;
 
 namespace Slipway.Rehearsal.Hardware;
 
@@ -11,7 +12,7 @@ internal sealed record NodeHardware
     /// <summary>SMBIOS system serial number.</summary>
     public required string Serial { get; init; }
 
-    public string Manufacturer { get; init; } = "Supermicro";
+    public string Manufacturer { get; init; } = NodeObservation.RehearsalManufacturer;
 
     public string Product { get; init; } = "AS-1115CS-TNR";
 

@@ -153,6 +153,7 @@ internal sealed partial class TalosNode
         {
             Uuid = (await system)?.Uuid,
             Serial = (await system)?.Serial,
+            IsRehearsed = (await system)?.Manufacturer == NodeObservation.RehearsalManufacturer,
             Threads = (await processors).Threads,
             Cores = (await processors).Cores,
             Macs =

@@ -71,6 +71,19 @@ public sealed class ClusterImportTests
         );
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_rehearsed_machines_get_the_stand_in_chart(bool isRehearsed)
+    {
+        var (_, living) = Create("v1.13.9");
+        var nodes = living.Nodes.Select(node => node with { Seen = node.Seen with { IsRehearsed = isRehearsed } });
+
+        var imported = ClusterImport.Create(living with { Nodes = [.. nodes] });
+
+        Assert.Equal(isRehearsed, imported.Text.Contains("standIn", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Each_validator_costs_an_import_the_same()
     {

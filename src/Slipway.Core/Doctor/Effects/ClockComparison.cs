@@ -24,16 +24,16 @@ internal sealed class ClockComparison(ITalosFleet fleet, RunState state, RunLog 
     /// <exception cref="SlipwayException">Preflight: a blank machine would not accept our certificate.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        if (state.Spec.Endpoint.IsLoopback && clock.Time == TimeProvider.System)
-        {
-            // Rehearsed machines of another process live in a time of their own.
-            return;
-        }
-
         await Parallel.ForEachAsync(state.Spec.Nodes, clock.Parallel(cancellationToken), async (node, token) =>
         {
             if (state.Nodes.GetValueOrDefault(node.Name) is not { Mode: not NodeMode.Unreachable } seen)
             {
+                return;
+            }
+
+            if (seen.IsRehearsed && clock.Time == TimeProvider.System)
+            {
+                // Rehearsed machines of another process live in a time of their own.
                 return;
             }
 

@@ -18,7 +18,7 @@ internal sealed class SchematicRegistration(IImageFactory? factory, RunState sta
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         // Rehearsed machines have a factory of their own.
-        if (factory is null || (state.Spec.Endpoint.IsLoopback && state.Spec.ImageFactory == PublicFactory))
+        if (factory is null || (state.Nodes.Values.Any(seen => seen.IsRehearsed) && state.Spec.ImageFactory == PublicFactory))
         {
             return;
         }

@@ -59,6 +59,18 @@ public sealed class SchematicRegistrationTests : IDisposable
         );
     }
 
+    [Fact]
+    public async Task The_factory_is_told_for_a_real_cluster_behind_a_tunnel()
+    {
+        var factory = new FakeFactory(_ => s_wanted.Id);
+        _world.Factory = factory;
+        _world.Desired = _world.Desired with { Spec = _world.Desired.Spec with { Endpoint = new Uri("https://127.0.0.1:6443") } };
+
+        await UpToVerifyAsync();
+
+        Assert.Equal(1, factory.Calls);
+    }
+
     [Theory]
     [InlineData(201, """{"id":"abc"}""", "abc")]
     [InlineData(400, "unknown extension", "Rejected")]
