@@ -5,7 +5,7 @@ namespace Slipway.Rehearsal;
 /// </summary>
 public sealed record AgentProgram
 {
-    /// <summary>Absolute path of xdp-agent, or of its .dll.</summary>
+    /// <summary>Absolute path of xdp-agent.</summary>
     public required string Agent { get; init; }
 
     /// <summary>Absolute path of the BPF object that it loads.</summary>

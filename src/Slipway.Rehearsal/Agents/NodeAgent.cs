@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Slipway.Core.Files;
 
 namespace Slipway.Rehearsal.Agents;
 
@@ -54,7 +55,6 @@ internal sealed class NodeAgent : IDisposable
         Directory.CreateDirectory(Path.Combine(folder, "run"));
         Directory.CreateDirectory(Path.Combine(folder, "bpf"));
         Configure(config);
-        string[] agent = program.Agent.EndsWith(".dll", StringComparison.Ordinal) ? ["dotnet", program.Agent] : [program.Agent];
         var start = new ProcessStartInfo(
             "unshare",
             [
@@ -66,7 +66,7 @@ internal sealed class NodeAgent : IDisposable
                 "agent",
                 folder,
                 string.Join(' ', links),
-                .. agent,
+                program.Agent,
                 "run",
                 "--config",
                 ConfigFile,
@@ -110,8 +110,7 @@ internal sealed class NodeAgent : IDisposable
             return;
         }
 
-        File.WriteAllText(ConfigFile + ".new", config);
-        File.Move(ConfigFile + ".new", ConfigFile, overwrite: true);
+        PrivateFiles.Write(ConfigFile, config);
     }
 
     /// <summary>

@@ -62,7 +62,7 @@ internal sealed class RehearseOptions
         Description =
             $"run this real filter agent on each machine with the filter; needs root (default as root: {BuiltAgent}, if it is there)",
         HelpName = "path",
-        CompletionSources = { FileCompletions.Source("", ".dll") },
+        CompletionSources = { FileCompletions.Source("") },
     };
 
     private readonly Option<string> _object = new("--object")
@@ -127,8 +127,7 @@ internal sealed class RehearseOptions
                     "root",
                     "without --agent a simulated agent is used"
                 )
-            : !File.Exists(agent)
-                ? throw TextFiles.Bad("--agent", $"file not found: {agent}", "xdp-agent, or its .dll", "build it with image/build.sh")
+            : !File.Exists(agent) ? throw TextFiles.Bad("--agent", $"file not found: {agent}", "xdp-agent", "build it with image/build.sh")
             : !File.Exists(filter)
                 ? throw TextFiles.Bad("--object", $"file not found: {filter}", "a BPF object", "build it with bpf/build.sh")
             : new AgentProgram { Agent = agent, Filter = filter };
