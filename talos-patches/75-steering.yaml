@@ -7,7 +7,7 @@
 # Why       Work that lands on the validator's CPUs delays shreds and votes. One declaration gives all masks, so that they agree
 #           with isolcpus, irqaffinity and kubelet's reservation.
 #           Not here: interrupt affinities (/proc/irq is out of a machine config's reach; irqaffinity= sets their default at boot
-#           and the XDP agent moves them) and NAPI threads' CPUs (set on the threads themselves, by the agent).
+#           and the XDP agent moves them). Nothing pins NAPI threads: the kernel's scheduler places them.
 # Where     Nodes whose profile has cpus, nic or two sizes of huge pages.
 # Since     machine.sysfs in every version; SysfsConfig from Talos 1.14. Talos merges the two and the document wins.
 # Source    Linux: Documentation/networking/scaling.rst, Documentation/core-api/workqueue.rst; Talos: pkg/machinery/kernel/kernel.go

@@ -124,9 +124,6 @@ internal sealed record AffinityConfig
 
     /// <summary>Null leaves it alone; true gives each NAPI instance a thread of its own.</summary>
     public bool? ThreadedNapi { get; init; }
-
-    /// <summary>CPUs of those threads.</summary>
-    public IReadOnlyList<int> Napi { get; init; } = [];
 }
 
 /// <summary>

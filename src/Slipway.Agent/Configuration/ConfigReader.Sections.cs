@@ -91,15 +91,18 @@ internal static partial class ConfigReader
         };
     }
 
-    private static AffinityConfig Affinity(ConfigSection section) =>
-        new()
+    private static AffinityConfig Affinity(ConfigSection section)
+    {
+        // Ignored. Earlier releases wrote it, and a node gets its new agent before its new config.
+        _ = section.Find("napi");
+        return new()
         {
             Irq = Cpus(section, "irq"),
             Rps = Cpus(section, "rps"),
             Xps = Cpus(section, "xps"),
-            Napi = Cpus(section, "napi"),
             ThreadedNapi = section.Boolean("threadedNapi"),
         };
+    }
 
     private static QuarantineConfig Quarantine(ConfigSection section)
     {

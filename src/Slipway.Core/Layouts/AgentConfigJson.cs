@@ -54,13 +54,7 @@ public static class AgentConfigJson
 
         if (NodeLayout.Create(node).AgentCpus is { } cpus)
         {
-            var affinity = new JsonObject { ["irq"] = cpus.ToString() };
-            if (node.Layout?.Nic?.NapiThreads == true)
-            {
-                affinity["napi"] = cpus.ToString();
-            }
-
-            config["affinity"] = affinity;
+            config["affinity"] = new JsonObject { ["irq"] = cpus.ToString() };
         }
 
         return config.ToJsonString(s_options) + "\n";

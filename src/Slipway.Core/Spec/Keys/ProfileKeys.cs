@@ -90,7 +90,7 @@ internal static class ProfileKeys
             .Key(
                 "napiThreads",
                 Flag,
-                "Process packets in kernel threads instead of interrupts, so that the XDP agent can pin them to CPUs.",
+                "Process packets in kernel threads instead of interrupts. Slipway does not pin these threads to CPUs.",
                 nic => nic.NapiThreads,
                 (nic, threads) => nic with { NapiThreads = threads }
             );

@@ -31,7 +31,7 @@ public sealed class ConfigReaderTests
           "sampleOneIn": 128,
           "metrics": {"socket": "/run/slipway/metrics.sock"},
           "audit": {"path": "/var/log/a.jsonl", "linesPerSecond": 5, "maxBytes": 65536, "files": 2},
-          "affinity": {"irq": "0-1", "rps": [2, 3], "threadedNapi": true},
+          "affinity": {"irq": "0-1", "rps": [2, 3], "threadedNapi": true, "napi": "0-1"},
           "quarantine": {"cpus": "4", "queue": 256},
           "marks": {"stakedDscp": 46, "metadata": true},
           "onExit": "detach",

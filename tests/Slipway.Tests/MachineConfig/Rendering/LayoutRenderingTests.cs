@@ -126,7 +126,7 @@ public sealed class LayoutRenderingTests
                 )
                 .Findings
         );
-        Assert.Equal("""{"irq":"2-3","napi":"2-3"}""", json["affinity"]!.ToJsonString());
+        Assert.Equal("""{"irq":"2-3"}""", json["affinity"]!.ToJsonString());
         Assert.Equal("""[{"name":"enp1s0","slot":"follow"}]""", json["interfaces"]!.ToJsonString());
         Assert.Equal("""["10.0.0.21/32"]""", json["clusterNodes"]!.ToJsonString());
         Assert.Equal(
