@@ -1,8 +1,6 @@
 using System.Globalization;
-using System.Net;
 using System.Text.Json;
 using Slipway.Xdp;
-using Slipway.Xdp.Maps;
 using Slipway.Xdp.Reference;
 using Slipway.Xdp.Status;
 
@@ -34,7 +32,8 @@ internal static class ExplainCommand
             return 1;
         }
 
-        var (judgement, steps) = new ReferenceFilter(TablesOf(tables)).Explain(Convert.FromHexString(digits));
+        var filter = new ReferenceFilter(AgentTablesReader.Read(tables, agentIsSilent: false));
+        var (judgement, steps) = filter.Explain(Convert.FromHexString(digits));
         if (context.Json)
         {
             var explanation = new Explanation(
@@ -60,47 +59,4 @@ internal static class ExplainCommand
         context.Output.WriteLine(judgement.ToString());
         return 0;
     }
-
-    public static FilterTables TablesOf(AgentTables tables)
-    {
-        var roles = PortRoles.Create(tables.Ports);
-        var networks = tables
-            .Peers.Select(peer => (Network: IPNetwork.Parse(peer.Network), Meta: new PeerMeta(peer.Class, peer.Weight)))
-            .ToList();
-        var singles = networks.Where(peer => IsSingle(peer.Network)).OrderBy(peer => peer.Meta.Class);
-        var peers = new Dictionary<PacketAddress, PeerMeta>();
-        foreach (var (network, meta) in singles)
-        {
-            // Classes are numbered by strength from known to node, but for banned and own, which beat stake and lose to friends.
-            var shelter = networks
-                .Where(rule =>
-                    !IsSingle(rule.Network)
-                    && rule.Meta.Class is PeerClass.Operator or PeerClass.Node
-                    && rule.Network.Contains(network.BaseAddress)
-                )
-                .Select(rule => rule.Meta)
-                .FirstOrDefault();
-            peers[PacketAddress.From(network.BaseAddress)] =
-                shelter.Class != PeerClass.Unknown && meta.Class is not (PeerClass.Operator or PeerClass.Node) ? shelter : meta;
-        }
-
-        return new FilterTables
-        {
-            Mode = tables.Mode,
-            Own = tables.OwnAddresses.Select(IPAddress.Parse).Select(PacketAddress.From).ToHashSet(),
-            UdpRoles = roles.Udp,
-            TcpRoles = roles.Tcp,
-            Peers = peers,
-            Prefixes =
-            [
-                .. networks
-                    .Where(peer => !IsSingle(peer.Network))
-                    .Select(peer => new PrefixRule(PacketAddress.From(peer.Network.BaseAddress), peer.Network.PrefixLength, peer.Meta)),
-            ],
-            ShredVersion = (ushort)tables.ShredVersion,
-            Identity = tables.Identity is { } identity && Base58.TryDecode32(identity, out var key) ? key : default(ReadOnlyMemory<byte>),
-        };
-    }
-
-    private static bool IsSingle(IPNetwork network) => network.PrefixLength == network.BaseAddress.GetAddressBytes().Length * 8;
 }

@@ -16,7 +16,8 @@ public sealed record PortRoles
         var (udp, tcp) = (new Dictionary<ushort, PortRole>(), new Dictionary<ushort, PortRole>());
         foreach (var range in ranges)
         {
-            for (int port = range.First; port <= range.Last; port++)
+            // Clamped: the ranges may come from a file that a node sent.
+            for (var port = Math.Max(range.First, 0); port <= Math.Min(range.Last, ushort.MaxValue); port++)
             {
                 (range.Protocol == "udp" ? udp : tcp).TryAdd((ushort)port, range.Role);
             }

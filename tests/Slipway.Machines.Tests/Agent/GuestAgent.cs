@@ -1,4 +1,3 @@
-using Slipway.Cli.Filter;
 using Slipway.Machines.Tests.Booting;
 using Slipway.Xdp;
 using Slipway.Xdp.Reference;

@@ -8,6 +8,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Xdp;
 using Slipway.Xdp.Reference;
+using Slipway.Xdp.Status;
 using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Filter;

@@ -1,0 +1,34 @@
+using System.Net;
+using Slipway.Tests.Agent.Metrics;
+using Slipway.Xdp;
+using Slipway.Xdp.Reference;
+using Slipway.Xdp.Status;
+
+namespace Slipway.Tests.Xdp.Reference;
+
+public sealed class AgentTablesReaderTests
+{
+    [Theory]
+    [InlineData("192.0.2.0/24", PeerClass.Operator, "192.0.2.7/32", PeerClass.Banned, PeerClass.Operator)]
+    [InlineData("192.0.2.0/24", PeerClass.Operator, "192.0.2.7/32", PeerClass.Node, PeerClass.Operator)]
+    [InlineData("192.0.2.0/24", PeerClass.Banned, "192.0.2.7/32", PeerClass.Staked, PeerClass.Staked)]
+    [InlineData("192.0.2.0/24", PeerClass.Banned, "192.0.2.0/24", PeerClass.Node, PeerClass.Node)]
+    [InlineData("2001:db8::/64", PeerClass.Node, "2001:db8::7/128", PeerClass.Staked, PeerClass.Node)]
+    public void Overlapping_peers_get_the_class_that_the_maps_hold(
+        string outer,
+        PeerClass outerClass,
+        string inner,
+        PeerClass innerClass,
+        PeerClass expected
+    )
+    {
+        var tables = Samples.Tables with
+        {
+            Peers = [new() { Network = outer, Class = outerClass }, new() { Network = inner, Class = innerClass }],
+        };
+
+        var read = AgentTablesReader.Read(tables, agentIsSilent: false);
+
+        Assert.Equal(expected, read.Find(PacketAddress.From(IPNetwork.Parse(inner).BaseAddress)).Class);
+    }
+}
