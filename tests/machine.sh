@@ -115,7 +115,8 @@ arguments="console=ttyS0 panic=-1 loglevel=4 clocksource=hpet tsc=unstable $appe
 
 if [[ -n $port ]]; then
   # The machine ends with the thread that started this script.
-  exec setpriv --pdeathsig KILL "${qemu[@]}" -serial "file:$work/console" -chardev "socket,id=port,path=$port,server=on,wait=off" -append "$arguments" </dev/null
+  exec setpriv --pdeathsig KILL "${qemu[@]}" -serial "file:$work/console" \
+    -chardev "socket,id=port,path=$port,server=on,wait=off" -append "$arguments" </dev/null
 elif [[ -z $command ]]; then
   say "booting; 'exit' ends the machine, Ctrl-A X kills it"
   "${qemu[@]}" -serial mon:stdio -chardev null,id=port -append "$arguments shell"
@@ -123,7 +124,8 @@ else
   mkfifo "$work/orders"
   exec 3<>"$work/orders"
   printf '%s\n' "$(base64 -w 0 <<<"$command")" "$(base64 -w 0 <<<"poweroff -f")" >&3
-  "${qemu[@]}" -serial "file:$work/console" -chardev "file,id=port,path=$work/answer,input-path=$work/orders" -append "$arguments" </dev/null
+  "${qemu[@]}" -serial "file:$work/console" \
+    -chardev "file,id=port,path=$work/answer,input-path=$work/orders" -append "$arguments" </dev/null
   read -r code _ <"$work/answer" || { tail -n 50 "$work/console" >&2; die "the machine ended before the command did"; }
   tail -n +2 "$work/answer"
   exit "$code"

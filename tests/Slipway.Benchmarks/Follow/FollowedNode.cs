@@ -20,7 +20,8 @@ internal sealed class FollowedNode : IDisposable
             config,
             $$"""
             {
-              "mode": "enforce", "interfaces": [{"name": "{{VethPair.NodeLink}}", "slot": "follow"}], "stake": {"rpc": "http://127.0.0.1:8899"},
+              "mode": "enforce", "interfaces": [{"name": "{{VethPair.NodeLink}}", "slot": "follow"}],
+              "stake": {"rpc": "http://127.0.0.1:8899"},
               "ports": [{"ports": "{{GuardedTraffic.Port}}/udp", "role": "guarded"}], "learnPorts": false,
               "operators": ["{{GuardedTraffic.Operator}}"], "banned": ["{{GuardedTraffic.Banned}}"],
               "status": {"folder": "{{_folder}}/status"}, "metrics": {"listen": "none"}

@@ -21,7 +21,8 @@ internal static class Seeds
                 hostname: w1   # a comment
                 interfaces:
                   - {interface: eth0, dhcp: true, mtu: 9000, vlans: [{vlanId: 100, dhcp: true}, {vlanId: 7}]}
-                  - {deviceSelector: {driver: mlx5_core, physical: true}, addresses: [10.0.0.5/24], routes: [{network: 0.0.0.0/0, gateway: 10.0.0.1}]}
+                  - {deviceSelector: {driver: mlx5_core, physical: true}, addresses: [10.0.0.5/24],
+                      routes: [{network: 0.0.0.0/0, gateway: 10.0.0.1}]}
               certSANs: [a, b]
               sysctls: &s {net.core.a: "1", vm.swappiness: "0"}
               sysfs: *s
@@ -41,11 +42,14 @@ internal static class Seeds
             mtu: 9000
             addresses: [{address: 10.0.0.5/24}]
             ---
-            {apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: agent, configFiles: [{mountPath: /a, content: x}], environment: [A=1]}
+            {apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: agent, configFiles: [{mountPath: /a, content: x}],
+              environment: [A=1]}
             ---
-            {apiVersion: v1alpha1, kind: NetworkRuleConfig, name: r, portSelector: {ports: [1-2, 80], protocol: tcp}, ingress: [{subnet: 10.0.0.0/8}]}
+            {apiVersion: v1alpha1, kind: NetworkRuleConfig, name: r, portSelector: {ports: [1-2, 80], protocol: tcp},
+              ingress: [{subnet: 10.0.0.0/8}]}
             ---
-            {apiVersion: v1alpha1, kind: VolumeConfig, name: EPHEMERAL, provisioning: {minSize: 2GiB, diskSelector: {match: "!system_disk"}}}
+            {apiVersion: v1alpha1, kind: VolumeConfig, name: EPHEMERAL, provisioning: {minSize: 2GiB,
+              diskSelector: {match: "!system_disk"}}}
             ---
             {apiVersion: v1alpha1, kind: WatchdogTimerConfig, device: /dev/watchdog0, timeout: 3m0s}
             ---

@@ -20,7 +20,8 @@ public sealed class PortCheckTests : IDisposable
     {
         _home.Configure(
             $$"""
-            "mode": "enforce", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "stake": {"rpc": "http://127.0.0.1:8899", "refreshSeconds": 3600}
+            "mode": "enforce", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "stake": {"rpc": "http://127.0.0.1:8899",
+            "refreshSeconds": 3600}
             """
         );
         using var agent = Learn();

@@ -37,8 +37,10 @@ public sealed class SafetyTests : IDisposable
         // Everybody is banned, every port is guarded that may be, and nobody may send anything.
         _home.Configure(
             $$"""
-            "mode": "enforce", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "banned": ["0.0.0.0/0"], "operators": ["{{GuardedTraffic.Operator}}"],
-            "ports": [{"ports": "1024-4239/udp", "role": "guarded"}, {"ports": "7000-8470/udp", "role": "guarded"}, {"ports": "1-2378/tcp", "role": "guarded"},
+            "mode": "enforce", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "banned": ["0.0.0.0/0"],
+            "operators": ["{{GuardedTraffic.Operator}}"],
+            "ports": [{"ports": "1024-4239/udp", "role": "guarded"}, {"ports": "7000-8470/udp", "role": "guarded"},
+            {"ports": "1-2378/tcp", "role": "guarded"},
               {"ports": "2381-4239/tcp", "role": "guarded"}, {"ports": "7000-9999/tcp", "role": "rpc"}],
             "limits": {"unknown": {"source": {"packetsPerSecond": 1, "burst": 1}, "total": {"packetsPerSecond": 1, "burst": 1} } }
             """

@@ -38,7 +38,8 @@ public sealed class TellingTests : IDisposable
         // What this kernel lacks, the status names too.
         var without = _home.Status()!.Unsupported is { Count: > 0 } keys ? $", without {string.Join(" and ", keys)}" : "";
         Assert.Matches(
-            $@"\A((frags|plain|frags-untyped|plain-untyped|tcx): verified, [1-9]\d+ instructions in [\d.]+ s{Regex.Escape(without)}\n){{5}}\z",
+            $@"\A((frags|plain|frags-untyped|plain-untyped|tcx): verified, "
+                + $@"[1-9]\d+ instructions in [\d.]+ s{Regex.Escape(without)}\n){{5}}\z",
             _home.Command("test").Output
         );
 

@@ -53,7 +53,8 @@ internal sealed record SolanaCluster(string Prefix, int Validators = 40)
 
         if (OwnAddress is { } address)
         {
-            yield return $$"""{"pubkey":"{{Own}}","shredVersion":{{ShredVersion}},{{string.Join(',', Ports.Select(port => $"\"{port.Name}\":\"{address}:{port.Port}\""))}}}""";
+            var ports = string.Join(',', Ports.Select(port => $"\"{port.Name}\":\"{address}:{port.Port}\""));
+            yield return $$"""{"pubkey":"{{Own}}","shredVersion":{{ShredVersion}},{{ports}}}""";
         }
     }
 }

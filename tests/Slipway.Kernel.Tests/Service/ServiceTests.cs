@@ -13,7 +13,9 @@ public sealed class ServiceTests(ShippedExtension shipped) : IDisposable
 {
     private const long MostMemory = 32 * 1024; // KiB
     private const string Guard =
-        """{"mode": "enforce", "interfaces": [{"name": "eth0"}], "status": {"everySeconds": 1}, "stake": {"rpc": "http://127.0.0.1:8899"}}""";
+        """
+        {"mode": "enforce", "interfaces": [{"name": "eth0"}], "status": {"everySeconds": 1}, "stake": {"rpc": "http://127.0.0.1:8899"}}
+        """;
 
     /// <summary>As many nodes with stake as the main cluster has nodes at all, and on the node's /var.</summary>
     private const int Cluster = 5000;

@@ -38,7 +38,9 @@ internal sealed class GuardedStreams : IAsyncDisposable
             for nic in virtio_net igb vmxnet3 e1000e; do ip link set $nic master streams; done
             for nic in igb vmxnet3 e1000e; do echo 1 >/sys/class/net/$nic/brport/isolated; done
             ip link set streams up
-            for nic in virtio_net igb vmxnet3 e1000e; do until [ "$(cat /sys/class/net/$nic/brport/state)" = 3 ]; do usleep 50000; done; done
+            for nic in virtio_net igb vmxnet3 e1000e; do
+              until [ "$(cat /sys/class/net/$nic/brport/state)" = 3 ]; do usleep 50000; done
+            done
             """,
             cancellationToken
         );

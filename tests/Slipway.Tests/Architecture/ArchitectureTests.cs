@@ -71,12 +71,17 @@ public sealed class ArchitectureTests
     }
 
     /// <summary>The formatter breaks code, but neither strings nor comments.</summary>
-    [Fact]
-    public void No_source_line_is_longer_than_140_characters()
+    [Theory]
+    [InlineData("src")]
+    [InlineData("tests")]
+    public void No_source_line_is_longer_than_140_characters(string folder)
     {
+        var root = Path.Combine(SourceTree.Root, folder);
+
         var tooLong =
-            from file in SourceTree.Files(Sources)
-            from line in File.ReadLines(Path.Combine(Sources, file)).Index()
+            from file in SourceTree.Files(root)
+            where !file.StartsWith("Slipway.EndToEnd.Tests", StringComparison.Ordinal)
+            from line in File.ReadLines(Path.Combine(root, file)).Index()
             where line.Item.Length > LongestLine
             select $"{file}:{line.Index + 1}";
 

@@ -109,7 +109,8 @@ public sealed class SickWard : IAsyncLifetime
               sysfs: {class.net.enp1s0f0np0.napi_defer_hard_irqs: "2", GOVERNORS, kernel.mm.hugepages.hugepages-2048kB.nr_hugepages: "1024"}
               kubelet: {extraConfig: {cpuManagerPolicy: static, reservedSystemCPUs: 0-1} }
               seccompProfiles: [{name: validator.json, value: {}}]
-              baseRuntimeSpecOverrides: {process: {rlimits: [{type: RLIMIT_NOFILE, hard: 1000000, soft: 1000000}, {type: RLIMIT_MEMLOCK, hard: 2000000000, soft: 2000000000}]}}
+              baseRuntimeSpecOverrides: {process: {rlimits: [{type: RLIMIT_NOFILE, hard: 1000000, soft: 1000000},
+                {type: RLIMIT_MEMLOCK, hard: 2000000000, soft: 2000000000}]}}
             """,
             documents: $$"""
             ---
@@ -117,15 +118,18 @@ public sealed class SickWard : IAsyncLifetime
             ---
             {apiVersion: v1alpha1, kind: DHCPv4Config, name: {{Link}}}
             ---
-            {apiVersion: v1alpha1, kind: EthernetConfig, name: {{Link}}, rings: {rx: 4096}, channels: {combined: 8}, features: {rx-udp-gro-forwarding: true} }
+            {apiVersion: v1alpha1, kind: EthernetConfig, name: {{Link}}, rings: {rx: 4096}, channels: {combined: 8},
+              features: {rx-udp-gro-forwarding: true} }
             ---
-            {apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: slipway-xdp, configFiles: [{mountPath: /usr/local/etc/slipway/xdp.json, content: '{"mode": "enforce"}'}]}
+            {apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: slipway-xdp,
+              configFiles: [{mountPath: /usr/local/etc/slipway/xdp.json, content: '{"mode": "enforce"}'}]}
             ---
             {apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: nodeagent}
             ---
             {apiVersion: v1alpha1, kind: NetworkDefaultActionConfig, ingress: block}
             ---
-            {apiVersion: v1alpha1, kind: NetworkRuleConfig, name: talos, portSelector: {ports: [50000], protocol: tcp}, ingress: [{subnet: 127.0.0.0/8}]}
+            {apiVersion: v1alpha1, kind: NetworkRuleConfig, name: talos, portSelector: {ports: [50000], protocol: tcp},
+              ingress: [{subnet: 127.0.0.0/8}]}
 
             """
         );

@@ -45,7 +45,10 @@ public sealed class AnswersTests
     public void Fields_of_other_kinds_are_missing_fields()
     {
         var status = AgentStatus.Read(
-            """{"cilium": {"state": "Ok"}, "controllers": {"a": 1}, "kube-proxy-replacement": ["x"], "masquerading": 5, "stale": {"kvstore": "x"}}"""
+            """
+            {"cilium": {"state": "Ok"}, "controllers": {"a": 1}, "kube-proxy-replacement": ["x"], "masquerading": 5,
+              "stale": {"kvstore": "x"}}
+            """
         )!;
         Assert.Null(status.KubeProxyReplacement);
         Assert.Equal(["kvstore"], status.Stale);

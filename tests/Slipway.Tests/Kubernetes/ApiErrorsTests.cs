@@ -21,7 +21,10 @@ public sealed class ApiErrorsTests
     public void The_servers_message_and_its_causes_are_told()
     {
         const string body =
-            """{"kind":"Status","reason":"Invalid","message":"it is invalid","details":{"causes":[{"reason":"FieldValueRequired","message":"Required value","field":"spec.x"}]}}""";
+            """
+            {"kind":"Status","reason":"Invalid","message":"it is invalid",
+              "details":{"causes":[{"reason":"FieldValueRequired","message":"Required value","field":"spec.x"}]}}
+            """;
 
         var error = ApiErrors.From(new ApiAnswer(HttpStatusCode.UnprocessableEntity, body), "applying A/b");
 

@@ -12,9 +12,11 @@ namespace Slipway.Tests.Kubernetes;
 public sealed class KubernetesClusterTests
 {
     private const string Definition = """
-        {"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","metadata":{"name":"things.example.org"},"spec":{"group":"example.org","scope":"Namespaced",
+        {"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","metadata":{"name":"things.example.org"},
+          "spec":{"group":"example.org","scope":"Namespaced",
         "names":{"kind":"Thing","plural":"things","singular":"thing","listKind":"ThingList"},
-        "versions":[{"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":{"type":"object","properties":{"spec":{"type":"object","properties":{"size":{"type":"integer"}}}}}}}]}}
+        "versions":[{"name":"v1","served":true,"storage":true,"schema":
+        {"openAPIV3Schema":{"type":"object","properties":{"spec":{"type":"object","properties":{"size":{"type":"integer"}}}}}}}]}}
         """;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -56,8 +56,10 @@ internal sealed partial record SecretPlace(string Path, string Config)
     /// </summary>
     [GeneratedRegex(
         """
-            (token|password|passphrase|secret|private-?key|presharedkey|username|auth|annotations|env|environment|variables|headers|contents?|manifest|rules|args|extraargs
-            |entrypoint|configuration|config|extraconfig|auditpolicy|credentialproviderconfig|overrides|pods?|webhook|value|tags|url|apiurl|endpoint_url|\.key|ca|etcd)(\.any|\.-)*$
+            (token|password|passphrase|secret|private-?key|presharedkey|username|auth|annotations|env|environment
+            |variables|headers|contents?|manifest|rules|args|extraargs
+            |entrypoint|configuration|config|extraconfig|auditpolicy|credentialproviderconfig|overrides|pods?
+            |webhook|value|tags|url|apiurl|endpoint_url|\.key|ca|etcd)(\.any|\.-)*$
             """,
         RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace | RegexOptions.CultureInvariant
     )]

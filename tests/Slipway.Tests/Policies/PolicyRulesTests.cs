@@ -90,8 +90,9 @@ public sealed class PolicyRulesTests
     [Fact]
     public void More_than_40_ports_in_one_entry_are_too_many()
     {
+        static string Port(int port) => $$"""{"port":"{{port}}"}""";
         static string Ports(int count) =>
-            $$""" "ingress":[{"toPorts":[{"ports":[{{string.Join(',', Enumerable.Range(1, count).Select(port => $$"""{"port":"{{port}}"}"""))}}]}]}] """;
+            $$""" "ingress":[{"toPorts":[{"ports":[{{string.Join(',', Enumerable.Range(1, count).Select(Port))}}]}]}] """;
 
         Assert.Single(Check("CiliumNetworkPolicy", Pods + Ports(41)));
         Assert.Empty(Check("CiliumNetworkPolicy", Pods + Ports(40)));

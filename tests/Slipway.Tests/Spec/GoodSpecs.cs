@@ -81,7 +81,9 @@ public static class GoodSpecs
             address: cp3.prod.example.org
             role: controlplane
             install: {disk: /dev/nvme0n1}
-            talos: {version: v1.11.6, installer: "factory.talos.dev/metal-installer/376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba:v1.11.6"}
+            talos:
+              version: v1.11.6
+              installer: "factory.talos.dev/metal-installer/376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba:v1.11.6"
           - name: sol-1
             address: 10.0.0.21
             role: worker
@@ -97,7 +99,8 @@ public static class GoodSpecs
             profile: epyc
         cilium:
           version: 1.16.18
-          chart: {oci: "oci://quay.io/cilium/charts/cilium", digest: "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"}
+          chart: {oci: "oci://quay.io/cilium/charts/cilium",
+            digest: "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"}
           masquerade: ebpf
           acceleration: best-effort
           devices: [enp1s0, enp2+]

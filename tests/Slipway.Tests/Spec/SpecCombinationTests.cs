@@ -31,7 +31,8 @@ public sealed class SpecCombinationTests
                 """;
 
         Assert.Contains(
-            "error: profiles.bare.cpus.tickless: Talos' kernel is built without nohz_full and rcu_nocbs, so both arguments would have no effect; expected false",
+            "error: profiles.bare.cpus.tickless: Talos' kernel is built without nohz_full and rcu_nocbs, "
+                + "so both arguments would have no effect; expected false",
             Assert.Single(SpecReader.Read("c", text).Findings).ToString(),
             StringComparison.Ordinal
         );
@@ -58,7 +59,8 @@ public sealed class SpecCombinationTests
     [InlineData(
         "profile: agave",
         "mode: observe",
-        "error: xdp.mode: the filter needs the extension slipway-xdp, which standard installers do not include; no other installer is set for sol-1"
+        "error: xdp.mode: the filter needs the extension slipway-xdp, which standard installers do not include; "
+            + "no other installer is set for sol-1"
     )]
     [InlineData("profile: agave", "mode: off", null)]
     [InlineData("profile: none", "mode: enforce, stake: {file: stake.json}", null)]
@@ -127,7 +129,8 @@ public sealed class SpecCombinationTests
             network: {operatorCIDRs: [127.0.0.0/8]}
             nodes:
               - {name: cp1, address: 127.0.0.1, port: 50001, role: controlplane, install: {serial: A}}
-              - {name: w1, address: 127.0.0.1, port: 50002, role: worker, install: {serial: B}, interface: {name: eth0, addresses: [10.0.0.2/24]}}
+              - {name: w1, address: 127.0.0.1, port: 50002, role: worker, install: {serial: B},
+                  interface: {name: eth0, addresses: [10.0.0.2/24]}}
             """;
 
         Assert.Empty(SpecReader.Read("c", text).Findings);

@@ -154,7 +154,8 @@ public sealed class SpecReaderTests
                     + "factory, secureBoot, extensions, dropExtensions; hint: did you mean 'version'?",
                 "cluster.yaml:4:23: error: kubernetes.version: found the number '1.30'; expected a version with three numbers such "
                     + "as v1.13.9; hint: add the patch release, such as 1.30.0",
-                "cluster.yaml:5:22: error: network.podCIDRs[0]: '10.244.1.0/16' is not a network; expected a CIDR with zero host bits, such as 10.244.0.0/16; hint: the network is 10.244.0.0/16",
+                "cluster.yaml:5:22: error: network.podCIDRs[0]: '10.244.1.0/16' is not a network; "
+                    + "expected a CIDR with zero host bits, such as 10.244.0.0/16; hint: the network is 10.244.0.0/16",
                 "cluster.yaml:5:43: error: network.mtu: found '900'; expected a whole number from 1280 to 9216",
                 "cluster.yaml:7:43: error: nodes[0].role: found 'master'; expected controlplane or worker",
                 "cluster.yaml:7:77: error: nodes[0].install: both disk and serial are set; expected exactly one of serial, wwid "

@@ -141,7 +141,8 @@ public sealed class SpecRulesTests
     [InlineData(
         "10.128.0.0/16, ",
         "10.128.0.0/23, ",
-        "error: network.podCIDRs[0]: pod range 10.128.0.0/23 is large enough for 2 nodes, but there are 4; expected a prefix of /22 or shorter"
+        "error: network.podCIDRs[0]: pod range 10.128.0.0/23 is large enough for 2 nodes, but there are 4; "
+            + "expected a prefix of /22 or shorter"
     )]
     [InlineData(
         "addresses: [10.0.0.11/24]",
@@ -156,7 +157,8 @@ public sealed class SpecRulesTests
     [InlineData(
         "192.0.2.0/24",
         "10.0.0.0/8",
-        "warning: network.operatorCIDRs[0]: the operator network 10.0.0.0/8 includes the pod range 10.128.0.0/16, so pods would be treated as operators"
+        "warning: network.operatorCIDRs[0]: the operator network 10.0.0.0/8 includes the pod range 10.128.0.0/16, "
+            + "so pods would be treated as operators"
     )]
     [InlineData("192.0.2.0/24", "0.0.0.0/0", "warning: network.operatorCIDRs[0]: all addresses would be treated as operators")]
     [InlineData(
@@ -210,7 +212,8 @@ public sealed class SpecRulesTests
     [InlineData(
         "    role: worker",
         "    role: controlplane",
-        "error: nodes: 4 nodes are control planes; expected an odd number: 1, 3 or 5; hint: etcd with 4 members tolerates no more failures than with 3"
+        "error: nodes: 4 nodes are control planes; expected an odd number: 1, 3 or 5; hint: "
+            + "etcd with 4 members tolerates no more failures than with 3"
     )]
     [InlineData(
         "role: worker",
@@ -232,7 +235,8 @@ public sealed class SpecRulesTests
     [InlineData(
         "install: {disk: /dev/nvme0n1}",
         "install: {disk: /dev/nvme0n1, wipe: true}",
-        "error: nodes[2].install.wipe: would wipe /dev/nvme0n1, but after a reboot this name may belong to another disk; expected serial or "
+        "error: nodes[2].install.wipe: would wipe /dev/nvme0n1, but after a reboot this name may belong to another disk; "
+            + "expected serial or "
             + "wwid with wipe"
     )]
     [InlineData(
@@ -388,13 +392,15 @@ public sealed class SpecRulesTests
     [InlineData(
         "isolation: interrupts",
         "isolation: full",
-        "warning: profiles.epyc.cpus.isolation: with full isolation the scheduler does not balance the workload CPUs: most threads of agave-xdp would run on one CPU"
+        "warning: profiles.epyc.cpus.isolation: with full isolation the scheduler does not balance the workload CPUs: "
+            + "most threads of agave-xdp would run on one CPU"
     )]
     [InlineData("tickless: false", "tickless: true", "warning: profiles.epyc.cpus.tickless: nohz_full and rcu_nocbs need a custom kernel")]
     [InlineData(
         "queues: 2",
         "queues: 8",
-        "warning: profiles.epyc.nic.queues: 8 queues for 2 network CPUs (2-3): some CPUs would handle more than one queue; expected at most 2"
+        "warning: profiles.epyc.nic.queues: 8 queues for 2 network CPUs (2-3): some CPUs would handle more than one queue; "
+            + "expected at most 2"
     )]
     [InlineData("nowatchdog", "pti=off", "error: profiles.epyc.kernelArgs[1]: Talos needs its own arguments pti=on and slab_nomerge")]
     [InlineData("nowatchdog", "slab-merge", "error: profiles.epyc.kernelArgs[1]: Talos needs its own arguments pti=on and slab_nomerge")]
@@ -429,7 +435,8 @@ public sealed class SpecRulesTests
     [InlineData(
         "hostFirewall: false",
         "hostFirewall: true",
-        "error: nodes[2].address: the host firewall needs IP addresses of nodes, but cp3.prod.example.org is a DNS name; expected an IP address"
+        "error: nodes[2].address: the host firewall needs IP addresses of nodes, but cp3.prod.example.org is a DNS name; "
+            + "expected an IP address"
     )]
     // keys
     [InlineData(

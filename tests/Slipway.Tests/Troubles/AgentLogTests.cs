@@ -54,7 +54,8 @@ public sealed class AgentLogTests
     )]
     [InlineData("level=fatal msg=\"something that nobody has seen\"", "cilium.agent.died")]
     [InlineData(
-        "level=fatal msg=\"failed to start: Get \\\"https://10.0.0.1:443/api/v1/namespaces/kube-system\\\": dial tcp 10.0.0.1:443: i/o timeout\"",
+        "level=fatal msg=\"failed to start: Get \\\"https://10.0.0.1:443/api/v1/namespaces/kube-system\\\": "
+            + "dial tcp 10.0.0.1:443: i/o timeout\"",
         "cilium.api.unreachable"
     )]
     [InlineData("level=WARN msg=\"BPF bandwidth manager could not read procfs. Disabling the feature.\"", "cilium.bandwidth.sysctl")]

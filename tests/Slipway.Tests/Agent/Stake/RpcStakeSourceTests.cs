@@ -83,7 +83,9 @@ public sealed class RpcStakeSourceTests
     public async Task A_port_that_gossip_gives_two_roles_has_none()
     {
         var own =
-            $$"""{"result":[{"pubkey":"{{Answers.Key(1)}}","gossip":"192.0.2.1:8001","tvu":"192.0.2.1:8001","tpuVote":"192.0.2.1:8005"}]}""";
+            $$"""
+            {"result":[{"pubkey":"{{Answers.Key(1)}}","gossip":"192.0.2.1:8001","tvu":"192.0.2.1:8001","tpuVote":"192.0.2.1:8005"}]}
+            """;
         await using var rpc = FakeRpc.Create(Answers.Votes((1, Sol)), own, identity: 1);
 
         Assert.Equal([8005], (await ReadAsync(rpc)).Own!.Ports.Select(port => (int)port.Port));

@@ -5,7 +5,8 @@ namespace Slipway.Tests.Cli.Filter;
 public sealed class AgentFilesTests
 {
     private const string Status = """
-        {"schema":1,"version":"0.1.0","writtenAt":"2026-11-23T10:00:00Z","startedAt":"2026-11-23T09:00:00Z","everySeconds":5,"mode":"Observe","unheardOf":1,
+        {"schema":1,"version":"0.1.0","writtenAt":"2026-11-23T10:00:00Z","startedAt":"2026-11-23T09:00:00Z","everySeconds":5,
+          "mode":"Observe","unheardOf":1,
          "config":{"path":"/x","generation":1,"missing":true,"loadedAt":"2026-11-23T09:00:00Z"}}
         """;
 

@@ -231,7 +231,8 @@ public sealed class ExtensionCheckerTests : IDisposable
     [InlineData("{\"schemaVersion\":2,\"manifests\":null}")]
     [InlineData("{\"schemaVersion\":2,\"manifests\":[null]}")]
     [InlineData(
-        "{\"schemaVersion\":2,\"manifests\":[{\"mediaType\":\"application/vnd.oci.image.manifest.v1+json\",\"digest\":\"sha256:../../../../etc/passwd\",\"size\":1}]}"
+        "{\"schemaVersion\":2,\"manifests\":[{\"mediaType\":\"application/vnd.oci.image.manifest.v1+json\","
+            + "\"digest\":\"sha256:../../../../etc/passwd\",\"size\":1}]}"
     )]
     public async Task An_index_that_is_none_is_an_error(string index)
     {

@@ -126,7 +126,10 @@ public sealed class HelmCliTests
         var (code, body) = await cluster.PatchAsync(
             $"/api/v1/namespaces/kube-system/configmaps/cilium-config?fieldManager={manager}&force=true",
             "apply-patch+yaml",
-            """{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"cilium-config","namespace":"kube-system"},"data":{"policy-audit-mode":"sometimes"}}"""
+            """
+            {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"cilium-config","namespace":"kube-system"},
+              "data":{"policy-audit-mode":"sometimes"}}
+            """
         );
         Assert.True((int)code == 200, body.ToJsonString());
 

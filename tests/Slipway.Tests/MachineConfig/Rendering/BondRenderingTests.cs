@@ -37,7 +37,8 @@ public sealed class BondRenderingTests
         );
 
         Assert.Equal(
-            "interface=bond0;mtu=9000;bond=mode=802.3ad;miimon=100;deviceSelectors=permanentAddr=52:54:00:00:00:01,busPath=0000:81:00.1;lacpRate=fast;xmitHashPolicy=layer3+4;vlans=vlanId=7;mtu=9000;dhcp=true",
+            "interface=bond0;mtu=9000;bond=mode=802.3ad;miimon=100;deviceSelectors=permanentAddr=52:54:00:00:00:01,"
+                + "busPath=0000:81:00.1;lacpRate=fast;xmitHashPolicy=layer3+4;vlans=vlanId=7;mtu=9000;dhcp=true",
             config["v1alpha1", "machine.network.interfaces"]
         );
     }

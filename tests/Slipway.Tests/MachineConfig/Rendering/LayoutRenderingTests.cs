@@ -97,7 +97,8 @@ public sealed class LayoutRenderingTests
 
         Assert.Equal(
             isThere
-                ? "isolcpus=managed_irq,domain,4-31,irqaffinity=0-3,cpufreq.default_governor=performance,hugepagesz=1G,hugepages=28,iommu.passthrough=1"
+                ? "isolcpus=managed_irq,domain,4-31,irqaffinity=0-3,cpufreq.default_governor=performance,hugepagesz=1G,"
+                    + "hugepages=28,iommu.passthrough=1"
                 : null,
             config[Classic, "machine.install.extraKernelArgs"]
         );
@@ -111,7 +112,10 @@ public sealed class LayoutRenderingTests
                 {
                     Mode = FilterMode.Enforce,
                     Stake = new StakeSpec { Rpc = new Uri("https://rpc.example.org/key") },
-                }, Network = spec.Network with { OperatorCidrs = ["192.0.2.0/24"] }, Policies = spec.Policies with { DenyCidrs = ["203.0.113.0/24"] } });
+                },
+                Network = spec.Network with { OperatorCidrs = ["192.0.2.0/24"] },
+                Policies = spec.Policies with { DenyCidrs = ["203.0.113.0/24"] },
+            });
 
         var written = new Rendered(NodeRenderer.Render(request))["ExtensionServiceConfig/slipway-xdp", "configFiles"]!;
         var json = JsonNode.Parse(AgentConfigJson.Render(request.Spec, request.Node))!;

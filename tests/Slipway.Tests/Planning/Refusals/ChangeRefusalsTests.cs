@@ -33,7 +33,8 @@ public sealed class ChangeRefusalsTests
         ---
         {apiVersion: v1alpha1, kind: HostnameConfig, hostname: cp1}
         ---
-        {apiVersion: v1alpha1, kind: KubeEtcdEncryptionConfig, config: {resources: [{resources: [secrets], providers: [{secretbox: {keys: [{name: key2, secret: a}]}}]}]}}
+        {apiVersion: v1alpha1, kind: KubeEtcdEncryptionConfig,
+          config: {resources: [{resources: [secrets], providers: [{secretbox: {keys: [{name: key2, secret: a}]}}]}]}}
 
         """;
 

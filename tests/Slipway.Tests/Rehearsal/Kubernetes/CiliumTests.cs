@@ -60,7 +60,10 @@ public sealed class CiliumTests
         {
             await cluster.PostAsync(
                 Policies,
-                $$$"""{"metadata":{"name":"{{{name}}}"},"spec":{"endpointSelector":{},"ingress":[{"toPorts":[{"ports":[{"port":{{{port}}},"protocol":"UDP"}]}]}]}}"""
+                $$$"""
+                {"metadata":{"name":"{{{name}}}"},"spec":{"endpointSelector":{},
+                  "ingress":[{"toPorts":[{"ports":[{"port":{{{port}}},"protocol":"UDP"}]}]}]}}
+                """
             );
         }
 
@@ -116,7 +119,10 @@ public sealed class CiliumTests
     private static async Task InstallAsync(RehearsedCluster cluster)
     {
         string Template(string app) =>
-            $$$"""{"metadata":{"labels":{"k8s-app":"{{{app}}}"}},"spec":{"hostNetwork":true,"tolerations":[{"operator":"Exists"}],"containers":[{"name":"c","image":"i"}]}}""";
+            $$$"""
+            {"metadata":{"labels":{"k8s-app":"{{{app}}}"}},"spec":{"hostNetwork":true,"tolerations":[{"operator":"Exists"}],
+              "containers":[{"name":"c","image":"i"}]}}
+            """;
         foreach (
             var (plural, name, app) in ((string, string, string)[])
                 [("daemonsets", "cilium", "cilium"), ("deployments", "cilium-operator", "operator")]
@@ -124,7 +130,10 @@ public sealed class CiliumTests
         {
             var (code, body) = await cluster.PostAsync(
                 $"/apis/apps/v1/namespaces/kube-system/{plural}",
-                $$$"""{"metadata":{"name":"{{{name}}}"},"spec":{"selector":{"matchLabels":{"k8s-app":"{{{app}}}"}},"template":{{{Template(app)}}}}}"""
+                $$$"""
+                {"metadata":{"name":"{{{name}}}"},"spec":{"selector":{"matchLabels":{"k8s-app":"{{{app}}}"}},
+                  "template":{{{Template(app)}}}}}
+                """
             );
             Assert.True(code == HttpStatusCode.Created, body.ToJsonString());
         }

@@ -105,7 +105,8 @@ public sealed class KubectlTests
                           type: object
                           required: [spec]
                           properties:
-                            spec: {type: object, required: [sails], properties: {sails: {type: integer, minimum: 1}, rig: {type: string, enum: [sloop, ketch]}}}
+                            spec: {type: object, required: [sails], properties: {sails: {type: integer, minimum: 1},
+                              rig: {type: string, enum: [sloop, ketch]}}}
                 """
             )
         );

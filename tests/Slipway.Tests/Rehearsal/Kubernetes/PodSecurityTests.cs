@@ -8,7 +8,8 @@ namespace Slipway.Tests.Rehearsal.Kubernetes;
 public sealed class PodSecurityTests
 {
     private const string Agent = """
-        {"hostNetwork": true, "containers": [{"name": "agent", "image": "a", "securityContext": {"privileged": true}, "ports": [{"containerPort": 9100, "hostPort": 9100}]}],
+        {"hostNetwork": true, "containers": [{"name": "agent", "image": "a", "securityContext": {"privileged": true},
+          "ports": [{"containerPort": 9100, "hostPort": 9100}]}],
          "volumes": [{"name": "root", "hostPath": {"path": "/"}}]}
         """;
 
@@ -113,7 +114,10 @@ public sealed class PodSecurityTests
 
         await cluster.PostAsync(
             "/api/v1/namespaces/default/pods",
-            """{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"}, "spec": {"nodeName": "broken", "hostNetwork": true, "containers": [{"name": "a", "image": "a"}]}}"""
+            """
+            {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"}, "spec": {"nodeName": "broken", "hostNetwork": true,
+              "containers": [{"name": "a", "image": "a"}]}}
+            """
         );
 
         await kubectl.MustAsync(
@@ -128,7 +132,10 @@ public sealed class PodSecurityTests
     {
         var (code, _) = await cluster.PostAsync(
             "/api/v1/namespaces",
-            $$$$"""{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "apps", "labels": {"pod-security.kubernetes.io/enforce": "{{{{level}}}}"}}}"""
+            $$$$"""
+            {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "apps",
+              "labels": {"pod-security.kubernetes.io/enforce": "{{{{level}}}}"}}}
+            """
         );
         Assert.Equal(HttpStatusCode.Created, code);
     }

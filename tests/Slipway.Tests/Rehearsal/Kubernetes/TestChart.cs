@@ -31,7 +31,8 @@ internal static class TestChart
                 spec:
                   hostNetwork: true
                   tolerations: [{operator: Exists}]
-                  containers: [{name: agent, image: {{ .Values.image | quote }}, env: [{name: GREETING, value: {{ .Values.greeting | quote }}}]}]
+                  containers: [{name: agent, image: {{ .Values.image | quote }},
+                    env: [{name: GREETING, value: {{ .Values.greeting | quote }}}]}]
             ---
             apiVersion: apps/v1
             kind: Deployment

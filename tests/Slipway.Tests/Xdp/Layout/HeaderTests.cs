@@ -74,7 +74,8 @@ public sealed partial class HeaderTests
     {
         // However the line is folded.
         Assert.Matches(
-            @"#define SLW_PEERS\(bank, sets, first\)[\s\\]+\(\(\(__u64\)\(first\) << 32\) \| \(\(__u64\)\(\(sets\) ?- ?1\) << 16\) \| \(bank\)\)",
+            @"#define SLW_PEERS\(bank, sets, first\)[\s\\]+"
+                + @"\(\(\(__u64\)\(first\) << 32\) \| \(\(__u64\)\(\(sets\) ?- ?1\) << 16\) \| \(bank\)\)",
             Header
         );
         var word = new PeersWord(1, 5, 4096);
