@@ -38,7 +38,7 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
 
     public async Task<JsonObject?> GetAsync(ManifestId id, CancellationToken cancellationToken)
     {
-        if (await _paths.OfAsync(id, cancellationToken) is not { } path)
+        if (await _paths.ResolveAsync(id, cancellationToken) is not { } path)
         {
             return null;
         }
@@ -86,7 +86,7 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
 
     public async Task<JsonObject> ApplyAsync(Manifest manifest, CancellationToken cancellationToken)
     {
-        var path = await _paths.OfAsync(manifest.Id, cancellationToken)
+        var path = await _paths.ResolveAsync(manifest.Id, cancellationToken)
             ?? throw new SlipwayException(
                 FailureReason.NotYet,
                 $"applying {manifest.Id}: the API server does not know {manifest.Id.Kind} of {manifest.Id.ApiVersion}"
@@ -123,7 +123,7 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
     /// <summary>Deletes an object; returns true if it existed.</summary>
     public async Task<bool> DeleteAsync(ManifestId id, CancellationToken cancellationToken)
     {
-        if (await _paths.OfAsync(id, cancellationToken) is not { } path)
+        if (await _paths.ResolveAsync(id, cancellationToken) is not { } path)
         {
             return false;
         }

@@ -15,7 +15,7 @@ internal sealed class ResourcePaths(KubernetesApiClient api)
     private readonly ConcurrentDictionary<(string ApiVersion, string Kind), (string Plural, bool Namespaced)> _known = new();
 
     /// <summary>Returns the object's path; null while the server does not know its kind.</summary>
-    public async Task<string?> OfAsync(ManifestId id, CancellationToken cancellationToken)
+    public async Task<string?> ResolveAsync(ManifestId id, CancellationToken cancellationToken)
     {
         if (await FindAsync(id.ApiVersion, id.Kind, cancellationToken) is not { } resource)
         {

@@ -26,7 +26,7 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
         TalosconfigWarnings.Print(context, session);
         var run = session.Context(new ReadOnlyJournal(session.Folder.Path), new Reporting.NoReporter());
         var seen = await ClusterStatus.JudgeAsync(run, checkups: true, cancellationToken);
-        if (TellsRefusal && RefusedPlan.FindClosedWindow(run, seen.Pending) is { } closed)
+        if (ReportsRefusal && RefusedPlan.FindClosedWindow(run, seen.Pending) is { } closed)
         {
             var warning = $"'slipway up' refuses this plan now: {closed.Message}; {closed.Found}";
             seen = seen with { Pending = seen.Pending with { Warnings = [.. seen.Pending.Warnings, warning] } };
@@ -34,7 +34,7 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
 
         PrintResult(context, seen);
         var detailed = context.Get(_detailed);
-        return detailed && TellsRefusal && RefusedPlan.Find(run) is not null ? ExitCodes.Unsafe
+        return detailed && ReportsRefusal && RefusedPlan.Find(run) is not null ? ExitCodes.Unsafe
             : seen.Pending.Unknown.Count > 0 && (detailed || EndsWithUnknown) ? ExitCodes.Unreachable
             : detailed && !IsAsWanted(seen) ? ExitCodes.ChangesPending
             : ExitCodes.Ok;
@@ -44,7 +44,7 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
     protected virtual bool EndsWithUnknown => false;
 
     /// <summary>True to exit with 7 under --detailed-exitcode when 'up' would refuse the plan.</summary>
-    protected virtual bool TellsRefusal => false;
+    protected virtual bool ReportsRefusal => false;
 
     /// <summary>True when the cluster matches the spec, so that --detailed-exitcode exits with 0.</summary>
     protected abstract bool IsAsWanted(ClusterStatus seen);

@@ -13,7 +13,7 @@ internal static class EventText
             RunStarted started => ($"{started.Cluster}: {started.Nodes} nodes; journal in {started.JournalFolder}", Bold),
             PhaseStarted phase => ($"==> [{phase.Number}/{phase.Of}] {phase.Title}", Bold),
             PhaseFinished phase => (
-                $"    {OutcomeWord(phase.Outcome)} in {Durations.Short(phase.Elapsed)}{After(phase.Message)}",
+                $"    {OutcomeLabel(phase.Outcome)} in {Durations.Short(phase.Elapsed)}{After(phase.Message)}",
                 StyleOf(phase.Outcome)
             ),
             NodeProgress node => ($"    {node.Node}: {node.State}{InParentheses(node.Detail)}", Style.Plain),
@@ -44,7 +44,7 @@ internal static class EventText
             _ => null,
         };
 
-    public static string OutcomeWord(PhaseOutcome outcome) =>
+    public static string OutcomeLabel(PhaseOutcome outcome) =>
         outcome switch
         {
             PhaseOutcome.Unchanged => "ok, no change",

@@ -13,7 +13,7 @@ internal sealed class LiveReporter : IReporter, IAsyncDisposable
     private static readonly TimeSpan Frame = TimeSpan.FromMilliseconds(120);
 
     private readonly Lock _lock = new();
-    private readonly RunState _state = new();
+    private readonly RunProgress _state = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly IAnsiConsole _console;
     private readonly TimeProvider _time;

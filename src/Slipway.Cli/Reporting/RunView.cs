@@ -5,7 +5,7 @@ using Spectre.Console.Rendering;
 
 namespace Slipway.Cli.Reporting;
 
-/// <summary>Draws a <see cref="RunState"/>: phases with their times, active nodes and open conditions.</summary>
+/// <summary>Draws a <see cref="RunProgress"/>: phases with their times, active nodes and open conditions.</summary>
 internal static class RunView
 {
     /// <summary>Number of lines reserved for title, blank lines, conditions and actions.</summary>
@@ -15,7 +15,7 @@ internal static class RunView
 
     private static readonly string[] Spinner = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏"];
 
-    public static IRenderable Draw(RunState state, DateTimeOffset now, int height)
+    public static IRenderable Draw(RunProgress state, DateTimeOffset now, int height)
     {
         var total = state.Started is { } started ? Durations.Short((state.Finished ?? now) - started) : "";
         List<IRenderable> rows = [new Markup($"[bold]{Markup.Escape(state.Cluster)}[/] [grey]{total}[/]"), Phases(state, now)];
@@ -43,7 +43,7 @@ internal static class RunView
         return new Rows(rows);
     }
 
-    private static Grid Phases(RunState state, DateTimeOffset now)
+    private static Grid Phases(RunProgress state, DateTimeOffset now)
     {
         var grid = new Grid().AddColumns(new GridColumn().NoWrap(), new GridColumn(), new GridColumn().NoWrap());
         foreach (var phase in state.Phases)
@@ -66,7 +66,7 @@ internal static class RunView
         return grid;
     }
 
-    private static IRenderable Nodes(RunState state, DateTimeOffset now, int room)
+    private static IRenderable Nodes(RunProgress state, DateTimeOffset now, int room)
     {
         if (state.Nodes.Count == 0)
         {

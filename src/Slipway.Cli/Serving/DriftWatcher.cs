@@ -65,7 +65,7 @@ internal sealed partial class DriftWatcher(
     {
         Metrics.FailedChecks.Inc();
         Problem = redactor.Redact(reason);
-        LookFailed(Problem);
+        LogCheckFailed(Problem);
     }
 
     /// <summary>True behind a silent Kubernetes API, or when no node answers: no difference from the spec would have been seen.</summary>
@@ -95,5 +95,5 @@ internal sealed partial class DriftWatcher(
     private partial void DriftEnded(string drift);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "could not check the cluster: {Problem}")]
-    private partial void LookFailed(string problem);
+    private partial void LogCheckFailed(string problem);
 }

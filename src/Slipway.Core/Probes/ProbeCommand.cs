@@ -8,9 +8,9 @@ public sealed record ProbeCommand
 {
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(15);
 
-    private ProbeCommand(TimeSpan longest, params IReadOnlyList<string> words) => (Longest, Words) = (longest, words);
+    private ProbeCommand(TimeSpan longest, params IReadOnlyList<string> arguments) => (Longest, Arguments) = (longest, arguments);
 
-    public IReadOnlyList<string> Words { get; }
+    public IReadOnlyList<string> Arguments { get; }
 
     public TimeSpan Longest { get; }
 

@@ -57,7 +57,7 @@ internal sealed class ClusterLock(ICluster kubernetes, StateFolder folder, RunSt
 
         try
         {
-            await TakeAsync(cancellationToken);
+            await AcquireLeaseAsync(cancellationToken);
             (_renewed, _missed) = (clock.Time.GetUtcNow(), null);
             _renewal = RenewAsync();
             return true;
@@ -165,7 +165,7 @@ internal sealed class ClusterLock(ICluster kubernetes, StateFolder folder, RunSt
         }
     }
 
-    private async Task TakeAsync(CancellationToken cancellationToken)
+    private async Task AcquireLeaseAsync(CancellationToken cancellationToken)
     {
         var (first, started) = (await kubernetes.LeaseAsync(cancellationToken), clock.Time.GetTimestamp());
         for (var seen = first; ; seen = await kubernetes.LeaseAsync(cancellationToken))

@@ -84,10 +84,10 @@ public sealed partial class QuotedSecrets
         [
             value,
             .. value.Split('\n', StringSplitOptions.TrimEntries),
-            .. SecretPattern().Matches(value).Select(match => match.Value).Where(IsNoWordOfALanguage),
+            .. SecretPattern().Matches(value).Select(match => match.Value).Where(ResemblesToken),
         ];
 
-    private static bool IsNoWordOfALanguage(string word) =>
+    private static bool ResemblesToken(string word) =>
         word.Length >= 20 || word.Any(char.IsAsciiDigit) || word.Skip(1).Any(char.IsAsciiLetterUpper);
 
     [GeneratedRegex(@"[^\s""'{}\[\](),:;=@/?&#\\]{6,}", RegexOptions.CultureInvariant)]

@@ -11,133 +11,133 @@ internal static class LogTroubles
     [
         new(
             "xdp.helper",
-            Words("XDP.*(cannot use helper|unknown func|invalid func)"),
+            LogPattern("XDP.*(cannot use helper|unknown func|invalid func)"),
             "the kernel does not offer a function that Cilium's XDP program calls",
             NoAcceleration
         ),
         new(
             "xdp.slot",
-            Words("XDP.*(device or resource busy|file exists|replace active)"),
+            LogPattern("XDP.*(device or resource busy|file exists|replace active)"),
             "another XDP program holds the NIC: Slipway's filter, or a validator that uses XDP",
             NoAcceleration
         ),
         new(
             "xdp.mtu",
-            Words("XDP.*(result out of range|MTU [0-9]+ larger than|without XDP frag support)"),
+            LogPattern("XDP.*(result out of range|MTU [0-9]+ larger than|without XDP frag support)"),
             "the NIC's driver takes no XDP program at this MTU",
             $"{NoAcceleration}. Or lower network.mtu to 1500"
         ),
         new(
             "xdp.driver",
-            Words("XDP.*(operation not supported|not supported by driver)"),
+            LogPattern("XDP.*(operation not supported|not supported by driver)"),
             "the NIC's driver has no native XDP; VLANs and most bonds have none either",
             NoAcceleration
         ),
         new(
             "xdp.link",
-            Words("XDP.*(no such device|network is down|link not found)"),
+            LogPattern("XDP.*(no such device|network is down|link not found)"),
             "the interface is missing or down",
             "check cable and name: slipway doctor --brief. Cilium's value 'devices' must name an interface that exists"
         ),
         new(
             "xdp.attach",
-            Words("(Failed to (compile|attach)|attaching) XDP program"),
+            LogPattern("(Failed to (compile|attach)|attaching) XDP program"),
             "Cilium's XDP program could not be attached",
             NoAcceleration
         ),
         new(
             "program.memory",
-            Words("MEMLOCK may be too low|(map|program).*cannot allocate memory"),
+            LogPattern("MEMLOCK may be too low|(map|program).*cannot allocate memory"),
             "the kernel gives no memory for BPF maps",
             "free memory on the node, or lower cilium.values.bpf.mapDynamicSizeRatio"
         ),
         new(
             "program.helper",
-            Words("cannot use helper|unknown func|invalid func"),
+            LogPattern("cannot use helper|unknown func|invalid func"),
             "the kernel does not offer a function that Cilium's program calls",
             "upgrade Talos to a release with a newer kernel, or use an older Cilium"
         ),
         new(
             "program.filesystem",
-            Words("BPF filesystem.*not|/sys/fs/bpf.*(no such file|not mounted|read-only)"),
+            LogPattern("BPF filesystem.*not|/sys/fs/bpf.*(no such file|not mounted|read-only)"),
             "/sys/fs/bpf is not mounted on the node",
             "reboot the node: Talos mounts it at boot. Then run 'slipway doctor --brief'"
         ),
         new(
             "program.refused",
-            Words("load program: |program is too large|verifier error|failed to load (objects|eBPF collection)"),
+            LogPattern("load program: |program is too large|verifier error|failed to load (objects|eBPF collection)"),
             "the kernel refuses one of Cilium's programs",
             "use a Cilium release that was tested with this kernel; 'slipway doctor' shows the kernel"
         ),
         new(
             "bandwidth.sysctl",
-            Words("sysctl needed by BPF bandwidth manager|bandwidth manager.*(sysctl|could not read|needs kernel|disabling)"),
+            LogPattern("sysctl needed by BPF bandwidth manager|bandwidth manager.*(sysctl|could not read|needs kernel|disabling)"),
             "the bandwidth manager may not change the node's TCP settings, or the kernel lacks them",
             "set cilium.values.bandwidthManager.enabled: false, then run 'slipway up'"
         ),
         new(
             "api.unreachable",
-            Words(
+            LogPattern(
                 "Establishing connection to apiserver|Unable to contact k8s api-server|Unable to connect to Kubernetes apiserver"
                     + "|/api(s/|/v1).*(i/o timeout|connection refused|no route to host|context deadline exceeded)"
             ),
             "the agent cannot reach the Kubernetes API. On Talos it asks KubePrism at localhost:7445",
             "check that KubePrism is on and the control planes answer: slipway doctor --brief",
-            Words("Connected to apiserver|Successfully initialized Kubernetes|Daemon initialization completed")
+            LogPattern("Connected to apiserver|Successfully initialized Kubernetes|Daemon initialization completed")
         ),
         new(
             "route.gateway",
-            Words("must be directly reachable"),
+            LogPattern("must be directly reachable"),
             "nodes sit behind a router, and Cilium can only route directly between neighbours",
             "put the nodes into one network, or let the router know the pod ranges (BGP) and set "
                 + "cilium.values.directRoutingSkipUnreachable: true"
         ),
         new(
             "route.device",
-            Words("(determine|find).*(direct routing|nodeport|external).*device|no devices? (matched|found)"),
+            LogPattern("(determine|find).*(direct routing|nodeport|external).*device|no devices? (matched|found)"),
             "Cilium does not find the NIC that connects the nodes",
             "name the NIC under 'interface' of the node in cluster.yaml, then run 'slipway up'"
         ),
         new(
             "address.none",
-            Words("range is full|no more IPs available"),
+            LogPattern("range is full|no more IPs available"),
             "the node has no address left for another pod",
             "delete pods that ended. The size of a node's range cannot change later"
         ),
         new(
             "policy.port",
-            Words("NetworkPolicy.*unable to parse port"),
+            LogPattern("NetworkPolicy.*unable to parse port"),
             "a policy has a range of ports as one text: Kubernetes accepts it, and Cilium enforces nothing of the policy",
             "write port: \"8000\" and endPort: 8002",
             Imported
         ),
         new(
             "policy.invalid",
-            Words("Unable to add Cilium(Clusterwide)?NetworkPolicy|Invalid Cilium(Clusterwide)?NetworkPolicy"),
+            LogPattern("Unable to add Cilium(Clusterwide)?NetworkPolicy|Invalid Cilium(Clusterwide)?NetworkPolicy"),
             "Cilium refuses a policy that Kubernetes accepted: nothing of it is enforced",
             "correct the policy as the message says, and apply it again",
             Imported
         ),
         new(
             "events.lost",
-            Words("events queue is full"),
+            LogPattern("events queue is full"),
             "the agent cannot read all events of its programs, and uses CPUs that validators need",
             "on Cilium 1.16 set cilium.values.bpf.events.trace.enabled: false; from 1.17 on limit cilium.values.bpf.events.default"
         ),
         new(
             "agent.died",
-            Words("level=\"?fatal"),
+            LogPattern("level=\"?fatal"),
             "the agent ended with an error that Slipway does not know",
             "search for the message in the issues of cilium/cilium; 'slipway support' collects what a report needs"
         ),
     ];
 
     /// <summary>Lines of an agent that goes on all the same.</summary>
-    public static Regex Survived { get; } = Words("best-effort|disabling the feature|events queue is full");
+    public static Regex Survived { get; } = LogPattern("best-effort|disabling the feature|events queue is full");
 
-    private static Regex Imported => Words("Imported CiliumNetworkPolicy");
+    private static Regex Imported => LogPattern("Imported CiliumNetworkPolicy");
 
     /// <summary>Takes linear time, whatever a log holds.</summary>
-    private static Regex Words(string pattern) =>
+    private static Regex LogPattern(string pattern) =>
         new(pattern, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
 }

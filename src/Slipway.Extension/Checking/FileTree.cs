@@ -103,7 +103,7 @@ internal sealed class FileTree(FindingList findings, CheckLimits limits)
         if (TarNames.Normalize(item.Link) is { } target && Find(target) is { Kind: TarEntryKind.File } file)
         {
             _paths.Add(path);
-            _entries[path] = file with { Path = path, Content = IsLookedInto(path) ? file.Content : null };
+            _entries[path] = file with { Path = path, Content = IsInspected(path) ? file.Content : null };
             return;
         }
 
@@ -112,7 +112,7 @@ internal sealed class FileTree(FindingList findings, CheckLimits limits)
 
     private byte[]? ContentOf(string path, TarItem item, TarScanner layer)
     {
-        if (item.Kind != TarEntryKind.File || !IsLookedInto(path))
+        if (item.Kind != TarEntryKind.File || !IsInspected(path))
         {
             return null;
         }
@@ -126,7 +126,7 @@ internal sealed class FileTree(FindingList findings, CheckLimits limits)
         return null;
     }
 
-    private static bool IsLookedInto(string path) =>
+    private static bool IsInspected(string path) =>
         path == ExtensionLayout.Manifest
         || path.StartsWith(ExtensionLayout.Rootfs + ExtensionLayout.Services + "/", StringComparison.Ordinal);
 

@@ -16,7 +16,7 @@ internal sealed class OldAndNewFormRule : IConfigRule
                 foreach (var (path, value) in form.Excluded)
                 {
                     var old = context.Value(path);
-                    if ((value is null ? IsSet(old) : old.Is(value)) && context.Find(path) is { } node && !IsToldBelow(context, path, node))
+                    if ((value is null ? IsSet(old) : old.Is(value)) && context.Find(path) is { } node && !IsReportedOnChild(context, path, node))
                     {
                         Report(context, document, node, path);
                     }
@@ -28,7 +28,7 @@ internal sealed class OldAndNewFormRule : IConfigRule
     /// <summary>
     /// True when each setting of a section has moved to another document than the section itself: those findings say it all.
     /// </summary>
-    private static bool IsToldBelow(ValidationContext context, string path, YamlNode old) =>
+    private static bool IsReportedOnChild(ValidationContext context, string path, YamlNode old) =>
         old is YamlMappingNode { Children.Count: > 0 } map
         && map.Children.Keys.All(key =>
             OldForm.All.Any(form =>

@@ -4,7 +4,7 @@ using Slipway.Core.Ports;
 
 namespace Slipway.Rehearsal;
 
-public enum CrashMoment
+public enum CrashStage
 {
     /// <summary>The effect is written down as intended and has not begun.</summary>
     Intended,
@@ -15,7 +15,7 @@ public enum CrashMoment
 
 /// <summary>Where in a run the process is to die: <c>intended:3</c>, <c>effected:3</c>.</summary>
 /// <param name="Effect">Number of the effect in the run, from 1.</param>
-public sealed record CrashPoint(CrashMoment Moment, int Effect)
+public sealed record CrashPoint(CrashStage Stage, int Effect)
 {
     /// <summary>The environment variable that the rehearsal reads it from.</summary>
     public const string Variable = "SLIPWAY_REHEARSE_DEATH";
@@ -25,10 +25,10 @@ public sealed record CrashPoint(CrashMoment Moment, int Effect)
         var parts = text.Split(':');
         return
             parts.Length == 2
-            && Enum.TryParse<CrashMoment>(parts[0], ignoreCase: true, out var moment)
+            && Enum.TryParse<CrashStage>(parts[0], ignoreCase: true, out var stage)
             && int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var effect)
             && effect > 0
-            ? new CrashPoint(moment, effect)
+            ? new CrashPoint(stage, effect)
             : throw new SlipwayException(FailureReason.BadInput, $"{Variable}='{text}' is no point of a run")
             {
                 Expected = "intended:N or effected:N, N counting effects from 1",
@@ -39,5 +39,5 @@ public sealed record CrashPoint(CrashMoment Moment, int Effect)
     public static IJournal Watch(IJournal journal) =>
         Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } text ? new CrashingJournal(journal, Parse(text)) : journal;
 
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Moment.ToString().ToLowerInvariant()}:{Effect}");
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Stage.ToString().ToLowerInvariant()}:{Effect}");
 }

@@ -14,13 +14,13 @@ public sealed class CrashingJournal(IJournal journal, CrashPoint death) : IJourn
     public EffectId Intend(string phase, string target, string summary)
     {
         var effect = journal.Intend(phase, target, summary);
-        DieAt(CrashMoment.Intended, effect);
+        DieAt(CrashStage.Intended, effect);
         return effect;
     }
 
     public void Done(EffectId effect)
     {
-        DieAt(CrashMoment.Effected, effect);
+        DieAt(CrashStage.Effected, effect);
         journal.Done(effect);
     }
 
@@ -30,9 +30,9 @@ public sealed class CrashingJournal(IJournal journal, CrashPoint death) : IJourn
 
     public void Keep(string name, string content) => journal.Keep(name, content);
 
-    private void DieAt(CrashMoment moment, EffectId effect)
+    private void DieAt(CrashStage stage, EffectId effect)
     {
-        if (death.Moment == moment && death.Effect == effect.Number)
+        if (death.Stage == stage && death.Effect == effect.Number)
         {
             using var self = Process.GetCurrentProcess();
             self.Kill();

@@ -38,15 +38,15 @@ internal sealed class ClusterApi : ClusterService.ClusterServiceBase
         using var timeout = new CancellationTokenSource(request.WaitTimeout?.ToTimeSpan() ?? TimeSpan.Zero, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.CancellationToken);
         var discovered = Query(node, () => cluster.Discovered.Values.Select(member => $"\"{member.Info.Address}\"").ToList());
-        await TellAsync($"discovered nodes: [{string.Join(' ', discovered)}]");
+        await ReportProgressAsync($"discovered nodes: [{string.Join(' ', discovered)}]");
         foreach (var (condition, problem) in s_checks)
         {
-            await TellAsync($"waiting for {condition}: ...");
+            await ReportProgressAsync($"waiting for {condition}: ...");
             for (string? told = null; Query(node, () => problem(cluster)) is { } found; told = found)
             {
                 if (found != told)
                 {
-                    await TellAsync($"waiting for {condition}: {found}");
+                    await ReportProgressAsync($"waiting for {condition}: {found}");
                 }
 
                 try
@@ -59,10 +59,10 @@ internal sealed class ClusterApi : ClusterService.ClusterServiceBase
                 }
             }
 
-            await TellAsync($"waiting for {condition}: OK");
+            await ReportProgressAsync($"waiting for {condition}: OK");
         }
 
-        Task TellAsync(string message) =>
+        Task ReportProgressAsync(string message) =>
             responseStream.WriteAsync(new HealthCheckProgress { Message = message }, context.CancellationToken);
     }
 

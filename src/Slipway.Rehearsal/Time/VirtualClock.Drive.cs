@@ -107,7 +107,7 @@ public sealed partial class VirtualClock
         var again = new List<VirtualTimer>();
         while (_timers.Min is { } timer && timer.Due <= now)
         {
-            Fire(timer);
+            Unschedule(timer);
             due.Add(timer);
             if (timer.Period > 0)
             {

@@ -107,7 +107,7 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
     {
         lock (_gate)
         {
-            Fire(timer);
+            Unschedule(timer);
             if (_stopped || timer.Disposed)
             {
                 return false;
@@ -130,7 +130,7 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
         lock (_gate)
         {
             timer.Disposed = true;
-            Fire(timer);
+            Unschedule(timer);
         }
     }
 
@@ -141,7 +141,7 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
         _active += timer.Passive ? 0 : 1;
     }
 
-    private void Fire(VirtualTimer timer)
+    private void Unschedule(VirtualTimer timer)
     {
         if (_timers.Remove(timer))
         {

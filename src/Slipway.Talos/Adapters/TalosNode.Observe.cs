@@ -29,7 +29,7 @@ internal sealed partial class TalosNode
             }
             catch (SlipwayException error)
             {
-                return await ExplainAsync(Telling(first, error), Stranger(first) ?? Stranger(error), cancellationToken);
+                return await ExplainAsync(PickSpecificError(first, error), Stranger(first) ?? Stranger(error), cancellationToken);
             }
         }
 
@@ -65,7 +65,7 @@ internal sealed partial class TalosNode
     {
         if (RpcFailures.TlsReason(error) != TlsFailure.WrongFingerprint)
         {
-            return RpcFailures.TlsReason(error) == TlsFailure.CertificateDemanded ? OfOtherCluster(error, error.Reason) : Away(error);
+            return RpcFailures.TlsReason(error) == TlsFailure.CertificateRequired ? OfOtherCluster(error, error.Reason) : Away(error);
         }
 
         using var anybody = connections.ToOwnerOf(fingerprint: null);
@@ -80,7 +80,7 @@ internal sealed partial class TalosNode
         catch (SlipwayException failure)
         {
             // Only machines in maintenance mode have a fingerprint to compare.
-            return RpcFailures.TlsReason(failure) == TlsFailure.CertificateDemanded
+            return RpcFailures.TlsReason(failure) == TlsFailure.CertificateRequired
                 ? OfOtherCluster(stranger ?? failure, error.Reason)
                 : Away(error);
         }
@@ -95,7 +95,7 @@ internal sealed partial class TalosNode
     /// Picks the more specific of the two connection errors, or combines them: the node may have neither a certificate of this cluster
     /// nor the expected fingerprint.
     /// </summary>
-    private SlipwayException Telling(SlipwayException? first, SlipwayException second) =>
+    private SlipwayException PickSpecificError(SlipwayException? first, SlipwayException second) =>
         (first is null ? null : RpcFailures.TlsReason(first), RpcFailures.TlsReason(second)) switch
         {
             (TlsFailure.NotOurCa, TlsFailure.WrongFingerprint) => Neither(first!, second),

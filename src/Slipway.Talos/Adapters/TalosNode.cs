@@ -248,7 +248,7 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
         {
             TlsFailure.NotOurCa => !maintenance,
             // A configured node has a new key and requires a client certificate.
-            TlsFailure.CertificateDemanded or TlsFailure.RefusedByPeer or TlsFailure.WrongFingerprint => maintenance,
+            TlsFailure.CertificateRequired or TlsFailure.RefusedByPeer or TlsFailure.WrongFingerprint => maintenance,
             _ => false,
         };
 

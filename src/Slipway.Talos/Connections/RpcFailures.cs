@@ -87,7 +87,7 @@ internal static class RpcFailures
                 error.Message,
                 "compare the clocks of this machine and of the node"
             ),
-            TlsFailure.CertificateDemanded => (
+            TlsFailure.CertificateRequired => (
                 FailureReason.WrongNode,
                 error.Message,
                 "the node is already configured and belongs to another cluster"

@@ -12,7 +12,7 @@ internal static class BcAlerts
             {
                 TlsFailure.NotOurCa => AlertDescription.unknown_ca,
                 TlsFailure.OutsideValidity => AlertDescription.certificate_expired,
-                TlsFailure.CertificateDemanded => AlertDescription.certificate_required,
+                TlsFailure.CertificateRequired => AlertDescription.certificate_required,
                 _ => AlertDescription.bad_certificate,
             },
             failure

@@ -35,7 +35,7 @@ internal sealed class BcClient(BcTlsCrypto crypto, BcTlsClientOptions options) :
             ? BcCredentials.Signer(m_context, crypto, identity)
             : throw BcAlerts.Refusal(
                 new TlsFailedException(
-                    TlsFailure.CertificateDemanded,
+                    TlsFailure.CertificateRequired,
                     "the server requires a client certificate, so it is not in maintenance mode"
                 )
             );

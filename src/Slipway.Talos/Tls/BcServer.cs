@@ -32,7 +32,7 @@ internal sealed class BcServer(BcTlsCrypto crypto, BcTlsServerOptions options) :
         if (clientCertificate is not { IsEmpty: false })
         {
             throw TlsUtilities.IsTlsV13(m_context)
-                ? BcAlerts.Refusal(new TlsFailedException(TlsFailure.CertificateDemanded, "the client sent no certificate"))
+                ? BcAlerts.Refusal(new TlsFailedException(TlsFailure.CertificateRequired, "the client sent no certificate"))
                 : new TlsFatalAlert(AlertDescription.bad_certificate);
         }
 

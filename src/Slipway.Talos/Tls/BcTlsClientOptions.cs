@@ -8,6 +8,6 @@ public sealed record BcTlsClientOptions
 
     public required IPeerTrust Trust { get; init; }
 
-    /// <summary>Sent on request; null makes the handshake fail then with <see cref="TlsFailure.CertificateDemanded"/>.</summary>
+    /// <summary>Sent on request; null makes the handshake fail then with <see cref="TlsFailure.CertificateRequired"/>.</summary>
     public TlsIdentity? Identity { get; init; }
 }

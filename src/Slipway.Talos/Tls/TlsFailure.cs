@@ -19,7 +19,7 @@ public enum TlsFailure
     WrongUsage,
 
     /// <summary>The peer requires a client certificate, but none is configured.</summary>
-    CertificateDemanded,
+    CertificateRequired,
 
     /// <summary>The peer rejected our certificate.</summary>
     RefusedByPeer,

@@ -12,7 +12,7 @@ namespace Slipway.Xdp.Attaching;
 /// </summary>
 public sealed class AttachedInterface : IDisposable
 {
-    private const int LooksInARace = 5;
+    private const int MaxRaceRetries = 5;
 
     private readonly NodeFilter _node;
     private readonly NicPins _pins;
@@ -36,7 +36,7 @@ public sealed class AttachedInterface : IDisposable
     public AttachReport Attach(SlotPolicy policy)
     {
         _settled = null;
-        Nic = LookAgain();
+        Nic = ReadNic();
         if (policy != SlotPolicy.Follow)
         {
             StopFollowing();
@@ -88,7 +88,7 @@ public sealed class AttachedInterface : IDisposable
         if (attempts.Count == 0)
         {
             Detach();
-            return new AttachReport(AttachPlace.None, null, SlotOwner.Find(LookAgain()), "the configuration says off", []);
+            return new AttachReport(AttachPlace.None, null, SlotOwner.Find(ReadNic()), "the configuration says off", []);
         }
 
         _node.Begin();
@@ -100,7 +100,7 @@ public sealed class AttachedInterface : IDisposable
                 _pins.Drop(attempt.Place == AttachPlace.Tcx ? AttachPlace.Driver : AttachPlace.Tcx);
                 var refused = string.Join("; ", steps.SkipLast(1));
                 var why = refused.Length == 0 ? attempt.Why : $"{attempt.Why} ({refused})";
-                return new AttachReport(attempt.Place, attempt.Variant, SlotOwner.Find(LookAgain()), why, steps);
+                return new AttachReport(attempt.Place, attempt.Variant, SlotOwner.Find(ReadNic()), why, steps);
             }
         }
 
@@ -123,7 +123,7 @@ public sealed class AttachedInterface : IDisposable
     }
 
     /// <exception cref="XdpException">The interface is gone.</exception>
-    private Nic LookAgain()
+    private Nic ReadNic()
     {
         using var nics = new Nics();
         return nics.Find(Nic.Index) ?? throw new XdpException(XdpFailureReason.NoSuchNic, $"the interface {Nic.Name} is gone");
@@ -146,9 +146,9 @@ public sealed class AttachedInterface : IDisposable
             throw;
         }
 
-        for (var again = 0; found.Outcome == FollowOutcome.Raced && again < LooksInARace; again++)
+        for (var again = 0; found.Outcome == FollowOutcome.Raced && again < MaxRaceRetries; again++)
         {
-            Nic = LookAgain();
+            Nic = ReadNic();
             found = _follower.Check(Nic);
         }
 
@@ -181,7 +181,7 @@ public sealed class AttachedInterface : IDisposable
 
         for (var look = 0; !LinkChainer.Leave(_pins.Next); look++)
         {
-            if (look == LooksInARace)
+            if (look == MaxRaceRetries)
             {
                 throw new XdpException(
                     XdpFailureReason.ChangedMeanwhile,
@@ -189,10 +189,10 @@ public sealed class AttachedInterface : IDisposable
                 );
             }
 
-            Nic = LookAgain();
+            Nic = ReadNic();
         }
 
-        Nic = LookAgain();
+        Nic = ReadNic();
     }
 
     /// <summary>The link that stands there gets this agent's program; where none does, one is made.</summary>

@@ -13,7 +13,7 @@ namespace Slipway.Xdp.Attaching;
 /// </summary>
 internal sealed class NodePins : IDisposable
 {
-    private const int LooksInARace = 5;
+    private const int MaxRaceRetries = 5;
 
     private readonly string _nics;
     private readonly FileDescriptor _lock;
@@ -104,7 +104,7 @@ internal sealed class NodePins : IDisposable
             released |= pins.IsAlive();
             for (var look = 0; !LinkChainer.Leave(pins.Next); look++)
             {
-                if (look == LooksInARace)
+                if (look == MaxRaceRetries)
                 {
                     throw new XdpException(
                         XdpFailureReason.ChangedMeanwhile,

@@ -43,7 +43,7 @@ internal sealed unsafe class OpenedObject : IDisposable
                 ? new OpenedObject(opened)
                 : throw new XdpException(
                     XdpFailureReason.ObjectDamaged,
-                    $"the filter is no BPF object that libbpf can open: {Errno.Describe(errno)}{Said()}",
+                    $"the filter is no BPF object that libbpf can open: {Errno.Describe(errno)}{LibbpfLogSuffix()}",
                     errno
                 );
         }
@@ -160,17 +160,17 @@ internal sealed unsafe class OpenedObject : IDisposable
             ? new XdpException(
                 XdpFailureReason.OwnerMismatch,
                 $"the kernel refused the filter without a word, which it does when a map belongs to programs of another frags flag "
-                    + $"or attach type{Said()}",
+                    + $"or attach type{LibbpfLogSuffix()}",
                 errno
             )
             : new XdpException(
                 errno is Errno.NotPermitted or Errno.AccessDenied ? XdpFailureReason.NotPermitted : XdpFailureReason.Kernel,
-                $"loading the filter: {Errno.Describe(errno)}{Said()}",
+                $"loading the filter: {Errno.Describe(errno)}{LibbpfLogSuffix()}",
                 errno
             );
     }
 
-    private static string Said() => LibbpfMessages.Last() is { Length: > 0 } words ? "\n" + words : "";
+    private static string LibbpfLogSuffix() => LibbpfMessages.Last() is { Length: > 0 } words ? "\n" + words : "";
 
     private static void Check(int result, string what)
     {

@@ -32,7 +32,7 @@ public sealed class KillAfterEveryEffectTests
         var effects = await CountEffectsAsync(cancellationToken);
         var deaths =
             from effect in Enumerable.Range(1, effects)
-            from moment in Enum.GetValues<CrashMoment>()
+            from moment in Enum.GetValues<CrashStage>()
             select new CrashPoint(moment, effect);
 
         var failures = new ConcurrentBag<string>();

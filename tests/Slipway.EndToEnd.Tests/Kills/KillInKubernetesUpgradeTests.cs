@@ -26,7 +26,7 @@ public sealed class KillInKubernetesUpgradeTests
         // API server, managers, and the kubelets of both nodes.
         Assert.True(effects >= 4, $"only {effects} effects");
 
-        foreach (var death in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashMoment.Effected, effect)))
+        foreach (var death in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashStage.Effected, effect)))
         {
             await WantAnotherAsync(lab, cancellationToken);
             var killed = await lab.UpAsync(death);

@@ -113,7 +113,7 @@ public sealed class KillInLeavingTests
         Assert.True(whole.ExitCode == 0, whole.Error);
         var effects = JournalReader.Last(new StateFolder(Path.Combine(lab.Folder, ".slipway", "rehearsal")))!.Effects;
         Assert.True(effects >= least, $"only {effects} effects");
-        foreach (var death in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashMoment.Effected, effect)))
+        foreach (var death in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashStage.Effected, effect)))
         {
             await restore();
             var (wiped, line) = (lab.Count(LedgerKind.Reset), Complete(command(death.Effect)));

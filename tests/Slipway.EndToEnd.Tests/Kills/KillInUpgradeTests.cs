@@ -27,7 +27,7 @@ public sealed class KillInUpgradeTests
         var effects = await CountEffectsAsync(lab, cancellationToken);
 
         var failures = new List<string>();
-        foreach (var death in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashMoment.Effected, effect)))
+        foreach (var death in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashStage.Effected, effect)))
         {
             if (await DieAndGoOnAsync(lab, death, cancellationToken) is { } failure)
             {

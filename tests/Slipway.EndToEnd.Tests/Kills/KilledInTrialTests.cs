@@ -24,7 +24,7 @@ public sealed class KilledInTrialTests
         Assert.Contains("mtu = 9000 -> 8000  (tested for 1m first)", plan.Out, StringComparison.Ordinal);
 
         // The third effect is the trial on the first node: etcd is saved before, and the change of its config begins.
-        var killed = await lab.UpAsync(new CrashPoint(CrashMoment.Effected, 3));
+        var killed = await lab.UpAsync(new CrashPoint(CrashStage.Effected, 3));
         Assert.Equal(137, killed.ExitCode);
         Assert.Equal(["Try"], Applied(lab, "cp1"));
         await lab.PassAsync(TimeSpan.FromMinutes(2), cancellationToken);
@@ -46,7 +46,7 @@ public sealed class KilledInTrialTests
         await using var lab = await Lab.StartAsync(1, 0, cancellationToken);
         Assert.Equal(0, (await lab.UpAsync()).ExitCode);
         await lab.ChangeSpecAsync(spec => spec.Replace("mtu: 9000", "mtu: 8000", StringComparison.Ordinal), cancellationToken);
-        Assert.Equal(137, (await lab.UpAsync(new CrashPoint(CrashMoment.Effected, 3))).ExitCode);
+        Assert.Equal(137, (await lab.UpAsync(new CrashPoint(CrashStage.Effected, 3))).ExitCode);
 
         var plan = await lab.PlanAsync();
         Assert.Contains("being tested", plan.Out, StringComparison.Ordinal);

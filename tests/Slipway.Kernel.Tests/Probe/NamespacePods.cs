@@ -45,7 +45,7 @@ internal sealed class NamespacePods : IContainers, IDisposable
     {
         var name = (string)pod["metadata"]!["name"]!;
         var home = await _pods.GetOrAdd(name, _ => new Lazy<Task<Pod>>(() => CreateAsync(pod))).Value;
-        using var process = home.Start(command.Words);
+        using var process = home.Start(command.Arguments);
         // head ends when it has enough; the input itself does not.
         _ = command.Input.CopyToAsync(process.StandardInput.BaseStream, cancellationToken);
         var errors = process.StandardError.ReadToEndAsync(cancellationToken);

@@ -62,7 +62,7 @@ public sealed class FlowSourceTests
                 return Task.FromResult<CommandAnswer?>(new CommandAnswer(1, "", "warning\nno hubble\n"));
             }
 
-            Since.Add(command.Words[command.Words.ToList().IndexOf("--since") + 1]);
+            Since.Add(command.Arguments[command.Arguments.ToList().IndexOf("--since") + 1]);
             return Task.FromResult<CommandAnswer?>(
                 new CommandAnswer(0, string.Concat(_times.Select(time => $"{{\"flow\":{{\"time\":\"{time}\",\"verdict\":\"AUDIT\"}}}}\n")))
             );

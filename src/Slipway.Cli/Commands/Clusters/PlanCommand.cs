@@ -19,7 +19,7 @@ internal sealed class PlanCommand()
 
     public override bool GivesAdvice => true;
 
-    protected override bool TellsRefusal => true;
+    protected override bool ReportsRefusal => true;
 
     protected override bool IsAsWanted(ClusterStatus seen) => !seen.Pending.ChangesCluster && seen.Pending.Leftovers.Count == 0;
 

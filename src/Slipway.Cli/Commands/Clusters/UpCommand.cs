@@ -43,7 +43,7 @@ internal sealed class UpCommand : SlipwayCommand
         HelpName = "name",
     };
 
-    private readonly PaceFlags _pace = new();
+    private readonly RolloutFlags _rollout = new();
 
     private readonly TrustedFingerprints _trusted = new();
 
@@ -56,7 +56,7 @@ internal sealed class UpCommand : SlipwayCommand
         Options.Add(_bootstrap);
         Options.Add(_nodes);
         Options.Add(_trusted.Option);
-        foreach (var option in _drain.All.Concat(_pace.All))
+        foreach (var option in _drain.All.Concat(_rollout.All))
         {
             Options.Add(option);
         }
@@ -83,7 +83,7 @@ internal sealed class UpCommand : SlipwayCommand
             }
         );
         var session = Limit(whole, context.Get(_nodes) ?? []);
-        session.Options = _pace.Into(
+        session.Options = _rollout.Into(
             session.Options with
             {
                 MayLoseNodes = _renamedUntested.IsSet(context),

@@ -10,7 +10,7 @@ namespace Slipway.Cli.Commands.Network;
 
 internal sealed class FlowsCommand : SlipwayCommand
 {
-    private static readonly TimeSpan s_everyLook = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(2);
 
     private readonly Option<string[]> _nodes = new("--node", "-n")
     {
@@ -94,7 +94,7 @@ internal sealed class FlowsCommand : SlipwayCommand
 
             context.Output.Stream.Flush();
             PrintNotes(context, [.. gathered.Notes.Where(told.Add)]);
-            await Task.Delay(s_everyLook, time, cancellationToken);
+            await Task.Delay(s_pollInterval, time, cancellationToken);
         }
     }
 

@@ -48,7 +48,7 @@ internal sealed class NodeReplaceCommand : LeavingCommand
         await using var before = ClusterSession.Open(context, input);
         var node = Find(before.Spec, context.Get(_name)!);
         var address = other ?? node.Address;
-        var (old, seen) = await LookAsync(before, node, address, cancellationToken);
+        var (old, seen) = await ObserveMachinesAsync(before, node, address, cancellationToken);
         if (old.Mode == NodeMode.Configured && NodeIdentityCheck.Mismatches(node, old).Count == 0)
         {
             if (address != node.Address)
@@ -97,7 +97,7 @@ internal sealed class NodeReplaceCommand : LeavingCommand
             : throw TextFiles.Bad("--with", $"'{text}' is more than one machine", "one address");
 
     /// <summary>Looks at the machine in the spec and at the one that takes its place, whatever keys this one has by now.</summary>
-    private static async Task<(NodeObservation Old, NodeObservation New)> LookAsync(
+    private static async Task<(NodeObservation Old, NodeObservation New)> ObserveMachinesAsync(
         ClusterSession session,
         NodeSpec node,
         string address,

@@ -30,7 +30,7 @@ public static class EvidenceGatherer
         var parts = run.Parts;
         var status = await ClusterStatus.JudgeAsync(run, checkups: false, cancellationToken);
         var agents = await new AgentPods(parts.Kubernetes, parts.State).FindAsync(run.Desired.Spec.Nodes, cancellationToken);
-        var filters = await FilterWords.BeginAsync(
+        var filters = await FilterStatusSampler.BeginAsync(
             run.Ports.Fleet,
             [.. run.Desired.Spec.Nodes.Where(node => AgentConfigJson.IsWanted(run.Desired.Spec, node))],
             run.Ports.Time,

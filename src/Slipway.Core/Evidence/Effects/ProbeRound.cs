@@ -144,7 +144,7 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
         CancellationToken cancellationToken
     )
     {
-        var line = $"slipway-probe {string.Join(' ', command.Words)}";
+        var line = $"slipway-probe {string.Join(' ', command.Arguments)}";
         try
         {
             var report = await probes.RunAsync(pod, command, cancellationToken);

@@ -44,7 +44,7 @@ internal sealed class NodeConnector(NodeWaiter waiter, FingerprintGate gate, Run
     private async Task ReachAsync(IReadOnlyList<NodeSpec> nodes, Action<NodeSpec>? leaveOut, CancellationToken cancellationToken)
     {
         var (silent, started) = (new UnreachableNodes(log, clock, nodes), clock.Time.GetTimestamp());
-        await silent.TellWhileAsync(() => Parallel.ForEachAsync(nodes, clock.Parallel(cancellationToken), async (node, token) =>
+        await silent.ReportDuringAsync(() => Parallel.ForEachAsync(nodes, clock.Parallel(cancellationToken), async (node, token) =>
                 {
                     try
                     {

@@ -25,20 +25,20 @@ internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunCl
     }
 
     /// <summary>As <see cref="ObserveAsync"/>, for phases that cannot do without an answer.</summary>
-    /// <param name="look">What the phase asks next. When the API goes away under it, it is waited for and asked again.</param>
-    public Task AwaitAsync(Func<CancellationToken, Task> look, CancellationToken cancellationToken) =>
+    /// <param name="gather">What the phase asks next. When the API goes away under it, it is waited for and asked again.</param>
+    public Task AwaitAsync(Func<CancellationToken, Task> gather, CancellationToken cancellationToken) =>
         clock.RetryUntilAsync(
             clock.Options.ControlPlaneTimeout,
             async token =>
             {
                 try
                 {
-                    return await LooksAsync(look, token);
+                    return await TryGatherAsync(gather, token);
                 }
                 catch (SlipwayException error) when (error.Reason != FailureReason.PermissionDenied)
                 {
                     // Was it the API, or what was asked? It is the latter when it happens again at once.
-                    return await LooksAsync(look, token);
+                    return await TryGatherAsync(gather, token);
                 }
             },
             reason => Silent(reason),
@@ -123,7 +123,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunCl
         };
 
     /// <returns>Null when the API was ready and looked at, else why it was not.</returns>
-    private async Task<string?> LooksAsync(Func<CancellationToken, Task> look, CancellationToken cancellationToken)
+    private async Task<string?> TryGatherAsync(Func<CancellationToken, Task> gather, CancellationToken cancellationToken)
     {
         try
         {
@@ -136,7 +136,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunCl
 
         if (state.Cluster.ApiReady)
         {
-            await look(cancellationToken);
+            await gather(cancellationToken);
         }
 
         return state.Cluster.Gaps.Kubernetes;

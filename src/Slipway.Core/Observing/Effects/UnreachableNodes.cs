@@ -24,7 +24,7 @@ internal sealed class UnreachableNodes(RunLog log, RunClock clock, IReadOnlyList
     public void Answered(NodeSpec node) => _answered[node.Name] = true;
 
     /// <summary>Does <paramref name="work"/>, and tells for whom it waits as long as it takes.</summary>
-    public async Task TellWhileAsync(Func<Task> work, CancellationToken cancellationToken)
+    public async Task ReportDuringAsync(Func<Task> work, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var telling = ReportAsync(end.Token);

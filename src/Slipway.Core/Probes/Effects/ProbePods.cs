@@ -83,7 +83,7 @@ public sealed class ProbePods : IAsyncDisposable
         var result = await _cluster.ExecAsync(
             _pods[pod],
             ProbeManifests.Container,
-            [ProbeManifests.Program, .. command.Words, "--key", $"{_manifests.Key}"],
+            [ProbeManifests.Program, .. command.Arguments, "--key", $"{_manifests.Key}"],
             ReadOnlyMemory<byte>.Empty,
             command.Longest + s_margin,
             cancellationToken
@@ -91,7 +91,7 @@ public sealed class ProbePods : IAsyncDisposable
         return AnswerJson.Read(result.Output, ProbeJson.Default.ProbeReport)
             ?? throw new SlipwayException(
                 FailureReason.Kubernetes,
-                $"'slipway-probe {command.Words[0]}' in pod {_pods[pod]} ended with exit code {result.ExitCode} and without a report: "
+                $"'slipway-probe {command.Arguments[0]}' in pod {_pods[pod]} ended with exit code {result.ExitCode} and without a report: "
                     + Shorten(result.Error)
             );
     }

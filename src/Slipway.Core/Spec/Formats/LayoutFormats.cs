@@ -27,7 +27,7 @@ internal static class LayoutFormats
             "iommu.passthrough=1"
         )
         {
-            Accepts = text => !IsYamlWord(text),
+            Accepts = text => !IsYamlKeyword(text),
             Hint = text =>
                 text.StartsWith('-') ? "Talos' own arguments cannot be removed"
                 : text.Contains(' ', StringComparison.Ordinal) ? "use one list entry for each argument"
@@ -64,6 +64,6 @@ internal static class LayoutFormats
         };
 
     /// <summary>Words that YAML 1.1 takes for something else would be quoted in a schematic; no kernel argument is called so.</summary>
-    private static bool IsYamlWord(string text) =>
+    private static bool IsYamlKeyword(string text) =>
         text.ToLowerInvariant() is "true" or "false" or "yes" or "no" or "on" or "off" or "y" or "n" or "null";
 }

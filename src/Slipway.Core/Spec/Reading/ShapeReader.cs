@@ -191,12 +191,12 @@ internal sealed partial class ShapeReader(SpecFindings findings)
             return WrongKind(path, node, shape);
         }
 
-        LookForMergeKeys(path, mapping);
+        CheckMergeKeys(path, mapping);
         return new SpecValue(path, shape, node);
     }
 
     /// <summary>Depth and breadth are within the limits of <see cref="YamlText"/>, aliases followed.</summary>
-    private void LookForMergeKeys(string path, YamlNode node)
+    private void CheckMergeKeys(string path, YamlNode node)
     {
         if (node is YamlMappingNode mapping)
         {
@@ -207,14 +207,14 @@ internal sealed partial class ShapeReader(SpecFindings findings)
                     MergeKey(path, key);
                 }
 
-                LookForMergeKeys(path, child);
+                CheckMergeKeys(path, child);
             }
         }
         else if (node is YamlSequenceNode list)
         {
             foreach (var child in list.Children)
             {
-                LookForMergeKeys(path, child);
+                CheckMergeKeys(path, child);
             }
         }
     }

@@ -15,9 +15,9 @@ public interface IContainers
     string Log(JsonObject pod, string container);
 }
 
-/// <param name="Words">The program and its arguments.</param>
+/// <param name="Arguments">The program and its arguments.</param>
 /// <param name="Input">Standard input, which ends only when the client says so.</param>
-public sealed record ContainerCommand(string Container, IReadOnlyList<string> Words, Stream Input);
+public sealed record ContainerCommand(string Container, IReadOnlyList<string> Arguments, Stream Input);
 
 public sealed record CommandAnswer(int ExitCode, string Output, string Error = "");
 

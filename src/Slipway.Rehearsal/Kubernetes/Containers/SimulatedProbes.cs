@@ -12,11 +12,11 @@ internal sealed class SimulatedProbes(SimulatedConnections connections)
     public const string Container = "probe";
 
     public CommandAnswer? Run(JsonObject pod, ContainerCommand command) =>
-        command.Words switch
+        command.Arguments switch
         {
             // The program is copied, and never started.
             ["bash", ..] => new CommandAnswer(0, ""),
-            [var program, ..] when program.EndsWith("/slipway-probe", StringComparison.Ordinal) => Try(pod, [.. command.Words.Skip(1)]),
+            [var program, ..] when program.EndsWith("/slipway-probe", StringComparison.Ordinal) => Try(pod, [.. command.Arguments.Skip(1)]),
             _ => null,
         };
 

@@ -109,7 +109,7 @@ internal static partial class CiliumDefinitions
             return array;
         }
 
-        if (Worded().Match(text) is { Success: true } words)
+        if (ParenthesizedPattern().Match(text) is { Success: true } words)
         {
             return new JsonObject
             {
@@ -144,5 +144,5 @@ internal static partial class CiliumDefinitions
     private static partial Regex Listed();
 
     [GeneratedRegex(@"^\(([^)]+)\)$", RegexOptions.CultureInvariant)]
-    private static partial Regex Worded();
+    private static partial Regex ParenthesizedPattern();
 }

@@ -86,7 +86,7 @@ public sealed class ReportersTests
     [Fact]
     public void The_live_view_shows_where_the_run_stands_and_since_when()
     {
-        var state = new RunState();
+        var state = new RunProgress();
         foreach (var runEvent in Recorded.Run.TakeWhile(runEvent => runEvent is not ActionFinished))
         {
             state.Apply(runEvent);
@@ -104,7 +104,7 @@ public sealed class ReportersTests
     [Fact]
     public void The_live_view_of_a_run_that_ended_keeps_phases_and_warnings_only()
     {
-        var state = new RunState();
+        var state = new RunProgress();
         foreach (var runEvent in Recorded.Run)
         {
             state.Apply(runEvent);
@@ -121,7 +121,7 @@ public sealed class ReportersTests
     [Fact]
     public void More_nodes_than_the_screen_has_lines_are_counted()
     {
-        var state = new RunState();
+        var state = new RunProgress();
         state.Apply(new RunStarted("lab", 500, "/j") { Time = Recorded.Start });
         foreach (var number in Enumerable.Range(0, 500))
         {
@@ -186,7 +186,7 @@ public sealed class ReportersTests
         }
     }
 
-    private static string Drawn(RunState state, DateTimeOffset now)
+    private static string Drawn(RunProgress state, DateTimeOffset now)
     {
         using var text = new StringWriter();
         Plain(text).Write(RunView.Draw(state, now, 24));

@@ -9,10 +9,10 @@ internal sealed class EchoContainers : IContainers
 {
     public async Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken)
     {
-        switch (command.Words)
+        switch (command.Arguments)
         {
             case ["echo", ..]:
-                return new CommandAnswer(0, string.Join(' ', command.Words.Skip(1)), "said");
+                return new CommandAnswer(0, string.Join(' ', command.Arguments.Skip(1)), "said");
             case ["fail", var code]:
                 return new CommandAnswer(int.Parse(code), "", "failed");
             case ["head", "-c", var count]:

@@ -131,7 +131,7 @@ public sealed class BcTlsStreamTests : IAsyncLifetime
     {
         var (client, _) = await FailAsync(new BcTlsClientOptions { Host = "127.0.0.1", Trust = new MaintenanceTrust(null) }, Demanding());
 
-        Assert.Equal(TlsFailure.CertificateDemanded, client!.Failure);
+        Assert.Equal(TlsFailure.CertificateRequired, client!.Failure);
     }
 
     [Fact]

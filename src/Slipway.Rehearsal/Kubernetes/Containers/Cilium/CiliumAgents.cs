@@ -22,7 +22,7 @@ internal sealed class CiliumAgents(KubernetesStore store, TimeProvider time, Fun
         Task.FromResult(
             command.Container switch
             {
-                Agent => Run(View(pod), [.. command.Words]),
+                Agent => Run(View(pod), [.. command.Arguments]),
                 SimulatedProbes.Container => new SimulatedProbes(_connections).Run(pod, command),
                 _ => null,
             }

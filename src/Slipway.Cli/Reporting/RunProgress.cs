@@ -3,7 +3,7 @@ using Slipway.Core.Reporting;
 namespace Slipway.Cli.Reporting;
 
 /// <summary>State of a run, collected from its events for the live view. Not thread-safe; the owner must lock.</summary>
-internal sealed class RunState
+internal sealed class RunProgress
 {
     private const int KeptNotices = 5;
 

@@ -4,7 +4,7 @@ using Slipway.Core.Running;
 namespace Slipway.Cli.Commands.Clusters;
 
 /// <summary>Options of <c>up</c> for when nodes go down, and how many at the same time.</summary>
-internal sealed class PaceFlags
+internal sealed class RolloutFlags
 {
     private readonly Option<int?> _atOnce = new("--at-once")
     {
@@ -14,7 +14,7 @@ internal sealed class PaceFlags
 
     private readonly WindowFlag _windows = new();
 
-    public PaceFlags() =>
+    public RolloutFlags() =>
         _atOnce.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int?>() is < 1)

@@ -11,7 +11,7 @@ namespace Slipway.Core.Evidence.Effects;
 /// Reads the status files of packet filters twice: only a second one shows whether counters move. Agents write it every few seconds, so
 /// other questions belong between the two.
 /// </summary>
-internal sealed class FilterWords
+internal sealed class FilterStatusSampler
 {
     private const string Command = $"talosctl read {FilterExtension.StatusFile}";
 
@@ -23,17 +23,17 @@ internal sealed class FilterWords
     private readonly long _began;
     private IReadOnlyList<(NodeSpec Node, Answer<IReadOnlyList<FilterStatus>> First)> _begun = [];
 
-    private FilterWords(ITalosFleet fleet, TimeProvider time) => (_fleet, _time, _began) = (fleet, time, time.GetTimestamp());
+    private FilterStatusSampler(ITalosFleet fleet, TimeProvider time) => (_fleet, _time, _began) = (fleet, time, time.GetTimestamp());
 
     /// <summary>Reads the first of each node.</summary>
-    public static async Task<FilterWords> BeginAsync(
+    public static async Task<FilterStatusSampler> BeginAsync(
         ITalosFleet fleet,
         IReadOnlyList<NodeSpec> nodes,
         TimeProvider time,
         CancellationToken cancellationToken
     )
     {
-        var words = new FilterWords(fleet, time);
+        var words = new FilterStatusSampler(fleet, time);
         words._begun = await InParallel.SelectAsync(
             nodes,
             async (node, token) => (node, await words.ReadAsync(node, token)),
