@@ -14,3 +14,6 @@ internal abstract class SlipwayCommand(string name, string description) : Comman
     /// <summary>Runs the command and returns one of <see cref="ExitCodes"/>. Failures are exceptions; CliApplication prints them.</summary>
     public abstract Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken);
 }
+
+/// <param name="Line">A command line that works when copied.</param>
+internal sealed record Example(string Line, string Purpose);

@@ -47,3 +47,10 @@ internal static class CompletionScripts
 
         """;
 }
+
+internal enum Shell
+{
+    Bash,
+    Zsh,
+    Fish,
+}

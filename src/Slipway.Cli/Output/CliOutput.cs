@@ -126,3 +126,10 @@ internal sealed class CliOutput : IDisposable
         _error.Flush();
     }
 }
+
+internal enum OutputFormat
+{
+    Table,
+    Json,
+    Yaml,
+}

@@ -1,5 +1,6 @@
 using Slipway.Cli.Commands;
 using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
 
 namespace Slipway.Cli.Reporting;
 
@@ -21,4 +22,10 @@ internal static class Reporters
             _ => new PlainReporter(output.Notes),
         };
     }
+}
+
+/// <summary>For --progress none: reports nothing.</summary>
+internal sealed class NoReporter : IReporter
+{
+    public void Report(RunEvent runEvent) { }
 }

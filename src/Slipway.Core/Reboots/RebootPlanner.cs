@@ -2,6 +2,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Reboots;
 
@@ -48,4 +49,11 @@ internal static class RebootPlanner
             }
         }
     }
+}
+
+/// <summary>The system that a node kept from before its last upgrade.</summary>
+/// <param name="Talos">Null when it is not known.</param>
+internal sealed record OtherBootEntry(ReleaseVersion? Talos)
+{
+    public string Describe() => Talos is null ? "the system of its other boot entry" : $"Talos {Talos} again";
 }

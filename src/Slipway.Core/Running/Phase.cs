@@ -14,3 +14,11 @@ internal abstract class Phase
     /// <summary>What must be true before the next phase starts, and how long that may take.</summary>
     public virtual Verification Verify() => Verification.None;
 }
+
+public sealed record Verification(IReadOnlyList<Condition> Conditions, TimeSpan Timeout)
+{
+    public static Verification None { get; } = new([], TimeSpan.Zero);
+
+    /// <summary>What is looked at once all of this is met; null when that is all.</summary>
+    public Verification? Then { get; init; }
+}

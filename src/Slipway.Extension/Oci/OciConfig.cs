@@ -16,3 +16,10 @@ internal sealed record OciConfig
     [JsonPropertyName("rootfs")]
     public required OciRootfs RootFileSystem { get; init; }
 }
+
+/// <param name="Type">Always <c>layers</c>.</param>
+/// <param name="DiffIds">Digest of each layer's uncompressed tar, in the manifest's order.</param>
+internal sealed record OciRootfs(
+    [property: JsonPropertyName("type")] string Type,
+    [property: JsonPropertyName("diff_ids")] IReadOnlyList<string> DiffIds
+);

@@ -14,3 +14,11 @@ public sealed record OciDescriptor
 
     public IReadOnlyDictionary<string, string>? Annotations { get; init; }
 }
+
+/// <summary>Go's names: <c>amd64</c>, <c>linux</c>.</summary>
+public sealed record OciPlatform
+{
+    public required string Architecture { get; init; }
+
+    public required string Os { get; init; }
+}

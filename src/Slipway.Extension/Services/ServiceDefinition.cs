@@ -32,3 +32,6 @@ public sealed record ServiceDefinition
     /// <summary><c>always</c>, <c>never</c> or <c>untilSuccess</c>.</summary>
     public required string Restart { get; init; }
 }
+
+/// <summary>A mount in the format of the OCI runtime specification.</summary>
+public sealed record ServiceMount(string Source, string Destination, string Type, IReadOnlyList<string> Options);

@@ -175,3 +175,6 @@ internal sealed class DocumentComparer(string document, List<ChangedNode> change
         );
     }
 }
+
+/// <param name="Node">The value that was added or removed, with its secrets; null when it was changed.</param>
+internal sealed record ChangedNode(ConfigChange Change, YamlNode? Node);

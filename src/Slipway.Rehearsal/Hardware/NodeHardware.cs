@@ -57,3 +57,17 @@ internal sealed record NodeHardware
     private static string Mac(int index, int port) =>
         string.Create(CultureInfo.InvariantCulture, $"52:54:{port:x2}:{index >> 16 & 0xff:x2}:{index >> 8 & 0xff:x2}:{index & 0xff:x2}");
 }
+
+/// <param name="Device">Name without <c>/dev/</c>.</param>
+/// <param name="Size">Bytes.</param>
+internal sealed record DiskHardware(string Device, string Serial, string Wwid, string Model, long Size)
+{
+    public string Path => "/dev/" + Device;
+}
+
+/// <param name="Mac">Permanent address, lower case.</param>
+/// <param name="SpeedMbit">Both ends' agreed speed.</param>
+internal sealed record LinkHardware(string Name, string Mac, string PciAddress, int SpeedMbit)
+{
+    public string Driver { get; init; } = "mlx5_core";
+}

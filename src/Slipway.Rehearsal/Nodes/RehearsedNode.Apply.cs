@@ -247,3 +247,7 @@ internal sealed partial class RehearsedNode
             _ => "The config is applied in 'try' mode and will be automatically reverted back",
         };
 }
+
+/// <param name="Mode">What is done, which for AUTO is decided by the node.</param>
+/// <param name="Details">For people; a dry run puts its diff here, secrets and all.</param>
+internal sealed record ApplyAnswer(IReadOnlyList<string> Warnings, ApplyMode Mode, string Details);

@@ -90,3 +90,11 @@ public sealed class ConfigurationApi(TalosConnection connection)
             _ => ConfigurationMode.Auto,
         };
 }
+
+/// <param name="Mode">Mode chosen by the node. Up to 1.12 always Reboot in maintenance mode.</param>
+/// <param name="Details">Free text; for a dry run a diff that has secrets in clear.</param>
+public sealed record AppliedConfiguration(ConfigurationMode Mode, IReadOnlyList<string> Warnings, Sensitive Details);
+
+/// <param name="Ca">PEM.</param>
+/// <param name="Talosconfig">A complete talosconfig file.</param>
+public sealed record GeneratedClient(string Ca, PemPair Client, Sensitive Talosconfig);

@@ -47,3 +47,6 @@ public sealed class EventsApi(TalosConnection connection)
         }
     }
 }
+
+/// <param name="Payload">Such as <see cref="Wire.Machine.SequenceEvent"/> or <see cref="Wire.Machine.MachineStatusEvent"/>.</param>
+public sealed record NodeEvent(string Id, string ActorId, IMessage Payload);

@@ -95,3 +95,6 @@ public sealed class ImagesApi(TalosConnection connection)
             cancellationToken: cancellationToken
         );
 }
+
+/// <param name="Size">Bytes.</param>
+public sealed record NodeImage(string Name, string Digest, long Size);

@@ -37,3 +37,6 @@ public sealed class SystemApi(TalosConnection connection)
         );
     }
 }
+
+/// <param name="Server">The NTP server that was asked.</param>
+public sealed record NodeClock(string Server, DateTimeOffset Local, DateTimeOffset Reference);

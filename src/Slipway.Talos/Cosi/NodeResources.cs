@@ -158,3 +158,9 @@ public sealed class NodeResources(ResourceState state)
     private async Task<Sensitive?> ConfigAsync(string id, CancellationToken cancellationToken) =>
         await state.FindAsync(CosiKinds.MachineConfig, id, cancellationToken) is { } found ? MachineConfigView.Parse(found) : null;
 }
+
+/// <param name="Address">In CIDR form.</param>
+public sealed record AddressStatusView(string Link, string Address)
+{
+    public static AddressStatusView Parse(CosiResource resource) => new(resource.Text("linkName") ?? "", resource.Text("address") ?? "");
+}

@@ -69,3 +69,14 @@ public sealed record FilterTables
         return meta;
     }
 }
+
+/// <summary>The limits of a role and group.</summary>
+/// <param name="Source">Of each source of the group.</param>
+/// <param name="Total">Of all sources of the group together.</param>
+public readonly record struct LimitPair(Limit Source, Limit Total);
+
+/// <summary>A network of the operator's list; asked only for addresses that are not listed by themselves.</summary>
+/// <param name="Network">Its bits beyond the length do not matter.</param>
+/// <param name="Length">0 to 32, or to 128.</param>
+/// <param name="Meta">Who the addresses in it are.</param>
+public sealed record PrefixRule(PacketAddress Network, int Length, PeerMeta Meta);

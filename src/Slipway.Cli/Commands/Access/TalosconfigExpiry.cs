@@ -117,3 +117,7 @@ internal static class TalosconfigExpiry
 
     private sealed record RenewedCertificate(string Context, IReadOnlyList<string> Roles, DateTimeOffset Until);
 }
+
+/// <summary>Changes to make when renewing the certificates of a talosconfig; null keeps the current value.</summary>
+/// <param name="Context">Renew only this context.</param>
+internal sealed record RenewalOptions(IReadOnlyList<string>? Roles, TimeSpan? Life, string? Context);

@@ -30,3 +30,6 @@ internal static class CelExpressions
         }
     }
 }
+
+/// <summary>What is wrong with an expression. It never leaves <see cref="Expressions"/>.</summary>
+internal sealed class ExpressionException(string message) : Exception(message);

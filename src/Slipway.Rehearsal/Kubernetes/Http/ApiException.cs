@@ -89,3 +89,6 @@ internal sealed class ApiException(int code, string reason, string message) : Ex
         return status;
     }
 }
+
+/// <summary>One of the <c>details.causes</c> of a Status.</summary>
+internal sealed record StatusCause(string Reason, string Message, string Field);

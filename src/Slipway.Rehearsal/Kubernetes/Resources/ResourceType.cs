@@ -39,3 +39,7 @@ internal sealed record ResourceType(string Group, string Version, string Plural,
     /// <summary>Versions of one resource share their objects.</summary>
     public string StorageKey => GroupResource;
 }
+
+/// <param name="JsonPath">The simple form that CRDs use in practice: <c>.spec.a.b</c>,
+/// <c>.status.conditions[?(@.type=="Valid")].status</c>.</param>
+internal sealed record PrinterColumn(string Name, string Type, string JsonPath, int Priority);

@@ -182,3 +182,6 @@ internal static class BuiltInColumns
         return ports.Count == 0 ? "<none>" : string.Join(',', ports);
     }
 }
+
+/// <param name="Priority">Above 0 is shown with <c>-o wide</c> only.</param>
+internal sealed record TableColumn(string Name, Func<JsonObject, DateTimeOffset, JsonNode?> Cell, string Type = "string", int Priority = 0);

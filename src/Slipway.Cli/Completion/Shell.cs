@@ -1,8 +1,0 @@
-namespace Slipway.Cli.Completion;
-
-internal enum Shell
-{
-    Bash,
-    Zsh,
-    Fish,
-}

@@ -1,8 +1,0 @@
-namespace Slipway.Cli.Output;
-
-internal enum OutputFormat
-{
-    Table,
-    Json,
-    Yaml,
-}
