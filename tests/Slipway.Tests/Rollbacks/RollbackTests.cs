@@ -12,7 +12,7 @@ using Slipway.MachineConfig.Versions;
 using Slipway.Tests.Engine.Running;
 using Slipway.Tests.Planning;
 
-namespace Slipway.Tests.Engine.Rollbacks;
+namespace Slipway.Tests.Rollbacks;
 
 public sealed class RollbackTests : RunTests
 {

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Slipway.Core.Refusals;
 
-namespace Slipway.Tests.Planning.Refusals;
+namespace Slipway.Tests.Refusals;
 
 public sealed class PemIdentityTests
 {

@@ -5,8 +5,9 @@ using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
+using Slipway.Tests.Planning;
 
-namespace Slipway.Tests.Planning.Refusals;
+namespace Slipway.Tests.Refusals;
 
 public sealed class PolicyRefusalsTests
 {

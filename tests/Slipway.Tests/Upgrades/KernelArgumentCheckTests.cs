@@ -3,7 +3,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
 
-namespace Slipway.Tests.Planning.Upgrades;
+namespace Slipway.Tests.Upgrades;
 
 public sealed class KernelArgumentCheckTests
 {

@@ -4,7 +4,7 @@ using Slipway.Core.Journal;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 
-namespace Slipway.Tests.Engine.Journaling;
+namespace Slipway.Tests.Journal;
 
 public sealed class FileJournalTests : IDisposable
 {

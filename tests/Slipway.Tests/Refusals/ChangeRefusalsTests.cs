@@ -3,8 +3,9 @@ using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
+using Slipway.Tests.Planning;
 
-namespace Slipway.Tests.Planning.Refusals;
+namespace Slipway.Tests.Refusals;
 
 public sealed class ChangeRefusalsTests
 {

@@ -6,8 +6,9 @@ using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
+using Slipway.Tests.Planning;
 
-namespace Slipway.Tests.Planning.Leaving;
+namespace Slipway.Tests.Leaving;
 
 public sealed class LeavingPlanTests
 {

@@ -1,8 +1,9 @@
 using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
+using Slipway.Tests.Planning;
 
-namespace Slipway.Tests.Planning.Refusals;
+namespace Slipway.Tests.Refusals;
 
 public sealed class DataDiskRefusalsTests
 {

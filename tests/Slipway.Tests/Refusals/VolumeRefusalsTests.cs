@@ -1,6 +1,6 @@
 using Slipway.Core.Spec;
 
-namespace Slipway.Tests.Planning.Refusals;
+namespace Slipway.Tests.Refusals;
 
 /// <summary>Talos encrypts a volume when it formats it, and never later.</summary>
 public sealed class VolumeRefusalsTests

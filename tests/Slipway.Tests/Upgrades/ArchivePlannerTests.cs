@@ -4,8 +4,9 @@ using Slipway.Core.Planning;
 using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
 using Slipway.MachineConfig.Versions;
+using Slipway.Tests.Planning;
 
-namespace Slipway.Tests.Planning.Upgrades;
+namespace Slipway.Tests.Upgrades;
 
 /// <summary>Nodes that are sent their installer.</summary>
 public sealed class ArchivePlannerTests

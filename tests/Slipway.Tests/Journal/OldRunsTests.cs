@@ -2,7 +2,7 @@ using Slipway.Core.Journal;
 using Slipway.Core.Planning;
 using Slipway.Rehearsal;
 
-namespace Slipway.Tests.Engine.Journaling;
+namespace Slipway.Tests.Journal;
 
 public sealed class OldRunsTests : IDisposable
 {

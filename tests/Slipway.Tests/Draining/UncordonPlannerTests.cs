@@ -2,8 +2,9 @@ using Slipway.Core.Draining;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.MachineConfig.Versions;
+using Slipway.Tests.Planning;
 
-namespace Slipway.Tests.Planning.Draining;
+namespace Slipway.Tests.Draining;
 
 public sealed class UncordonPlannerTests
 {

@@ -6,8 +6,9 @@ using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
+using Slipway.Tests.Planning;
 
-namespace Slipway.Tests.Planning.Upgrades;
+namespace Slipway.Tests.Upgrades;
 
 public sealed class UpgradePlannerTests
 {

@@ -6,8 +6,9 @@ using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
 using Slipway.Tests.Pki;
+using Slipway.Tests.Planning;
 
-namespace Slipway.Tests.Planning.Refusals;
+namespace Slipway.Tests.Refusals;
 
 /// <summary>On the configs that Talos generates, in the form of each version.</summary>
 public sealed class TrustRefusalsTests

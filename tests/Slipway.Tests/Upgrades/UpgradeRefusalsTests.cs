@@ -3,7 +3,7 @@ using Slipway.Core.Refusals;
 using Slipway.Core.Upgrades;
 using Slipway.MachineConfig;
 
-namespace Slipway.Tests.Planning.Upgrades;
+namespace Slipway.Tests.Upgrades;
 
 public sealed class UpgradeRefusalsTests
 {

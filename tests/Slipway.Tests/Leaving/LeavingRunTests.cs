@@ -4,9 +4,10 @@ using Slipway.Core.Leaving;
 using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
+using Slipway.Tests.Engine;
 using Slipway.Tests.Engine.Running;
 
-namespace Slipway.Tests.Engine.Leaving;
+namespace Slipway.Tests.Leaving;
 
 public sealed class LeavingRunTests : RunTests
 {

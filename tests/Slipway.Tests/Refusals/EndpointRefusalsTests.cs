@@ -5,7 +5,7 @@ using Slipway.MachineConfig;
 using Slipway.Tests.Cli.Commands;
 using Slipway.Tests.Pki;
 
-namespace Slipway.Tests.Planning.Refusals;
+namespace Slipway.Tests.Refusals;
 
 public sealed class EndpointRefusalsTests
 {

@@ -5,9 +5,10 @@ using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.MachineConfig.Versions;
+using Slipway.Tests.Engine;
 using Slipway.Tests.Engine.Running;
 
-namespace Slipway.Tests.Engine.Draining;
+namespace Slipway.Tests.Draining;
 
 /// <summary>Runs that upgrade an installed cluster of one control plane and two workers.</summary>
 public sealed class NodeDrainTests : IAsyncLifetime

@@ -5,8 +5,9 @@ using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Talos.Api;
+using Slipway.Tests.Engine;
 
-namespace Slipway.Tests.Engine.Upgrading;
+namespace Slipway.Tests.Upgrades;
 
 /// <summary>Nodes get installers only of schematics that their factory was told before they ask.</summary>
 public sealed class SchematicRegistrationTests : IDisposable

@@ -5,7 +5,7 @@ using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Tests.Engine.Running;
 
-namespace Slipway.Tests.Engine.Reboots;
+namespace Slipway.Tests.Reboots;
 
 public sealed class RebootTests : RunTests
 {
