@@ -27,6 +27,6 @@ public sealed record ConfigChange
     /// <summary>True when the same values are elsewhere in the other config: only the format differs.</summary>
     public bool IsMoved { get; init; }
 
-    /// <summary>What a plan has to say about this very change, such as <c>tried for 1m first</c>; null when nothing.</summary>
+    /// <summary>The plan's note on this change, such as <c>tried for 1m first</c>; null when nothing.</summary>
     public string? Note { get; init; }
 }

@@ -12,7 +12,7 @@ namespace Slipway.MachineConfig;
 public static class ConfigDiff
 {
     /// <summary>
-    /// What turns <paramref name="before"/> into <paramref name="after"/>: documents in the order of the first config, then new
+    /// The changes that turn <paramref name="before"/> into <paramref name="after"/>: documents in the order of the first config, then new
     /// ones; inside a document in the order of its fields. Secrets are <c>***</c>, also where they differ.
     /// </summary>
     /// <exception cref="BadInputException">One of the texts is no machine config.</exception>

@@ -9,7 +9,7 @@ namespace Slipway.MachineConfig;
 
 /// <summary>
 /// Patches machine configs as Talos does (pkg/machinery/config/configpatcher): strategic merge patches document by document,
-/// RFC 6902 patches on configs of one document. What Talos cannot decode is an error, in the config as in the patches. Key order and
+/// RFC 6902 patches on configs of one document. Input that Talos cannot decode is an error, in the config as in the patches. Key order and
 /// quotes survive, comments do not. Note that lists grow: a patch applied twice is not the same as once.
 /// </summary>
 public static class ConfigPatcher
@@ -17,7 +17,7 @@ public static class ConfigPatcher
     /// <summary>
     /// Applies the patches in their order. Findings name the patch, or <paramref name="file"/> where the config itself is wrong.
     /// </summary>
-    /// <param name="file">What findings call the config.</param>
+    /// <param name="file">The config's name in findings.</param>
     /// <param name="talos">The Talos that the config is for; null for the newest that is known. Fields of a newer one draw
     /// warnings.</param>
     public static ConfigResult Apply(string file, string config, IReadOnlyList<PatchSource> patches, ReleaseVersion? talos = null)

@@ -54,7 +54,7 @@ public static class ConfigValidator
     }
 
     /// <summary>The same of documents that were read already.</summary>
-    /// <param name="shared">What the config began with; documents of it that are as they were have been judged there.</param>
+    /// <param name="shared">The original config; its unchanged documents are already validated.</param>
     internal static IReadOnlyList<Diagnostic> Check(
         string file,
         IReadOnlyList<ConfigDocument> documents,
@@ -80,7 +80,7 @@ public static class ConfigValidator
         return Sorted(findings);
     }
 
-    /// <summary>What is wrong with one document, whatever else is in the config.</summary>
+    /// <summary>Validates one document independently of the rest of the config.</summary>
     internal static IReadOnlyList<Diagnostic> Check(string file, ConfigDocument document, ReleaseVersion talos, SourceMap sources)
     {
         var findings = new List<Diagnostic>();

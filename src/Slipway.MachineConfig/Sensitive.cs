@@ -6,7 +6,7 @@ namespace Slipway.MachineConfig;
 /// </summary>
 public sealed class Sensitive(string text) : IEquatable<Sensitive>
 {
-    /// <summary>What is printed in place of a secret.</summary>
+    /// <summary>Placeholder for a secret.</summary>
     public const string Mask = "***";
 
     private readonly string _text = text;

@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Rehearsal;
 
-/// <summary>What is rehearsed.</summary>
+/// <summary>Settings of a rehearsal.</summary>
 public sealed record RehearsalOptions
 {
     /// <summary>Named cp1, cp2, …</summary>
@@ -26,7 +26,7 @@ public sealed record RehearsalOptions
     public IReadOnlySet<string> Bios { get; init; } = new HashSet<string>();
 
     /// <summary>
-    /// What the image factory knows by a schematic's id; null for an id that it never heard of. Without this it knows the
+    /// Looks up a schematic in the image factory by id; null for an id that it never heard of. Without this it knows the
     /// empty one alone. See <see cref="SpecSchematics"/>.
     /// </summary>
     public Func<string, Schematic?>? Factory { get; init; }

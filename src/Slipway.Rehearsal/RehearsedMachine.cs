@@ -9,7 +9,7 @@ public sealed record RehearsedMachine
 {
     public required string Name { get; init; }
 
-    /// <summary>Of the Talos API, on port 50000.</summary>
+    /// <summary>Address of the Talos API, on port 50000.</summary>
     public required IPAddress Address { get; init; }
 
     public required NodeRole Role { get; init; }
@@ -24,18 +24,18 @@ public sealed record RehearsedMachine
     /// <summary>Permanent MAC of the first link.</summary>
     public required string Mac { get; init; }
 
-    /// <summary>Of the first link.</summary>
+    /// <summary>Name of the first link.</summary>
     public required string LinkName { get; init; }
 
     /// <summary>All of its NICs, the first one first.</summary>
     public required IReadOnlyList<(string Name, string Mac, string Pci)> Links { get; init; }
 
-    /// <summary>Of the disk that is meant for the system.</summary>
+    /// <summary>Serial number of the disk that is meant for the system.</summary>
     public required string DiskSerial { get; init; }
 
-    /// <summary>Of the other disks.</summary>
+    /// <summary>Serial numbers of the other disks.</summary>
     public required IReadOnlyList<string> DataDiskSerials { get; init; }
 
-    /// <summary>What the console shows at this moment; null when the node is not in maintenance.</summary>
+    /// <summary>The fingerprint currently on the console; null when the node is not in maintenance.</summary>
     public string? MaintenanceFingerprint { get; init; }
 }

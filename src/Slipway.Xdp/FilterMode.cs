@@ -1,6 +1,6 @@
 namespace Slipway.Xdp;
 
-/// <summary>What the filter does with its judgement (enum slw_mode in bpf/solana_xdp.h).</summary>
+/// <summary>Selects how the filter acts on its verdicts (enum slw_mode in bpf/solana_xdp.h).</summary>
 public enum FilterMode : byte
 {
     /// <summary>Passes everything unseen: the state of a program that nobody has configured yet.</summary>

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp;
 
-/// <summary>Who a source is (enum slw_class in bpf/solana_xdp.h).</summary>
+/// <summary>The class of a source (enum slw_class in bpf/solana_xdp.h).</summary>
 public enum PeerClass : byte
 {
     /// <summary>In no table.</summary>

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp;
 
-/// <summary>What a local port is for (enum slw_role in bpf/solana_xdp.h): a byte per port and protocol in the port table.</summary>
+/// <summary>The purpose of a local port (enum slw_role in bpf/solana_xdp.h): a byte per port and protocol in the port table.</summary>
 public enum PortRole : byte
 {
     /// <summary>Not guarded: passes at once.</summary>

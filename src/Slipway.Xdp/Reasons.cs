@@ -1,6 +1,6 @@
 namespace Slipway.Xdp;
 
-/// <summary>What a <see cref="Reason"/> entails.</summary>
+/// <summary>Properties of each <see cref="Reason"/>.</summary>
 public static class Reasons
 {
     /// <summary>Below it, packets pass (SLW_REASON_DROPS).</summary>

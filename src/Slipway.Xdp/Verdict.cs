@@ -1,6 +1,6 @@
 namespace Slipway.Xdp;
 
-/// <summary>What became of a packet (enum slw_verdict in bpf/solana_xdp.h).</summary>
+/// <summary>The verdict on a packet (enum slw_verdict in bpf/solana_xdp.h).</summary>
 public enum Verdict : byte
 {
     /// <summary>Went on, unchanged.</summary>

@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace Slipway.Agent.Configuration;
 
-/// <summary>What the agent does beside filtering.</summary>
+/// <summary>Sections for the agent's tasks other than filtering.</summary>
 internal static partial class ConfigReader
 {
     private const int MostCpus = 1024;

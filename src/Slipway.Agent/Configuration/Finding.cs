@@ -14,12 +14,12 @@ internal sealed record Finding
     /// <summary>Such as <c>ports[2].role</c>; empty for the whole file.</summary>
     public string Path { get; init; } = "";
 
-    /// <summary>What is wrong, with the value that was found.</summary>
+    /// <summary>The problem, with the value that was found.</summary>
     public required string Message { get; init; }
 
     public string? Expected { get; init; }
 
-    /// <summary>What to try.</summary>
+    /// <summary>Suggested fix.</summary>
     public string? Hint { get; init; }
 
     /// <summary>

@@ -11,7 +11,7 @@ internal sealed record LimitsConfig
     public static IReadOnlyList<PeerGroup> Groups { get; } = [PeerGroup.Unknown, PeerGroup.Known, PeerGroup.Staked];
 
     /// <summary>
-    /// What passes goes up the stack in a row, a tick's worth at a time, and whatever else is in the NIC's ring waits that long: at 250
+    /// Accepted packets go up the stack in batches, one per tick, and delay all other packets in the NIC's ring: at 250
     /// ticks a second the total is 12 packets, which leaves 99 of 100 of a stakeholder's within 100 us of a flood (Floods). At 20,000
     /// packets a second it was 200 to 300 us, and a burst as large lost one in ten.
     /// </summary>
@@ -43,18 +43,18 @@ internal sealed record LimitsConfig
         };
 }
 
-/// <summary>What a group of sources may send to one role. Null is no limit.</summary>
+/// <summary>Rate limits for one source group and port role. Null is no limit.</summary>
 /// <param name="Source">Each source; for stakeholders it doubles with each step of weight, up to 128-fold.</param>
 /// <param name="Total">All sources of the group together.</param>
 internal sealed record GroupLimits(RateLimit? Source, RateLimit? Total);
 
-/// <param name="PacketsPerSecond">What may arrive lastingly.</param>
+/// <param name="PacketsPerSecond">Sustained rate.</param>
 /// <param name="Burst">How many packets may come at once after a pause.</param>
 internal sealed record RateLimit(int PacketsPerSecond, int Burst)
 {
     /// <summary>
-    /// What a default is while the stake table is not confirmed: then some of the strangers are new stakeholders. What a configuration
-    /// says holds always, and has none.
+    /// The default limit while the stake table is unconfirmed, when some unknown sources are new stakeholders. A configured limit
+    /// always applies, and has no such fallback.
     /// </summary>
     public RateLimit? WhileUnconfirmed { get; init; }
 }

@@ -16,7 +16,7 @@ internal sealed record StakeConfig
     /// <summary>For one whole answer.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>In SOL; who has less is no stakeholder.</summary>
+    /// <summary>In SOL; a node with less does not count as staked.</summary>
     public long MinimumSol { get; init; } = 1;
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace Slipway.Agent.Files;
 
-/// <summary>What somebody else sends, read once and piece by piece; it ends with an error when it is too long.</summary>
+/// <summary>Untrusted input, read once and piece by piece; it ends with an error when it is too long.</summary>
 internal sealed class BoundedStream(Stream inner, int most) : Stream
 {
     private const int LargestPiece = 256 << 10;

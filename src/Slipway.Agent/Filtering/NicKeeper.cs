@@ -155,7 +155,7 @@ internal sealed class NicKeeper(NodeFilter node)
 }
 
 /// <summary>An interface that the agent keeps, and how it was left.</summary>
-/// <param name="Key">Of the device: another one may get its number.</param>
+/// <param name="Key">Identity of the device: another one may get its number.</param>
 internal sealed record KeptNic(string Key, AttachedInterface Guard)
 {
     public SlotPolicy Slot { get; set; }

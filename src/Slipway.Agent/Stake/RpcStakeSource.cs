@@ -69,7 +69,7 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
     private static JsonTypeInfo<RpcAnswer<T>> TypeOf<T>(JsonSerializerOptions json)
         where T : class => (JsonTypeInfo<RpcAnswer<T>>)json.GetTypeInfo(typeof(RpcAnswer<T>));
 
-    /// <summary>Of the validator on this node, which may get another one while it runs. Null for any other RPC.</summary>
+    /// <summary>Identity of the validator on this node, which may get another one while it runs. Null for any other RPC.</summary>
     private async Task<string?> IdentityAsync(HttpClient client, CancellationToken cancellationToken)
     {
         if (!config.IsOwnValidator)

@@ -3,7 +3,7 @@ using Slipway.Agent.Files;
 
 namespace Slipway.Agent.Stake;
 
-/// <summary>The last good table as a file: who has stake, and nothing that may change while the agent is down.</summary>
+/// <summary>The last good table as a file: the staked nodes, and nothing that may change while the agent is down.</summary>
 internal sealed record KeptStake
 {
     public required DateTimeOffset TakenAt { get; init; }

@@ -28,7 +28,7 @@ internal sealed partial class RehearsalCommand : SlipwayCommand
         _error = Marshal.GetLastPInvokeError();
     }
 
-    /// <exception cref="SlipwayException">Always: who gets here has no rehearsal.</exception>
+    /// <exception cref="SlipwayException">Always: this runs only when the rehearsal is not installed.</exception>
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken) =>
         throw new SlipwayException(FailureReason.NotFound, $"could not start the rehearsal: {s_program}")
         {

@@ -7,7 +7,7 @@ namespace Slipway.Cli.Input;
 internal static class ChosenNodes
 {
     /// <summary>Returns all <paramref name="candidates"/> when --node was not given.</summary>
-    /// <param name="option">What the names were given by.</param>
+    /// <param name="option">The option that supplied the names.</param>
     /// <exception cref="BadInputException">The spec has no node of that name.</exception>
     public static IReadOnlyList<NodeSpec> Select(
         ClusterSpec spec,

@@ -52,7 +52,7 @@ internal sealed class DriftMetrics
         SetNodes(seen.Nodes);
     }
 
-    /// <param name="duration">Of a check that saw the cluster.</param>
+    /// <param name="duration">Duration of a check that saw the cluster.</param>
     public void Succeed(DateTimeOffset now, TimeSpan duration)
     {
         _lastCheck.Set(now.ToUnixTimeSeconds());

@@ -2,7 +2,7 @@ using Slipway.Core.Probes.Reports;
 
 namespace Slipway.Core.Benchmarks;
 
-/// <summary>What a probe reported, or why it did not.</summary>
+/// <summary>A probe's report, or the reason why there is none.</summary>
 public sealed record Measurement(ProbeReport? Report, string? Problem)
 {
     public static Measurement From(ProbeReport report) => new(report.Problem is null ? report : null, report.Problem);

@@ -9,7 +9,7 @@ namespace Slipway.Core.Cilium;
 
 public static class CiliumPlanner
 {
-    /// <summary>Of the actions that change the release.</summary>
+    /// <summary>Target of the actions that change the release.</summary>
     public const string Target = $"release/{Release}";
 
     /// <summary>helm's name of the release, and the namespace that Talos exempts from pod security.</summary>

@@ -2,7 +2,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>What belongs to one line of Cilium releases.</summary>
+/// <summary>Properties of one Cilium minor release.</summary>
 /// <param name="Line"><c>1.16</c></param>
 /// <param name="TestedKubernetesFirst">The oldest Kubernetes minor that Cilium's end-to-end tests ran on; null when we do not know.</param>
 /// <param name="TestedKubernetesLast">The newest.</param>

@@ -9,7 +9,7 @@ namespace Slipway.Core.Cilium;
 /// </summary>
 internal sealed class LabelFilter
 {
-    /// <summary>What Cilium keeps beside any list.</summary>
+    /// <summary>Labels that Cilium keeps regardless of the list.</summary>
     private const string AlwaysKept =
         @"io\.kubernetes\.pod\.namespace io\.cilium\.k8s\.namespace\.labels app\.kubernetes\.io io\.cilium\.k8s\.policy";
 

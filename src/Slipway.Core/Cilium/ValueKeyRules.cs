@@ -83,7 +83,7 @@ internal static class ValueKeyRules
         }
     }
 
-    /// <summary>What looks like a typo may be right for a later chart: 1.18 renamed localRedirectPolicy.</summary>
+    /// <summary>An apparent typo may be valid in a later chart: 1.18 renamed localRedirectPolicy.</summary>
     private static string? Similar(string path, string key, ValueKeys keys, bool exact) =>
         DidYouMean.Suggest(key, keys.ChildrenOf(path)) switch
         {

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Cilium;
 
-/// <summary>What a chart value may be; JSON Schema's words, as a set.</summary>
+/// <summary>Allowed types of a chart value, as a set of JSON Schema types.</summary>
 [Flags]
 internal enum ValueKinds
 {

@@ -11,7 +11,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Configs;
 
 /// <summary>
-/// Finds ports that somebody's Cilium policy opens on a node and Talos' firewall closes: whoever uses them would be cut off, and Cilium's
+/// Finds ports that somebody's Cilium policy opens on a node and Talos' firewall closes: their clients would be cut off, and Cilium's
 /// reports do not show it.
 /// </summary>
 internal static class FirewallWarnings
@@ -69,7 +69,7 @@ internal static class FirewallWarnings
         }
     }
 
-    /// <summary>Whom a rule lets in. One that names nobody lets everybody in to its ports.</summary>
+    /// <summary>Sources that each rule allows. A rule without sources opens its ports to everyone.</summary>
     private static List<(string Name, IReadOnlyList<string> Ranges)> Sources(ClusterSpec spec, JsonObject rule)
     {
         if (!rule.Any(field => field.Key.StartsWith("from", StringComparison.Ordinal)))

@@ -16,7 +16,7 @@ public static class NetworkFirst
     /// Prefers the node's config with the new network. When the two do not fit together, as after an upgrade to a Talos with other
     /// documents, it is the new config without the documents that need a reboot. Null when neither works.
     /// </summary>
-    /// <param name="talos">That the node runs when the config is sent; null when it is not known.</param>
+    /// <param name="talos">The node's Talos version when the config is sent; null when it is not known.</param>
     public static Sensitive? Select(string live, string wanted, ReleaseVersion? talos)
     {
         if (talos is null)

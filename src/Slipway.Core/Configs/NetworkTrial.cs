@@ -38,7 +38,7 @@ public sealed record NetworkTrial(TimeSpan Length, string? Refusal, bool AheadOf
         return new NetworkTrial(Usual, $"it belongs to changes that need a reboot ({string.Join(", ", others)})");
     }
 
-    /// <summary>What a plan says beside each change of the network.</summary>
+    /// <summary>The note that a plan prints beside each network change.</summary>
     public string Note =>
         Refusal is null
             ? string.Create(CultureInfo.InvariantCulture, $"tested for {Length.TotalMinutes:0.#}m first")

@@ -6,7 +6,7 @@ public sealed record CheckLine
     /// <summary>The check's id, such as <c>link.mtu</c>; stable, for scripts.</summary>
     public required string Check { get; init; }
 
-    /// <summary>What of many it is about: a link, a sysctl, a service; null when there is only one.</summary>
+    /// <summary>The item checked: a link, a sysctl, a service; null when there is only one.</summary>
     public string? Subject { get; init; }
 
     public required CheckOutcome Outcome { get; init; }
@@ -21,7 +21,7 @@ public sealed record CheckLine
     /// <summary>Why it matters.</summary>
     public required string Why { get; init; }
 
-    /// <summary>What to do about it; null when nothing is to be done.</summary>
+    /// <summary>Suggested fix; null when nothing is to be done.</summary>
     public string? Fix { get; init; }
 
     /// <summary><c>kernel.sysctl net.core.rmem_max</c></summary>

@@ -12,7 +12,7 @@ public enum CheckStages
     /// </summary>
     BlankMachine = 1,
 
-    /// <summary>A run is about to change a node that has a configuration. What the run itself mends does not belong here.</summary>
+    /// <summary>A run is about to change a node that has a configuration. Problems that the run itself fixes do not belong here.</summary>
     BeforeChange = 2,
 
     /// <summary>The node runs and is looked at for its own sake.</summary>

@@ -6,7 +6,7 @@ public sealed record DoctorReport
     /// <summary>Null when nodes were looked at without a spec.</summary>
     public string? Cluster { get; init; }
 
-    /// <summary>What is to say of the cluster as a whole; empty when single nodes were asked for, or none stands yet.</summary>
+    /// <summary>Cluster-wide results; empty when single nodes were asked for, or none stands yet.</summary>
     public IReadOnlyList<CheckLine> ClusterChecks { get; init; } = [];
 
     public required IReadOnlyList<NodeCheckup> Nodes { get; init; }
@@ -25,7 +25,7 @@ public sealed record DoctorReport
     public int Count(CheckOutcome outcome) => Nodes.Sum(node => node.Count(outcome)) + ClusterChecks.Count(line => line.Outcome == outcome);
 }
 
-/// <summary>What was found on one node.</summary>
+/// <summary>Check results for one node.</summary>
 public sealed record NodeCheckup
 {
     public required string Node { get; init; }

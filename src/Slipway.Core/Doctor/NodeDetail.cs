@@ -1,6 +1,6 @@
 namespace Slipway.Core.Doctor;
 
-/// <summary>What a running node tells beyond an observation. Lists are empty where the version or our role does not tell.</summary>
+/// <summary>Details of a running node beyond an observation. Lists are empty where the version or our role does not tell.</summary>
 public sealed record NodeDetail
 {
     public static NodeDetail Nothing { get; } = new();
@@ -29,10 +29,10 @@ public sealed record NodeDetail
     /// <summary>Null when none runs on the node.</summary>
     public KubePrismObservation? KubePrism { get; init; }
 
-    /// <summary>Of all memory modules, in MiB; null when the firmware does not tell.</summary>
+    /// <summary>Size of all memory modules, in MiB; null when the firmware does not tell.</summary>
     public long? MemoryMib { get; init; }
 
-    /// <summary>What the node's Node object in Kubernetes bears; null while the node knows of none.</summary>
+    /// <summary>Labels on the Kubernetes Node object; null while the node knows of none.</summary>
     public IReadOnlyDictionary<string, string>? KubernetesLabels { get; init; }
 
     /// <summary>Policies of Talos' nftables chains, by the chain's name: <c>accept</c> or <c>drop</c>.</summary>
@@ -66,7 +66,7 @@ public sealed record CounterObservation(string Link, ulong RxPackets, ulong RxEr
 public sealed record ClockObservation(string Server, DateTimeOffset Local, DateTimeOffset Remote);
 
 /// <param name="Count">Logical processors.</param>
-/// <param name="Flags">Of the first one, as /proc/cpuinfo has them.</param>
+/// <param name="Flags">Flags of the first one, as /proc/cpuinfo has them.</param>
 public sealed record ProcessorObservation(int Count, string Model, IReadOnlyList<string> Flags);
 
 public sealed record SecurityObservation(bool SecureBoot, bool? BootedWithUki);

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Doctor;
 
-/// <summary>What is wanted of a node, as its machine config says it in whichever dialect.</summary>
+/// <summary>A node's desired settings, read from its machine config in any format.</summary>
 public sealed record NodeIntent
 {
     public static NodeIntent Nothing { get; } = new();
@@ -52,7 +52,7 @@ public sealed record NodeIntent
 /// <param name="Path">Absolute.</param>
 public sealed record KernelSetting(string Key, string Path, string Value);
 
-/// <summary>What a config wants of one link. Keys as in EthernetConfig.</summary>
+/// <summary>Desired settings of one link. Keys as in EthernetConfig.</summary>
 public sealed record LinkIntent
 {
     /// <summary>Null leaves the link's own.</summary>

@@ -25,7 +25,7 @@ public sealed record NodeSubject
 
     public required CheckStages Stage { get; init; }
 
-    /// <summary>What the config differs in from the desired one; null when no spec to compare with.</summary>
+    /// <summary>Number of differences from the desired config; null when no spec to compare with.</summary>
     public int? ConfigChanges { get; init; }
 
     /// <summary>Runs a validator, or the RPC node beside one. Without a spec the label tells that a run gave the node.</summary>

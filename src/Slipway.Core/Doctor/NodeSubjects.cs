@@ -7,7 +7,7 @@ using Slipway.MachineConfig;
 
 namespace Slipway.Core.Doctor;
 
-/// <summary>What checks judge, made of what a run knows already.</summary>
+/// <summary>Builds the inputs of checks from facts that a run already has.</summary>
 internal static class NodeSubjects
 {
     /// <param name="stage">When the node is not blank: a machine without a config is looked at as one.</param>
@@ -34,7 +34,7 @@ internal static class NodeSubjects
         };
     }
 
-    /// <summary>Of a node that nobody wrote a spec for: it is judged by the config that it has.</summary>
+    /// <summary>Creates the subject for a node that nobody wrote a spec for: it is judged by the config that it has.</summary>
     public static NodeSubject Create(NodeSpec node, NodeObservation seen) =>
         new()
         {

@@ -1,11 +1,11 @@
 namespace Slipway.Core.Doctor;
 
 /// <summary>
-/// What a NIC's driver can do for XDP, on x86 with pages of 4 KiB. From public driver tables, not from a trial on the NIC itself.
+/// XDP capabilities of a NIC driver, on x86 with pages of 4 KiB. From public driver tables, not from a trial on the NIC itself.
 /// </summary>
 /// <param name="Frags">Takes frames that span pages, which an MTU above <paramref name="MaxMtu"/> needs.</param>
 /// <param name="MaxMtu">Largest MTU of a program without fragments; 0 when it is not known.</param>
-/// <param name="Note">What else an operator should know; null when there is nothing.</param>
+/// <param name="Note">Extra note for the operator; null when there is nothing.</param>
 public sealed record XdpDriver(string Name, bool Frags, int MaxMtu, string? Note = null)
 {
     private static readonly Dictionary<string, XdpDriver> Known = new XdpDriver[]

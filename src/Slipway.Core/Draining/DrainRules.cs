@@ -20,5 +20,5 @@ public static class DrainRules
 }
 
 /// <param name="Why">As a half sentence about the pod.</param>
-/// <param name="Option">Of <c>slipway up</c>.</param>
+/// <param name="Option">An option of <c>slipway up</c>.</param>
 public sealed record DrainRefusal(NodePod Pod, string Why, string Option);

@@ -17,7 +17,7 @@ public sealed record NodePod
 
     public bool HasEmptyDir { get; init; }
 
-    /// <summary>Of the release that Slipway installs, such as hubble-ui: its emptyDirs hold scratch files alone.</summary>
+    /// <summary>True for a pod of the release that Slipway installs, such as hubble-ui: its emptyDirs hold scratch files alone.</summary>
     public bool IsOfCilium { get; init; }
 
     /// <summary>Succeeded or Failed: it has nothing to lose.</summary>

@@ -19,7 +19,7 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
 
     private string Dead() => string.Concat(Nodes.Where(node => node.Status is null).Select(node => $" --dead {node.Node}"));
 
-    /// <summary>What an operator should look at, a sentence each.</summary>
+    /// <summary>Problems that need an operator's attention, a sentence each.</summary>
     public IEnumerable<string> Problems()
     {
         if (!HasQuorum)

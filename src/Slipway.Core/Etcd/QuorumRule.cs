@@ -33,7 +33,7 @@ internal static class QuorumRule
         return Find(others, others.Count(other => !other.IsLearner), isDead);
     }
 
-    /// <summary>What is wrong with members of etcd on these control planes; null when nothing is.</summary>
+    /// <summary>Describes unhealthy etcd members on these control planes; null when all are healthy.</summary>
     public static string? FindUnwell(IEnumerable<NodeSpec> controlPlanes, ObservedState observed) =>
         Join(Judge(controlPlanes, observed, leaving: null).Where(member => member.IsKnown));
 

@@ -5,7 +5,7 @@ using Slipway.Core.Refusals;
 namespace Slipway.Core.Etcd;
 
 /// <summary>
-/// Refuses to go on when control planes that were taken out of the spec carry etcd's quorum: whoever switches off what is not in his spec
+/// Refuses to go on when control planes that were taken out of the spec carry etcd's quorum: an operator who switches them off
 /// would take etcd away. Fewer of them are named among the leftovers, and stop no run.
 /// </summary>
 internal static class RemovedControlPlanes

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Evidence;
 
-/// <summary>What is asked in the container of a Cilium agent. Anybody can repeat it with kubectl exec.</summary>
+/// <summary>Commands run in a Cilium agent's container. Anyone can repeat them with kubectl exec.</summary>
 public static class AgentQuestions
 {
     public const string Container = "cilium-agent";

@@ -29,7 +29,7 @@ public sealed record ClusterAnswers
     /// <summary>The last run of 'slipway bench network'; null when there was none.</summary>
     public NetworkBenchReport? Bench { get; init; }
 
-    /// <summary>Of Cilium's own connectivity tests; null when they were not to run.</summary>
+    /// <summary>Result of Cilium's own connectivity tests; null when they were not to run.</summary>
     public Answer<SuiteResult>? Suite { get; init; }
 
     /// <summary>The page that Hubble's UI serves.</summary>

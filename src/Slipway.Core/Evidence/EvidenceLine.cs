@@ -8,7 +8,7 @@ public sealed record EvidenceLine
 
     public required string Area { get; init; }
 
-    /// <summary>What was asked for, in a sentence that is true when it is proven.</summary>
+    /// <summary>The requirement, in a sentence that is true when it is proven.</summary>
     public required string Asked { get; init; }
 
     public required EvidenceOutcome Outcome { get; init; }

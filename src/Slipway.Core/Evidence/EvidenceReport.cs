@@ -1,6 +1,6 @@
 namespace Slipway.Core.Evidence;
 
-/// <summary>What <c>slipway verify</c> found.</summary>
+/// <summary>Results of <c>slipway verify</c>.</summary>
 public sealed record EvidenceReport
 {
     public required string Cluster { get; init; }

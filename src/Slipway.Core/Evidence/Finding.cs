@@ -1,19 +1,19 @@
 namespace Slipway.Core.Evidence;
 
-/// <summary>What one answer shows.</summary>
+/// <summary>The conclusion drawn from one answer.</summary>
 /// <param name="Value">The part of the answer that shows it.</param>
-/// <param name="Fix">What to do; null when nothing is to be done.</param>
+/// <param name="Fix">Suggested fix; null when nothing is to be done.</param>
 public sealed record Finding(EvidenceOutcome Outcome, string Value, string? Fix = null)
 {
     /// <summary>How many of what the value names; null when it is no number. It differs between nodes that are otherwise alike.</summary>
     public double? Amount { get; init; }
 
-    /// <summary>What the value counts, each with its reason.</summary>
+    /// <summary>The items that the value counts, each with its reason.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 
     public static Finding Proven(string value) => new(EvidenceOutcome.Proven, value);
 
-    /// <param name="unit">What is counted, as it stands after the number.</param>
+    /// <param name="unit">The unit, as printed after the number.</param>
     public static Finding Counted(double amount, string unit) => Proven(unit) with { Amount = amount };
 
     public static Finding Failed(string value, string fix) => new(EvidenceOutcome.Failed, value, fix);

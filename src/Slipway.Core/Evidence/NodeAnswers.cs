@@ -13,7 +13,7 @@ public sealed record NodeAnswers
 
     public Answer<AgentStatus> Status { get; init; } = Answer.NotAsked<AgentStatus>();
 
-    /// <summary>Of the node itself, as far as Cilium judges its packets.</summary>
+    /// <summary>Endpoint policy of the node itself, as far as Cilium judges its packets.</summary>
     public Answer<IReadOnlyList<EndpointPolicy>> Host { get; init; } = Answer.NotAsked<IReadOnlyList<EndpointPolicy>>();
 
     public Answer<IReadOnlyList<HealthProbe>> Health { get; init; } = Answer.NotAsked<IReadOnlyList<HealthProbe>>();
@@ -35,6 +35,6 @@ public sealed record NodeAnswers
     /// <summary>Two words of the packet filter's agent, some seconds apart; the second may be missing.</summary>
     public Answer<IReadOnlyList<FilterStatus>> Filter { get; init; } = Answer.NotAsked<IReadOnlyList<FilterStatus>>();
 
-    /// <summary>What 'slipway doctor' says of the node.</summary>
+    /// <summary>Results of 'slipway doctor' for the node.</summary>
     public IReadOnlyList<CheckLine> Checks { get; init; } = [];
 }

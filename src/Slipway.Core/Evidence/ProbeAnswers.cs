@@ -4,10 +4,10 @@ using Slipway.Core.Probes.Reports;
 
 namespace Slipway.Core.Evidence;
 
-/// <summary>What short-lived pods found out about the network by trying it.</summary>
+/// <summary>Results of network tests by short-lived pods.</summary>
 public sealed record ProbeAnswers
 {
-    /// <summary>What validators and Jupiter's pods need from outside.</summary>
+    /// <summary>An external host that validators and Jupiter pods need.</summary>
     public const string OutsideName = "api.mainnet-beta.solana.com";
 
     /// <summary>From a pod to one on another node.</summary>
@@ -36,7 +36,7 @@ public sealed record ProbeAnswers
     /// <summary>The same by a pod without them.</summary>
     public Answer<AnswerReport> StrangerRpc { get; init; } = Answer.NotAsked<AnswerReport>();
 
-    /// <summary>What Hubble saw of the latter.</summary>
+    /// <summary>Hubble's flow for that connection.</summary>
     public Answer<Flow> StrangerFlow { get; init; } = Answer.NotAsked<Flow>();
 
     /// <summary>When no probe could be placed: the first question tells why.</summary>

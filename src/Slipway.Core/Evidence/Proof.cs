@@ -16,14 +16,14 @@ public sealed record Proof
     /// <summary>Nodes that answered so; empty for what is asked of the cluster.</summary>
     public IReadOnlyList<string> Nodes { get; init; } = [];
 
-    /// <summary>What the value counts, each with its reason.</summary>
+    /// <summary>The items that the value counts, each with its reason.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 
     public string? Fix { get; init; }
 
     public static Proof From(string? command, Finding finding) => From(command, finding, [finding], []);
 
-    /// <summary>Of something that is asked of the cluster as a whole.</summary>
+    /// <summary>Builds the proof for something that is asked of the cluster as a whole.</summary>
     public static Proof From<T>(Answer<T> answer, Func<T, Finding> judge)
         where T : class => From(answer.Command, Judge(answer, judge));
 

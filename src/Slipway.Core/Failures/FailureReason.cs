@@ -33,10 +33,10 @@ public enum FailureReason
     /// <summary>The node's state does not allow the call yet; asking again later is right.</summary>
     NotYet,
 
-    /// <summary>What was to be made is there already.</summary>
+    /// <summary>The object to create already exists.</summary>
     AlreadyDone,
 
-    /// <summary>What was asked for is not there.</summary>
+    /// <summary>The requested object does not exist.</summary>
     NotFound,
 
     /// <summary>The peer says that what we sent is invalid.</summary>

@@ -2,7 +2,7 @@ namespace Slipway.Core.Failures;
 
 /// <summary>
 /// A failure that an operator shall read. The message says what failed, what was expected and what was found; it holds no
-/// secret. What nobody foresaw stays an ordinary exception.
+/// secret. An unexpected error stays an ordinary exception.
 /// </summary>
 public sealed class SlipwayException(FailureReason reason, string message, Exception? innerException = null)
     : Exception(message, innerException)
@@ -12,13 +12,13 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
     /// <summary>The node that it happened on, by its name in the spec, when it happened on one.</summary>
     public string? Node { get; init; }
 
-    /// <summary>The phase of the run, when there was one; whoever throws need not know it, for the runner does.</summary>
+    /// <summary>The phase of the run, when there was one; the runner fills it in.</summary>
     public string? Phase { get; set; }
 
     public string? Expected { get; init; }
 
     public string? Found { get; init; }
 
-    /// <summary>What to try next.</summary>
+    /// <summary>Suggested next step.</summary>
     public string? Hint { get; init; }
 }

@@ -4,7 +4,7 @@ using Slipway.Core.Failures;
 namespace Slipway.Core.Files;
 
 /// <summary>
-/// Tells whether others on this machine could have put something into a folder. What lies in a state folder decides what Slipway does
+/// Tells whether others on this machine could have put something into a folder. A state folder's content decides what Slipway does
 /// with a cluster, so one that others may write to is refused, as ssh refuses its own files.
 /// </summary>
 public static partial class FolderOwner
@@ -14,7 +14,7 @@ public static partial class FolderOwner
     /// <exception cref="SlipwayException">Unsafe: the folder, or the one that it lies in, is open to others.</exception>
     public static void ThrowIfNotPrivate(string folder)
     {
-        // Whoever may write to the folder above can put another one in this one's place, unless that is sticky, as /tmp is.
+        // Anyone with write access to the parent can replace this folder, unless the parent is sticky like /tmp.
         var problem = Problem(folder) ?? (Path.GetDirectoryName(folder) is { } above && !IsSticky(above) ? Problem(above) : null);
         if (problem is not null)
         {

@@ -2,7 +2,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Filter;
 
-/// <summary>What the extension with the filter is called on a node, and where its agent writes.</summary>
+/// <summary>The filter extension's name on a node, and where its agent writes.</summary>
 public static class FilterExtension
 {
     /// <summary>As the extension's manifest calls itself, and the service in it.</summary>
@@ -11,7 +11,9 @@ public static class FilterExtension
     /// <summary>Talos' id of the service.</summary>
     public const string Service = $"ext-{Name}";
 
-    /// <summary>Of its agent, for Prometheus: beside the ports of Cilium's agents, and likewise open to the cluster only.</summary>
+    /// <summary>
+    /// Metrics port of its agent, for Prometheus: beside the ports of Cilium's agents, and likewise open to the cluster only.
+    /// </summary>
     public const int MetricsPort = 9967;
 
     /// <summary>The agent's word on itself, anew every few seconds; Read needs os:admin.</summary>

@@ -16,7 +16,7 @@ public static class FilterJudge
 
     /// <summary>Image, service and agent, in this order; of the later ones nothing is said while an earlier one is missing.</summary>
     /// <param name="node">Whose NICs are to be guarded.</param>
-    /// <param name="version">That the extension must have; null for any.</param>
+    /// <param name="version">Required extension version; null for any.</param>
     /// <param name="status">The agent's status file.</param>
     /// <param name="now">By the clock that the agent writes by, which is the node's.</param>
     /// <returns>Empty when all is well.</returns>
@@ -51,7 +51,7 @@ public static class FilterJudge
             : Agent(node, mode, extensions.First(extension => extension.Name == FilterExtension.Name), word!);
     }
 
-    /// <summary>What the booted image lacks, which no waiting brings; null when it has what it must.</summary>
+    /// <summary>Describes a defect of the booted image, which waiting cannot fix; null when the image is right.</summary>
     public static string? ImageProblem(ReleaseVersion? version, IReadOnlyList<ExtensionObservation> extensions) =>
         extensions.FirstOrDefault(extension => extension.Name == FilterExtension.Name) is not { } extension
             ? $"its image has no extension {FilterExtension.Name} "
@@ -85,7 +85,7 @@ public static class FilterJudge
             : null;
     }
 
-    /// <summary>What is wrong by the word of an agent that writes.</summary>
+    /// <summary>Problems that a running agent reports.</summary>
     /// <param name="node">Whose NICs are to be guarded.</param>
     /// <param name="mode">Null for any.</param>
     public static IReadOnlyList<string> Agent(NodeSpec node, FilterMode? mode, ExtensionObservation extension, FilterStatus status)

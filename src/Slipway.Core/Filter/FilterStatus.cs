@@ -26,7 +26,7 @@ public sealed record FilterStatus
 
     public int Schema { get; init; }
 
-    /// <summary>Of the agent.</summary>
+    /// <summary>Version of the agent.</summary>
     public string Version { get; init; } = "";
 
     public DateTimeOffset WrittenAt { get; init; }
@@ -64,15 +64,15 @@ public sealed record FilterStatus
 }
 
 /// <param name="Missing">True when there is no file and the agent goes by its defaults.</param>
-/// <param name="Findings">What is wrong with the file that is there; the last good one is in force then.</param>
+/// <param name="Findings">Errors in the current file; the last good one is in force then.</param>
 public sealed record FilterConfigStatus(bool Missing, IReadOnlyList<string>? Findings);
 
-/// <param name="AgeSeconds">Of the stake table; null before the first good answer.</param>
+/// <param name="AgeSeconds">Age of the stake table; null before the first good answer.</param>
 /// <param name="HasNode">An address of the node itself is in the table; only then do strangers have default limits.</param>
 public sealed record FilterStake(double? AgeSeconds, bool HasNode);
 
-/// <param name="Slot">What was asked for: <c>own</c>, <c>follow</c>, <c>tcx</c>, <c>off</c>.</param>
-/// <param name="Attach">What is; <c>none</c> when the filter is not before this interface.</param>
+/// <param name="Slot">Requested mode: <c>own</c>, <c>follow</c>, <c>tcx</c>, <c>off</c>.</param>
+/// <param name="Attach">Actual mode; <c>none</c> when the filter is not before this interface.</param>
 public sealed record FilterInterface(string Name, string Slot, string Attach, string? Why)
 {
     public bool IsWanted => Slot != "off";

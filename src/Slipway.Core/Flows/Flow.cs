@@ -81,7 +81,9 @@ public enum FlowVerdict
     Audit,
 }
 
-/// <summary>What made Hubble report a packet. A refused packet is often reported twice: by the policy's verdict and as a drop.</summary>
+/// <summary>
+/// The event that made Hubble report a packet. A refused packet is often reported twice: by the policy's verdict and as a drop.
+/// </summary>
 public enum FlowEvent
 {
     Other,

@@ -8,7 +8,7 @@ namespace Slipway.Core.Flows;
 /// </summary>
 public static class FlowReader
 {
-    /// <summary>A flow has 2 KB; what is much longer is none.</summary>
+    /// <summary>A flow has 2 KB; much longer input is not a flow.</summary>
     private const int LongestLine = 256 * 1024;
 
     private const int MostNames = 8;

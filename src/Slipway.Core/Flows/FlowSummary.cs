@@ -1,9 +1,9 @@
 namespace Slipway.Core.Flows;
 
-/// <summary>Refused packets in rows: who wanted to reach what, how often, and why it was refused.</summary>
+/// <summary>Refused packets in rows: source, destination, count and reason.</summary>
 public sealed record FlowSummary
 {
-    /// <summary>What audit mode let pass, the most frequent first.</summary>
+    /// <summary>Flows that passed only because of audit mode, the most frequent first.</summary>
     public required IReadOnlyList<FlowRow> WouldDrop { get; init; }
 
     public required IReadOnlyList<FlowRow> Dropped { get; init; }
@@ -97,7 +97,7 @@ public sealed record FlowRow
     /// <summary>Those that saw it.</summary>
     public required IReadOnlyList<string> Nodes { get; init; }
 
-    /// <summary>Of the other side: senders for incoming packets, receivers for outgoing ones.</summary>
+    /// <summary>Addresses of the other side: senders for incoming packets, receivers for outgoing ones.</summary>
     public required IReadOnlyList<string> Addresses { get; init; }
 
     public required DateTimeOffset First { get; init; }

@@ -61,7 +61,7 @@ public static class BlankMachineCheck
             .Select(machine => $"{machine}; 'slipway up' sends it nothing until you confirm the fingerprint");
 }
 
-/// <param name="Fingerprint">That the machine shows.</param>
+/// <param name="Fingerprint">The fingerprint that the machine presents.</param>
 public sealed record UnprovenMachine(NodeSpec Node, string Fingerprint, string Reason)
 {
     public override string ToString() =>

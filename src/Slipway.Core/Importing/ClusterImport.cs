@@ -8,7 +8,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Importing;
 
 /// <summary>
-/// Makes a spec of a living cluster, such that a plan against it is empty. What no key of a spec says becomes patches, found by rendering
+/// Makes a spec of a living cluster, such that a plan against it is empty. Settings without a spec key become patches, found by rendering
 /// each node's config from the spec and comparing it with the living one.
 /// </summary>
 public static class ClusterImport
@@ -138,7 +138,7 @@ public static class ClusterImport
             node =>
                 configs.Render(node, []) is { } config ? ConfigPatchWriter.Between(config.Reveal(), node.Config.Reveal(), node.Talos) : []
         );
-        // What is the same everywhere is said once.
+        // Write shared settings only once.
         var groups = new[]
         {
             (Name: All, Nodes: cluster.Nodes),
@@ -181,7 +181,7 @@ public static class ClusterImport
         }
     }
 
-    /// <summary>What a run would still change. The config is the last word: patches cannot say everything.</summary>
+    /// <summary>Changes that a run would still make. Compares the final config, since patches cannot express everything.</summary>
     private static IEnumerable<string> Leftovers(
         LivingCluster cluster,
         SpecTree tree,
@@ -224,5 +224,5 @@ public static class ClusterImport
 /// <summary>A cluster.yaml with its files.</summary>
 /// <param name="Text">The cluster.yaml. No secrets.</param>
 /// <param name="Files">Patches and lists that it names, by their paths relative to it. They may hold secrets.</param>
-/// <param name="Notes">What has no place in a spec, or will change, a sentence each.</param>
+/// <param name="Notes">Settings that a spec cannot express or that will change, one sentence each.</param>
 public sealed record ImportedSpec(string Text, IReadOnlyDictionary<string, Sensitive> Files, IReadOnlyList<string> Notes);

@@ -6,7 +6,7 @@ using Slipway.MachineConfig;
 
 namespace Slipway.Core.Importing;
 
-/// <summary>The configs that one spec gives the nodes of a living cluster. What is the same for all of them is made once.</summary>
+/// <summary>The configs that one spec gives the nodes of a living cluster. Shared parts are built once.</summary>
 internal sealed class ImportedConfigs(LivingCluster cluster, SpecTree tree, ClusterSpec spec)
 {
     private readonly JsonObject _values = CiliumValues.For(spec);

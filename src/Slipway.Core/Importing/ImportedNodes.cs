@@ -79,7 +79,7 @@ internal sealed partial class ImportedNodes(LivingCluster cluster, SpecChoices c
         return Tree.Map((key, Tree.Text(value!)), ("wipe", wipe && key != "disk" ? Tree.True : null));
     }
 
-    /// <summary>What the node runs, where the cluster's word would give it something else.</summary>
+    /// <summary>The node's Talos settings, where they differ from the cluster's.</summary>
     private YamlMappingNode? Talos(LivingNode node)
     {
         var installer = Installer(node);

@@ -13,7 +13,7 @@ namespace Slipway.Core.Importing;
 /// <summary>A running cluster, as far as it tells.</summary>
 /// <param name="Nodes">Those that answered, control planes first.</param>
 /// <param name="Secrets">From the config of a control plane.</param>
-/// <param name="Cluster">What Kubernetes and helm tell; nothing when the API does not answer.</param>
+/// <param name="Cluster">Facts from Kubernetes and helm; nothing when the API does not answer.</param>
 public sealed record LivingCluster(IReadOnlyList<LivingNode> Nodes, SecretsBundle Secrets, ClusterObservation Cluster);
 
 /// <summary>A node that has its config.</summary>
@@ -29,7 +29,7 @@ public sealed record LivingNode(NodeObservation Seen, string Address, string? Re
 
     internal RunningSettings Settings => field ??= RunningSettings.Read(Config.Reveal(), Talos);
 
-    /// <summary>Of the Kubernetes API; null when the config names none.</summary>
+    /// <summary>Endpoint of the Kubernetes API; null when the config names none.</summary>
     public string? Endpoint => Settings.Trust.Endpoint;
 
     public NodeRole Role => Seen.MachineType == "worker" ? NodeRole.Worker : NodeRole.ControlPlane;

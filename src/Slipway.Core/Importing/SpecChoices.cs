@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Importing;
 
-/// <summary>What no single fact of a cluster tells, and is found by rendering configs and comparing them with the living ones.</summary>
+/// <summary>Settings that cannot be read directly; they are found by rendering configs and comparing them with the live ones.</summary>
 internal sealed record SpecChoices
 {
     /// <summary>Profile of each validator's node.</summary>

@@ -66,7 +66,7 @@ public static class BaseInstallers
 
     private static string? Custom(ClusterSpec spec, PatchSource config)
     {
-        // What is wrong with the text is found when the config is rendered.
+        // Errors in the text are reported when the config is rendered.
         var documents = MachineConfigText.Parse(config.Name, config.Text, new List<Diagnostic>());
         var read = new BaseConfig(spec.Talos, documents);
         var image = read.Text("UnattendedInstallConfig", "installer.image")

@@ -11,7 +11,7 @@ namespace Slipway.Core.Installers;
 /// <summary>The installer image that a node shall have been installed by.</summary>
 public sealed partial record NodeImage
 {
-    /// <summary>What goes into <c>install.image</c>, and into an upgrade unless there is an <see cref="Archive"/>.</summary>
+    /// <summary>The reference that goes into <c>install.image</c>, and into an upgrade unless there is an <see cref="Archive"/>.</summary>
     public required string Reference { get; init; }
 
     /// <summary>
@@ -20,7 +20,7 @@ public sealed partial record NodeImage
     /// </summary>
     public string? Archive { get; init; }
 
-    /// <summary>What people call it.</summary>
+    /// <summary>Display name.</summary>
     public string Name => Archive is null ? Reference : Path.GetFileName(Archive);
 
     /// <summary>How to make it anew, so that a node takes it for another one.</summary>
@@ -90,7 +90,7 @@ public sealed partial record NodeImage
     }
 
     /// <summary>
-    /// What the node itself says goes before its profile's word, and that before the cluster's; an archive beside an image is upgraded to.
+    /// The node overrides its profile, which overrides the cluster; an archive beside an image is upgraded to.
     /// </summary>
     private static (string? Image, string? Archive) OwnOf(ClusterSpec spec, NodeSpec node)
     {

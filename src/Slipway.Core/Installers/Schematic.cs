@@ -4,7 +4,7 @@ using System.Text;
 namespace Slipway.Core.Installers;
 
 /// <summary>
-/// What an image factory puts into an image beside Talos itself. Its id is the SHA-256 of its canonical YAML
+/// Customizations that an image factory adds to a Talos image. Its id is the SHA-256 of its canonical YAML
 /// (siderolabs/image-factory: pkg/schematic/schematic.go), so it is the same wherever it is computed.
 /// </summary>
 public sealed record Schematic

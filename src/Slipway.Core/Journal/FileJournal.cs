@@ -14,7 +14,7 @@ public sealed class FileJournal : IJournal, IDisposable
     /// <summary>Folder in a run's own: how things were before it changed them. Holds keys.</summary>
     public const string FormerFolder = "former";
 
-    /// <summary>Of a run's folder: its start in UTC.</summary>
+    /// <summary>Name format of a run's folder: its start in UTC.</summary>
     private const string NameFormat = "yyyyMMdd'T'HHmmss'Z'";
 
     private const int NameLength = 16;

@@ -22,7 +22,7 @@ public sealed record JournalLine
 
     public string? Target { get; init; }
 
-    /// <summary>What is intended, why it failed, or what kind of note it is.</summary>
+    /// <summary>The intended effect, the reason for its failure, or the kind of note.</summary>
     public string? Text { get; init; }
 
     public object? Payload { get; init; }

@@ -24,7 +24,7 @@ public static class JournalReader
     public static RunRecord? Last(StateFolder folder, DateTimeOffset? now = null) =>
         Runs(folder, now) is [.., var newest] ? Read(newest) : null;
 
-    /// <summary>The runs' folders, the oldest first. What somebody else put there is none.</summary>
+    /// <summary>The runs' folders, the oldest first. Foreign entries are ignored.</summary>
     internal static IReadOnlyList<(string Path, DateTimeOffset Started)> RunFolders(StateFolder folder) =>
         Directory.Exists(folder.Runs)
             ?

@@ -12,7 +12,7 @@ internal static class OldRuns
     /// <summary>Runs that 'slipway rollback' can undo.</summary>
     public const int Undoable = 20;
 
-    /// <summary>What a run keeps for 'slipway rollback' holds keys, and nobody goes back further than this.</summary>
+    /// <summary>Retention of the files for 'slipway rollback': they hold keys, and nobody rolls back further than this.</summary>
     public static readonly TimeSpan UndoableFor = TimeSpan.FromDays(30);
 
     /// <summary>Keeps the newest, and however old it is the one that tells how etcd was bootstrapped.</summary>

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Journal;
 
-/// <summary>What one run left behind.</summary>
+/// <summary>The record of one past run.</summary>
 /// <param name="Unfinished">Effects that were intended and neither done nor failed: the run was cut off in them.</param>
 /// <param name="Finished">False when the run was killed.</param>
 /// <param name="DamagedLines">Lines that could not be read.</param>

@@ -4,7 +4,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Layouts;
 
 /// <summary>
-/// What a profile wants written under /sys: masks of workqueues, packet steering (Linux:
+/// A profile's settings under /sys: masks of workqueues, packet steering (Linux:
 /// Documentation/networking/scaling.rst), packet processing threads, the smaller huge pages. Interrupt affinities are not
 /// here: they live under /proc/irq, where no machine config reaches; the XDP agent sets them.
 /// </summary>

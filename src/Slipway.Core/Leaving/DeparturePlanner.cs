@@ -6,7 +6,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Leaving;
 
 /// <summary>
-/// What is left to do until a node has left its cluster. Each step is planned from what is seen, so any of them can be repeated.
+/// Plans the remaining steps to remove a node from its cluster. Each step is planned from what is seen, so any of them can be repeated.
 /// </summary>
 public static class DeparturePlanner
 {

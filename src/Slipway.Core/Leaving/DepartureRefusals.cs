@@ -24,7 +24,7 @@ public static class DepartureRefusals
             ?? (departure is { IsDead: true, Returns: true } ? OthersAway(departure, wanted, observed) : null);
     }
 
-    /// <summary>Asked right before the wipe, when the node must have left etcd: whoever wipes a member takes its data with it.</summary>
+    /// <summary>Asked right before the wipe, when the node must have left etcd: wiping a member destroys its data.</summary>
     /// <inheritdoc cref="Find"/>
     public static ChangeRefusal? FindBeforeWipe(Departure departure, ClusterSpec spec, ClusterSpec wanted, ObservedState observed) =>
         Find(departure, spec, wanted, observed)

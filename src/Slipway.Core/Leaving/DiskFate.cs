@@ -4,10 +4,10 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Leaving;
 
-/// <summary>What becomes of a disk when its machine is wiped.</summary>
+/// <summary>The effect of a machine's wipe on one disk.</summary>
 /// <param name="Size">Bytes.</param>
-/// <param name="Lost">What is deleted; null for a disk that is kept as it is.</param>
-/// <param name="Volume">That the spec has on the disk; null for none.</param>
+/// <param name="Lost">The data that is deleted; null for a disk that is kept as it is.</param>
+/// <param name="Volume">The volume that the spec puts on the disk; null for none.</param>
 public sealed record DiskFate(string Device, string? Serial, ulong Size, string? Lost, string? Volume)
 {
     /// <summary>Partitions that a config may put on another disk than Talos' own.</summary>

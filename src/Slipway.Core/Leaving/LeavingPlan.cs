@@ -13,7 +13,7 @@ namespace Slipway.Core.Leaving;
 public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 {
     /// <param name="desired">The cluster that is wanted afterwards.</param>
-    /// <param name="before">The cluster as its spec wants it now. What is pending there already is left to 'slipway up'.</param>
+    /// <param name="before">The cluster as its spec wants it now. Work already pending there is left to 'slipway up'.</param>
     /// <param name="goesOn">False for a command that ends when the machines are blank.</param>
     public static LeavingPlan Create(
         IReadOnlyList<Departure> departures,
@@ -29,7 +29,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             .Select(departure => departure.Node.Name)
             .ToList();
         var pending = Planner.Plan(before, observed).Actions.Select(action => action.Target).ToHashSet();
-        // What a silent machine lacks nobody can say. The run waits for it before it does anything.
+        // An unreachable machine cannot be planned for. The run waits for it before it does anything.
         var silent = departures
             .Where(departure =>
                 !departure.IsDead && observed.Nodes.GetValueOrDefault(departure.Node.Name) is { Mode: NodeMode.Unreachable }
@@ -40,7 +40,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         var judged = returning.Except(silent).ToHashSet();
         var predicted = Predict(departures, observed);
         var after = goesOn ? Planner.Plan(desired, predicted).Actions : [];
-        // One config has all settings of a node: who waits for others gets this one with them. Firewalls only gain addresses.
+        // One config has all settings of a node: a node with other pending changes gets this one with them. Firewalls only gain addresses.
         var follows = after.ToLookup(action =>
             returning.Contains(action.Target) || !pending.Contains(action.Target) || action.Phase == PhaseIds.Firewalls
         );

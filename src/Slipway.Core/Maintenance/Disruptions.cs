@@ -3,7 +3,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Maintenance;
 
-/// <summary>What may only begin in a maintenance window.</summary>
+/// <summary>Actions that may begin only in a maintenance window.</summary>
 internal static class Disruptions
 {
     /// <summary>Takes a node down, or replaces Kubernetes or Cilium on it. Installing a blank machine disturbs nobody.</summary>

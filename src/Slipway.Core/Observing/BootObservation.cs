@@ -2,7 +2,7 @@ using Slipway.Core.Installers;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>What an installed node booted, by its own word.</summary>
+/// <summary>The booted image, as an installed node reports it.</summary>
 public sealed record BootObservation
 {
     /// <summary>The kernel's command line; null when the node does not tell it.</summary>
@@ -23,10 +23,10 @@ public sealed record BootObservation
     /// </summary>
     public bool Installing { get; init; }
 
-    /// <summary>Of the image factory that made the image; null for an image from elsewhere.</summary>
+    /// <summary>Schematic id from the image factory that made the image; null for an image from elsewhere.</summary>
     public string? SchematicId { get; init; }
 
-    /// <summary>What that schematic says; null when the node does not tell it.</summary>
+    /// <summary>The content of that schematic; null when the node does not tell it.</summary>
     public Schematic? Schematic { get; init; }
 
     /// <summary>System extensions, without the pseudo extensions that image builders add.</summary>

@@ -5,7 +5,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>What is true of the cluster as a whole. What could not be asked yet is null, not empty.</summary>
+/// <summary>Cluster-wide facts. Facts that could not be queried yet are null, not empty.</summary>
 public sealed record ClusterObservation
 {
     public static ClusterObservation Nothing { get; } = new();
@@ -36,12 +36,12 @@ public sealed record ClusterObservation
     /// <summary>Cilium policies that are neither Slipway's nor in the spec; they count as much as its own.</summary>
     public IReadOnlyList<Manifest> OtherPolicies { get; init; } = [];
 
-    /// <summary>What was asked and did not tell.</summary>
+    /// <summary>Queries that got no answer.</summary>
     public ClusterGaps Gaps { get; init; } = new();
 
     /// <summary>
-    /// What Kubernetes calls a node of the spec; null when it knows none, or was not asked. The address goes first, since a machine may
-    /// have registered by another name than the spec's; a node with several networks is found by its name.
+    /// Finds the Kubernetes Node for a node of the spec; null when it knows none, or was not asked. The address goes first, since a machine
+    /// may have registered by another name than the spec's; a node with several networks is found by its name.
     /// </summary>
     public KubernetesNode? NodeFor(NodeSpec node)
     {

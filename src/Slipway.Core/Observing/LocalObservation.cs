@@ -1,6 +1,6 @@
 namespace Slipway.Core.Observing;
 
-/// <summary>What Slipway itself left on this machine in earlier runs.</summary>
+/// <summary>Records that earlier runs left on this machine.</summary>
 public sealed record LocalObservation
 {
     /// <summary>True when the secrets file is there. Without it nothing on any node can be ours.</summary>
@@ -34,7 +34,7 @@ public sealed record LocalObservation
 }
 
 /// <param name="Digest"><c>sha256:</c> and 64 hexadecimal digits, over the file; null when it cannot be used.</param>
-/// <param name="Bytes">Of the file.</param>
+/// <param name="Bytes">Size of the file.</param>
 /// <param name="Problem">Why it cannot be used.</param>
 public sealed record ArchiveObservation(string? Digest, long Bytes, string? Problem);
 

@@ -30,7 +30,7 @@ public enum NodeStage
     Upgrading,
 }
 
-/// <summary>What one node says of itself at one moment. Fields that the node's mode or version does not tell are null.</summary>
+/// <summary>A snapshot of one node's self-reported state. Fields that the node's mode or version does not tell are null.</summary>
 public sealed record NodeObservation
 {
     /// <summary>The SMBIOS manufacturer of simulated machines.</summary>

@@ -17,7 +17,7 @@ public sealed record DesiredState
     /// </summary>
     public IReadOnlySet<string>? Scope { get; init; }
 
-    /// <summary>What a run may do in its <see cref="Scope"/>, when that is not everything: which phase may change which target.</summary>
+    /// <summary>The steps allowed in the run's <see cref="Scope"/>, if restricted: which phase may change which target.</summary>
     public IReadOnlySet<(string Phase, string Target)>? Steps { get; init; }
 
     /// <summary>Nodes that a run took out of <see cref="Spec"/>: silent workers, and most of those outside its scope.</summary>

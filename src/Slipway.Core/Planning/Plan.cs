@@ -6,13 +6,13 @@ namespace Slipway.Core.Planning;
 /// <summary>All that a run would do, in the order in which it would do it.</summary>
 public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<string> Warnings)
 {
-    /// <summary>What could not be looked at: a run may find more to do there.</summary>
+    /// <summary>Parts that could not be observed: a run may find more to do there.</summary>
     public IReadOnlyList<UnknownPart> Unknown { get; init; } = [];
 
-    /// <summary>What is in the cluster and not in the spec, with the way out. A run leaves it alone.</summary>
+    /// <summary>Objects in the cluster but not in the spec, each with a remedy. A run leaves them alone.</summary>
     public IReadOnlyList<string> Leftovers { get; init; } = [];
 
-    /// <summary>What a run would wait for or fail at, although it has nothing to change there.</summary>
+    /// <summary>Conditions that a run would wait for or fail on, although it has nothing to change there.</summary>
     public IReadOnlyList<UnmetVerification> Problems { get; init; } = [];
 
     public bool IsEmpty => Actions.Count == 0;
@@ -26,7 +26,7 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
             && (Installs(action.Target) || (planned.Kind == action.Kind && !Settings(action).Except(Settings(planned)).Any()))
         );
 
-    /// <summary>A machine that is installed gets all of its config; what its upgrade will find there nobody knows before.</summary>
+    /// <summary>A machine that is installed gets all of its config; its state at upgrade time is not known yet.</summary>
     private bool Installs(string target) => Actions.Any(planned => planned.Target == target && planned.Cost == ActionCost.Install);
 
     /// <summary>Without what depends on the other changes, or on the time at which this one is due.</summary>

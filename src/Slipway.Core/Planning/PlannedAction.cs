@@ -4,7 +4,7 @@ using Slipway.MachineConfig;
 
 namespace Slipway.Core.Planning;
 
-/// <summary>What an action costs the node it falls on.</summary>
+/// <summary>The disruption that an action causes on its node.</summary>
 public enum ActionCost
 {
     /// <summary>Takes effect while everything runs.</summary>
@@ -34,7 +34,7 @@ public sealed record PlannedAction
     /// <summary>The phase that does it; set by the list of phases, not by what plans.</summary>
     public string Phase { get; init; } = "";
 
-    /// <summary>What it falls on: a node's name, <c>etcd</c>, <c>release/cilium</c>, <c>CiliumNetworkPolicy/ns/name</c>.</summary>
+    /// <summary>The action's target: a node's name, <c>etcd</c>, <c>release/cilium</c>, <c>CiliumNetworkPolicy/ns/name</c>.</summary>
     public required string Target { get; init; }
 
     public required ActionKind Kind { get; init; }
@@ -46,7 +46,7 @@ public sealed record PlannedAction
 
     public IReadOnlyList<ConfigChange> Changes { get; init; } = [];
 
-    /// <summary>What is lost, cannot be taken back, or begins to bite; a sentence each.</summary>
+    /// <summary>Losses, irreversible changes and new restrictions; a sentence each.</summary>
     public IReadOnlyList<string> Consequences { get; init; } = [];
 
     /// <summary>Set when a machine is wiped: what becomes of each of its disks.</summary>

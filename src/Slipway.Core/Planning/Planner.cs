@@ -14,7 +14,7 @@ namespace Slipway.Core.Planning;
 /// </summary>
 public static class Planner
 {
-    /// <summary>What an operator should know before a run. Each part of a cluster tells what it knows.</summary>
+    /// <summary>Sources of the warnings shown before a run, one for each part of a cluster.</summary>
     private static readonly Func<DesiredState, ObservedState, IEnumerable<string>>[] s_warnings =
     [
         ChangeRefusals.Warnings,
@@ -42,7 +42,7 @@ public static class Planner
         };
     }
 
-    /// <summary>What an upgrade before the config brings is not there to be done any more after it.</summary>
+    /// <summary>Drops later changes that the upgrade before the config already makes.</summary>
     private static IReadOnlyList<PlannedAction> WithoutRepetition(IReadOnlyList<PlannedAction> actions)
     {
         var first = actions.Where(action => action.Phase == PhaseIds.Upgrade).ToLookup(action => action.Target, action => action.Changes);

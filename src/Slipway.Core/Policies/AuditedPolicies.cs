@@ -11,7 +11,7 @@ namespace Slipway.Core.Policies;
 /// </summary>
 internal static class AuditedPolicies
 {
-    /// <summary>What can be applied now: the mode that the spec wants may be another than the one that the cluster has.</summary>
+    /// <summary>The state that can be applied now: the spec's mode may differ from the cluster's.</summary>
     public static DesiredState For(DesiredState desired, ClusterObservation seen) =>
         seen.Release is { } live && CiliumPlanner.IsAudit(live.Values)
             ? desired with

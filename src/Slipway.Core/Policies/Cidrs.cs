@@ -28,7 +28,7 @@ internal static class Cidrs
         }
     }
 
-    /// <summary>The one way to write a range that can be written in many; what is none stays as it is.</summary>
+    /// <summary>The one way to write a range that can be written in many; other text stays as it is.</summary>
     public static string Canonical(string range) => TryParse(range.Trim(), out var network) ? network.ToString() : range;
 
     /// <summary>True when every address of <paramref name="inner"/> is in <paramref name="outer"/>.</summary>
@@ -40,7 +40,7 @@ internal static class Cidrs
     /// <summary>True when the ranges together have every address of <paramref name="inner"/>: two halves are a whole.</summary>
     public static bool Cover(IReadOnlyCollection<IPNetwork> ranges, IPNetwork inner) => !Without(inner, ranges).Any();
 
-    /// <summary>What is left of a range without others, as few ranges.</summary>
+    /// <summary>Subtracts ranges from a range; returns as few ranges as possible.</summary>
     public static IEnumerable<IPNetwork> Without(IPNetwork range, IReadOnlyCollection<IPNetwork> kept)
     {
         if (kept.Any(keep => Contains(keep, range)))

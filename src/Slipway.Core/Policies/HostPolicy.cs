@@ -5,7 +5,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Policies;
 
 /// <summary>
-/// What may reach a validator's node. Validators share the host's network, so no policy on pods applies to them; a cluster-wide
+/// Allowed ingress to a validator's node. Validators share the host's network, so no policy on pods applies to them; a cluster-wide
 /// policy with a nodeSelector does, and it covers all of the host: kubelet and the Talos API as much as the validator. Hence
 /// the control ports come first.
 /// </summary>
@@ -14,7 +14,7 @@ internal static class HostPolicy
     private const string Tcp = "TCP";
     private const string Udp = "UDP";
 
-    /// <summary>Of Cilium and the packet filter.</summary>
+    /// <summary>Metrics ports of Cilium and the packet filter.</summary>
     public static readonly PortRange Metrics = new(9962, FilterExtension.MetricsPort);
 
     private static readonly int[] s_talos = [50000, 50001];

@@ -4,8 +4,9 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Policies;
 
 /// <summary>
-/// Who may connect to pods in the Jupiter namespace, and what they may look up and reach: the cluster's own names, the allowed domains,
-/// each other, and the validators' RPC. toFQDNs knows only what the DNS proxy has seen answered, so the rule on DNS belongs to it.
+/// Allowed clients of pods in the Jupiter namespace, and the pods' allowed DNS lookups and destinations: the cluster's own names, the
+/// allowed domains, each other, and the validators' RPC. toFQDNs knows only what the DNS proxy has seen answered, so the rule on DNS
+/// belongs to it.
 /// </summary>
 internal static class JupiterPolicy
 {

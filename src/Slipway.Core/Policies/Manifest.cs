@@ -12,7 +12,7 @@ public sealed record ManifestId(string ApiVersion, string Kind, string Namespace
 /// <param name="Content">The whole object, with apiVersion, kind and metadata.</param>
 public sealed record Manifest(ManifestId Id, JsonObject Content)
 {
-    /// <summary>Takes the id from the object; what is missing there is empty.</summary>
+    /// <summary>Takes the id from the object; missing parts are empty.</summary>
     public static Manifest Read(JsonObject content) => Read($"{content["apiVersion"]}", $"{content["kind"]}", content);
 
     /// <summary>The same for an item of a list, which does not say what it is.</summary>

@@ -9,7 +9,7 @@ public static class ManifestComparison
 {
     /// <summary>
     /// True when all of <paramref name="desired"/> is in <paramref name="live"/>: every field of a map, lists item by item and of
-    /// the same length. What only the live object has (status, managedFields, defaults, others' labels) does not count.
+    /// the same length. Data that only the live object has (status, managedFields, defaults, others' labels) does not count.
     /// </summary>
     public static bool Covers(JsonObject desired, JsonObject live) => !FindDifferences(desired, live).Any();
 

@@ -11,7 +11,7 @@ public static class PolicyPlanner
 {
     private const int MostPaths = 3;
 
-    /// <summary>What is wanted is applied first; then goes what Slipway once applied and the spec does not want any more.</summary>
+    /// <summary>Applies desired policies first, then deletes those that Slipway applied earlier and the spec no longer has.</summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
         UnknownParts.Gaps(desired, observed).Policies is not null
             ? []
@@ -25,13 +25,13 @@ public static class PolicyPlanner
                             .Policies.Zip(AuditedPolicies.For(desired, observed.Cluster).Policies)
                             .Select(manifest =>
                                 Policy(manifest.First, observed.Cluster.Objects.GetValueOrDefault(manifest.First.Id))
-                                // What must be there until the mode changes, too.
+                                // Also plan the policy that is needed until the mode changes.
                                 ?? Policy(manifest.Second, observed.Cluster.Objects.GetValueOrDefault(manifest.First.Id))
                             )
                             .OfType<PlannedAction>(),
                         .. observed
                             .Cluster.OwnedPolicies.Where(owned => desired.Policies.All(manifest => manifest.Id != owned.Key))
-                            // What denies goes before what allows: in between nobody is cut off.
+                            // Delete deny policies before allow policies: in between nobody is cut off.
                             .OrderByDescending(owned => Denies(owned.Value))
                             .ThenBy(owned => owned.Key.ToString(), StringComparer.Ordinal)
                             .Select(owned => Delete(owned.Key)),

@@ -44,7 +44,7 @@ public static class PolicySet
     }
 
     /// <summary>
-    /// What an operator should know about the policies before they are applied; errors where they would not do what the spec says.
+    /// Warnings about the policies before they are applied; errors where they would not do what the spec says.
     /// </summary>
     /// <param name="file">The name of cluster.yaml, for the findings.</param>
     public static IReadOnlyList<Diagnostic> Check(ClusterSpec spec, string file)

@@ -9,7 +9,7 @@ public interface IJournal
     /// <summary>The run's own folder, mode 0700.</summary>
     string Folder { get; }
 
-    /// <summary>Called before an effect. What is intended and not finished is looked at again by the next run.</summary>
+    /// <summary>Called before an effect. An unfinished effect is checked again by the next run.</summary>
     EffectId Intend(string phase, string target, string summary);
 
     void Done(EffectId effect);

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Ports;
 
-/// <summary>What runs in a cluster's pods, asked through its API server. Nothing needs to reach a pod's own address.</summary>
+/// <summary>Access to a cluster's pods through its API server. Nothing needs to reach a pod's own address.</summary>
 public interface IPods
 {
     /// <param name="labels">A selector as kubectl takes it: <c>k8s-app=cilium</c>; empty for all pods.</param>

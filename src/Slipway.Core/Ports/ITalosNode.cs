@@ -58,7 +58,7 @@ public interface ITalosNode : INodeServices
     /// </summary>
     Task EtcdRecoverAsync(Stream snapshot, CancellationToken cancellationToken);
 
-    /// <summary>What the node's clock shows, without the help of its time server; null when it does not tell.</summary>
+    /// <summary>Reads the node's clock, without the help of its time server; null when it does not tell.</summary>
     Task<ClockReading?> ClockAsync(CancellationToken cancellationToken);
 
     /// <summary>Kubernetes' control plane on this node; empty on workers, and while etcd does not run here.</summary>
@@ -76,7 +76,7 @@ public interface ITalosNode : INodeServices
     /// <summary>
     /// Gets an installer image onto the node without any registry. Since Talos 1.13, and only where the node has its config.
     /// </summary>
-    /// <param name="archive">OCI or docker archive, from its beginning. What goes wrong when it is read comes out as it is.</param>
+    /// <param name="archive">OCI or docker archive, from its beginning. Read errors propagate unchanged.</param>
     Task<PulledImage> ImportAsync(Stream archive, CancellationToken cancellationToken);
 
     /// <summary>
@@ -110,7 +110,7 @@ public interface ITalosNode : INodeServices
     Task RestartKubeletAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// What a checkup needs beyond an observation, as far as the node's mode tells it; files and folders are still empty.
+    /// Reads the details that a checkup needs beyond an observation, as far as the node's mode tells it; files and folders are still empty.
     /// </summary>
     Task<NodeDetail> DetailAsync(CancellationToken cancellationToken);
 
@@ -151,8 +151,8 @@ public enum ApplyMode
 
 /// <param name="Maintenance">True speaks to a node in maintenance mode.</param>
 /// <param name="Fingerprint">
-/// Of the key by which that machine was identified: a dry run too sends the cluster's keys, and they go to the owner of this key or to
-/// nobody.
+/// Fingerprint of the key by which that machine was identified: a dry run too sends the cluster's keys, and they go to the owner of this
+/// key or to nobody.
 /// </param>
 public sealed record ApplyRequest(
     Sensitive Config,
@@ -163,16 +163,16 @@ public sealed record ApplyRequest(
     string? Fingerprint = null
 );
 
-/// <param name="Details">What the node says it did or, for a dry run, would do; may hold secrets.</param>
+/// <param name="Details">The node's description of the change, made or (in a dry run) planned; may hold secrets.</param>
 public sealed record ApplyOutcome(bool RebootsNow, IReadOnlyList<string> Warnings, Sensitive Details);
 
 /// <summary>Where a node keeps an image: Talos' containers do not see those of Kubernetes, nor the other way round.</summary>
 public enum ImageStore
 {
-    /// <summary>Of Talos' own containers, such as the kubelet.</summary>
+    /// <summary>Images of Talos' own containers, such as the kubelet.</summary>
     Talos,
 
-    /// <summary>Of pods.</summary>
+    /// <summary>Images of pods.</summary>
     Kubernetes,
 }
 

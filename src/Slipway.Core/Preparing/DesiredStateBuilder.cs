@@ -32,7 +32,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
     private readonly Dictionary<string, Sensitive> _texts = [];
 
     /// <param name="kubernetesAdmin">Client certificate of the Kubernetes CA, O=system:masters.</param>
-    /// <param name="findings">What was found before, and gets what is found here.</param>
+    /// <param name="findings">Earlier findings; new ones are appended.</param>
     /// <exception cref="BadInputException">With every finding of every file.</exception>
     public DesiredState Build(SecretsBundle secrets, Sensitive talosconfig, PemPair kubernetesAdmin, List<Diagnostic> findings)
     {

@@ -8,7 +8,7 @@ namespace Slipway.Core.Preparing;
 public static class NamedFiles
 {
     /// <param name="spec">With full paths.</param>
-    /// <param name="file">What findings call cluster.yaml.</param>
+    /// <param name="file">The name of cluster.yaml in findings.</param>
     public static IEnumerable<Diagnostic> Check(ClusterSpec spec, string file)
     {
         var chart = spec.Cilium.Chart;

@@ -6,7 +6,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Preparing;
 
 /// <summary>Where cluster.yaml lies: the paths in it are relative to that folder, not to where the user stands.</summary>
-/// <param name="file">What findings call cluster.yaml.</param>
+/// <param name="file">The name of cluster.yaml in findings.</param>
 public sealed class SpecFolder(string file, string folder)
 {
     public string File { get; } = file;

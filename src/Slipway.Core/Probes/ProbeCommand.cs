@@ -38,7 +38,7 @@ public sealed record ProbeCommand
 
     /// <summary>Sends one unsplittable packet and waits for its echo.</summary>
     /// <param name="size">With all headers from IP on, as an MTU counts.</param>
-    /// <param name="port">Of a pod that serves; null for an ICMP echo, which every host answers.</param>
+    /// <param name="port">Port of a pod that serves; null for an ICMP echo, which every host answers.</param>
     public static ProbeCommand Datagram(IPAddress address, int size, int? port = null) =>
         new(TimeSpan.FromSeconds(3), "datagram", $"{address}", "--size", Number(size), "--port", Number(port ?? 0));
 

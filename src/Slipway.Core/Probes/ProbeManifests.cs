@@ -12,7 +12,7 @@ internal sealed record ProbeManifests(string Run, ulong Key)
     public const string Label = "slipway.dev/probe";
     public const string Container = "probe";
 
-    /// <summary>Of the names of pods, Services and namespaces.</summary>
+    /// <summary>Prefix of the names of pods, Services and namespaces.</summary>
     public const string Prefix = "slipway-probe-";
 
     /// <summary>In the image's own files: on some releases of Talos nothing in a volume may be executed (siderolabs/talos#13944).</summary>
@@ -21,10 +21,10 @@ internal sealed record ProbeManifests(string Run, ulong Key)
     /// <summary>After that the node ends a pod that nobody removed.</summary>
     private const int LongestSeconds = 600;
 
-    /// <summary>What is labelled as a probe's, in the order of removal: a namespace takes all in it along.</summary>
+    /// <summary>Kinds that carry the probe label, in deletion order: deleting a namespace deletes its contents.</summary>
     public static IReadOnlyList<string> Kinds { get; } = ["Pod", "Service", "Namespace"];
 
-    /// <summary>By label and name: a label alone may be anybody's, who then gets us to delete what he may not.</summary>
+    /// <summary>Matches label and name: anyone could set the label alone to make us delete an object that they may not.</summary>
     public static bool IsOfProbes(JsonObject live) =>
         live["metadata"]?["labels"]?[Label] is not null && Name(live)?.StartsWith(Prefix, StringComparison.Ordinal) == true;
 

@@ -1,7 +1,7 @@
 namespace Slipway.Core.Probes;
 
 /// <summary>A short-lived pod that runs slipway-probe.</summary>
-/// <param name="Name">What the caller calls it, such as "client".</param>
+/// <param name="Name">The caller's name for the pod, such as "client".</param>
 /// <param name="Node">Kubernetes' name of the node. Taints and cordons do not keep the pod away.</param>
 public sealed record ProbePod(string Name, string Node)
 {

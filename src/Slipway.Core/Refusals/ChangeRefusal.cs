@@ -2,9 +2,9 @@ namespace Slipway.Core.Refusals;
 
 /// <summary>A change that Talos or helm would carry out, and that the cluster would not survive.</summary>
 /// <param name="Nodes">Names in the spec's order; empty when it is about the whole cluster.</param>
-/// <param name="Message">What is refused, with what runs now.</param>
-/// <param name="Expected">What would be accepted.</param>
-/// <param name="Found">What the spec asks for.</param>
+/// <param name="Message">The refused change, with the current value.</param>
+/// <param name="Expected">The acceptable value.</param>
+/// <param name="Found">The value in the spec.</param>
 /// <param name="Hint">The way out.</param>
 public sealed record ChangeRefusal(IReadOnlyList<string> Nodes, string Message, string Expected, string Found, string Hint)
 {

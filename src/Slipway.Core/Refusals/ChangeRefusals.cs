@@ -12,14 +12,14 @@ namespace Slipway.Core.Refusals;
 
 /// <summary>
 /// Finds changes that a running cluster cannot take. Talos calls most of them "live", which is what happens to the machine and not to
-/// Kubernetes. What could not be looked at is not judged here.
+/// Kubernetes. Unobserved parts are not checked here.
 /// </summary>
 public static class ChangeRefusals
 {
     public static IReadOnlyList<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         [.. FindAll(desired, observed).Where(refusal => IsInScope(desired, refusal))];
 
-    /// <summary>What a run does not change, it need not refuse.</summary>
+    /// <summary>A run refuses only changes within its scope.</summary>
     private static bool IsInScope(DesiredState desired, ChangeRefusal refusal) =>
         desired.Scope is null
         || (

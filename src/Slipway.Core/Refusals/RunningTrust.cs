@@ -5,8 +5,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// What a node's config signs, verifies, decrypts and joins with. Secrets in etcd, tokens in pods and certificates on other nodes
-/// outlive a change of it. Texts are compared and never shown, except addresses.
+/// The credentials with which a node's config signs, verifies, decrypts and joins with. Secrets in etcd, tokens in pods and certificates on
+/// other nodes outlive a change of it. Texts are compared and never shown, except addresses.
 /// </summary>
 internal sealed record RunningTrust
 {
@@ -30,7 +30,7 @@ internal sealed record RunningTrust
     /// <summary>Certificates of the Talos API's CAs; the first one issues.</summary>
     public required IReadOnlyList<string> TalosCas { get; init; }
 
-    /// <summary>What every node of a cluster has in common, by its path in v1alpha1. Absent where the config has none.</summary>
+    /// <summary>Values shared by all nodes of a cluster, by v1alpha1 path. Absent where the config has none.</summary>
     public required IReadOnlyDictionary<string, string> Shared { get; init; }
 
     public string? EtcdCa { get; init; }

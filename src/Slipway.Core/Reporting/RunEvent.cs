@@ -3,7 +3,7 @@ using Slipway.Core.Planning;
 
 namespace Slipway.Core.Reporting;
 
-/// <summary>What a run tells while it goes on. The same values feed the terminal, plain lines, NDJSON and the journal.</summary>
+/// <summary>A progress event of a run. The same values feed the terminal, plain lines, NDJSON and the journal.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "event")]
 [JsonDerivedType(typeof(RunStarted), "run-started")]
 [JsonDerivedType(typeof(PhaseStarted), "phase-started")]

@@ -5,7 +5,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Rollbacks;
 
-/// <summary>How things were before a run changed them. What the run left alone is missing.</summary>
+/// <summary>How things were before a run changed them. Unchanged items are omitted.</summary>
 public sealed record FormerState
 {
     /// <summary>Machine configs by node.</summary>

@@ -6,7 +6,7 @@ namespace Slipway.Core.Rollbacks;
 /// <summary>Tells what a rollback leaves as it is.</summary>
 internal static class LastingChanges
 {
-    /// <param name="effects">Of the run that is undone.</param>
+    /// <param name="effects">Effects of the run that is undone.</param>
     /// <param name="removed">Nodes that left the cluster in that run or after it.</param>
     public static IEnumerable<string> Find(
         DesiredState now,

@@ -5,7 +5,7 @@ using Slipway.Core.Policies;
 
 namespace Slipway.Core.Rollbacks;
 
-/// <summary>What differs from the state before a run, where a plan towards a spec would not say it.</summary>
+/// <summary>Plans the differences from the state before a run that a plan against a spec would miss.</summary>
 internal static class RollbackPlanner
 {
     /// <summary>Also finds policies that only gained something: towards a spec that is somebody else's, and stays.</summary>

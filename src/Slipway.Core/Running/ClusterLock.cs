@@ -36,7 +36,7 @@ internal sealed class ClusterLock(ICluster kubernetes, StateFolder folder, RunSt
     /// <summary>When the lease was last seen to be ours, by the clock that goes on while a laptop sleeps.</summary>
     private DateTimeOffset _renewed;
 
-    /// <summary>Who has the lease in our place; null while it is ours.</summary>
+    /// <summary>The holder that took over the lease; null while it is ours.</summary>
     private string? _successor;
 
     /// <summary>When the API last was away, so that nobody could take the lease; null when it was not, and where none is needed.</summary>
@@ -100,7 +100,7 @@ internal sealed class ClusterLock(ICluster kubernetes, StateFolder folder, RunSt
         }
     }
 
-    /// <summary>Before etcd gets other data: who holds the lease in them is not a run that is active now.</summary>
+    /// <summary>Before etcd gets other data: the lease holder in that data is not a run that is active now.</summary>
     public void ExpectFormerData() => _isOfFormerData = true;
 
     public async ValueTask DisposeAsync()
@@ -114,7 +114,7 @@ internal sealed class ClusterLock(ICluster kubernetes, StateFolder folder, RunSt
             return;
         }
 
-        // Whoever pressed Ctrl-C does not wait for an API that is away.
+        // After Ctrl-C, do not keep the operator waiting for an unreachable API.
         using var brief = new CancellationTokenSource(TimeSpan.FromSeconds(5), clock.Time);
         try
         {

@@ -10,7 +10,7 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Running;
 
 /// <summary>The only way to have an effect: nothing is done that was not approved, recorded before and reported.</summary>
-/// <param name="approved">What the operator saw and approved; null approves whatever the run finds to do.</param>
+/// <param name="approved">The plan that the operator approved; null approves whatever the run finds to do.</param>
 /// <param name="windows">Null where no maintenance windows hold.</param>
 /// <param name="held">Null where no other run can come between.</param>
 internal sealed class EffectRecorder(

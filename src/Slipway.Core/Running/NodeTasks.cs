@@ -7,7 +7,7 @@ namespace Slipway.Core.Running;
 /// <summary>The same for several nodes at once. When it fails on more than one, an operator hears of all of them.</summary>
 internal static class NodeTasks
 {
-    /// <exception cref="SlipwayException">Of the node that comes first in the spec; its message names the others.</exception>
+    /// <exception cref="SlipwayException">The failure of the node that comes first in the spec; its message names the others.</exception>
     public static async Task WhenAllAsync(IReadOnlyList<NodeSpec> nodes, Func<NodeSpec, Task> work)
     {
         var tasks = nodes.Select(work).ToList();

@@ -2,7 +2,7 @@ using Slipway.Core.Planning;
 
 namespace Slipway.Core.Running;
 
-/// <summary>What carries out one phase of <see cref="DayZero"/>. By default it observes, does and verifies nothing.</summary>
+/// <summary>Executes one phase of <see cref="DayZero"/>. By default it observes, does and verifies nothing.</summary>
 internal abstract class Phase
 {
     /// <summary>Looks at what the phase's planner judges by.</summary>
@@ -11,7 +11,7 @@ internal abstract class Phase
     /// <summary>Does what was planned. Safe to repeat: a run that was cut off anywhere in here is followed by another.</summary>
     public virtual Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>What must be true before the next phase starts, and how long that may take.</summary>
+    /// <summary>Conditions for starting the next phase, and their timeout.</summary>
     public virtual Verification Verify() => Verification.None;
 }
 
@@ -19,6 +19,6 @@ public sealed record Verification(IReadOnlyList<Condition> Conditions, TimeSpan 
 {
     public static Verification None { get; } = new([], TimeSpan.Zero);
 
-    /// <summary>What is looked at once all of this is met; null when that is all.</summary>
+    /// <summary>The next verification, checked once this one is met; null when that is all.</summary>
     public Verification? Then { get; init; }
 }

@@ -4,12 +4,12 @@ using Slipway.Core.Planning;
 namespace Slipway.Core.Running;
 
 /// <summary>
-/// A phase as <see cref="DayZero"/> lists it. What is to be done is planned by a pure function, so that the plan an operator saw and the
+/// A phase as <see cref="DayZero"/> lists it. Its actions are planned by a pure function, so that the plan an operator saw and the
 /// plan that is carried out cannot be two things.
 /// </summary>
 /// <param name="Id">One of <see cref="PhaseIds"/>, as plans, journals and events carry it.</param>
 /// <param name="Title">As an operator reads it.</param>
-/// <param name="Planner">What is left to do, from what is desired and observed; null for a phase that changes nothing.</param>
+/// <param name="Planner">Plans the remaining actions from desired and observed state; null for a phase that changes nothing.</param>
 /// <param name="Create">Makes what carries it out.</param>
 internal sealed record PhaseDefinition(
     string Id,

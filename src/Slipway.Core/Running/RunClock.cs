@@ -13,7 +13,7 @@ internal sealed class RunClock(TimeProvider time, RunOptions options)
 
     /// <summary>The same attempt again and again until it is done or out of time.</summary>
     /// <param name="attempt">Null when it is done; else why not yet.</param>
-    /// <param name="outOfTime">What the run ends with, by the last reason.</param>
+    /// <param name="outOfTime">Gives the run's failure on timeout, from the last reason.</param>
     public async Task RetryUntilAsync(
         TimeSpan timeout,
         Func<CancellationToken, Task<string?>> attempt,

@@ -4,7 +4,7 @@ using Slipway.Core.Ports;
 
 namespace Slipway.Core.Running;
 
-/// <summary>What a run is given: the cluster that is wanted, the ways to reach it, and where its state lies.</summary>
+/// <summary>Inputs of a run: the cluster that is wanted, the ways to reach it, and where its state lies.</summary>
 public sealed class RunContext
 {
     public required DesiredState Desired { get; init; }
@@ -17,7 +17,7 @@ public sealed class RunContext
 
     public required IJournal Journal { get; init; }
 
-    /// <summary>What the operator saw and approved; null approves whatever the run finds to do.</summary>
+    /// <summary>The plan that the operator approved; null approves whatever the run finds to do.</summary>
     public Plan? Approved { get; init; }
 
     internal RunParts Parts => field ??= new RunParts(this);

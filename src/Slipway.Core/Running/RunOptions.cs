@@ -38,7 +38,7 @@ public sealed record RunOptions
     public int? AtOnce { get; init; }
 
     /// <summary>
-    /// Begins nothing disruptive outside maintenance windows. Not so by itself: whoever asks for a rollback means now.
+    /// Begins nothing disruptive outside maintenance windows. Not so by itself: a rollback is meant to start immediately.
     /// </summary>
     public bool KeepsWindows { get; init; }
 

@@ -13,7 +13,7 @@ public sealed class RunPhases
     /// <summary>Called before the first phase, to keep files beside the record of the run.</summary>
     internal Action<EffectRecorder>? Begin { get; init; }
 
-    /// <summary>What the phases would do.</summary>
+    /// <summary>Plans the actions of the phases.</summary>
     public IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
         [.. All.SelectMany(phase => phase.Plan(desired, observed))];
 }

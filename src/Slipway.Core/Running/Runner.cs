@@ -12,7 +12,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Running;
 
 /// <summary>
-/// Carries a day-0 run through its phases: look, plan, act, verify. What is to be done follows from what is desired and
+/// Carries a day-0 run through its phases: observe, plan, apply, verify. Actions follow from what is desired and
 /// what is seen, so the same call continues a run that was cut off, and does nothing on a cluster that is as wanted.
 /// </summary>
 /// <param name="other">Phases of another kind of run; null for those of day 0.</param>

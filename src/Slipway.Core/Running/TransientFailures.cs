@@ -16,7 +16,7 @@ internal static class TransientFailures
                 // A kind that a CRD is yet to define, a node that is yet to register.
                 or FailureReason.NotFound;
 
-    /// <summary>What to call a wait that ran out of time: when the last answer was a refusal it was not the clock that failed.</summary>
+    /// <summary>The failure reason for a timed-out wait: if the last answer was a refusal, that is the cause.</summary>
     /// <param name="last">Why the last look found nothing; null when it found something unfinished.</param>
     public static FailureReason OutOfTime(FailureReason? last) =>
         last is FailureReason.UntrustedPeer or FailureReason.PermissionDenied or FailureReason.WrongNode

@@ -10,8 +10,8 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Secrets;
 
 /// <summary>
-/// Whoever refuses a config or chart values may quote them. Masks in an answer what <see cref="ConfigRedactor"/> masks in the text that
-/// was sent: whole values, their lines, and those of their words that look like no word of a language.
+/// An error about a config or chart values may quote them. Masks in a response everything that <see cref="ConfigRedactor"/> masks in the
+/// text that was sent: whole values, their lines, and those of their words that look like no word of a language.
 /// </summary>
 public sealed partial class QuotedSecrets
 {
@@ -30,7 +30,7 @@ public sealed partial class QuotedSecrets
                 .Select(document => ((YamlNode)document.Root, ShownField.Document(document.Kind)))
         );
 
-    /// <param name="values">Of a chart, as YAML.</param>
+    /// <param name="values">Values of a chart, as YAML.</param>
     public static QuotedSecrets InValues(Sensitive values) =>
         new(() => MachineConfigText.Roots("values", values.Reveal(), new List<Diagnostic>()).Select(root => (root, ShownField.Untyped)));
 

@@ -12,7 +12,7 @@ public enum MasqueradeProfile
     Ebpf,
 }
 
-/// <summary>Who uses the NIC's XDP hook for load balancing.</summary>
+/// <summary>Selects the user of the NIC's XDP hook for load balancing.</summary>
 public enum AccelerationProfile
 {
     /// <summary>Not Cilium: the hook is left to Slipway's own program, or to the validator.</summary>

@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Spec;
 
-/// <summary>What an operator wants of one cluster: cluster.yaml, read and checked, with every default filled in.</summary>
+/// <summary>The desired state of one cluster: cluster.yaml, read and checked, with every default filled in.</summary>
 public sealed record ClusterSpec
 {
     /// <summary>A DNS label; names the cluster in Talos, the talosconfig context and Cilium.</summary>

@@ -3,10 +3,10 @@ namespace Slipway.Core.Spec;
 /// <summary>Address ranges, each in CIDR form with the host bits zero.</summary>
 public sealed record NetworkSpec
 {
-    /// <summary>What Talos' own generator writes for pods (its constants, DefaultIPv4PodNet).</summary>
+    /// <summary>Talos' default pod CIDR (its constants, DefaultIPv4PodNet).</summary>
     public const string DefaultPodCidr = "10.244.0.0/16";
 
-    /// <summary>What Talos' own generator writes for services (DefaultIPv4ServiceNet).</summary>
+    /// <summary>Talos' default service CIDR (DefaultIPv4ServiceNet).</summary>
     public const string DefaultServiceCidr = "10.96.0.0/12";
 
     public IReadOnlyList<string> PodCidrs { get; init; } = [DefaultPodCidr];

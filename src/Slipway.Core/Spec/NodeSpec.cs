@@ -22,7 +22,7 @@ public sealed record NodeSpec
 
     public required NodeRole Role { get; init; }
 
-    /// <summary>What the machine itself must say before anything is done to it.</summary>
+    /// <summary>The identity that the machine must report before it is changed.</summary>
     public NodeIdentity Identity { get; init; } = new();
 
     public required InstallSpec Install { get; init; }
@@ -50,7 +50,7 @@ public sealed record NodeSpec
     /// <summary>A named node profile such as <c>agave</c>, or null for none.</summary>
     public string? Profile { get; init; }
 
-    /// <summary>What the spec declares under the profile's name; null when it declares nothing.</summary>
+    /// <summary>The profile declared under that name in the spec; null when it declares nothing.</summary>
     public ProfileSpec? Layout { get; init; }
 
     /// <summary>The client that the node is for: its profile's, or the one that the profile is called after.</summary>

@@ -1,6 +1,6 @@
 namespace Slipway.Core.Spec;
 
-/// <summary>Who may reach a validator's RPC besides the Jupiter API pods.</summary>
+/// <summary>Allowed clients of a validator's RPC besides the Jupiter API pods.</summary>
 public enum RpcClient
 {
     Operators,
@@ -27,7 +27,7 @@ public sealed record PolicySpec
     /// <summary>TCP ports of RPC and its websocket, inclusive.</summary>
     public PortRange Rpc { get; init; } = new(8899, 8900);
 
-    /// <summary>Who reaches RPC besides the Jupiter API pods. Nobody, unless the spec says so.</summary>
+    /// <summary>RPC clients besides the Jupiter API pods. Empty by default.</summary>
     public IReadOnlyList<RpcClient> RpcClients { get; init; } = [];
 
     /// <summary>Labels of validators that run as ordinary pods, in any namespace; none when empty.</summary>
@@ -40,7 +40,7 @@ public sealed record PolicySpec
     /// <summary>Labels of the Jupiter API pods.</summary>
     public IReadOnlyDictionary<string, string> JupiterLabels { get; init; } = new Dictionary<string, string> { ["app"] = "jupiter-api" };
 
-    /// <summary>Who connects to Jupiter pods besides nodes and the same namespace: namespaces, and networks as CIDR.</summary>
+    /// <summary>Clients of Jupiter pods besides nodes and the same namespace: namespaces, and networks as CIDR.</summary>
     public IReadOnlyList<string> JupiterClients { get; init; } = [];
 
     /// <summary>DNS names (Cilium matchPattern) that pods in the Jupiter namespace may look up and reach.</summary>
@@ -53,7 +53,7 @@ public sealed record PolicySpec
 /// <summary>Both ends included.</summary>
 public sealed record PortRange(int First, int Last)
 {
-    /// <summary>What is left, in one or two ranges; none when all of it is taken.</summary>
+    /// <summary>The remaining ports, in one or two ranges; none when all of it is taken.</summary>
     public IEnumerable<PortRange> Without(PortRange taken) =>
         ((PortRange[])[this with { Last = Math.Min(Last, taken.First - 1) }, this with { First = Math.Max(First, taken.Last + 1) }]).Where(
             rest => rest.First <= rest.Last

@@ -1,7 +1,7 @@
 namespace Slipway.Core.Spec;
 
 /// <summary>
-/// What nodes of one kind have in common: client, boot, CPUs, memory and NIC. Said once; everything else follows from it.
+/// Settings shared by nodes of one kind: client, boot, CPUs, memory and NIC. All other settings derive from them.
 /// </summary>
 public sealed record ProfileSpec
 {
@@ -54,10 +54,10 @@ public enum BootLoader
 /// <summary>Numbers of huge pages that are set aside at boot.</summary>
 public sealed record HugePagesSpec
 {
-    /// <summary>Of 1 GiB.</summary>
+    /// <summary>Number of pages of 1 GiB.</summary>
     public int Gigantic { get; init; }
 
-    /// <summary>Of 2 MiB.</summary>
+    /// <summary>Number of pages of 2 MiB.</summary>
     public int Huge { get; init; }
 }
 

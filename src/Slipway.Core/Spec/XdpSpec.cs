@@ -7,7 +7,7 @@ public sealed record XdpSpec
 {
     public FilterMode Mode { get; init; } = FilterMode.Off;
 
-    /// <summary>Of the extension on the nodes; null for whichever their installer has.</summary>
+    /// <summary>Version of the extension on the nodes; null for whichever their installer has.</summary>
     public ReleaseVersion? Version { get; init; }
 
     /// <summary>Null: nobody's stake is known, and the filter may only observe.</summary>
@@ -33,6 +33,6 @@ public sealed record StakeSpec
     /// <summary>Path of a list, absolute or relative to cluster.yaml, that travels in the machine config.</summary>
     public string? File { get; init; }
 
-    /// <summary>Of the spec, for findings.</summary>
+    /// <summary>Line in the spec, for findings.</summary>
     public int FileLine { get; init; }
 }

@@ -6,7 +6,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Support;
 
-/// <summary>What an operator wrote may hold secrets of any form: in chart values, patches and files of a node.</summary>
+/// <summary>An operator's files may hold secrets of any form: in chart values, patches and files of a node.</summary>
 public static class OperatorFiles
 {
     /// <summary>cluster.yaml without comments; chart values and patches in it show only what is known to be harmless.</summary>

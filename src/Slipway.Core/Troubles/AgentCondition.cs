@@ -14,7 +14,7 @@ internal static partial class AgentCondition
     private const int MostNamed = 5;
 
     /// <param name="status">As <c>cilium-dbg status</c> tells it.</param>
-    /// <param name="values">Of Cilium's chart: they may switch parts off.</param>
+    /// <param name="values">Values of Cilium's chart: they may switch parts off.</param>
     /// <param name="used">Addresses that pods have, as Cilium writes it: <c>IPv4: 5/254 allocated from 10.244.1.0/24</c>.</param>
     public static IEnumerable<CheckLine> Judge(string node, AgentStatus status, JsonObject values, string? used)
     {

@@ -6,7 +6,7 @@ namespace Slipway.Core.Troubles;
 /// <summary>Finds known failures in the log of Cilium's agent, from its last start to now.</summary>
 public sealed partial class AgentLog
 {
-    /// <summary>Kernel logs inside an error can be long; what tells the cause comes first.</summary>
+    /// <summary>Kernel logs inside an error can be long; the cause comes first.</summary>
     private const int LongestLine = 16 * 1024;
 
     private const int LongestQuote = 300;

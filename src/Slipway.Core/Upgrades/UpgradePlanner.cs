@@ -63,7 +63,7 @@ public static class UpgradePlanner
     }
 
     /// <summary>
-    /// What is known already of a machine that has no config. One that was wiped still has Talos on its disk: it goes on with that, and
+    /// Plans from the known facts of a machine without a config. One that was wiped still has Talos on its disk: it goes on with that, and
     /// installs nothing.
     /// </summary>
     private static PlannedAction? AfterInstall(ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
@@ -186,7 +186,7 @@ public static class UpgradePlanner
         ];
 
     /// <summary>
-    /// Of an image from elsewhere a node tells nothing but what is in it. Whether it is another one than the node runs is known
+    /// For an image from elsewhere a node tells nothing but what is in it. Whether it is another one than the node runs is known
     /// from what an earlier run noted and from the config that the node has, which stays the former one until the upgrade is done.
     /// Either is out of date when its tag names another Talos than the node runs.
     /// </summary>
@@ -217,7 +217,7 @@ public static class UpgradePlanner
     /// The config names only what the node was installed by at first. Of a node that no run on this machine has installed or
     /// upgraded nothing is known, and one that shows no difference is not taken down to find out.
     /// </summary>
-    /// <returns>What the node runs; null when it is that archive's image.</returns>
+    /// <returns>The image that the node runs; null when it is that archive's image.</returns>
     private static string? IsAnotherArchive(string archive, NodeSpec node, NodeObservation seen, LocalObservation local) =>
         local.Archives.GetValueOrDefault(archive)?.Digest is not { } digest
         || local.Upgraded.GetValueOrDefault(node.Name) is not { } record

@@ -37,7 +37,7 @@ internal static class RestartWindow
 }
 
 /// <param name="Slot">From the epoch's beginning.</param>
-/// <param name="Slots">Of the whole epoch.</param>
+/// <param name="Slots">Slot count of the whole epoch.</param>
 /// <param name="First">The epoch's first slot, counted from the cluster's beginning.</param>
 internal sealed record EpochPosition(long Slot, long Slots, long First);
 

@@ -2,10 +2,10 @@ using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Reads what a validator's RPC answers. An answer that makes no sense is null: whoever runs there may say anything.</summary>
+/// <summary>Reads what a validator's RPC answers. An answer that makes no sense is null: the server is not trusted.</summary>
 internal static class ValidatorAnswers
 {
-    /// <summary>Of an epoch; the main cluster's have 432,000.</summary>
+    /// <summary>Limit on the slots of an epoch; the main cluster's have 432,000.</summary>
     private const long MostSlots = 100_000_000;
 
     /// <summary>Agave: JSON_RPC_SERVER_ERROR_LEADER_SCHEDULE_IDENTITY_NOT_FOUND.</summary>

@@ -12,7 +12,7 @@ public static class ValidatorFindings
     /// </summary>
     private const int LeastPorts = 27;
 
-    /// <param name="file">What findings call cluster.yaml.</param>
+    /// <param name="file">The name of cluster.yaml in findings.</param>
     public static IEnumerable<Diagnostic> Check(ClusterSpec spec, NodeSpec node, string file)
     {
         if (node.Role != NodeRole.Worker || node.Client is ValidatorClient.None or ValidatorClient.Firedancer)

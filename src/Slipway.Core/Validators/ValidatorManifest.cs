@@ -10,7 +10,7 @@ namespace Slipway.Core.Validators;
 /// </summary>
 public static class ValidatorManifest
 {
-    /// <summary>Of the Secret that the operator makes.</summary>
+    /// <summary>Name of the Secret that the operator makes.</summary>
     public static string KeysOf(NodeSpec node) => $"{node.Name}-keys";
 
     /// <summary>In the order in which they have to be applied.</summary>

@@ -3,13 +3,13 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>What the spec does not know of a validator, and its operator decides.</summary>
+/// <summary>Validator settings that the operator supplies outside the spec.</summary>
 public sealed record ValidatorRequest
 {
     /// <summary>With the program <c>agave-validator</c> and a shell.</summary>
     public required string Image { get; init; }
 
-    /// <summary>Of Agave, by the image's tag; null when that is no version.</summary>
+    /// <summary>Version of Agave, by the image's tag; null when that is no version.</summary>
     public ReleaseVersion? Version => KubernetesPlanner.VersionOf(Image);
 
     /// <summary>Agave 4.2 and newer; an unknown version is taken for one of these.</summary>
@@ -17,7 +17,7 @@ public sealed record ValidatorRequest
 
     public string Namespace { get; init; } = "validators";
 
-    /// <summary>Of the container, as Kubernetes writes quantities.</summary>
+    /// <summary>Memory of the container, as Kubernetes writes quantities.</summary>
     public string Memory { get; init; } = "230Gi";
 
     /// <summary>Arguments of agave-validator about its Solana cluster: entrypoints, vote account, genesis hash. They come last.</summary>

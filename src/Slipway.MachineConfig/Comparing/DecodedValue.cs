@@ -9,7 +9,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Comparing;
 
 /// <summary>
-/// What Talos makes of a node. In a field of text <c>1</c> and <c>"1"</c> are the same, in an untyped value they are not; a
+/// A YAML node as Talos decodes it. In a field of text <c>1</c> and <c>"1"</c> are the same, in an untyped value they are not; a
 /// number is the same in any notation; a zero that is no pointer equals absence.
 /// </summary>
 internal static class DecodedValue

@@ -63,7 +63,7 @@ internal static class HarmlessFields
 
     public static bool IsHarmlessUntyped(string name) => s_untyped.Contains(name);
 
-    /// <summary>Of the kernel, of its modules, and of what it mounts.</summary>
+    /// <summary>True for arguments of the kernel, of its modules, and of what it mounts.</summary>
     public static bool IsKernelArguments(string name) => name is "extraKernelArgs" or "parameters" or "options";
 
     public static bool SoundsSecret(string key)

@@ -39,7 +39,7 @@ internal static class MovedSettings
         changed is { Node: not null, Change: var change }
         && (IsLegacy(change) ? !change.Path.StartsWith("machine.network", StringComparison.Ordinal) : change.Path.Length == 0);
 
-    /// <summary>What v1alpha1 loses comes back in documents, and the other way round.</summary>
+    /// <summary>Settings removed from v1alpha1 reappear in documents, and the other way round.</summary>
     private static (bool IsLegacy, ChangeKind Kind) Opposite(ConfigChange change) =>
         (!IsLegacy(change), change.Kind == ChangeKind.Added ? ChangeKind.Removed : ChangeKind.Added);
 

@@ -97,7 +97,7 @@ internal readonly record struct ShownField(MergeType Type, string Name, bool IsH
         };
     }
 
-    /// <summary>What may be shown of one value, which is not empty.</summary>
+    /// <summary>The displayable form of a non-empty value.</summary>
     public string Text(YamlScalarNode scalar)
     {
         var text = scalar.Value!;

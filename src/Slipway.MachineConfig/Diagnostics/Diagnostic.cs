@@ -28,16 +28,16 @@ public sealed record Diagnostic
     /// <summary>Where in the document, in dotted form such as <c>nodes[2].install.disk</c>; empty for the whole document.</summary>
     public string Path { get; init; } = "";
 
-    /// <summary>What is wrong, with the value that was found.</summary>
+    /// <summary>The problem, with the value that was found.</summary>
     public required string Message { get; init; }
 
     /// <summary>The nodes that it is about, such as <c>cp1, w1</c> or <c>all nodes</c>; null when it is about none in particular.</summary>
     public string? Nodes { get; init; }
 
-    /// <summary>What would have been right, or null when the message says it.</summary>
+    /// <summary>The expected value, or null when the message says it.</summary>
     public string? Expected { get; init; }
 
-    /// <summary>What to try, or null.</summary>
+    /// <summary>Suggested fix, or null.</summary>
     public string? Hint { get; init; }
 
     /// <summary>True for a choice that works: it is told where somebody decides about the file, and not by every command.</summary>

@@ -4,7 +4,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Documents;
 
-/// <summary>What the patcher, the diff and the validator ask of YAML nodes.</summary>
+/// <summary>YAML node helpers for the patcher, the diff and the validator ask of YAML nodes.</summary>
 internal static class NodeExtensions
 {
     /// <summary>The value below <paramref name="key"/>, or null when the key is not there.</summary>
@@ -62,7 +62,7 @@ internal static class NodeExtensions
 
     public static string? Text(this YamlNode? node) => (node as YamlScalarNode)?.Value;
 
-    /// <summary>What names a document: null, however it is spelt, names nothing.</summary>
+    /// <summary>Reads text that identifies a document: null, however it is spelt, names nothing.</summary>
     public static string TextOrNothing(this YamlNode? node) => node.IsNil() ? "" : node.Text() ?? "";
 
     public static string KeyText(this YamlNode key) => (key as YamlScalarNode)?.Value ?? "";

@@ -28,14 +28,14 @@ public sealed class ReadConfig
 
     public PatchSource Source { get; }
 
-    /// <summary>What is wrong with the text itself.</summary>
+    /// <summary>Errors in the text itself.</summary>
     public IReadOnlyList<Diagnostic> Findings { get; }
 
     internal IReadOnlyList<ConfigDocument> Documents { get; }
 
     internal SourceMap Places { get; } = new();
 
-    /// <summary>What a Talos version cannot decode of it.</summary>
+    /// <summary>Finds the parts that a Talos version cannot decode.</summary>
     internal IReadOnlyList<Diagnostic> Check(ReleaseVersion talos)
     {
         if (!_checks.TryGetValue(talos, out var found))
@@ -50,7 +50,7 @@ public sealed class ReadConfig
     /// <summary>True for a document of this config that nobody has changed. Of a text that Slipway made, none is.</summary>
     internal bool Has(ConfigDocument document) => Places.Has(document.Root);
 
-    /// <summary>What is wrong with each of the documents that are still as they were here.</summary>
+    /// <summary>Validates each document that is still unchanged.</summary>
     internal IEnumerable<Diagnostic> Validate(ReleaseVersion talos, IReadOnlyList<ConfigDocument> documents)
     {
         if (!_verdicts.TryGetValue(talos, out var verdicts))

@@ -8,7 +8,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Documents;
 
 /// <summary>
-/// What a scalar is to Talos, which decodes with go-yaml: the YAML 1.2 core schema plus octal with a bare leading zero,
+/// Scalar types in Talos, which decodes with go-yaml: the YAML 1.2 core schema plus octal with a bare leading zero,
 /// binary, and underscores in numbers. <c>yes</c> and <c>on</c> are text unless the field itself is a boolean.
 /// </summary>
 internal static partial class Scalars

@@ -73,7 +73,7 @@ internal static partial class NameFormats
 
     public static TextFormat Profile { get; } = new("a profile name", "lower-case letters, digits and '-'", $"^{Label}$", "agave");
 
-    /// <summary>What Cilium's toFQDNs matchPattern takes: a DNS name in which '*' stands for anything within a label.</summary>
+    /// <summary>The format of Cilium's toFQDNs matchPattern: a DNS name in which '*' stands for anything within a label.</summary>
     public static TextFormat DomainPattern { get; } =
         new(
             "a DNS name or pattern",

@@ -7,7 +7,7 @@ namespace Slipway.MachineConfig.Formats;
 /// what a pattern cannot say is checked by <see cref="Accepts"/>.
 /// </summary>
 /// <param name="name">With its article, as in "a DNS label".</param>
-/// <param name="expected">What is right, for people.</param>
+/// <param name="expected">Human-readable description of the format.</param>
 /// <param name="pattern">Anchored at both ends.</param>
 /// <param name="example">A right value.</param>
 internal sealed class TextFormat(string name, string expected, string pattern, string example)
@@ -25,13 +25,13 @@ internal sealed class TextFormat(string name, string expected, string pattern, s
 
     public string Example { get; } = example;
 
-    /// <summary>What the pattern cannot say.</summary>
+    /// <summary>An extra check that the pattern cannot express.</summary>
     public Func<string, bool> Accepts { get; init; } = _ => true;
 
     /// <summary>A text of this form may hold a password or a key, so that no message repeats it.</summary>
     public bool IsSensitive { get; init; }
 
-    /// <summary>What to try instead of a wrong text, or null.</summary>
+    /// <summary>Suggests a replacement for invalid text, or null.</summary>
     public Func<string, string?> Hint { get; init; } = _ => null;
 
     /// <summary>A '$' would let a line break at the end pass, so control characters are refused first.</summary>

@@ -11,7 +11,7 @@ namespace Slipway.MachineConfig.Patching;
 /// <summary>
 /// Writes the values of a patch as Talos has them once it has decoded them into their fields: a number in a field of text is text (and so
 /// in quotes), a word of YAML 1.1 in a field of booleans is true or false, nothing as a value in a map of texts is empty text, and nothing
-/// as an item of a list is no item. Whoever reads the result then reads what Talos would. The config itself is left as it was written.
+/// as an item of a list is no item. The result matches Talos' view. The config itself is left as it was written.
 /// </summary>
 internal static class PatchDecoding
 {

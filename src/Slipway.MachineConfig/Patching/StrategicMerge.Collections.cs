@@ -27,7 +27,7 @@ internal sealed partial class StrategicMerge
         }
 
         MergeKeys(leftMap, rightMap, (name, before, after) =>
-            // What a pointer, a map or an interface holds may be nil, and nil is as good as absent.
+            // The value in a pointer, map or interface may be nil, which counts as absent.
             before is null
             || (type.Of.HoldsNil && before.IsNil())
                 ? after

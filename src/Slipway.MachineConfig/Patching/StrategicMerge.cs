@@ -30,7 +30,7 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
         }
     }
 
-    /// <summary>What comes of two values; null for none. <paramref name="left"/> is changed in place where it is a collection.</summary>
+    /// <summary>Merges two values; null for none. <paramref name="left"/> is changed in place where it is a collection.</summary>
     /// <param name="overwrite">True below a pointer: a zero that is there counts.</param>
     private YamlNode? Value(MergeType type, YamlNode? left, YamlNode? right, string path, bool overwrite = false)
     {

@@ -29,7 +29,7 @@ internal sealed record MergeType(MergeForm Form)
         init;
     }
 
-    /// <summary>What a value must look like to be decoded.</summary>
+    /// <summary>The format that a value needs to be decoded.</summary>
     public ScalarFormat Format { get; init; }
 
     /// <summary>The smallest number that the field holds.</summary>
@@ -41,7 +41,7 @@ internal sealed record MergeType(MergeForm Form)
     /// <summary>Keys of a keyed list in the order in which they are tried; fields of a certificate; names of an enumeration.</summary>
     public IReadOnlyList<string> Names { get; init; } = [];
 
-    /// <summary>What an enumeration's zero is called.</summary>
+    /// <summary>The name of an enum's zero value.</summary>
     public string Zero { get; init; } = "";
 
     public MergeStruct? Struct { get; init; }

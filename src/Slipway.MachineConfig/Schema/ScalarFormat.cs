@@ -1,6 +1,6 @@
 namespace Slipway.MachineConfig.Schema;
 
-/// <summary>What the decoder of a field of one value takes.</summary>
+/// <summary>Formats that the decoder of a scalar field accepts.</summary>
 internal enum ScalarFormat
 {
     /// <summary>Anything.</summary>

@@ -45,7 +45,7 @@ internal sealed partial class TalosTypes
         }
     }
 
-    /// <summary>What the types of the newest Talos say.</summary>
+    /// <summary>The types of the newest Talos.</summary>
     public static TalosTypes Talos { get; } = For(new ReleaseLine(int.MaxValue, 0));
 
     /// <summary>The types as a release has them.</summary>

@@ -8,7 +8,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Validation;
 
 /// <summary>
-/// A value of a config as Talos has it after decoding. What is absent can be asked like the rest and is empty, as in Go. A value that
+/// A value of a config as Talos has it after decoding. An absent value can be queried like the rest and is empty, as in Go. A value that
 /// cannot be decoded is reported by <see cref="KnownFieldsRule"/>; here it is set, and it and what is below it say nothing more.
 /// </summary>
 internal sealed class ConfigValue

@@ -9,7 +9,7 @@ internal static class FormCheck
     /// <summary>The release whose YAML library refuses {} and [] where one value is wanted.</summary>
     private static readonly ReleaseLine s_values = new(1, 13);
 
-    /// <summary>What was expected, or null when the node fits.</summary>
+    /// <summary>The expected form, or null when the node fits.</summary>
     public static string? Expected(MergeType type, YamlNode node, ReleaseLine talos) =>
         type.Form switch
         {

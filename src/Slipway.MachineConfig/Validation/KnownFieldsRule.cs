@@ -14,7 +14,7 @@ internal sealed class KnownFieldsRule : IDocumentRule
 {
     private static readonly MergeType s_text = new(MergeForm.Text) { Format = ScalarFormat.Text };
 
-    /// <summary>What talosctl writes in a key's place, and reads again (github.com/siderolabs/crypto/x509).</summary>
+    /// <summary>The placeholder that talosctl writes for a key, and reads again (github.com/siderolabs/crypto/x509).</summary>
     private const string RedactedKey = "******";
 
     public void Check(ValidationContext context)

@@ -2,7 +2,7 @@ namespace Slipway.MachineConfig.Validation;
 
 /// <summary>
 /// A control plane's config of 1.14 without KubeProxyConfig: the lookup falls back to v1alpha1, where "nothing said" means on
-/// (pkg/machinery/config/container/container.go, K8sProxyConfig). Whoever deleted the document meant the contrary.
+/// (pkg/machinery/config/container/container.go, K8sProxyConfig). Deleting the document was meant to do the opposite.
 /// </summary>
 internal sealed class KubeProxyRule : IConfigRule
 {

@@ -20,7 +20,7 @@ internal sealed class ValidationContext(
 {
     private static readonly ConfigDocument s_nothing = new(new YamlMappingNode(), "", ConfigDocument.LegacyKind, null);
 
-    /// <summary>What is shown in place of values that may be secrets; by the node itself, since others may have the same text.</summary>
+    /// <summary>Masks for values that may be secrets; keyed by node identity, since other nodes may have the same text.</summary>
     private readonly Lazy<Dictionary<object, string>> _masked = new(() =>
         documents
             .SelectMany(document => ShownField.Document(document.Kind).Masked(document.Root))

@@ -1,7 +1,7 @@
 namespace Slipway.MachineConfig.Validation;
 
 /// <summary>
-/// What only all documents together can satisfy: pkg/machinery/config/container/validate.go. Before 1.14 there was nothing of it.
+/// Rules that span all documents: pkg/machinery/config/container/validate.go. Before 1.14 there was nothing of it.
 /// </summary>
 internal sealed class WholeConfigRules : IConfigRule
 {

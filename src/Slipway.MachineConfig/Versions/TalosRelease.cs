@@ -1,6 +1,6 @@
 namespace Slipway.MachineConfig.Versions;
 
-/// <summary>What belongs to one line of Talos releases.</summary>
+/// <summary>Properties of one Talos minor release.</summary>
 /// <param name="Line"><c>1.13</c></param>
 /// <param name="KubernetesFirst">The oldest Kubernetes minor that it supports.</param>
 /// <param name="KubernetesLast">The newest Kubernetes minor that it supports.</param>

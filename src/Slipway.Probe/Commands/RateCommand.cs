@@ -67,7 +67,7 @@ internal static class RateCommand
         }
     }
 
-    /// <summary>What came so far: datagrams that the server read, and those that found its socket full.</summary>
+    /// <summary>Queries the counts so far: datagrams that the server read, and those that found its socket full.</summary>
     /// <exception cref="SocketException">No answer.</exception>
     private static (long First, long Second) Ask(Socket socket, ulong key, TimeSpan patience)
     {

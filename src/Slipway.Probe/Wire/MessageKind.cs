@@ -1,6 +1,6 @@
 namespace Slipway.Probe.Wire;
 
-/// <summary>What a server does with a datagram or a TCP connection.</summary>
+/// <summary>Selects how a server handles a datagram or a TCP connection.</summary>
 internal enum MessageKind : byte
 {
     /// <summary>Counts it. A connection: reads all of it, then answers how many bytes came.</summary>

@@ -68,7 +68,7 @@ internal static class Sockets
         }
     }
 
-    /// <summary>What an error says about the path; null when it says something about this machine.</summary>
+    /// <summary>Maps a socket error to a network outcome; null for a local error.</summary>
     public static ProbeOutcome? Outcome(SocketException error) =>
         error.SocketErrorCode switch
         {

@@ -26,7 +26,7 @@ internal sealed class NodeAgents(AgentProgram program) : IDisposable
         }
     }
 
-    /// <summary>Does not wait: whoever calls holds up all machines.</summary>
+    /// <summary>Does not wait: the caller blocks all machines.</summary>
     public void Stop(string node)
     {
         if (_agents.TryRemove(node, out var agent))

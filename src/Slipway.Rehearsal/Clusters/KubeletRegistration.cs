@@ -4,11 +4,11 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Rehearsal.Clusters;
 
-/// <summary>What a kubelet says of its node when it registers.</summary>
+/// <summary>Node details that a kubelet reports when it registers.</summary>
 /// <param name="Name">The hostname.</param>
 /// <param name="Taints">Key to <c>[value:]Effect</c>.</param>
 /// <param name="OsImage">Such as <c>Talos (v1.13.2)</c>.</param>
-/// <param name="Version">Of the kubelet; null where the config leaves it to Talos.</param>
+/// <param name="Version">Version of the kubelet; null where the config leaves it to Talos.</param>
 /// <param name="ContainerProblem">Why no container starts on the node now; null when they do.</param>
 /// <param name="PodProblem">Why a pod with this spec does not start there now: kubelet's reason and message.</param>
 internal sealed record KubeletRegistration(

@@ -9,7 +9,7 @@ using Slipway.Rehearsal.Nodes;
 namespace Slipway.Rehearsal.Clusters;
 
 /// <summary>
-/// What the nodes of one cluster share: who hands out certificates to workers, etcd, the Kubernetes API. Nodes belong to
+/// State shared by a cluster's nodes: the issuer of worker certificates, etcd, the Kubernetes API. Nodes belong to
 /// one cluster when their configs have the same Talos CA and token. Guarded by the world's lock.
 /// </summary>
 internal sealed class RehearsedCluster(SimulationState world, string key)
@@ -25,7 +25,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
     private bool _available;
     private bool _heldAway;
 
-    /// <summary>What etcd was recovered with before there was an API server to read it.</summary>
+    /// <summary>The snapshot that etcd recovered from, kept until an API server can read it.</summary>
     private byte[]? _unread;
 
     public string Key => key;
@@ -65,7 +65,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
     public byte[] TakeSnapshot() => EtcdSnapshot.Write(_kubernetes?.Snapshot() ?? [], _kubernetesCa?.Certificate, world.Clock.GetUtcNow());
 
     /// <summary>A new etcd cluster begins with this node.</summary>
-    /// <param name="content">Of the snapshot that it recovers from; null for an empty one.</param>
+    /// <param name="content">Content of the snapshot that it recovers from; null for an empty one.</param>
     public EtcdState BootstrapEtcd(RehearsedNode node, byte[]? content)
     {
         var etcd = new EtcdState();

@@ -14,7 +14,7 @@ namespace Slipway.Rehearsal.Clusters;
 /// <summary>
 /// The served Kubernetes API as the Talos half sees it. Orders are carried out one after the other, off the caller's thread.
 /// </summary>
-/// <param name="containers">What runs in the pods of a cluster with this store.</param>
+/// <param name="containers">Supplies the containers of a cluster with this store.</param>
 /// <param name="fallback">Where to listen when the endpoint in the config is no loopback address.</param>
 internal sealed class ServedKubernetes(
     VirtualClock clock,

@@ -14,7 +14,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Rehearsal.Commands;
 
-/// <summary>What a user may wish of a rehearsal, and what the wishes mean.</summary>
+/// <summary>Command-line options of a rehearsal and their interpretation.</summary>
 internal sealed class RehearseOptions
 {
     private readonly Option<int> _controlPlanes = new("--control-planes")

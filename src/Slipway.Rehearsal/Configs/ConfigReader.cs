@@ -48,7 +48,7 @@ internal static class ConfigReader
         return errors.Count > 0 ? new ConfigReading(null, errors, []) : new ConfigReading(config, [], [.. ConfigRules.Warnings(context)]);
     }
 
-    /// <summary>What stops the loader before anything is looked at for its meaning.</summary>
+    /// <summary>Errors that stop the loader before semantic validation.</summary>
     private static IEnumerable<string> DocumentErrors(IReadOnlyList<YamlNode> roots, ReleaseVersion talos)
     {
         var seen = new HashSet<string>();

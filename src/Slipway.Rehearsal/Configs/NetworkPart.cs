@@ -2,7 +2,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Configs;
 
-/// <summary>What of a config is about links, addresses, routes and the firewall.</summary>
+/// <summary>The part of a config that covers links, addresses, routes and the firewall.</summary>
 internal static class NetworkPart
 {
     private static readonly string[] Kinds =

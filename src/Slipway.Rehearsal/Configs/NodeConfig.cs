@@ -92,7 +92,7 @@ internal sealed class NodeConfig
         Merge(_main.MapAt("machine", "nodeTaints"), Document("KubeNodeConfig").MapAt("taints"));
 
     /// <summary>
-    /// What the API server is told of namespaces without a label; it is told nothing when the plugin has no configuration.
+    /// The API server's defaults for unlabelled namespaces; unset when the plugin has no configuration.
     /// </summary>
     public PodSecurityDefaults PodSecurity
     {

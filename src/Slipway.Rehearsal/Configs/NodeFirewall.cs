@@ -25,7 +25,7 @@ internal static class NodeFirewall
 
     private static bool Blocks(NodeConfig config) => config.Document("NetworkDefaultActionConfig").TextAt("ingress") == "block";
 
-    /// <summary>Whom the rules of a TCP port let in.</summary>
+    /// <summary>Sources that the rules of a TCP port allow.</summary>
     private static IEnumerable<YamlNode?> Rules(NodeConfig config, int port) =>
         config
             .DocumentsOf("NetworkRuleConfig")

@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Configs;
 
-/// <summary>What a pod finds on a node only if the machine config put it there: data volumes and seccomp profiles.</summary>
+/// <summary>Pod prerequisites that only the machine config provides: data volumes and seccomp profiles.</summary>
 internal static class PodRequirements
 {
     private const string Volumes = "/var/mnt/";

@@ -3,7 +3,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Configs;
 
-/// <summary>What of a machine config goes into Kubernetes' control plane pods, and what of it they are known to refuse.</summary>
+/// <summary>Machine config settings for Kubernetes' control plane pods, and the values that those are known to reject.</summary>
 internal static class StaticPodSettings
 {
     /// <summary>The component's field of v1alpha1, then the documents that are rendered into its pod or its config files.</summary>

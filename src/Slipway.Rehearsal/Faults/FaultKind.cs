@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal;
 
-/// <summary>What can go wrong on order.</summary>
+/// <summary>Faults that can be injected.</summary>
 public enum FaultKind
 {
     /// <summary>The connection is cut before a call has any effect.</summary>

@@ -14,7 +14,7 @@ internal sealed class FaultsState(IReadOnlyList<Fault> faults)
 
     public Fault? On(FaultKind kind, string node) => Array.Find(_armed, fault => fault.Strikes(kind, node));
 
-    /// <returns>What this arms; nothing when the phase has begun before.</returns>
+    /// <returns>The faults that this arms; nothing when the phase has begun before.</returns>
     public IReadOnlyList<Fault> Begin(string phase)
     {
         lock (_gate)

@@ -9,7 +9,7 @@ public enum Lie
     /// <summary>The same in every text, names and versions among them.</summary>
     EscapeCodesEverywhere,
 
-    /// <summary>What comes in pieces never ends.</summary>
+    /// <summary>Streamed responses never end.</summary>
     EndlessAnswers,
 
     /// <summary>Calls are taken and not answered.</summary>

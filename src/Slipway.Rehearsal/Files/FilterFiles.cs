@@ -7,12 +7,12 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Rehearsal.Files;
 
 /// <summary>
-/// What the filter's agent writes on a node whose image has the extension: a made-up traffic of 1,000 packets a second since the
+/// Files that the filter's agent writes on a node whose image has the extension: a made-up traffic of 1,000 packets a second since the
 /// boot (unless a real agent runs there), of which one in a hundred comes from nobody and goes beyond a limit. No packet is looked at.
 /// </summary>
 internal static class FilterFiles
 {
-    /// <summary>Of the extension and its agent.</summary>
+    /// <summary>Version of the extension and its agent.</summary>
     public const string Version = "0.1.0";
 
     private const string ConfigFile = "/usr/local/etc/slipway/xdp.json";

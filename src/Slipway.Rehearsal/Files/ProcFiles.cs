@@ -7,7 +7,7 @@ namespace Slipway.Rehearsal.Files;
 /// <summary>/proc: what the kernel was told, and what it says of itself.</summary>
 internal static class ProcFiles
 {
-    /// <summary>What Linux has where neither Talos nor a config says otherwise.</summary>
+    /// <summary>Linux defaults, unless Talos or a config overrides them.</summary>
     private static readonly Dictionary<string, string> Defaults = new()
     {
         ["/proc/sys/fs/file-max"] = "9223372036854775807",

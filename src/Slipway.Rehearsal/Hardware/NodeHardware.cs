@@ -3,7 +3,7 @@ using Slipway.Core.Observing;
 
 namespace Slipway.Rehearsal.Hardware;
 
-/// <summary>What a rehearsed machine is made of. The same index always gives the same machine.</summary>
+/// <summary>The hardware of a rehearsed machine. The same index always gives the same machine.</summary>
 internal sealed record NodeHardware
 {
     /// <summary>SMBIOS system UUID, lower case.</summary>

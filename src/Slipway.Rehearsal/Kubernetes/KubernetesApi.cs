@@ -29,7 +29,7 @@ public sealed class KubernetesApi : IAsyncDisposable
 
     public IPEndPoint EndPoint => _listener.EndPoint;
 
-    /// <summary>What /version reports.</summary>
+    /// <summary>The version served at /version.</summary>
     public ReleaseVersion Version
     {
         get => _router.Served;

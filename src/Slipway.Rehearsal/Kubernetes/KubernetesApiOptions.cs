@@ -14,13 +14,13 @@ public sealed record KubernetesApiOptions
     /// <summary>With its private key. kubectl wants an ECDSA or RSA key.</summary>
     public required X509Certificate2 ServerCertificate { get; init; }
 
-    /// <summary>Who presents a certificate of this CA is let in, named by its CN and O; everybody else gets 401.</summary>
+    /// <summary>Clients with a certificate from this CA are accepted and named by its CN and O; everybody else gets 401.</summary>
     public required X509Certificate2 ClientCa { get; init; }
 
     /// <summary>The clock of nodes, pods, controllers and timestamps: may run faster than the clients' own.</summary>
     public required TimeProvider Time { get; init; }
 
-    /// <summary>What /version reports at first, and kubelets that have no version of their own.</summary>
+    /// <summary>The initial version for /version, and the default for kubelets.</summary>
     public required ReleaseVersion Version { get; init; }
 
     public required KubernetesStore Store { get; init; }
@@ -34,7 +34,7 @@ public sealed record KubernetesApiOptions
     /// <summary>How the API server was configured; a namespace's labels win.</summary>
     public PodSecurityDefaults PodSecurity { get; init; } = PodSecurityDefaults.None;
 
-    /// <summary>What exec, logs and ports of pods answer.</summary>
+    /// <summary>Serves exec, logs and ports of pods.</summary>
     public IContainers Containers { get; init; } = new EmptyContainers();
 
     /// <summary>The clock of what clients count in their own time: a watch's timeoutSeconds and its bookmarks.</summary>

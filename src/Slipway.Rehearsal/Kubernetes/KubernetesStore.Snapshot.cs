@@ -22,7 +22,7 @@ public sealed partial class KubernetesStore
     /// Replaces everything by a former state. Revisions go on rising, where etcd's fall back: its API servers start anew, and so their
     /// clients list again.
     /// </summary>
-    /// <param name="snapshot">Of <see cref="Export"/>; empty for nothing.</param>
+    /// <param name="snapshot">Output of <see cref="Export"/>; empty for nothing.</param>
     internal void Import(byte[] snapshot)
     {
         var former = snapshot.Length == 0 ? [] : JsonNode.Parse(snapshot)!.AsObject();

@@ -8,7 +8,7 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 namespace Slipway.Rehearsal.Kubernetes;
 
 /// <summary>
-/// What etcd is to a cluster: every object of every kind under one revision counter, with watches. It outlives the
+/// The stand-in for etcd: every object of every kind under one revision counter, with watches. It outlives the
 /// <see cref="KubernetesApi"/> that serves it, so that an API server can go away and come back without losing anything.
 /// </summary>
 public sealed partial class KubernetesStore

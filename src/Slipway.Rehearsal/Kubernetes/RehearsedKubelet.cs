@@ -29,7 +29,7 @@ public sealed record RehearsedKubelet
     /// <summary>Why no container starts on the node now, in runc's words; null when they do.</summary>
     public Func<string?> ContainerProblem { get; init; } = () => null;
 
-    /// <summary>Of the kubelet; null for the cluster's.</summary>
+    /// <summary>Version of the kubelet; null for the cluster's.</summary>
     public ReleaseVersion? Version { get; init; }
 
     /// <summary>

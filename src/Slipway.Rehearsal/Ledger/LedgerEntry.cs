@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Slipway.Rehearsal;
 
-/// <summary>What can happen to a rehearsed node and is worth counting.</summary>
+/// <summary>Kinds of counted events on a rehearsed node.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<LedgerKind>))]
 public enum LedgerKind
 {

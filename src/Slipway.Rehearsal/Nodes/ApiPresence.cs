@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal.Nodes;
 
-/// <summary>Who answers on port 50000.</summary>
+/// <summary>The server that listens on port 50000.</summary>
 internal enum ApiPresence
 {
     /// <summary>Nobody.</summary>

@@ -22,7 +22,7 @@ internal sealed class Listener<T>(VirtualClock clock)
         }
     }
 
-    /// <summary>No more will come; what was told before can still be read.</summary>
+    /// <summary>No more will come; earlier items can still be read.</summary>
     public void Close() => _channel.Writer.TryComplete();
 
     /// <summary>Nobody reads any more.</summary>

@@ -5,7 +5,7 @@ using Slipway.Rehearsal.Hardware;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <summary>What stands on a machine's label and does not change: who and where it is.</summary>
+/// <summary>A machine's fixed identity and address.</summary>
 /// <param name="Name">In the rehearsal and its cluster.yaml; the hostname comes from the config.</param>
 /// <param name="Index">From 0, over all nodes.</param>
 /// <param name="Hardware">As the machine itself reports it.</param>

@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Hardware;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <summary>What a node keeps over a power cut.</summary>
+/// <summary>Node state that survives a power cut.</summary>
 internal sealed record NodeDisk
 {
     /// <summary>The disk that Talos was installed on; null when it runs from the network or a stick.</summary>
@@ -27,7 +27,7 @@ internal sealed record NodeDisk
     /// <summary>The installed version; null as long as nothing is installed.</summary>
     public ReleaseVersion? Talos { get; init; }
 
-    /// <summary>What the other boot entry holds, for a rollback.</summary>
+    /// <summary>Contents of the other boot entry, for a rollback.</summary>
     public NodeDisk? Previous { get; init; }
 
     /// <summary>The config on the STATE partition. Holds secrets.</summary>

@@ -3,7 +3,7 @@ using Google.Protobuf;
 namespace Slipway.Rehearsal.Nodes;
 
 /// <param name="Number">Counts from 1 within a boot.</param>
-/// <param name="ActorId">Of the call that caused it; empty when none did.</param>
+/// <param name="ActorId">Actor id of the call that caused it; empty when none did.</param>
 internal sealed record NodeEvent(long Number, DateTimeOffset At, string ActorId, IMessage Payload)
 {
     private const string Digits = "0123456789abcdefghijklmnopqrstuv";

@@ -5,7 +5,7 @@ namespace Slipway.Rehearsal.Nodes;
 /// <summary>Files of a rehearsed node that Read gives out, and the kernel settings behind them.</summary>
 internal static class NodeFiles
 {
-    /// <summary>What Talos sets before the config has a say (pkg/kernel/kspp and the defaults controller).</summary>
+    /// <summary>Sysctls that Talos sets before it applies the config (pkg/kernel/kspp and the defaults controller).</summary>
     public static IReadOnlyDictionary<string, string> TalosSysctls { get; } =
         new Dictionary<string, string>
         {
@@ -45,7 +45,7 @@ internal static class NodeFiles
         + "printk.devkmsg=on selinux=1 module.sig_enforce=1";
 
     /// <summary>
-    /// Talos' own arguments and those of the boot entry; what puts them together gathers those of one name (siderolabs/go-procfs).
+    /// Talos' own arguments and those of the boot entry; merging groups those of one name (siderolabs/go-procfs).
     /// </summary>
     public static string Cmdline(RehearsedNode node) =>
         string.Join(

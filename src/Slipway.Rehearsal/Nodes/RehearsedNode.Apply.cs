@@ -189,7 +189,7 @@ internal sealed partial class RehearsedNode
         CutOffBy(config);
         _active = config;
         ConfigChanged();
-        // Time does not leap to the end of a trial by itself: whoever looks at its effect and confirms it does so in no time.
+        // Time does not leap to the end of a trial by itself: checking and confirming it takes no virtual time.
         _trial = AfterLimit(length, EndTrial);
     }
 
@@ -248,6 +248,6 @@ internal sealed partial class RehearsedNode
         };
 }
 
-/// <param name="Mode">What is done, which for AUTO is decided by the node.</param>
+/// <param name="Mode">The mode applied, which for AUTO is decided by the node.</param>
 /// <param name="Details">For people; a dry run puts its diff here, secrets and all.</param>
 internal sealed record ApplyAnswer(IReadOnlyList<string> Warnings, ApplyMode Mode, string Details);

@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Resources;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <content>etcd on this node: who may start it, and what is known of its members.</content>
+/// <content>etcd on this node: start conditions and membership.</content>
 internal sealed partial class RehearsedNode
 {
     private EtcdState? _etcd;

@@ -155,7 +155,7 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>
-    /// What the boot entry says beside Talos' own arguments: GRUB's takes them from the config, unless that says that the
+    /// The boot entry's kernel arguments besides Talos' own: GRUB's takes them from the config, unless that says that the
     /// image's count (Talos: cmd/installer/cmd/installer/install.go).
     /// </summary>
     /// <param name="config">Null for an installer that is never shown one: from 1.13 on LifecycleService goes by the image.</param>
@@ -170,7 +170,7 @@ internal sealed partial class RehearsedNode
     /// <summary>A factory makes an image when it is asked for one, of what it was told under that id.</summary>
     private bool CanBeHad(string image) => NodeImage.IdIn(image) is null || SchematicOf(image) is not null;
 
-    /// <summary>Of the image that runs; null when no image factory made it.</summary>
+    /// <summary>Schematic of the image that runs; null when no image factory made it.</summary>
     public (string Id, Schematic Schematic)? BootedSchematic =>
         Booted.Image is { } image && NodeImage.IdIn(image) is { } id && SchematicOf(image) is { } schematic ? (id, schematic) : null;
 

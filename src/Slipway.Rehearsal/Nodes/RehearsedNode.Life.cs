@@ -34,7 +34,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>What a fault does at the moment that it is armed; the others wait for their occasion. Under the world's lock.</summary>
+    /// <summary>Applies faults that act as soon as they are armed; others wait for their trigger. Runs under the simulation lock.</summary>
     public void InjectFault(FaultKind kind)
     {
         switch (kind)

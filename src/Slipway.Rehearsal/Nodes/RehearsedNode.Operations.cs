@@ -235,7 +235,7 @@ internal sealed partial class RehearsedNode
     }
 
     /// <param name="name">Another image of that name, if there is one, loses it.</param>
-    /// <param name="digest">Of the archive that it came in.</param>
+    /// <param name="digest">Digest of the archive that it came in.</param>
     public void ImportImage(string name, string digest)
     {
         lock (_world.Gate)

@@ -2,7 +2,7 @@ using Slipway.Rehearsal.Resources;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <content>COSI resources: who may see which, and what they say.</content>
+/// <content>COSI resources: access rules and content.</content>
 internal sealed partial class RehearsedNode
 {
     private NodeResourcesState? _resources;

@@ -26,7 +26,7 @@ internal sealed partial class RehearsedNode
     public NodeEventsState Events => _events;
 
     /// <summary>
-    /// What keeps MachineStatus.ready false. Asked only while booting or running; elsewhere ready is trivially true
+    /// Conditions that keep MachineStatus.ready false. Asked only while booting or running; elsewhere ready is trivially true
     /// (Talos controllers/runtime/machine_status.go).
     /// </summary>
     public IReadOnlyList<(string Name, string Reason)> Unmet()

@@ -33,7 +33,7 @@ internal sealed partial class RehearsedNode
 
     public MachineInfo Info { get; private set; }
 
-    /// <summary>Of the Talos that runs now, which an upgrade changes.</summary>
+    /// <summary>Traits of the Talos that runs now, which an upgrade changes.</summary>
     public TalosTraits Traits { get; private set; }
 
     public ApiPresence Api { get; private set; } = ApiPresence.Away;

@@ -5,7 +5,7 @@ using Slipway.Rehearsal.Clusters;
 namespace Slipway.Rehearsal.Nodes;
 
 /// <summary>
-/// What all nodes of a rehearsal share. One lock guards them all: every step is microseconds long, nothing waits under it,
+/// State shared by all nodes of a rehearsal. One lock guards them all: every step is microseconds long, nothing waits under it,
 /// and so nodes and clusters can call each other freely.
 /// </summary>
 internal sealed class SimulationState(
@@ -31,7 +31,7 @@ internal sealed class SimulationState(
     /// <summary>Those that may strike now.</summary>
     public IReadOnlyList<Fault> Faults => faults.Armed;
 
-    /// <summary>What the image factory was told to put into the images of an id; null for an id that it never heard of.</summary>
+    /// <summary>The schematic registered with the image factory under an id; null for an unknown id.</summary>
     public Schematic? SchematicOf(string id) => id == Schematic.Empty.Id ? Schematic.Empty : factory?.Invoke(id);
 
     /// <summary>Extensions in an installer that no factory made; null when nobody said.</summary>
@@ -79,7 +79,7 @@ internal sealed class SimulationState(
         }
     }
 
-    /// <summary>When the API has appeared; what is ordered for a later phase comes with it.</summary>
+    /// <summary>When the API has appeared; faults for a later phase are armed with that phase.</summary>
     public void OrderApiAway(RehearsedCluster cluster)
     {
         foreach (var fault in faults.Armed.Where(fault => fault.Kind == FaultKind.ApiAway))

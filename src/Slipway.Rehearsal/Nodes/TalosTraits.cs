@@ -2,7 +2,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Rehearsal.Nodes;
 
-/// <summary>What differs between the Talos releases that are rehearsed, by name instead of by number.</summary>
+/// <summary>Differences between the rehearsed Talos releases, by name instead of by number.</summary>
 internal sealed class TalosTraits(ReleaseVersion version)
 {
     public ReleaseVersion Version => version;

@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Resources;
 
-/// <summary>What a node makes of its config for one link.</summary>
+/// <summary>Derives a link's settings from the node's config.</summary>
 internal static class NodeLinks
 {
     private static readonly string[] KindsWithMtu = ["LinkConfig", "VLANConfig", "BondConfig"];
@@ -46,7 +46,7 @@ internal static class NodeLinks
             : null;
     }
 
-    /// <summary>What an EthernetConfig wants of the link, if the NIC follows it.</summary>
+    /// <summary>The link's EthernetConfig, if the NIC follows it.</summary>
     public static YamlNode? Ethernet(RehearsedNode node, string link) =>
         node.Simulation.Has(Misconfiguration.StubbornNic, node.Info.Name)
             ? null

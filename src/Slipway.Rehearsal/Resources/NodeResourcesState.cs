@@ -32,7 +32,7 @@ internal sealed class NodeResourcesState(VirtualClock clock, Func<ResourceType, 
         }
     }
 
-    /// <summary>What is there now, and what changes from now on.</summary>
+    /// <summary>Returns the current resources and subscribes to changes.</summary>
     public Listener<ResourceChange> Watch(ResourceType type, out IReadOnlyList<ResourceInstance> now, out Action stop)
     {
         now = [.. Now(type)];

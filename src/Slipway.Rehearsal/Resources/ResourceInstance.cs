@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal.Resources;
 
-/// <summary>What a resource says, without the bookkeeping.</summary>
+/// <summary>A resource's content, without metadata.</summary>
 /// <param name="Yaml">The spec as YAML.</param>
 /// <param name="Proto">The spec as protobuf, where clients read that; empty elsewhere.</param>
 /// <param name="Updated">When it became so; null where nobody asks for that, and the first look counts.</param>

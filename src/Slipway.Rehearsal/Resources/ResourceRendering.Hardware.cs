@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Resources;
 
-/// <content>What the machine is made of.</content>
+/// <content>Hardware resources.</content>
 internal static partial class ResourceRendering
 {
     private static IEnumerable<ResourceBody> SystemInformations(RehearsedNode node)

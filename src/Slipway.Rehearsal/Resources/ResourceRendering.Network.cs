@@ -182,7 +182,7 @@ internal static partial class ResourceRendering
 
     private static IEnumerable<ResourceBody> AddressStatuses(RehearsedNode node)
     {
-        // What lies on top of the first link has the address.
+        // A bond or VLAN on top of the first link carries the address.
         var first = node.Info.Hardware.Links[0].Name;
         var bond = NodeLinks.Bonds(node).FirstOrDefault(bond => bond.Members.Contains(first)).Name ?? first;
         var link = NodeLinks.Vlans(node).FirstOrDefault(vlan => vlan.Parent == bond).Name ?? bond;

@@ -58,7 +58,7 @@ internal static partial class ResourceRendering
     private static IEnumerable<ResourceBody> Diagnostics(RehearsedNode node) =>
         node.InstallError is { } error ? [new("install", $"message: {Quote(error)}\ndetails: []\n")] : [];
 
-    /// <summary>What Talos sets by itself, overridden and added to by the config; the id carries the path with dots.</summary>
+    /// <summary>Talos' defaults, overridden and added to by the config; the id carries the path with dots.</summary>
     private static IEnumerable<ResourceBody> KernelParams(RehearsedNode node) =>
         NodeFiles
             .Sysctls(node)

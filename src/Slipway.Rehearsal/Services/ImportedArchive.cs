@@ -4,11 +4,11 @@ using System.Text.Json.Nodes;
 namespace Slipway.Rehearsal.Services;
 
 /// <summary>
-/// What containerd calls an image that comes as an archive (containerd: core/images/archive/importer.go and reference.go).
+/// The name that containerd gives an image imported from an archive (containerd: core/images/archive/importer.go and reference.go).
 /// </summary>
 internal static class ImportedArchive
 {
-    /// <param name="digest">Of the archive; part of the name of an image that has none.</param>
+    /// <param name="digest">Digest of the archive; part of the name of an image that has none.</param>
     /// <returns>Null when this is no archive of an image.</returns>
     public static async Task<string?> NameAsync(Stream archive, string digest, CancellationToken cancellationToken)
     {

@@ -6,7 +6,7 @@ using Slipway.Talos.Wire.Machine;
 
 namespace Slipway.Rehearsal.Services;
 
-/// <content>What the machine has and does.</content>
+/// <content>Calls about the machine's resources and activity.</content>
 internal sealed partial class MachineApi
 {
     public override Task<HostnameResponse> Hostname(Empty request, ServerCallContext context) =>

@@ -9,7 +9,7 @@ using Duration = System.TimeSpan;
 
 namespace Slipway.Rehearsal.Services;
 
-/// <summary>machine.MachineService of whichever node the call is for. What is not overridden answers Unimplemented.</summary>
+/// <summary>machine.MachineService of whichever node the call is for. Methods without an override return Unimplemented.</summary>
 internal sealed partial class MachineApi : MachineService.MachineServiceBase
 {
     /// <summary>RFC 8410.</summary>

@@ -7,7 +7,7 @@ using Slipway.Talos.Wire.Machine;
 namespace Slipway.Rehearsal.Serving;
 
 /// <summary>
-/// What every call goes through before a service sees it: routing, roles, the rules of maintenance, faults on order, and
+/// Intercepts every call before a service sees it: routing, roles, the rules of maintenance, faults on order, and
 /// the token that keeps virtual time still while it is served. Refusals become gRPC statuses here.
 /// </summary>
 internal sealed class CallGate(CallFaultsState faults) : Interceptor

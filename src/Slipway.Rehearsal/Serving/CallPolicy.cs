@@ -3,7 +3,7 @@ using System.Collections.Frozen;
 namespace Slipway.Rehearsal.Serving;
 
 /// <summary>
-/// Who may call what (Talos internal/app/machined/pkg/system/services/machined.go). A method that is not in the table is the
+/// Roles allowed for each method (Talos internal/app/machined/pkg/system/services/machined.go). A method that is not in the table is the
 /// administrator's.
 /// </summary>
 internal static class CallPolicy
@@ -59,10 +59,10 @@ internal static class CallPolicy
         "State/Watch",
     }.ToFrozenSet();
 
-    /// <summary>What a node in maintenance lets anybody do from 1.13 on, beside reading.</summary>
+    /// <summary>Methods open to anyone in maintenance mode since 1.13, besides reads.</summary>
     private static readonly FrozenSet<string> InMaintenance = new[] { "ApplyConfiguration", "BlockDeviceWipe" }.ToFrozenSet();
 
-    /// <summary>What the small server of maintenance up to 1.12 has at all for peers outside SideroLink.</summary>
+    /// <summary>All methods that the maintenance server up to 1.12 offers to peers outside SideroLink.</summary>
     private static readonly FrozenSet<string> InOldMaintenance = new[]
     {
         "ApplyConfiguration",

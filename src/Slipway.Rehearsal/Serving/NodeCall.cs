@@ -3,7 +3,7 @@ using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Serving;
 
-/// <summary>What a service needs to know of the call it serves.</summary>
+/// <summary>The context of a call, for the service that handles it.</summary>
 /// <param name="Node">Whose call it is: the connection's node, or the one that it was forwarded to.</param>
 /// <param name="Roles">The caller's.</param>
 internal sealed record NodeCall(RehearsedNode Node, IReadOnlyList<string> Roles)

@@ -52,7 +52,7 @@ internal sealed class NodeCertificates(RehearsedNode node)
         }
     }
 
-    /// <summary>What the console shows: the fingerprint of the certificate that is shown now. Null outside maintenance.</summary>
+    /// <summary>The current certificate's fingerprint, as on the console. Null outside maintenance.</summary>
     public string? MaintenanceFingerprint() =>
         Now() is { Api: ApiPresence.Maintenance } current ? SpkiFingerprint.Compute(current.Options.Identity.Chain[0]) : null;
 

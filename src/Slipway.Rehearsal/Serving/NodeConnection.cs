@@ -3,7 +3,7 @@ using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Serving;
 
-/// <summary>One connection to a node: who came, in which life of the node's API. Every call on it finds this as a feature.</summary>
+/// <summary>One connection to a node: the client, and the generation of the node's API. Every call on it finds this as a feature.</summary>
 internal sealed class NodeConnection(
     RehearsedNode node,
     int generation,
@@ -16,7 +16,7 @@ internal sealed class NodeConnection(
 
     public int Generation => generation;
 
-    /// <summary>What the API was when the connection was made; a connection never outlives it.</summary>
+    /// <summary>The API that was active when the connection was made; a connection never outlives it.</summary>
     public ApiPresence Api => api;
 
     /// <summary>From the client's certificate; empty where none was asked for.</summary>

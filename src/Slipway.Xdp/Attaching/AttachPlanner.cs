@@ -8,8 +8,8 @@ namespace Slipway.Xdp.Attaching;
 /// </summary>
 public static class AttachPlanner
 {
-    /// <param name="owner">Who has the slot now.</param>
-    /// <param name="before">Who had it when it was last seen taken by somebody else; null when it never was.</param>
+    /// <param name="owner">The slot's current owner.</param>
+    /// <param name="before">The last foreign owner seen; null when there never was one.</param>
     public static IReadOnlyList<AttachAttempt> Plan(SlotPolicy policy, Nic nic, SlotOwner owner, SlotOwner? before = null)
     {
         ArgumentNullException.ThrowIfNull(nic);

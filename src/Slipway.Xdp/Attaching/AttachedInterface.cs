@@ -115,7 +115,7 @@ public sealed class AttachedInterface : IDisposable
         _settled = null;
     }
 
-    /// <summary>Lets go of the interface; what is attached stays attached.</summary>
+    /// <summary>Lets go of the interface; programs stay attached.</summary>
     public void Dispose()
     {
         _follower?.Dispose();

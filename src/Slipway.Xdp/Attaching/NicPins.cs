@@ -4,7 +4,7 @@ using Slipway.Xdp.Network;
 
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>What is pinned of one interface: the link in the XDP slot, the link in the tcx chain, and what a followed slot needs.</summary>
+/// <summary>Pinned objects of one interface: the link in the XDP slot, the link in the tcx chain, and what a followed slot needs.</summary>
 internal sealed class NicPins(string path)
 {
     private const string XdpPin = "xdp";
@@ -55,7 +55,7 @@ internal sealed class NicPins(string path)
         return xdp is not null || tcx is not null || LinkChainer.IsJoined(Next);
     }
 
-    /// <summary>Lets all of it go, with the folder. What stands in another owner's link must have left it.</summary>
+    /// <summary>Lets all of it go, with the folder. A program chained into another owner's link must have left it.</summary>
     public void Clear()
     {
         if (!Directory.Exists(Path))

@@ -28,7 +28,7 @@ public sealed class NodeFilter : IDisposable
 
     /// <summary>Loads the filter; nothing is attached or swapped yet.</summary>
     /// <param name="folder">On bpffs, such as /sys/fs/bpf/slipway.</param>
-    /// <param name="variants">What will surely be needed; the rest is loaded when it is.</param>
+    /// <param name="variants">Variants to load now; the rest are loaded on demand.</param>
     /// <exception cref="XdpException">Another agent works here, there is no bpffs, or the kernel refuses the filter.</exception>
     public static NodeFilter Open(
         string folder,
@@ -110,7 +110,7 @@ public sealed class NodeFilter : IDisposable
         _kept = false;
     }
 
-    /// <summary>Lets go of everything; what is attached stays attached.</summary>
+    /// <summary>Lets go of everything; programs stay attached.</summary>
     public void Dispose()
     {
         _nics.ToList().ForEach(nic => nic.Dispose());

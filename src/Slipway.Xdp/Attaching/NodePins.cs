@@ -8,8 +8,8 @@ using Slipway.Xdp.Network;
 namespace Slipway.Xdp.Attaching;
 
 /// <summary>
-/// What outlives the agent, in a folder of bpffs: one set of tables, and under <c>nics</c> a folder for each interface. It is empty
-/// after a boot and full after a crash. Locked for one agent at a time.
+/// Pinned objects that outlive the agent, in a folder of bpffs: one set of tables, and under <c>nics</c> a folder for each interface. It is
+/// empty after a boot and full after a crash. Locked for one agent at a time.
 /// </summary>
 internal sealed class NodePins : IDisposable
 {

@@ -4,7 +4,7 @@ using Slipway.Xdp.Network;
 
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>Who has the XDP slot of an interface.</summary>
+/// <summary>The owner of an interface's XDP slot.</summary>
 /// <param name="Program">The program's name, up to 15 characters; empty when the slot is free.</param>
 /// <param name="ProgramId">0 when the slot is free.</param>
 /// <param name="ByLink">Held by a bpf_link, which nobody else can replace; else by netlink, which anybody may.</param>
@@ -24,7 +24,7 @@ public sealed record SlotOwner(SlotOwnerKind Kind, string Program, uint ProgramI
 
     public static SlotOwner Nobody { get; } = new(SlotOwnerKind.Nobody, "", 0, XdpAttachMode.None, false);
 
-    /// <summary>Whom a program's name betrays.</summary>
+    /// <summary>Identifies the owner by the program's name.</summary>
     public static SlotOwnerKind KindOf(string program) =>
         s_names.FirstOrDefault(name => program.StartsWith(name.Prefix, StringComparison.Ordinal)) is { Prefix: not null } known
             ? known.Kind

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Attaching;
 
-/// <summary>What the filter does about the XDP slot of an interface, of which there is one.</summary>
+/// <summary>The filter's policy for an interface's single XDP slot.</summary>
 public enum SlotPolicy
 {
     /// <summary>Takes the slot when nobody has it; the tcx chain, when somebody has.</summary>

@@ -12,7 +12,9 @@ internal sealed class TablePins(string folder)
 {
     private const string Prefix = "tables-";
 
-    /// <summary>The newest whole set, by the maps' names in the object; empty when there is none. What else a kill left goes.</summary>
+    /// <summary>
+    /// The newest whole set, by the maps' names in the object; empty when there is none. Other leftovers of a killed agent are removed.
+    /// </summary>
     public IReadOnlyDictionary<string, FileDescriptor> Open()
     {
         Dictionary<string, FileDescriptor> found = [];

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Chaining;
 
-/// <summary>What a look at a followed slot found and did.</summary>
+/// <summary>The outcome of checking a followed slot.</summary>
 public enum FollowOutcome
 {
     /// <summary>

@@ -143,7 +143,7 @@ public sealed class LinkChainer(XdpFilter filter, string pinFolder) : IDisposabl
         return CreateReport(FollowOutcome.Unfit, owner);
     }
 
-    /// <summary>What is loaded comes first, since owners seldom change their ways; the rest is loaded when it is tried.</summary>
+    /// <summary>Loaded variants come first, since owners rarely change; the rest are loaded on demand.</summary>
     private IEnumerable<Candidate> Candidates(string owner)
     {
         foreach (var candidate in _loaded.ToList())

@@ -7,7 +7,7 @@ namespace Slipway.Xdp.Chaining;
 /// <summary>
 /// Hears that a BPF program was loaded into the kernel, or left it (PERF_RECORD_BPF_EVENT of linux/perf_event.h, since 5.1). An
 /// owner loads the program with which it then updates its link, and of the update itself the kernel tells nobody. Which program it
-/// was is not looked at: whoever hears of one looks at what it follows.
+/// was is not looked at: on each one the listener checks the slots that it follows.
 /// </summary>
 /// <remarks>
 /// Costs nothing while no program comes or goes, and a descriptor and two pages a CPU. A CPU that is brought up later is not heard.

@@ -9,7 +9,7 @@ public sealed class XdpException(XdpFailureReason reason, string message, int er
     /// <summary>The kernel's error number, or 0.</summary>
     public int Errno { get; } = errno;
 
-    /// <summary>What the kernel answered when we did <paramref name="what"/>, with the reason that the number usually means.</summary>
+    /// <summary>Wraps the kernel's errno for <paramref name="what"/>, with the reason that the number usually means.</summary>
     internal static XdpException FromErrno(int errno, string what) =>
         new(ReasonOf(errno), $"{what}: {Interop.Errno.Describe(errno)}", errno);
 

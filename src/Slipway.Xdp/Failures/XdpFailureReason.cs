@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Failures;
 
-/// <summary>Why something with the filter did not work; what an operator, or the agent, decides on.</summary>
+/// <summary>Why something with the filter did not work; operators and the agent act on it.</summary>
 public enum XdpFailureReason
 {
     /// <summary>An answer of the kernel that nobody foresaw; the errno is in the message.</summary>
@@ -39,7 +39,7 @@ public enum XdpFailureReason
     /// <summary>Another agent works on this interface.</summary>
     Locked,
 
-    /// <summary>What is pinned cannot be used: written by another layout, half made, or not bpffs.</summary>
+    /// <summary>The pinned objects are unusable: written by another layout, half made, or not bpffs.</summary>
     PinsUnusable,
 
     /// <summary>A table has no room for what was given.</summary>

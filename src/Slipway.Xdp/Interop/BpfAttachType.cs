@@ -3,7 +3,7 @@ namespace Slipway.Xdp.Interop;
 /// <summary>Attach types that we use; values from linux/bpf.h.</summary>
 internal enum BpfAttachType : uint
 {
-    /// <summary>What loaders that know nothing of attach types leave behind (Firedancer).</summary>
+    /// <summary>Left by loaders that do not set an attach type (Firedancer).</summary>
     None = 0,
 
     Xdp = 37,

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Slipway.Xdp.Interop;
 
 /// <summary>
-/// libbpf 1.1 and later, as far as we need it: opening an object, choosing programs and maps, loading. What is attached, pinned
+/// libbpf 1.1 and later, as far as we need it: opening an object, choosing programs and maps, loading. Anything attached, pinned
 /// and looked up goes through bpf(2) itself (<see cref="Bpf"/>), since Debian 12's libbpf knows no tcx. Names are C's.
 /// See: https://docs.kernel.org/bpf/libbpf/ and bpf/libbpf.h.
 /// </summary>

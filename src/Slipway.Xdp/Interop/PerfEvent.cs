@@ -45,7 +45,7 @@ internal static unsafe class PerfEvent
         return null;
     }
 
-    /// <summary>struct perf_event_attr up to its fifth version, 112 bytes; what is not named is zero.</summary>
+    /// <summary>struct perf_event_attr up to its fifth version, 112 bytes; other fields are zero.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 112)]
     private struct Attributes
     {

@@ -43,7 +43,7 @@ public sealed class FilterObject
         request.Sizes.Check();
         LibbpfMessages.Start();
         XdpException? refusal = null;
-        // What was missing for one variant is missing for the next.
+        // Features missing for one variant are missing for the next too.
         foreach (var without in s_attempts.Prepend(_missing).Select(attempt => attempt | request.Without).Distinct())
         {
             try

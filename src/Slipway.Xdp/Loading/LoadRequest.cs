@@ -2,7 +2,7 @@ using Slipway.Xdp.Interop;
 
 namespace Slipway.Xdp.Loading;
 
-/// <summary>What to load of an object.</summary>
+/// <summary>The parts of a BPF object to load.</summary>
 internal sealed record LoadRequest
 {
     /// <summary>Entries to load, and with them the maps that are theirs.</summary>

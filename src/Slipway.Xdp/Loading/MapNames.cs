@@ -15,7 +15,7 @@ internal static class MapNames
     public const string Counters = "slw_counters";
     public const string Events = "slw_events";
 
-    /// <summary>What all variants share, and what outlives a program: pinned together, used again together.</summary>
+    /// <summary>Maps that all variants share and that outlive a program: pinned together, used again together.</summary>
     public static IReadOnlyList<string> Shared { get; } =
     [Config, Ports, Peers, Overflow, Cidrs, CidrHint, Sources, Totals, Credits, Counters, Events];
 

@@ -112,7 +112,7 @@ internal sealed unsafe class OpenedObject : IDisposable
     {
         Libbpf.ObjectClose(_object);
         _log.Dispose();
-        // What libbpf freed would stay with us until the next object is opened.
+        // Otherwise the process keeps the memory that libbpf freed until the next object is opened.
         _ = Libc.TrimHeap(0);
     }
 

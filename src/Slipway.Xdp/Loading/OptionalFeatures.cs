@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Loading;
 
-/// <summary>What the filter can do without; the numbers are those of <c>enum slw_load_flag</c> in bpf/solana_xdp.h.</summary>
+/// <summary>Features that the filter can run without; the numbers are those of <c>enum slw_load_flag</c> in bpf/solana_xdp.h.</summary>
 [Flags]
 public enum OptionalFeatures
 {

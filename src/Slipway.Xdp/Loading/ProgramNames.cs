@@ -5,7 +5,7 @@ namespace Slipway.Xdp.Loading;
 /// <summary>Names of the programs in the object (bpf/README.md), and of the maps that belong to one of them only.</summary>
 internal static class ProgramNames
 {
-    /// <summary>What every program of ours begins with, and no program of anybody else that we know.</summary>
+    /// <summary>The prefix of all our program names; no other known program uses it.</summary>
     public const string Prefix = "slw_";
 
     public const string Beat = "slw_beat";

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Loading;
 
-/// <summary>What of the verifier's log a person can use: its end.</summary>
+/// <summary>Extracts the useful part of the verifier's log: its end.</summary>
 internal static class VerifierLog
 {
     private const int Lines = 10;

@@ -71,7 +71,7 @@ public sealed class XdpFilter : IDisposable
                     : throw new XdpException(XdpFailureReason.BadValue, $"one drop in a power of two can be sampled, not one in {value}");
     }
 
-    /// <summary>Optional features that this kernel refuses; what the policy says of them has no effect.</summary>
+    /// <summary>Optional features that this kernel refuses; their policy settings have no effect.</summary>
     public OptionalFeatures Unsupported => _later.Concat(_beside).Aggregate(_loaded.Without, (all, loaded) => all | loaded.Without);
 
     /// <summary>The number that came with the policy in force.</summary>
@@ -136,7 +136,7 @@ public sealed class XdpFilter : IDisposable
         }
     }
 
-    /// <summary>What happened to packets since the maps were made.</summary>
+    /// <summary>Packet counters since the maps were created.</summary>
     public IReadOnlyList<CounterCell> Counters() => _counters.Read();
 
     /// <summary>

@@ -35,7 +35,9 @@ internal readonly record struct AddressKey(UInt128 Bits)
     /// <summary>The address with all bits behind <paramref name="length"/> cleared.</summary>
     public AddressKey Masked(int length) => length == 0 ? default : new AddressKey(Bits & (UInt128.MaxValue << (128 - length)));
 
-    /// <summary>By all bits and a seed of the process: whoever invents addresses could give all of them the same UInt128 hash.</summary>
+    /// <summary>
+    /// By all bits and a seed of the process: an attacker who spoofs addresses could give all of them the same UInt128 hash.
+    /// </summary>
     public override int GetHashCode() => HashCode.Combine((uint)Bits, (uint)(Bits >> 32), (uint)(Bits >> 64), (uint)(Bits >> 96));
 
     public void Write(Span<byte> bytes) => BinaryPrimitives.WriteUInt128BigEndian(bytes, Bits);

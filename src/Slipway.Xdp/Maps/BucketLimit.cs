@@ -3,8 +3,8 @@ using Slipway.Xdp.Interop;
 namespace Slipway.Xdp.Maps;
 
 /// <summary>How much a bucket takes, in 1/4096 packets (bpf/README.md, "Limits").</summary>
-/// <param name="Drain">What leaves the bucket in a tick; with 0 it is never emptied.</param>
-/// <param name="Burst">What it holds. With drain and burst 0 there is no limit.</param>
+/// <param name="Drain">Amount drained from the bucket per tick; with 0 it is never emptied.</param>
+/// <param name="Burst">Bucket capacity. With drain and burst 0 there is no limit.</param>
 public readonly record struct BucketLimit(uint Drain, uint Burst)
 {
     private const uint UnitsPerPacket = 4096;

@@ -27,7 +27,7 @@ internal sealed unsafe class EventRing : IDisposable
         _producer = MappedMemory.Map(map, Environment.SystemPageSize, writable: false, Environment.SystemPageSize);
     }
 
-    /// <summary>What has come since the last call, at most so many; the rest waits.</summary>
+    /// <summary>Reads samples since the last call, up to the limit; the rest waits.</summary>
     public IReadOnlyList<DropSample> Drain(int most)
     {
         var position = Volatile.Read(ref *(ulong*)_consumer.Pointer);

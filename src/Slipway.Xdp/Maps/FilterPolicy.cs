@@ -2,13 +2,13 @@ using System.Net;
 
 namespace Slipway.Xdp.Maps;
 
-/// <summary>What the filter goes by, apart from ports and peers. It is swapped whole: no packet is judged by half of it.</summary>
+/// <summary>The filter's settings, apart from ports and peers. It is swapped whole: no packet is judged by half of it.</summary>
 public sealed record FilterPolicy
 {
     /// <summary>Nothing is ours, nothing is limited: everything passes.</summary>
     public static FilterPolicy Empty { get; } = new();
 
-    /// <summary>The node's addresses, at most 8 of each family; what is for others passes at once.</summary>
+    /// <summary>The node's addresses, at most 8 of each family; traffic to others passes at once.</summary>
     public IReadOnlyList<IPAddress> OwnAddresses { get; init; } = [];
 
     /// <summary>The cluster's shred version (getClusterNodes of the own entry); 0 is not checked.</summary>
@@ -17,7 +17,7 @@ public sealed record FilterPolicy
     /// <summary>The validator's identity, 32 bytes; empty is not checked.</summary>
     public ReadOnlyMemory<byte> Identity { get; init; }
 
-    /// <summary>By role and group; what is not named has no limit. Group special has none.</summary>
+    /// <summary>By role and group; unlisted pairs have no limit. Group special has none.</summary>
     public IReadOnlyDictionary<(PortRole Role, PeerGroup Group), RoleLimits> Limits { get; init; } =
         new Dictionary<(PortRole, PeerGroup), RoleLimits>();
 
@@ -40,6 +40,6 @@ public sealed record FilterPolicy
 }
 
 /// <summary>The limits of a role and group. Both are needed: a source of its own has a fresh burst each time it is forged.</summary>
-/// <param name="Source">Of each source of the group; doubled by each step of a stakeholder's weight.</param>
-/// <param name="Total">Of all sources of the group together.</param>
+/// <param name="Source">Limit for each source of the group; doubled by each step of a stakeholder's weight.</param>
+/// <param name="Total">Limit for all sources of the group together.</param>
 public readonly record struct RoleLimits(BucketLimit Source, BucketLimit Total);

@@ -2,9 +2,9 @@ using System.Net;
 
 namespace Slipway.Xdp.Maps;
 
-/// <summary>What the filter knows of a source.</summary>
+/// <summary>The filter's entry for a source.</summary>
 /// <param name="Network">One address (a full-length prefix), or a network.</param>
-/// <param name="Class">Who it is; not unknown.</param>
+/// <param name="Class">The source's class; not unknown.</param>
 /// <param name="Weight">0 to 7: how often a stakeholder's own limit is doubled.</param>
 public readonly record struct Peer(IPNetwork Network, PeerClass Class, int Weight = 0)
 {

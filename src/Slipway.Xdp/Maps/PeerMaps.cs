@@ -45,7 +45,7 @@ internal sealed unsafe class PeerMaps : IDisposable
         var plan = PeerPlan.Create(peers);
         var image = PeerImage.Build(plan, _config.Hash, _mostSets, _mostOverflow, _mostPrefixes);
         var bank = _config.Peers.Bank ^ 1;
-        // What a replacement that was cut off left in this bank, and what a finished one left behind.
+        // Clear leftovers of an interrupted or completed replacement from this bank.
         Clear(bank);
         Fill(bank, image);
         _config.Peers = new PeersWord(bank, image.SetsLog2, (uint)(bank * _mostSets));

@@ -19,7 +19,7 @@ public sealed record Nic
 
     public required bool Up { get; init; }
 
-    /// <summary>What kind of virtual interface it is (veth, bond, vlan, ...); empty for hardware.</summary>
+    /// <summary>The kind of virtual interface (veth, bond, vlan, ...); empty for hardware.</summary>
     public required string Kind { get; init; }
 
     /// <summary>The kernel module that drives it, as ethtool says; empty when it does not say.</summary>

@@ -1,7 +1,7 @@
 namespace Slipway.Xdp.Network;
 
 /// <summary>
-/// What an interface counted since it was made (rtnl_link_stats64). Packets that XDP dropped are not in it on every driver.
+/// An interface's counters since its creation (rtnl_link_stats64). Packets that XDP dropped are not in it on every driver.
 /// </summary>
 public sealed record NicTraffic
 {

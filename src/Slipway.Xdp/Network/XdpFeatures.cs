@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Network;
 
-/// <summary>What a driver says that it can do, by the netdev family (linux/netdev.h, kernel 6.3 and later).</summary>
+/// <summary>Capabilities that a driver advertises, by the netdev family (linux/netdev.h, kernel 6.3 and later).</summary>
 [Flags]
 public enum XdpFeatures : ulong
 {

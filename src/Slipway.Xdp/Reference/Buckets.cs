@@ -1,7 +1,7 @@
 namespace Slipway.Xdp.Reference;
 
 /// <summary>
-/// What has been let through so far, by one CPU: the program's slw_sources, .data.totals and its slw_credits. Other CPUs have credits
+/// Rate limit state of one CPU: the program's slw_sources, .data.totals and its slw_credits. Other CPUs have credits
 /// of their own.
 /// </summary>
 public sealed class Buckets
@@ -14,10 +14,10 @@ public sealed class Buckets
     /// <summary>Takes room for a packet from its source's bucket and from its group's.</summary>
     /// <param name="tables">For the sources that share a bucket, and the maximum credit.</param>
     /// <param name="source">The packet's.</param>
-    /// <param name="role">Of the port that it is for.</param>
-    /// <param name="group">Of its source.</param>
+    /// <param name="role">Role of the port that it is for.</param>
+    /// <param name="group">Group of its source.</param>
     /// <param name="limits">With the source's weight in them.</param>
-    /// <param name="packets">What it costs.</param>
+    /// <param name="packets">The cost in packets.</param>
     /// <param name="tick">The clock, in jiffies; counts modulo 2^32.</param>
     /// <returns>Which limit it is over; null when there was room in both.</returns>
     public Reason? TakeTokens(
@@ -109,7 +109,7 @@ public sealed class Buckets
         return true;
     }
 
-    /// <param name="ahead">What was charged beyond the cost.</param>
+    /// <param name="ahead">The amount charged beyond the cost.</param>
     private static bool TryChargeAhead(
         Dictionary<ulong, Bucket> buckets,
         ulong key,

@@ -2,7 +2,7 @@ namespace Slipway.Xdp.Reference;
 
 /// <summary>Packets of a peer that a CPU may pass without charging the shared bucket: struct slw_credit.</summary>
 /// <param name="Bucket">Entry of slw_sources.</param>
-/// <param name="Units">What is left, in 1/4096 packets.</param>
+/// <param name="Units">Remaining credit, in 1/4096 packets.</param>
 internal readonly record struct Credit(ulong Bucket, uint Units)
 {
     /// <summary>Credits that a CPU can hold, by the low bits of the bucket. A newer one replaces the older.</summary>
@@ -13,7 +13,7 @@ internal readonly record struct Credit(ulong Bucket, uint Units)
 
     /// <summary>Whole packets, in units: an eighth of the debt at most, and what bursts and other CPUs leave.</summary>
     /// <param name="debt">The bucket's, with the packet's own cost; not above the burst.</param>
-    /// <param name="burst">What the bucket holds.</param>
+    /// <param name="burst">Bucket capacity.</param>
     /// <param name="creditShift">The maximum credit of one CPU: burst >> creditShift.</param>
     public static uint Ahead(ulong debt, uint burst, int creditShift)
     {

@@ -6,16 +6,16 @@ namespace Slipway.Xdp.Reference;
 /// </summary>
 public sealed record FilterTables
 {
-    /// <summary>What becomes of drops.</summary>
+    /// <summary>Selects how drops are handled.</summary>
     public required FilterMode Mode { get; init; }
 
     /// <summary>The node's own addresses: everything else is none of the filter's business.</summary>
     public required IReadOnlySet<PacketAddress> Own { get; init; }
 
-    /// <summary>What the node's UDP ports are for; ports that are not named have no role.</summary>
+    /// <summary>Roles of the node's UDP ports; ports that are not named have no role.</summary>
     public IReadOnlyDictionary<ushort, PortRole> UdpRoles { get; init; } = new Dictionary<ushort, PortRole>();
 
-    /// <summary>What the node's TCP ports are for; ports that are not named have no role.</summary>
+    /// <summary>Roles of the node's TCP ports; ports that are not named have no role.</summary>
     public IReadOnlyDictionary<ushort, PortRole> TcpRoles { get; init; } = new Dictionary<ushort, PortRole>();
 
     /// <summary>Addresses that are listed by themselves, the node's own among them.</summary>
@@ -30,7 +30,7 @@ public sealed record FilterTables
     /// <summary>The validator's identity, 32 bytes; empty or all zero when recipients are not to be checked.</summary>
     public ReadOnlyMemory<byte> Identity { get; init; }
 
-    /// <summary>Limits by role and group; what is not named is not limited.</summary>
+    /// <summary>Limits by role and group; unlisted pairs have no limit.</summary>
     public IReadOnlyDictionary<(PortRole Role, PeerGroup Group), LimitPair> Limits { get; init; } =
         new Dictionary<(PortRole, PeerGroup), LimitPair>();
 
@@ -48,7 +48,7 @@ public sealed record FilterTables
     /// </summary>
     public int CreditShift { get; init; } = 3;
 
-    /// <summary>Who an address is: listed by itself, or by the longest prefix, or unknown.</summary>
+    /// <summary>Classifies an address: listed by itself, or by the longest prefix, or unknown.</summary>
     public PeerMeta Find(PacketAddress address)
     {
         if (Peers.TryGetValue(address, out var listed))
@@ -71,12 +71,12 @@ public sealed record FilterTables
 }
 
 /// <summary>The limits of a role and group.</summary>
-/// <param name="Source">Of each source of the group.</param>
-/// <param name="Total">Of all sources of the group together.</param>
+/// <param name="Source">Limit for each source of the group.</param>
+/// <param name="Total">Limit for all sources of the group together.</param>
 public readonly record struct LimitPair(Limit Source, Limit Total);
 
 /// <summary>A network of the operator's list; asked only for addresses that are not listed by themselves.</summary>
 /// <param name="Network">Its bits beyond the length do not matter.</param>
 /// <param name="Length">0 to 32, or to 128.</param>
-/// <param name="Meta">Who the addresses in it are.</param>
+/// <param name="Meta">The classification of its addresses.</param>
 public sealed record PrefixRule(PacketAddress Network, int Length, PeerMeta Meta);

@@ -4,7 +4,7 @@ namespace Slipway.Xdp.Reference;
 
 internal sealed partial class Inspection
 {
-    /// <summary>Talos, the Kubernetes API, etcd, the kubelet and Cilium: whoever cuts them cuts the hand that holds the node.</summary>
+    /// <summary>Talos, the Kubernetes API, etcd, the kubelet and Cilium: blocking them makes the node unmanageable.</summary>
     private static readonly FrozenSet<int> s_protectedPorts = FrozenSet.Create(50000, 50001, 6443, 2379, 2380, 10250, 4240, 4244);
 
     /// <summary>Counters and limits have room for so many roles.</summary>
@@ -45,7 +45,7 @@ internal sealed partial class Inspection
         return Source(destination) ?? (isTcp ? Tcp(at, rest) : Udp(at, rest, isFirstFragment));
     }
 
-    /// <summary>Rules 6 and 7: who sends. Null: goes on.</summary>
+    /// <summary>Rules 6 and 7: checks the source. Null means continue.</summary>
     private Judgement? Source(PacketAddress destination)
     {
         if (!Is(!IsMartian(_source), null, "source", $"{_source}", $"one that can exist on a wire"))

@@ -18,7 +18,7 @@ internal sealed partial class Inspection
             : Pass(Reason.Accepted);
     }
 
-    /// <summary>What a drop comes to: who sent it, what mode, whether the agent is heard.</summary>
+    /// <summary>Decides a drop's final verdict from the source, the mode and the agent's heartbeat.</summary>
     private Judgement Drop(Reason reason)
     {
         // No peer can have the source of a martian, and whom a LAND packet names did not send it: nobody is looked up for these.

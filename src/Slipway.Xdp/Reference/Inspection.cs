@@ -17,7 +17,7 @@ internal sealed partial class Inspection(
     List<ExplainStep>? steps
 )
 {
-    // What has become known so far; drops of the first rules look the source up although nothing else is known yet.
+    // Facts found so far; drops of the first rules look the source up although nothing else is known yet.
     private PortRole _role;
     private PacketAddress _source;
     private PeerMeta _peer;

@@ -1,9 +1,9 @@
 namespace Slipway.Xdp.Reference;
 
-/// <summary>What becomes of a packet, and under what it is counted.</summary>
-/// <param name="Verdict">What happens to it.</param>
-/// <param name="Role">Of the port that it is for; none when the verdict fell before that was known.</param>
-/// <param name="Class">Of its source; unknown when the verdict fell before anybody asked.</param>
+/// <summary>A packet's verdict and the counter that records it.</summary>
+/// <param name="Verdict">The action taken on the packet.</param>
+/// <param name="Role">Role of the port that it is for; none when the verdict fell before that was known.</param>
+/// <param name="Class">Class of its source; unknown when the verdict fell before anybody asked.</param>
 /// <param name="Reason">Why; null when the filter is off, which counts nothing.</param>
 public readonly record struct Judgement(Verdict Verdict, PortRole Role, PeerClass Class, Reason? Reason)
 {

@@ -3,8 +3,8 @@ namespace Slipway.Xdp.Reference;
 /// <summary>
 /// How much a bucket takes, both in 1/4096 packets. A drain of 0 lets a burst through and then nothing.
 /// </summary>
-/// <param name="Drain">What leaves the bucket in a tick (a jiffy).</param>
-/// <param name="Burst">What the bucket holds.</param>
+/// <param name="Drain">Amount drained from the bucket per tick (a jiffy).</param>
+/// <param name="Burst">Bucket capacity.</param>
 public readonly record struct Limit(uint Drain, uint Burst)
 {
     /// <summary>The unit of buckets.</summary>

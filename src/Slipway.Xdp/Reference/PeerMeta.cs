@@ -1,7 +1,7 @@
 namespace Slipway.Xdp.Reference;
 
-/// <summary>What the tables say of an address.</summary>
-/// <param name="Class">Who it is.</param>
+/// <summary>The table entry for an address.</summary>
+/// <param name="Class">The source's class.</param>
 /// <param name="Weight">0 to 7: how often a stakeholder's own limit is doubled.</param>
 public readonly record struct PeerMeta(PeerClass Class, int Weight = 0)
 {

@@ -4,23 +4,23 @@ namespace Slipway.Xdp.Reference;
 /// The filter once more, slowly: written from bpf/README.md and not from the program, it reads top to bottom (Inspection.*.cs,
 /// in the order of the page). Tests hold the two against each other; `explain` prints its steps.
 /// </summary>
-/// <param name="tables">What the program was told.</param>
+/// <param name="tables">The program's configuration.</param>
 /// <param name="hook">Where the program hangs.</param>
 public sealed class ReferenceFilter(FilterTables tables, Hook hook = Hook.Xdp)
 {
-    /// <summary>What becomes of a frame.</summary>
+    /// <summary>Evaluates a frame.</summary>
     /// <param name="frame">From the destination MAC on, without a check sequence.</param>
     /// <param name="readable">How many of its bytes the program can read: all but in a frame of several buffers.</param>
-    /// <param name="buckets">What was let through so far; null to leave limits out.</param>
+    /// <param name="buckets">Rate limit state; null to leave limits out.</param>
     /// <param name="tick">The clock, in jiffies.</param>
     public Judgement Evaluate(ReadOnlyMemory<byte> frame, int readable, Buckets? buckets, uint tick) =>
         new Inspection(tables, hook, frame, readable, buckets, tick, steps: null).Run();
 
-    /// <summary>What becomes of a frame in one readable piece.</summary>
+    /// <summary>Evaluates a contiguous, fully readable frame.</summary>
     public Judgement Evaluate(ReadOnlyMemory<byte> frame, Buckets? buckets = null, uint tick = 0) =>
         Evaluate(frame, frame.Length, buckets, tick);
 
-    /// <summary>What becomes of a frame when no limit is reached, and everything that was looked at to find out.</summary>
+    /// <summary>Evaluates a frame as if no limit were reached, and lists every check made.</summary>
     public (Judgement Judgement, IReadOnlyList<ExplainStep> Steps) Explain(ReadOnlyMemory<byte> frame)
     {
         List<ExplainStep> steps = [];
@@ -30,9 +30,9 @@ public sealed class ReferenceFilter(FilterTables tables, Hook hook = Hook.Xdp)
 }
 
 /// <summary>One thing that was looked at on the way to a verdict.</summary>
-/// <param name="Offset">Of the field in the frame, in bytes; null for what is not in the packet.</param>
+/// <param name="Offset">Offset of the field in the frame, in bytes; null for what is not in the packet.</param>
 /// <param name="Field">Its name.</param>
 /// <param name="Found">Its value, as people write it.</param>
-/// <param name="Expected">What it has to be; empty where any value will do.</param>
+/// <param name="Expected">The required value; empty where any value will do.</param>
 /// <param name="Holds">Whether it is.</param>
 public sealed record ExplainStep(int? Offset, string Field, string Found, string Expected, bool Holds);

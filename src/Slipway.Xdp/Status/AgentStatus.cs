@@ -1,7 +1,7 @@
 namespace Slipway.Xdp.Status;
 
 /// <summary>
-/// What the node agent knows, as it writes it to <c>/run/slipway/xdp/status.json</c> every few seconds and after changes. Written
+/// The node agent's status, as it writes it to <c>/run/slipway/xdp/status.json</c> every few seconds and after changes. Written
 /// by the agent, read on the node and through the Talos API. A reader must bear fields that it does not know.
 /// </summary>
 public sealed record AgentStatus
@@ -11,7 +11,7 @@ public sealed record AgentStatus
 
     public int Schema { get; init; } = CurrentSchema;
 
-    /// <summary>Of the agent.</summary>
+    /// <summary>Version of the agent.</summary>
     public required string Version { get; init; }
 
     /// <summary>A file that was not written for longer than <see cref="EverySeconds"/> is that of an agent that is gone.</summary>
@@ -49,6 +49,6 @@ public sealed record AgentStatus
     /// </summary>
     public IReadOnlyList<string> Unsupported { get; init; } = [];
 
-    /// <summary>What is wrong now, in words; empty when nothing is.</summary>
+    /// <summary>Current problems, as text; empty when there are none.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 }

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Status;
 
-/// <summary>What the program goes by, as the agent writes it to <c>/run/slipway/xdp/tables.json</c> whenever it changes.</summary>
+/// <summary>The program's tables, as the agent writes them to <c>/run/slipway/xdp/tables.json</c> on every change.</summary>
 public sealed record AgentTables
 {
     public int Schema { get; init; } = AgentStatus.CurrentSchema;

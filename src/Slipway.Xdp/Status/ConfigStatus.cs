@@ -14,7 +14,7 @@ public sealed record ConfigStatus
     public required DateTimeOffset LoadedAt { get; init; }
 
     /// <summary>
-    /// What is wrong with the file that is there now, and what is in force instead where that was not in force before. Empty when the file
+    /// Errors in the current file, and the fallback if one newly took effect. Empty when the file
     /// is in force itself.
     /// </summary>
     public IReadOnlyList<string> Findings { get; init; } = [];

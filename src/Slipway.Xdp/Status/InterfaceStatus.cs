@@ -15,13 +15,13 @@ public sealed record InterfaceStatus
 
     public required bool Up { get; init; }
 
-    /// <summary>What was asked for: own, follow, tcx or off.</summary>
+    /// <summary>Requested mode: own, follow, tcx or off.</summary>
     public required string Slot { get; init; }
 
-    /// <summary>What is: driver-frags, driver, tcx, generic, follow or none.</summary>
+    /// <summary>Actual mode: driver-frags, driver, tcx, generic, follow or none.</summary>
     public required string Attach { get; init; }
 
-    /// <summary>Who holds the XDP slot, in words; empty when it is free.</summary>
+    /// <summary>The XDP slot's owner, as text; empty when it is free.</summary>
     public required string Owner { get; init; }
 
     /// <summary>Why it is attached so and not better, in words.</summary>

@@ -1,6 +1,6 @@
 namespace Slipway.Xdp.Status;
 
-/// <summary>What the agent knows of stake, and since when.</summary>
+/// <summary>The agent's stake data and its age.</summary>
 public sealed record StakeStatus
 {
     public required string Source { get; init; }
@@ -27,7 +27,7 @@ public sealed record StakeStatus
     /// <summary>Why the newest attempt failed; null when it did not.</summary>
     public string? LastError { get; init; }
 
-    /// <summary>What an operator should know of it, in words; null when all is well. Nobody loses a packet by any of it.</summary>
+    /// <summary>A warning for the operator; null when all is well. Nobody loses a packet by any of it.</summary>
     public string? Warning() =>
         (HasNode, LastError) switch
         {

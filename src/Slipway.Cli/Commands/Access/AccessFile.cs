@@ -30,7 +30,7 @@ internal sealed class AccessFile
     /// <summary>The path as the user wrote it.</summary>
     public string PathOf(CommandContext context) => context.Get(_path)!;
 
-    /// <summary>Of a file that is there: without a path the one that talosctl is told to use.</summary>
+    /// <summary>Path of a file that is there: without a path the one that talosctl is told to use.</summary>
     public string ExistingPathOf(CommandContext context) =>
         context.Parsed.GetResult(_path) is { Implicit: false } || context.Environment.Variable("TALOSCONFIG") is not { Length: > 0 } named
             ? PathOf(context)

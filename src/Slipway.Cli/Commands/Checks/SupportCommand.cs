@@ -94,7 +94,7 @@ internal sealed class SupportCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>What Slipway hides in configs and chart values it hides wherever a node or a pod repeats it.</summary>
+    /// <summary>Secrets from configs and chart values, to be masked wherever a node or a pod repeats them.</summary>
     private static IEnumerable<Sensitive> HiddenTexts(ClusterSession session)
     {
         var configs = session.Desired.Configs.Values.Select(config => config.Reveal()).ToList();

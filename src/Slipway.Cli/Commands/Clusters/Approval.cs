@@ -9,7 +9,7 @@ internal static class Approval
 {
     /// <summary>Returns when the plan is approved (<c>--yes</c>, or the answer "yes") or empty.</summary>
     /// <param name="refusal">Error with which a run would refuse the plan; thrown instead of asking.</param>
-    /// <param name="unchanged">What to say of an empty plan that covers a part of the cluster; null when it covers all.</param>
+    /// <param name="unchanged">Message for an empty plan that covers only part of the cluster; null when it covers all.</param>
     /// <exception cref="SlipwayException">Unsafe: the plan was not approved; nothing was changed.</exception>
     public static async Task RequireAsync(
         CommandContext context,

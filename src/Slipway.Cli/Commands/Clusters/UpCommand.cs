@@ -148,7 +148,7 @@ internal sealed class UpCommand : SlipwayCommand
     /// <param name="plan">Saved beside the journal.</param>
     /// <param name="approved">The run makes only the changes in this plan; null (no limit) only for rehearsed machines.</param>
     /// <param name="observer">Second reporter that gets the same events.</param>
-    /// <param name="phases">Of another kind of run; null for those of day 0.</param>
+    /// <param name="phases">Phases of another kind of run; null for those of day 0.</param>
     public static async Task<RunReport> RunAsync(
         CommandContext context,
         ClusterSession session,

@@ -52,7 +52,7 @@ internal sealed class CiliumRenderCommand : SlipwayCommand
                 context.Get(_chart) is { } chart ? Local(context.FullPath(chart)) : spec.Cilium.Chart,
                 spec.Cilium.Version.ToString()[1..],
                 spec.Kubernetes.ToString()[1..],
-                // What is masked going in cannot come out.
+                // Mask the input, so that secrets cannot reach the output.
                 new Sensitive(CiliumValues.ToYaml(CiliumValues.Explain(spec, reveal).Tree))
             ),
             cancellationToken

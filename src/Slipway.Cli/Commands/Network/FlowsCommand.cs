@@ -106,7 +106,7 @@ internal sealed class FlowsCommand : SlipwayCommand
         }
     }
 
-    /// <param name="Incomplete">What is missing, and why.</param>
+    /// <param name="Incomplete">Missing data, with reasons.</param>
     private sealed record Refused(
         IReadOnlyList<FlowRow> WouldDrop,
         IReadOnlyList<FlowRow> Dropped,

@@ -92,7 +92,7 @@ internal abstract class LeavingCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>Whoever answers the question has read the plan; --yes is nobody who has looked at a machine.</summary>
+    /// <summary>An operator who answers the prompt has read the plan; --yes does not prove that anyone checked the machine.</summary>
     private ChangeRefusal? FindUnconfirmed(CommandContext context, LeavingPlan plan) =>
         plan.MustBeOff.Count > 0 && context.Settings.Yes && !context.Get(_dryRun) && !context.Get(SwitchedOff)
             ? new ChangeRefusal(

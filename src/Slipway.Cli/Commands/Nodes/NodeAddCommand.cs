@@ -113,6 +113,6 @@ internal sealed class NodeAddCommand : SlipwayCommand
         }
     }
 
-    /// <param name="File">That was changed; null when it was left as it is.</param>
+    /// <param name="File">The changed file; null when it was left as it is.</param>
     private sealed record Added(IReadOnlyList<string> Nodes, string? File, string Stanza);
 }

@@ -8,7 +8,7 @@ namespace Slipway.Cli.Commands.Nodes;
 /// <summary>
 /// Prints what several nodes write, each line with the name of its node. A node that fails keeps no other from being read.
 /// </summary>
-/// <param name="kind">Of the JSON documents, one a line.</param>
+/// <param name="kind">Kind of the JSON documents, one a line.</param>
 internal sealed class NodeLines<T>(CommandContext context, string kind, Func<T, string> text)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(2);
@@ -20,7 +20,7 @@ internal sealed class NodeLines<T>(CommandContext context, string kind, Func<T, 
 
     private int _width;
 
-    /// <param name="read">What the node has now.</param>
+    /// <param name="read">Reads the node's current lines.</param>
     /// <returns>The exit code.</returns>
     public async Task<int> PrintAsync(
         IReadOnlyList<NodeSpec> nodes,

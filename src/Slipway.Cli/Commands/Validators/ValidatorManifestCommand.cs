@@ -130,6 +130,6 @@ internal sealed partial class ValidatorManifestCommand : SlipwayCommand
     [GeneratedRegex("^[1-9][0-9]{0,15}(Mi|Gi|Ti|M|G|T)?$", RegexOptions.CultureInvariant)]
     private static partial Regex Quantity();
 
-    /// <param name="Secret">That the operator makes.</param>
+    /// <param name="Secret">The Secret that the operator creates.</param>
     private sealed record Rendering(string Node, string Secret, IReadOnlyList<JsonObject> Objects);
 }

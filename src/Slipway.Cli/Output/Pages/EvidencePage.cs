@@ -103,7 +103,7 @@ internal static class EvidencePage
     private static string Total(string kind, string word, int count) =>
         string.Create(CultureInfo.InvariantCulture, $"""<div class="{kind}{(count == 0 ? " zero" : "")}"><b>{count}</b>{word}</div>""");
 
-    /// <summary>What failed comes first: many readers go no further.</summary>
+    /// <summary>Lists failures first: many readers go no further.</summary>
     private static string ToDo(EvidenceReport report) =>
         report.Failed == 0
             ? ""

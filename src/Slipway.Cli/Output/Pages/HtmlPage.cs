@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Output.Pages;
 
-/// <summary>What all pages that Slipway writes begin with, and how they take text.</summary>
+/// <summary>Common header and text escaping for Slipway's HTML pages.</summary>
 internal static class HtmlPage
 {
     public static string Begin(string title, string style) =>

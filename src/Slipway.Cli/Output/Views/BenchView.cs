@@ -51,7 +51,7 @@ internal static class BenchView
             null => "",
         };
 
-    /// <summary>Of the runs between the same nodes as the last one.</summary>
+    /// <summary>Values of the runs between the same nodes as the last one.</summary>
     public static IReadOnlyList<double> Values(IReadOnlyList<NetworkBenchReport> runs, BenchFigure figure) =>
         [
             .. runs.Where(run => (run.From, run.To) == (runs[^1].From, runs[^1].To))

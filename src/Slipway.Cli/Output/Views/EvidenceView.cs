@@ -47,7 +47,7 @@ internal static class EvidenceView
         };
         console.MarkupInterpolated($"  [{color}]{word}[/] ");
         console.EndLine(Column, line.Asked);
-        // What is well on other nodes explains nothing that is not.
+        // Results from healthy nodes do not explain a failure.
         foreach (var proof in line.Proofs.Where(proof => proof.Outcome == line.Outcome))
         {
             var nodes = proof.Nodes.Count > 0 ? $"{Names(proof.Nodes)}: " : "";

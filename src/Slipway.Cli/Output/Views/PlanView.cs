@@ -11,7 +11,7 @@ internal static class PlanView
     private const string Indent = "        ";
 
     /// <param name="details">True to list also the settings that only move to another document of the machine config.</param>
-    /// <param name="unchanged">What to say of an empty plan that covers a part of the cluster; null when it covers all.</param>
+    /// <param name="unchanged">Message for an empty plan that covers only part of the cluster; null when it covers all.</param>
     public static void Write(IAnsiConsole console, Plan plan, bool details, string? unchanged = null)
     {
         FindingsView.Write(console, plan);
@@ -111,7 +111,7 @@ internal static class PlanView
                 action
                     .Changes.Select(change => $"{change.Kind} {change.Document} {change.Path} {change.IsMoved} {change.Note}")
                     .Concat(action.Consequences)
-                    // Whoever approves a wiped disk has to see its serial number.
+                    // The operator must see a disk's serial number before approving its wipe.
                     .Concat((action.Disks ?? []).Select(disk => $"{disk}"))
                     .Prepend($"{action.Kind} {action.Cost} {action.Summary}")
             )

@@ -14,8 +14,8 @@ public static partial class KubeconfigFile
     public static TimeSpan RenewBefore { get; } = TimeSpan.FromDays(30);
 
     /// <summary>Why the file has to be replaced; null when it leads to the cluster for some time to come.</summary>
-    /// <param name="path">Of a file that is there.</param>
-    /// <param name="fresh">What would be written in its place.</param>
+    /// <param name="path">Path of a file that is there.</param>
+    /// <param name="fresh">The content that would replace it.</param>
     public static string? Problem(string path, KubernetesAccess fresh, DateTimeOffset now)
     {
         try

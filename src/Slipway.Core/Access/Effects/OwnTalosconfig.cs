@@ -13,8 +13,8 @@ public static partial class OwnTalosconfig
     /// <summary>
     /// Why a run replaces the file; null when it need not. One that somebody edited, or made with other roles, is never replaced.
     /// </summary>
-    /// <param name="path">Of a file that is there.</param>
-    /// <param name="fresh">What would be written in its place.</param>
+    /// <param name="path">Path of a file that is there.</param>
+    /// <param name="fresh">The content that would replace it.</param>
     public static string? Problem(string path, Sensitive fresh, DateTimeOffset now)
     {
         try

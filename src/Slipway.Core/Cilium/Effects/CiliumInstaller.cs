@@ -21,7 +21,7 @@ internal sealed class CiliumInstaller(IHelm helm, KubernetesFacts facts, RunStat
     public Task RollBackAsync(int revision, CancellationToken cancellationToken) =>
         RepeatAsync(() => helm.RollbackAsync(Release, revision, cancellationToken), cancellationToken);
 
-    /// <summary>helm gives up at once when the API goes away under it; what it asks for can be asked for again.</summary>
+    /// <summary>helm gives up at once when the API goes away under it; its requests are safe to retry.</summary>
     private async Task RepeatAsync(Func<Task> call, CancellationToken cancellationToken)
     {
         var started = clock.Time.GetTimestamp();

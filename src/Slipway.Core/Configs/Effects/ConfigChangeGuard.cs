@@ -6,7 +6,7 @@ using Slipway.Core.Running;
 
 namespace Slipway.Core.Configs.Effects;
 
-/// <summary>What must be settled before a config goes to the first node.</summary>
+/// <summary>Checks preconditions before the first node gets a config.</summary>
 internal sealed class ConfigChangeGuard(NodeDrain drain, RunState state, RunOptions options)
 {
     /// <exception cref="SlipwayException">Unsafe: nothing was sent to any node.</exception>

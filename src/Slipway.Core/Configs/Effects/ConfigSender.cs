@@ -19,7 +19,7 @@ internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, R
     /// <summary>A line that breaks this often is not going to carry a config.</summary>
     private const int Attempts = 3;
 
-    /// <summary>What the node said to it; null when the answer was lost but the node has the config.</summary>
+    /// <summary>The node's response; null when the answer was lost but the node has the config.</summary>
     /// <param name="apply">How, at the first attempt and at any other.</param>
     public async Task<ApplyOutcome?> SendAsync(
         NodeSpec node,

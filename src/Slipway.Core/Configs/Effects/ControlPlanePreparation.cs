@@ -6,7 +6,7 @@ using Slipway.Core.Planning;
 
 namespace Slipway.Core.Configs.Effects;
 
-/// <summary>What comes before the configs of control planes.</summary>
+/// <summary>Steps that run before control planes get their configs.</summary>
 internal sealed class ControlPlanePreparation(ControlPlanePods pods, EtcdBackup backup, BootstrapFile file, RunState state)
 {
     /// <returns>The same actions in the order in which they are to be done.</returns>

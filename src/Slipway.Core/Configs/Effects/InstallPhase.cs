@@ -31,7 +31,7 @@ internal sealed class InstallPhase(NodeWaiter waiter, CheckupConditions checkups
     }
 
     /// <summary>
-    /// What the machines could not tell while they were blank, before anything runs on them: on which NUMA node their NICs are.
+    /// Checks a fact that blank machines could not report, before anything runs on them: on which NUMA node their NICs are.
     /// </summary>
     public override Verification Verify() =>
         checkups.Create(

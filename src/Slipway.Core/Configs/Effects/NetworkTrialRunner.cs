@@ -87,11 +87,11 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, R
             await pace.WaitAsync(cancellationToken);
         } while (clock.Time.GetElapsedTime(started) < trial.Length);
 
-        // Who was silent and answers at the very end has gone back already.
+        // A node that was silent and answers only at the very end has already reverted.
         return silence ?? answer ?? "an answer, but too late to know whether the new settings are active";
     }
 
-    /// <summary>What an answering node has not got of its new settings; null when it has them all.</summary>
+    /// <summary>New settings that a reachable node still lacks; null when it has them all.</summary>
     private string? Shortfall(NodeSpec node, NodeObservation seen)
     {
         var wanted = NodeIntentReader.Read(state.Desired.Configs[node.Name].Reveal()).Links;

@@ -33,8 +33,8 @@ internal static class FinalConfigCheck
         new AddressFilterRule(),
     ];
 
-    /// <summary>What Talos has against the config, and what the spec has. Every rule is asked, none stops at the first finding.</summary>
-    /// <param name="file">What findings call the config where no text of the user's is to blame.</param>
+    /// <summary>Validates the config against Talos' rules and the spec. All rules run; none stops at the first finding.</summary>
+    /// <param name="file">The config's name in findings that no user file caused.</param>
     /// <param name="sources">Where the values come from.</param>
     /// <param name="shared">The base config, whose unchanged documents were judged for other nodes already.</param>
     public static IReadOnlyList<Diagnostic> Check(

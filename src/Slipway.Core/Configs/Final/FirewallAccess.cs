@@ -9,7 +9,7 @@ using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>Whom Talos' firewall lets in, by a node's config with all patches.</summary>
+/// <summary>Sources that Talos' firewall allows, according to a node's fully patched config.</summary>
 internal sealed class FirewallAccess
 {
     public const string Ended = "Talos' firewall lets everybody in again; only Cilium's policies may still drop connections to the node";
@@ -45,7 +45,7 @@ internal sealed class FirewallAccess
     public static bool IsChangedBy(ConfigChange change) =>
         change.Document.Split('/')[0] is "NetworkDefaultActionConfig" or "NetworkRuleConfig";
 
-    /// <param name="change">Of a config that has no firewall in the end.</param>
+    /// <param name="change">A change to a config that has no firewall in the end.</param>
     public static bool IsEndedBy(ConfigChange change) => change.Document.Split('/')[0] == "NetworkDefaultActionConfig";
 
     /// <summary>Whether all of a network may connect to all of the ports.</summary>

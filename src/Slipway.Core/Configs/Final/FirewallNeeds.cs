@@ -6,10 +6,10 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Configs.Final;
 
 /// <summary>A port of a node, and who has to reach it.</summary>
-/// <param name="Service">What answers there.</param>
+/// <param name="Service">The service on that port.</param>
 internal sealed record FirewallNeed(PortRange Ports, string Protocol, string Service, IReadOnlyList<FirewallSource> Sources);
 
-/// <param name="Name">Who it is, in the plural.</param>
+/// <param name="Name">Display name, in the plural.</param>
 /// <param name="Peers">
 /// The addresses of each of them, one of which is enough; empty where anybody may come, and the operator decides who.
 /// </param>

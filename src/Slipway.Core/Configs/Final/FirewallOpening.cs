@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Validation.Kinds;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>A NetworkRuleConfig: who may reach which ports.</summary>
+/// <summary>A NetworkRuleConfig: allowed sources for a set of ports.</summary>
 internal sealed record FirewallOpening(
     ConfigValue Document,
     string Protocol,

@@ -86,7 +86,7 @@ internal sealed class FirewallRule : IFinalConfigRule
             {
                 var about = rules.Where(rule => rule.Concerns(need.Protocol, port)).ToList();
                 return source.Peers.Count == 0
-                    // Who may come is the operator's choice; who may answer is not.
+                    // The operator chooses the allowed clients, but replies must be allowed from anywhere.
                     ? Admits(rule => dropsReplies && need.Protocol == FirewallNeeds.Udp ? rule.Admits(Everybody) : rule.Subnets.Count > 0)
                     : source.Peers.All(peer => peer.Any(range => self.Contains(range) || Admits(rule => rule.Admits(range))));
 

@@ -8,7 +8,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Configs.Final;
 
 /// <summary>
-/// What kubelet ends up with, all patches applied: a static CPU manager reserves something, and no patch gives pods a CPU that
+/// Checks the final kubelet config, all patches applied: a static CPU manager reserves something, and no patch gives pods a CPU that
 /// the node's profile keeps for the kernel or the NIC.
 /// </summary>
 internal sealed class KubeletCpuRule : IFinalConfigRule

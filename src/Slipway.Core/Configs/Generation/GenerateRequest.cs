@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Configs.Generation;
 
-/// <summary>What a base config is generated from; the same for all nodes of one role.</summary>
+/// <summary>Inputs for generating a base config; the same for all nodes of one role.</summary>
 public sealed record GenerateRequest
 {
     /// <summary>The Talos version of the node, which decides the dialect: 1.10 to 1.14.</summary>

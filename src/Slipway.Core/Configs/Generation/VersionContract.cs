@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Core.Configs.Generation;
 
 /// <summary>
-/// What changed between the configs that Talos generates for its versions (Talos pkg/machinery/config/contract.go and the
+/// Differences between the configs that Talos generates for its versions (Talos pkg/machinery/config/contract.go and the
 /// stability samples beside types/v1alpha1). One row a release line.
 /// </summary>
 internal sealed record VersionContract

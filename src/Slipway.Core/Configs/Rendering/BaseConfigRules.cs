@@ -6,7 +6,7 @@ using Slipway.MachineConfig.Documents;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>What a user's base config must be: of the right role, and of this cluster and no other.</summary>
+/// <summary>Requirements for a user's base config: of the right role, and of this cluster and no other.</summary>
 internal static class BaseConfigRules
 {
     public static IEnumerable<Diagnostic> Check(string file, BaseConfig config, RenderRequest request)

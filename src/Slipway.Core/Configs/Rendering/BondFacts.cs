@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>What talos-patches can put in of a node's bond.</summary>
+/// <summary>Bond variables for talos-patches.</summary>
 internal static class BondFacts
 {
     public static IEnumerable<(string Name, YamlNode Value)> Values(string name, BondSpec bond)

@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>What is the same on all nodes: endpoint, names, address ranges, Kubernetes version.</summary>
+/// <summary>Settings shared by all nodes: endpoint, names, address ranges, Kubernetes version.</summary>
 internal static class ClusterPatch
 {
     private const string Legacy = ConfigDocument.LegacyKind;

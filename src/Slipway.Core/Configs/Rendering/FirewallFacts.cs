@@ -6,7 +6,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>Who is who for Talos' own firewall.</summary>
+/// <summary>Address groups for Talos' own firewall.</summary>
 internal static class FirewallFacts
 {
     /// <summary>Agave's own --dynamic-port-range (net-utils, VALIDATOR_PORT_RANGE), which holds Firedancer's ports as well.</summary>

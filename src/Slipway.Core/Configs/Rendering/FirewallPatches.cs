@@ -35,7 +35,7 @@ internal sealed class FirewallPatches
         return patch;
     }
 
-    /// <param name="document">Of a config with all its patches: nobody changes it any more.</param>
+    /// <param name="document">A document of a config with all its patches: nobody changes it any more.</param>
     /// <param name="rule">The same as a value of that config, which findings are about.</param>
     public FirewallOpening Read(ConfigDocument document, ConfigValue rule) =>
         _openings.GetValue(document.Root, _ => FirewallOpening.Read(rule)) with

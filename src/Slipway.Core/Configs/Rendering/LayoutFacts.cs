@@ -4,7 +4,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>What talos-patches can ask and put in of a node's profile: CPUs, NIC, /sys, the XDP agent.</summary>
+/// <summary>Conditions and variables for talos-patches from a node's profile: CPUs, NIC, /sys, the XDP agent.</summary>
 internal static class LayoutFacts
 {
     public static IEnumerable<(string Condition, string Value)> Conditions(RenderRequest request)

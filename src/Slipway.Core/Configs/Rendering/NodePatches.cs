@@ -7,7 +7,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>What cluster.yaml says of one node, as patches in the style of its base config.</summary>
+/// <summary>One node's settings from cluster.yaml, as patches in the style of its base config.</summary>
 internal static class NodePatches
 {
     internal static readonly ReleaseVersion Documents = new(1, 14, 0);

@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>What talos-patches can ask about a node (<c>when</c>) and put in (<c>${…}</c>).</summary>
+/// <summary>A node's conditions (<c>when</c>) and variables (<c>${…}</c>) for talos-patches.</summary>
 internal static class PatchVariables
 {
     public const string EachNic = "nic";
@@ -84,7 +84,7 @@ internal static class PatchVariables
         return values;
     }
 
-    /// <summary>What a variant with <c>each</c> is applied for, with the values that belong to each.</summary>
+    /// <summary>The items that a variant with <c>each</c> iterates over, with the values that belong to each.</summary>
     public static IEnumerable<IEnumerable<(string Name, YamlNode Value)>> Each(string list, RenderRequest request) =>
         request.Node.Interface switch
         {

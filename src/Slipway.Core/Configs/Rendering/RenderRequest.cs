@@ -31,7 +31,7 @@ public sealed record RenderRequest
     /// <summary><see cref="BaseConfig"/>, when it was read already for another node.</summary>
     public ReadConfig? ReadBase { get; init; }
 
-    /// <summary>What the requests for other nodes of the same spec made already; null when there are none.</summary>
+    /// <summary>Patches already built for other nodes of the same spec; null when there are none.</summary>
     internal FirewallPatches? Firewall { get; init; }
 
     /// <summary>The user's patches: for every node, then by role, then the node's own. They come last and so they win.</summary>

@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
 
-/// <summary>What Slipway wants of every node: the files of talos-patches, which travel inside this assembly.</summary>
+/// <summary>Slipway's settings for every node: the files of talos-patches, embedded in this assembly.</summary>
 internal static class TalosPatches
 {
     private static readonly Lazy<IReadOnlyList<TalosPatchFile>> Loaded = new(TalosPatchReader.ReadAll);

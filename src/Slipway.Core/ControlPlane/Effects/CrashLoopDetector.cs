@@ -15,7 +15,7 @@ internal sealed class CrashLoopDetector(TimeProvider time)
     /// <summary>
     /// Why the pods, which all run, are not believed yet; null when they have run long enough, by the node's clock or since we look.
     /// </summary>
-    /// <param name="now">What the node's clock shows at least; null when it does not tell.</param>
+    /// <param name="now">Lower bound of the node's clock; null when it does not tell.</param>
     public string? Problem(IReadOnlyList<ControlPlanePod> pods, DateTimeOffset? now)
     {
         var young = pods.Where(pod => now is null || now - pod.Started < Needed).ToList();

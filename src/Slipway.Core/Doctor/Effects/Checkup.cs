@@ -26,7 +26,7 @@ public static class Checkup
         };
     }
 
-    /// <summary>Of nodes that a run has just observed.</summary>
+    /// <summary>Checks nodes that a run has just observed.</summary>
     internal static Task<NodeCheckup[]> RunAsync(
         ITalosFleet fleet,
         DesiredState desired,

@@ -9,8 +9,8 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>
-/// The doctor's list as a condition of a run. What settles by itself, as a service that has just started, gets a moment to do
-/// so; what fails then has failed. Warnings are told once it is met, nodes with the same one together.
+/// The doctor's list as a condition of a run. A state that settles by itself, such as a service that has just started, gets a moment to do
+/// so; after that a failure is final. Warnings are told once it is met, nodes with the same one together.
 /// </summary>
 internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, RunState state, RunLog log, RunClock clock)
 {
@@ -18,7 +18,7 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, RunS
 
     private const int NamedFailures = 5;
 
-    /// <summary>What a run ends with.</summary>
+    /// <summary>Creates the final verification of a run.</summary>
     public Verification CreateForAll() =>
         Create(
             CheckStages.AfterRun,

@@ -54,7 +54,7 @@ public sealed class NodeExaminer(ITalosFleet fleet)
         }
     }
 
-    /// <summary>Folders come first: some checks name their files by what is in them. What no check asks for is not fetched.</summary>
+    /// <summary>Folders come first: some checks name their files by what is in them. Files that no check needs are not fetched.</summary>
     private static async Task<NodeSubject> CompleteAsync(ITalosNode port, NodeSubject subject, CancellationToken cancellationToken)
     {
         var checks = NodeChecks.At(subject.Stage).ToList();

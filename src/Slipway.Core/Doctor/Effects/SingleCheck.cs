@@ -9,7 +9,7 @@ namespace Slipway.Core.Doctor.Effects;
 /// <param name="checkups">False for somebody who examines the nodes by himself.</param>
 internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool checkups)
 {
-    /// <summary>What does not hold now. A phase with pending changes is left out: those are the answer there.</summary>
+    /// <summary>Finds the conditions that are unmet now. A phase with pending changes is left out: those are the answer there.</summary>
     public async Task<IReadOnlyList<UnmetVerification>> FindUnmetAsync(Plan pending, CancellationToken cancellationToken)
     {
         var unmet = new List<UnmetVerification>();

@@ -7,7 +7,7 @@ namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>
 /// Looks at everything once more, as a stranger would: the plan from here must be empty and every node ready by its own word;
-/// then the doctor's list must find nothing that fails. What 'slipway verify' would find without probe pods is told as warnings.
+/// then the doctor's list must find nothing that fails. Findings of 'slipway verify' that need no probe pods become warnings.
 /// </summary>
 internal sealed class VerifyPhase(
     ConvergedCheck converged,

@@ -78,7 +78,7 @@ internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunS
     }
 
     /// <summary>Asks once more for the eviction of every pod that is left.</summary>
-    /// <returns>What is left (null when Kubernetes did not answer) and what holds it up.</returns>
+    /// <returns>The remaining pods (null when Kubernetes did not answer) and the reason why they remain.</returns>
     private async Task<(IReadOnlyList<NodePod>? Left, string Reason)> RoundAsync(
         NodeSpec node,
         string name,

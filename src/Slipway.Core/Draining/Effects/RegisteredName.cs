@@ -6,8 +6,8 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Draining.Effects;
 
 /// <summary>
-/// What Kubernetes calls a node that is to be drained. A node that Kubernetes does not know is not drained and so not taken down, since
-/// what runs on it cannot be found.
+/// Finds the Kubernetes name of a node that is to be drained. A node that Kubernetes does not know is not drained and so not taken down,
+/// since what runs on it cannot be found.
 /// </summary>
 internal sealed class RegisteredName(DrainingApi api, RunState state, RunClock clock)
 {

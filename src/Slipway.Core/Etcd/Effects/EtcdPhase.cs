@@ -30,7 +30,7 @@ internal sealed class EtcdPhase(NodeFacts nodes, RunState state, RunOptions opti
         if (missing.Count == 0)
         {
             // Members that the spec does not have any more are told at the end of the run. It ends here only when they carry the quorum:
-            // whoever switches off what is not in his spec would then take etcd away.
+            // an operator who switches them off would then take etcd away.
             return expected > voting.Count / 2
                 ? Verdict.Met
                 : Verdict.Failed(

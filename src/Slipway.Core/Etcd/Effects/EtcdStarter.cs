@@ -50,7 +50,7 @@ internal sealed class EtcdStarter(ITalosFleet fleet, BootstrapFile file, RunStat
         StartAsync(node, () => fleet.Node(node).BootstrapEtcdAsync(CancellationToken.None), cancellationToken);
 
     /// <summary>The same with the data of a snapshot.</summary>
-    /// <param name="path">Of its file.</param>
+    /// <param name="path">Path of its file.</param>
     public Task RecoverAsync(NodeSpec node, string path, CancellationToken cancellationToken) =>
         StartAsync(
             node,

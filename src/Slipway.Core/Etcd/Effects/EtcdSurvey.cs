@@ -32,7 +32,7 @@ public static class EtcdSurvey
             }
             catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
             {
-                // Whoever shows the problem names the node.
+                // The caller adds the node's name when it prints the problem.
                 var names = error.Message.StartsWith($"{node.Name} (", StringComparison.Ordinal);
                 return (new EtcdNode(node.Name, null, names ? error.Message.Split("): ", 2)[^1] : error.Message), null);
             }

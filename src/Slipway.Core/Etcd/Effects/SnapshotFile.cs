@@ -129,7 +129,7 @@ public static class SnapshotFile
         };
 }
 
-/// <param name="Sha256">Of the data, hexadecimal.</param>
+/// <param name="Sha256">Checksum of the data, hexadecimal.</param>
 /// <param name="Age">When it was taken, as far as the file tells.</param>
 /// <param name="Authorities">Kubernetes CAs of its cluster; empty when it names none.</param>
 public sealed record EtcdSnapshot(string Path, long Bytes, string Sha256, string Age, IReadOnlyCollection<string> Authorities)

@@ -4,8 +4,9 @@ using System.Text.RegularExpressions;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// What a snapshot tells of its cluster. Kubernetes writes its CA into every namespace, as the ConfigMap kube-root-ca.crt, and each kubelet
-/// renews its Lease every 10 seconds. Both are found by their keys in the pages: bbolt keeps a value in one piece behind its key.
+/// Identifies the cluster that a snapshot belongs to. Kubernetes writes its CA into every namespace, as the ConfigMap kube-root-ca.crt, and
+/// each kubelet renews its Lease every 10 seconds. Both are found by their keys in the pages: bbolt keeps a value in one piece behind its
+/// key.
 /// </summary>
 internal sealed partial class SnapshotMarks
 {

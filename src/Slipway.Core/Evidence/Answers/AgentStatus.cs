@@ -1,6 +1,6 @@
 namespace Slipway.Core.Evidence.Answers;
 
-/// <summary>What an agent says of itself: <c>cilium-dbg status -o json</c>.</summary>
+/// <summary>An agent's own status: <c>cilium-dbg status -o json</c>.</summary>
 public sealed record AgentStatus
 {
     /// <summary>Name of a component.</summary>

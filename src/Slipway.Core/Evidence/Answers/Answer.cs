@@ -1,6 +1,6 @@
 namespace Slipway.Core.Evidence.Answers;
 
-/// <summary>What came of a question.</summary>
+/// <summary>The result of a query.</summary>
 /// <param name="Command">As somebody would type it.</param>
 /// <param name="Value">Null when there was no answer, or none that could be read.</param>
 /// <param name="Problem">Why not.</param>

@@ -24,10 +24,10 @@ public sealed record EndpointPolicy
     /// </summary>
     public string? Enabled { get; init; }
 
-    /// <summary>Of the policies in force.</summary>
+    /// <summary>Revision of the policies in force.</summary>
     public long? Revision { get; init; }
 
-    /// <summary>Of the policies that were asked for.</summary>
+    /// <summary>Revision of the policies that were asked for.</summary>
     public long? WantedRevision { get; init; }
 
     /// <summary>Policies that the rules in force come from; empty where the agent does not tell.</summary>

@@ -2,7 +2,7 @@ namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>Whether an agent reaches another node and the health endpoint on it: <c>cilium-health status -o json</c>.</summary>
 /// <param name="Node">Without the cluster's name before it.</param>
-/// <param name="Problem">Of the first path that fails; null when all work.</param>
+/// <param name="Problem">The error of the first path that fails; null when all work.</param>
 public sealed record HealthProbe(string Node, string? Problem)
 {
     /// <summary>Null for what is no answer of cilium-health.</summary>

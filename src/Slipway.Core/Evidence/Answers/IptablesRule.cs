@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>A rule of <c>iptables-save</c>.</summary>
-/// <param name="Target">What a packet that matches is given to; null when the rule only counts.</param>
-/// <param name="Comment">Who made it, and why, as far as the maker says.</param>
+/// <param name="Target">Jump target for matching packets; null when the rule only counts.</param>
+/// <param name="Comment">The rule's owner and purpose, if its creator recorded them.</param>
 public sealed partial record IptablesRule(string Table, string Chain, string? Target, string? Comment)
 {
     /// <summary>Whether some tables were left out, because an older kernel interface holds them.</summary>

@@ -9,7 +9,7 @@ namespace Slipway.Core.Evidence.Answers;
 /// </summary>
 internal readonly struct JsonAnswer
 {
-    /// <summary>Enough for a sentence; whoever writes more means harm.</summary>
+    /// <summary>Enough for a sentence; longer text is malicious.</summary>
     private const int LongestText = 400;
 
     private readonly JsonElement _element;

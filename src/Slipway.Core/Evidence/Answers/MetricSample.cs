@@ -6,7 +6,7 @@ namespace Slipway.Core.Evidence.Answers;
 /// <summary>A line of Prometheus' text format.</summary>
 public sealed record MetricSample(string Name, IReadOnlyDictionary<string, string> Labels, double Value)
 {
-    /// <summary>Of those that are asked for; an agent has some thousand others.</summary>
+    /// <summary>Limit on samples of those that are asked for; an agent has some thousand others.</summary>
     private const int Most = 10_000;
 
     public string? Label(string name) => Labels.GetValueOrDefault(name);

@@ -9,7 +9,7 @@ internal static class AgentHealthJudge
 {
     private const int MostNamed = 3;
 
-    /// <param name="values">Of Cilium's chart.</param>
+    /// <param name="values">Values of Cilium's chart.</param>
     /// <returns>Empty when the agent is well.</returns>
     public static IReadOnlyList<string> FindProblems(AgentStatus status, JsonObject values)
     {

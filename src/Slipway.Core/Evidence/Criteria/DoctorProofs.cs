@@ -2,7 +2,7 @@ using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>What the doctor has found on the nodes already.</summary>
+/// <summary>Proofs taken from the doctor's existing node results.</summary>
 internal static class DoctorProofs
 {
     private const string Command = "slipway doctor";

@@ -30,7 +30,7 @@ internal static class FilterCriteria
             ? Proof.PerNode(
                 answers.Nodes.Where(node => guarded.ContainsKey(node.Node)),
                 node => node.Filter,
-                // What an agent wrote before it ended proves nothing.
+                // The status file of a stopped agent proves nothing.
                 (node, words) =>
                     words.Count < 2 || words[^1].WrittenAt <= words[0].WrittenAt
                         ? Finding.Unknown("the filter's agent wrote no new status meanwhile: it may have ended", Status)

@@ -5,7 +5,7 @@ namespace Slipway.Core.Evidence.Criteria;
 
 /// <summary>
 /// "No iptables rules" cannot be had: Cilium marks its DNS proxy's packets with some, and kubelet keeps one against spoofed loopback
-/// addresses. What must be gone are the Services of kube-proxy, and NAT.
+/// addresses. Only kube-proxy's Services and NAT must be gone.
 /// </summary>
 internal static class IptablesJudge
 {

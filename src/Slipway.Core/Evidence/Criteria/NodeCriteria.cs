@@ -2,7 +2,7 @@ using Slipway.Core.Planning;
 
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>What the nodes bring along.</summary>
+/// <summary>Criteria for the nodes' prerequisites.</summary>
 internal static class NodeCriteria
 {
     public static IReadOnlyList<Criterion> All { get; } =

@@ -5,7 +5,7 @@ using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Evidence.Criteria;
 
-/// <summary>What makes the network fast is on, and how fast it was when somebody measured it.</summary>
+/// <summary>Criteria for network performance: tuning is enabled, and the measured speed.</summary>
 internal static class PerformanceCriteria
 {
     private const string Fix = "run 'slipway up'; agents use new values after a restart";

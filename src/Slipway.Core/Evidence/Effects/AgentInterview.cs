@@ -6,7 +6,7 @@ using Slipway.Core.Ports;
 
 namespace Slipway.Core.Evidence.Effects;
 
-/// <summary>Asks the Cilium agent of one node. What it does not answer is an answer with a problem, never an exception.</summary>
+/// <summary>Asks the Cilium agent of one node. A failed query gives an answer with a problem, never an exception.</summary>
 /// <param name="agent">Null when the node has none; <paramref name="problem"/> says why.</param>
 internal sealed class AgentInterview(IPods pods, ClusterPod? agent, string? problem)
 {

@@ -19,7 +19,7 @@ public static class EvidenceGatherer
     private const int UiPort = 8081;
 
     /// <param name="program">Reads the program for short-lived pods that try the network; null places none.</param>
-    /// <param name="suite">Of Cilium's own tests, if somebody ran them.</param>
+    /// <param name="suite">Result of Cilium's own tests, if somebody ran them.</param>
     public static async Task<EvidenceReport> GatherAsync(
         RunContext run,
         Func<CancellationToken, Task<byte[]>>? program,
@@ -71,7 +71,7 @@ public static class EvidenceGatherer
         };
     }
 
-    /// <summary>What Cilium's agents, Hubble and Kubernetes answer at once.</summary>
+    /// <summary>Runs the queries that Cilium's agents, Hubble and Kubernetes answer immediately.</summary>
     internal static async Task<ClusterAnswers> AskAsync(
         ICluster kubernetes,
         RunState state,

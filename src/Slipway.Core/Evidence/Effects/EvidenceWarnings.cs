@@ -24,7 +24,8 @@ internal sealed class EvidenceWarnings(ICluster kubernetes, RunState state, Effe
             {
                 var failed = await FindFailedAsync(cancellationToken);
                 firstFailure ??= clock.Time.GetTimestamp();
-                // What this run has just started may need a moment; in a cluster that it did not touch nothing gets better by waiting.
+                // Components that this run just started may need a moment; in a cluster that it did not touch nothing gets better by
+                // waiting.
                 if (failed.Count > 0 && !effects.Done.IsEmpty && clock.Time.GetElapsedTime(firstFailure.Value) < clock.Options.CheckupTime)
                 {
                     return Verdict.Waiting(string.Join("; ", failed));

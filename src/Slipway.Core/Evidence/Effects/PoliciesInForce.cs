@@ -8,7 +8,7 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Evidence.Effects;
 
 /// <summary>
-/// That policies hold on the nodes that they are about, as a condition of a run. Ready agents and valid policies do not show it:
+/// Run condition: policies are enforced on the nodes that they select. Ready agents and valid policies do not show it:
 /// a node is open to all for some seconds longer.
 /// </summary>
 internal sealed class PoliciesInForce(ICluster kubernetes, RunState state)

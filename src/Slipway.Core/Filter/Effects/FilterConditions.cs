@@ -11,8 +11,8 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Filter.Effects;
 
 /// <summary>
-/// That the filter is where it is wanted: its extension in the image that the node booted, its service up, and by the agent's own
-/// word before the NICs and in the wanted mode.
+/// Verifies that the filter runs where it should: its extension in the image that the node booted, its service up, and by the agent's own
+/// report attached to the NICs and in the wanted mode.
 /// </summary>
 internal sealed class FilterConditions(ITalosFleet fleet, RunState state, RunClock clock)
 {

@@ -14,7 +14,7 @@ namespace Slipway.Core.Flows.Effects;
 /// <param name="back">How far the first call looks back, by the nodes' clocks.</param>
 public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan back)
 {
-    /// <summary>Of one node; 2 KB each.</summary>
+    /// <summary>Limit on flows from one node; 2 KB each.</summary>
     private const int MostFlows = 2000;
 
     private readonly Dictionary<string, DateTimeOffset> _newest = new(StringComparer.Ordinal);
@@ -82,5 +82,5 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
 }
 
 /// <param name="Silent">Nodes that gave no answer.</param>
-/// <param name="Notes">What is missing, and why.</param>
+/// <param name="Notes">Missing data, with reasons.</param>
 public sealed record GatheredFlows(IReadOnlyList<Flow> Flows, int Silent, IReadOnlyList<string> Notes);

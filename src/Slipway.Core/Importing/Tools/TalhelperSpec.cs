@@ -143,7 +143,7 @@ internal static class TalhelperSpec
         draft.Notes.AddRange(node.Left.Select(key => $"{key} has no place in a spec"));
         return stanza;
 
-        // What a node says itself goes before its group's word (talhelper: nodeconfigs.go).
+        // A node's own value overrides its group's (talhelper: nodeconfigs.go).
         YamlNode? Either(string key) => (node.TakeOver(key), group.TakeOver(key)) is var (mine, theirs) ? mine ?? theirs : null;
     }
 

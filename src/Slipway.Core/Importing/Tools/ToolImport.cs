@@ -55,7 +55,7 @@ public interface IToolFolder
     string? Read(string path);
 }
 
-/// <summary>What comes beside the spec itself.</summary>
+/// <summary>Collects the output that accompanies the spec.</summary>
 internal sealed class ToolDraft(IToolFolder folder)
 {
     /// <summary>A serial number that no disk has: a plan then says what is missing.</summary>
@@ -65,7 +65,7 @@ internal sealed class ToolDraft(IToolFolder folder)
 
     public IToolFolder Folder { get; } = folder;
 
-    /// <summary>Of talhelper; topf has none.</summary>
+    /// <summary>Variables of talhelper; topf has none.</summary>
     public TalhelperVariables Variables => field ??= new TalhelperVariables(Folder, Notes);
 
     public Dictionary<string, Sensitive> Files { get; } = [];
@@ -83,8 +83,8 @@ internal sealed class ToolDraft(IToolFolder folder)
     public string Keep(string name, IEnumerable<YamlMappingNode> documents) =>
         Keep(name, string.Join("---\n", documents.Select(ConfigWriter.Write)));
 
-    /// <summary>What a spec must have and the tool's file does not say is left out, with a note.</summary>
-    /// <param name="key">Of the spec.</param>
+    /// <summary>A required key that the tool's file lacks is omitted, with a note.</summary>
+    /// <param name="key">A key of the spec.</param>
     public YamlNode? Required(string key, string? value)
     {
         if (value is not null)

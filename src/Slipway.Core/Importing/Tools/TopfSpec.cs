@@ -102,7 +102,7 @@ internal static class TopfSpec
 
     private static bool IsTemplate(string file) => file.EndsWith(".tpl", StringComparison.Ordinal);
 
-    /// <summary>What patches say of the install, the last first: it wins.</summary>
+    /// <summary>Install sections of the patches, the last first: it wins.</summary>
     private static List<YamlMappingNode> Installs(IReadOnlyList<string> patches, ToolDraft draft) =>
         [
             .. patches

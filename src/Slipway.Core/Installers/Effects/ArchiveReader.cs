@@ -11,7 +11,7 @@ namespace Slipway.Core.Installers.Effects;
 /// Reads an installer's archive once, from its beginning to its end; tells how far it is, and afterwards whether it was the one that the
 /// plan had seen.
 /// </summary>
-/// <param name="planned">What was seen of it.</param>
+/// <param name="planned">The archive as observed for the plan.</param>
 /// <param name="progress">Is told about every tenth part.</param>
 internal sealed class ArchiveReader(string path, ArchiveObservation planned, Action<string> progress) : ForwardStream
 {

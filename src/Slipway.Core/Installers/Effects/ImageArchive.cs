@@ -8,10 +8,10 @@ namespace Slipway.Core.Installers.Effects;
 /// <summary>An image in one tar, as the imager writes it and containers' tools load it.</summary>
 public static class ImageArchive
 {
-    /// <summary>Of an archive by docker's rules.</summary>
+    /// <summary>Manifest file of an archive by docker's rules.</summary>
     private const string Manifest = "manifest.json";
 
-    /// <summary>Of an OCI layout.</summary>
+    /// <summary>Index file of an OCI layout.</summary>
     private const string Index = "index.json";
 
     private const int LargestManifest = 1 << 20;

@@ -33,7 +33,7 @@ internal static class InstallerArchives
             }
             : archive.Seen;
 
-    /// <summary>What stands behind the numbers is the maker's own.</summary>
+    /// <summary>Ignores the version suffix, which the image's builder chooses.</summary>
     private static bool IsSame(ReleaseVersion one, ReleaseVersion other) =>
         (one.Major, one.Minor, one.Patch) == (other.Major, other.Minor, other.Patch);
 

@@ -24,7 +24,7 @@ internal sealed class KubeletReturn(KubernetesFacts facts, RunState state, RunLo
         return state.Cluster.NodeFor(node);
     }
 
-    /// <param name="image">That the kubelet runs from now.</param>
+    /// <param name="image">The kubelet's new image.</param>
     public Task WaitAsync(NodeSpec node, KubernetesNode? before, string image, CancellationToken cancellationToken) =>
         before is null
             ? Task.CompletedTask

@@ -9,7 +9,7 @@ namespace Slipway.Core.Leaving.Effects;
 /// </summary>
 public sealed class ResetFile(StateFolder folder)
 {
-    /// <summary>What was begun longer ago is a new matter.</summary>
+    /// <summary>A reset that began longer ago is not resumed.</summary>
     private static readonly TimeSpan Remembered = TimeSpan.FromDays(1);
 
     /// <summary>Empty as well when the file cannot be read: then an operator has to confirm fingerprints.</summary>

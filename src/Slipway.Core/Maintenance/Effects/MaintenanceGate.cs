@@ -6,7 +6,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Maintenance.Effects;
 
-/// <summary>Lets nothing disruptive begin outside the spec's maintenance windows. What has begun is finished.</summary>
+/// <summary>Lets nothing disruptive begin outside the spec's maintenance windows. Work in progress is finished.</summary>
 internal sealed class MaintenanceGate(IReadOnlyList<MaintenanceWindow> windows, RunClock clock)
 {
     /// <exception cref="SlipwayException">Unsafe: the windows are closed.</exception>

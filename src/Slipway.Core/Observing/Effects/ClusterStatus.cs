@@ -7,7 +7,7 @@ using Slipway.Core.Running;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>What is true of a cluster now, and what is missing to what its spec wants.</summary>
+/// <summary>A cluster's current state and its differences from the spec.</summary>
 public sealed record ClusterStatus
 {
     public required string Cluster { get; init; }
@@ -58,7 +58,7 @@ public sealed record ClusterStatus
             Pending = seen.Pending with
             {
                 Problems = problems,
-                // What a problem tells already is told once.
+                // Skip warnings that repeat a problem.
                 Warnings =
                 [
                     .. seen.Pending.Warnings.Where(warning =>

@@ -25,7 +25,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunCl
     }
 
     /// <summary>As <see cref="ObserveAsync"/>, for phases that cannot do without an answer.</summary>
-    /// <param name="gather">What the phase asks next. When the API goes away under it, it is waited for and asked again.</param>
+    /// <param name="gather">The phase's next query. When the API goes away under it, it is waited for and asked again.</param>
     public Task AwaitAsync(Func<CancellationToken, Task> gather, CancellationToken cancellationToken) =>
         clock.RetryUntilAsync(
             clock.Options.ControlPlaneTimeout,
@@ -89,7 +89,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunCl
             );
         }
 
-        // What a killed 'verify' left in other namespaces goes with its own.
+        // Leftovers of a killed 'verify' in other namespaces are removed together with its own namespace.
         foreach (var (id, live) in await kubernetes.OwnedAsync("v1", "Namespace", cancellationToken))
         {
             if (ProbeManifests.IsLeftOver(live, clock.Time.GetUtcNow()))

@@ -9,7 +9,7 @@ using Slipway.Core.Upgrades.Effects;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>What lies on this machine. Changes nothing.</summary>
+/// <summary>Gathers facts from this machine's files. Changes nothing.</summary>
 internal sealed class LocalFacts(StateFolder folder, RunState state, TimeProvider time)
 {
     public void Observe()

@@ -7,7 +7,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>What nodes tell over the Talos API. Changes nothing.</summary>
+/// <summary>Gathers node facts over the Talos API. Changes nothing.</summary>
 internal sealed class NodeFacts(ITalosFleet fleet, RunState state, RunClock clock)
 {
     public async Task ObserveAsync(IEnumerable<NodeSpec> nodes, ObservationDepth depth, CancellationToken cancellationToken)

@@ -10,7 +10,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>All that an operator wants to know of a node at a glance. What the node did not tell is null.</summary>
+/// <summary>All that an operator wants to know of a node at a glance. Unreported fields are null.</summary>
 public sealed record NodeOverview
 {
     public required string Name { get; init; }
@@ -38,7 +38,7 @@ public sealed record NodeOverview
     /// <summary><c>leader</c>, <c>follower</c>, <c>learner</c>; null for workers.</summary>
     public string? Etcd { get; init; }
 
-    /// <summary>Of the spec.</summary>
+    /// <summary>The profile named in the spec.</summary>
     public string? Profile { get; init; }
 
     public int? Cpus { get; init; }

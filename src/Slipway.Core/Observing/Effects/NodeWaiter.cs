@@ -13,7 +13,7 @@ namespace Slipway.Core.Observing.Effects;
 /// </summary>
 internal sealed class NodeWaiter(ITalosFleet fleet, RunState state, RunLog log, RunClock clock)
 {
-    /// <param name="expected">What is waited for, as it reads in an error.</param>
+    /// <param name="expected">The awaited condition, as it reads in an error.</param>
     /// <exception cref="SlipwayException">TimedOut; or what the node's refusal says, when it goes on refusing us.</exception>
     public async Task<NodeObservation> WaitAsync(
         NodeSpec node,

@@ -7,7 +7,7 @@ namespace Slipway.Core.Observing.Effects;
 internal sealed class RegisteredNodes(ICluster kubernetes, RunState state)
 {
     /// <summary>
-    /// What the node controller says of a node that has sent no sign of life for 40 s (Kubernetes: pkg/controller/nodelifecycle).
+    /// The node controller's message for a node without a heartbeat for 40 s (Kubernetes: pkg/controller/nodelifecycle).
     /// </summary>
     private const string KubeletIsSilent = "stopped posting node status";
 

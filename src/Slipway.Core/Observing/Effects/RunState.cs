@@ -4,12 +4,12 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>What a run wants, and what it has seen so far.</summary>
+/// <summary>A run's desired state and its observations so far.</summary>
 public sealed class RunState
 {
     public RunState(DesiredState desired)
     {
-        // What an earlier look left out is not this run's.
+        // Exclusions from an earlier observation do not apply to this run.
         Desired = desired with { LeftOut = [] };
         if (desired.Scope is not null)
         {

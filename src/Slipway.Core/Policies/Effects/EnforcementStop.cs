@@ -20,7 +20,7 @@ public sealed class EnforcementStop
 
     internal EnforcementStop(ICluster kubernetes, EffectRecorder effects) => (_kubernetes, _effects) = (kubernetes, effects);
 
-    /// <summary>What an operator approves who wants nothing else.</summary>
+    /// <summary>The plan to approve when this is the only change.</summary>
     public static Plan Plan { get; } =
         new(
             [
@@ -97,7 +97,7 @@ public sealed class EnforcementStop
             }
         });
 
-    /// <summary>What keeps one closed must not keep the others closed.</summary>
+    /// <summary>A failure to open one must not keep the others closed.</summary>
     private static async Task<string?> FindProblemAsync(Func<Task> open)
     {
         try
@@ -113,5 +113,5 @@ public sealed class EnforcementStop
 }
 
 /// <param name="Nodes">Where policies only count now.</param>
-/// <param name="Problems">What is not open yet, and why.</param>
+/// <param name="Problems">The parts that are not open yet, and why.</param>
 public sealed record StoppedEnforcement(IReadOnlyList<string> Nodes, IReadOnlyList<string> Problems);

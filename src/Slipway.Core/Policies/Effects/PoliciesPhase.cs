@@ -64,7 +64,7 @@ internal sealed class PoliciesPhase(
         }
     }
 
-    /// <summary>Also when no policy differs yet: whoever undoes the change of mode needs the policies that belong to it.</summary>
+    /// <summary>Also when no policy differs yet: reverting the mode needs the policies that belong to it.</summary>
     private async Task KeepAsync(CancellationToken cancellationToken)
     {
         await ObserveAsync(cancellationToken);

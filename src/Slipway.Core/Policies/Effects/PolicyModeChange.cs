@@ -6,7 +6,7 @@ using Slipway.Core.Planning;
 namespace Slipway.Core.Policies.Effects;
 
 /// <summary>
-/// What comes before another release of Cilium. Where policies begin to drop packets by it, each node tries that first; where they end to,
+/// Prepares a Cilium release change. If it starts policy enforcement, each node tests that first; if it ends enforcement,
 /// all nodes open at once.
 /// </summary>
 internal sealed class PolicyModeChange(PoliciesPhase policies, EnforcementTrial trial, RunState state)

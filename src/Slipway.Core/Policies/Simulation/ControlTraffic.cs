@@ -32,8 +32,8 @@ public static class ControlTraffic
         ];
 
     /// <summary>
-    /// What nodes send out of the cluster. Validators in pods are left out: nobody knows whether there are any, and a policy that closes
-    /// all pods would always cut them off.
+    /// Traffic that nodes send out of the cluster. Validators in pods are left out: nobody knows whether there are any, and a policy that
+    /// closes all pods would always cut them off.
     /// </summary>
     private static IEnumerable<(TrafficPort Port, NetworkEnd From, NetworkEnd To)> Sent(ClusterSpec spec, PolicySimulation policies)
     {

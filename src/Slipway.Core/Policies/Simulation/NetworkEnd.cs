@@ -74,7 +74,7 @@ public sealed record NetworkEnd
             On = node,
         };
 
-    /// <summary>Whoever is no node and no pod of the cluster.</summary>
+    /// <summary>An endpoint that is neither a node nor a pod of the cluster.</summary>
     public static NetworkEnd Outside(IPAddress address) =>
         new()
         {

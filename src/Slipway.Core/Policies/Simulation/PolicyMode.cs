@@ -4,7 +4,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies.Simulation;
 
-/// <summary>What Cilium's values make of policies.</summary>
+/// <summary>The policy mode that results from Cilium's values.</summary>
 public sealed record PolicyMode
 {
     private readonly Dictionary<string, IPAddress> _nodes = [];

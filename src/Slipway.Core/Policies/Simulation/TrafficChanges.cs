@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Policies.Simulation;
 
-/// <summary>What changed policies open and close, for those whom the spec knows or the old policies named.</summary>
+/// <summary>Traffic that a policy change allows or blocks, for peers named in the spec or the old policies.</summary>
 internal static class TrafficChanges
 {
     /// <summary>More would hide the first ones; 'slipway policy simulate' shows all.</summary>

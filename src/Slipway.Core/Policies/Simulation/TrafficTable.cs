@@ -11,7 +11,7 @@ public sealed record TrafficPort(string Name, PortRange Ports, Transport Transpo
     internal const string Any = "all, such as",
         Other = "others, such as";
 
-    /// <summary>What a sentence says in their place.</summary>
+    /// <summary>The name as the subject of a sentence.</summary>
     internal string Subject =>
         Name switch
         {
@@ -29,7 +29,7 @@ public sealed record TrafficPort(string Name, PortRange Ports, Transport Transpo
 /// <summary>Whether one end reaches one port of another.</summary>
 public sealed record TrafficRow(string To, string From, TrafficPort Port, PolicyVerdict Verdict);
 
-/// <summary>Who reaches what in a cluster.</summary>
+/// <summary>Reachability between sources and destinations in a cluster.</summary>
 public static class TrafficTable
 {
     /// <summary>Where most validators listen, and the entry points of the Solana clusters.</summary>
@@ -42,7 +42,7 @@ public static class TrafficTable
     /// <summary>A public address that no list of reserved ranges has.</summary>
     internal static readonly NetworkEnd Internet = NetworkEnd.Outside(IPAddress.Parse("9.9.9.9")) with { Name = "the internet" };
 
-    /// <param name="from">Who connects; when empty, one of each kind that the spec knows.</param>
+    /// <param name="from">The sources; when empty, one of each kind that the spec knows.</param>
     /// <param name="to">To whom; when empty, one node of each kind, the pods that policies protect, and the internet.</param>
     /// <param name="ports">To which ports; when empty, those that matter for the end.</param>
     public static IReadOnlyList<TrafficRow> Build(

@@ -18,8 +18,8 @@ namespace Slipway.Core.Probes.Effects;
 /// await using var probes = await ProbePods.PlaceAsync(cluster, program, [new("client", "w1"), new("server", "w2") { Serve = 8001 }], ...);
 /// var report = await probes.RunAsync("client", ProbeCommand.Connect(probes.Address("server"), 8001, timeout), cancellationToken);
 /// </code>
-/// They use the Cilium agent's image, which every node has, and get the program through the API server: no registry takes part. What a
-/// killed run left ends by itself after ten minutes, and a later run removes it. Pods of other runs are left alone until then.
+/// They use the Cilium agent's image, which every node has, and get the program through the API server: no registry takes part. Anything
+/// that a killed run left ends by itself after ten minutes, and a later run removes it. Pods of other runs are left alone until then.
 /// </summary>
 public sealed class ProbePods : IAsyncDisposable
 {
@@ -76,7 +76,7 @@ public sealed class ProbePods : IAsyncDisposable
     /// <summary>The ClusterIP of the Service in front of a pod that serves.</summary>
     public IPAddress ServiceAddress(string pod) => _services[pod];
 
-    /// <summary>Runs one command. What the network refused is a result; see also <see cref="ProbeReport.Problem"/>.</summary>
+    /// <summary>Runs one command. A refusal by the network is a result; see also <see cref="ProbeReport.Problem"/>.</summary>
     /// <exception cref="SlipwayException">The command did not run, or did not report.</exception>
     public async Task<ProbeReport> RunAsync(string pod, ProbeCommand command, CancellationToken cancellationToken)
     {
@@ -96,13 +96,13 @@ public sealed class ProbePods : IAsyncDisposable
             );
     }
 
-    /// <summary>Removes the pods also when the run was cancelled. What cannot be removed now ends by itself.</summary>
+    /// <summary>Removes the pods also when the run was cancelled. A pod that cannot be removed now ends by itself.</summary>
     public async ValueTask DisposeAsync()
     {
         using var deadline = new CancellationTokenSource(s_removal * 2, _time);
         try
         {
-            // Whoever measures next is not to meet pods that are still ending.
+            // The next measurement must not meet pods that are still terminating.
             for (var began = _time.GetTimestamp(); ; await Task.Delay(s_poll, _time, deadline.Token))
             {
                 if (await RemoveAsync(_manifests.IsOwn, deadline.Token) == 0 || _time.GetElapsedTime(began) > s_removal)

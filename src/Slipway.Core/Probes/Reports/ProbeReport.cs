@@ -34,14 +34,14 @@ public sealed record AnswerReport(ProbeOutcome Outcome, double Milliseconds)
     /// <summary>The addresses that a DNS name has.</summary>
     public IReadOnlyList<string> Addresses { get; init; } = [];
 
-    /// <summary>What the path or the DNS server said, in words.</summary>
+    /// <summary>The response of the network path or DNS server, as text.</summary>
     public string? Detail { get; init; }
 
     /// <summary>The largest packet that the kernel sends on this path, headers included.</summary>
     public int? PathMtu { get; init; }
 }
 
-/// <summary>Result of rate. What was sent has arrived, is lost on the way, or was dropped because the server read too slowly.</summary>
+/// <summary>Result of rate. Each datagram has arrived, is lost on the way, or was dropped because the server read too slowly.</summary>
 /// <param name="PerSecond">Packets that reached the server's socket, a second.</param>
 /// <param name="Unread">Packets that reached the server's socket and found it full; null when the kernel does not say.</param>
 public sealed record RateReport(long Sent, long Arrived, long Lost, long? Unread, int Size, double Seconds, long PerSecond);
@@ -58,7 +58,7 @@ public sealed record ThroughputReport(long Bytes, double Seconds, double Gigabit
 public sealed record ServeReport(int Port, long Packets, long Bytes, long Echoed, long Connections, double Seconds);
 
 /// <summary>Result of bpf: the run time of all BPF programs of the node, by the kernel's own clock.</summary>
-/// <param name="Cpus">Of the node.</param>
+/// <param name="Cpus">CPUs of the node.</param>
 public sealed record BpfReport(double Seconds, int Cpus, IReadOnlyList<BpfTime> Times);
 
 /// <param name="Hook">"tc" and "xdp" see each packet. "other" counts interruptions as well, so its time is an upper limit.</param>

@@ -44,7 +44,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
         return Create(run, [node], new OtherBootEntry(former));
     }
 
-    /// <summary>What only the former Talos does not take in the node's config; null when it takes all.</summary>
+    /// <summary>Finds settings in the node's config that only the previous Talos rejects; null when it takes all.</summary>
     private static string? Problem(NodeObservation seen, ReleaseVersion former)
     {
         if (seen.Config is null || seen.Talos is null)

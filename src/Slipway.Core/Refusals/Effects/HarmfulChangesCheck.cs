@@ -8,7 +8,7 @@ namespace Slipway.Core.Refusals.Effects;
 /// <summary>Refuses what the running cluster would not survive.</summary>
 internal sealed class HarmfulChangesCheck(NodeFacts nodeFacts, KubernetesFacts facts, RunState state, RunLog log) : IPreflightCheck
 {
-    /// <summary>What etcd, Kubernetes and helm know is asked as far as they answer now; the phases that need them ask again.</summary>
+    /// <summary>Queries etcd, Kubernetes and helm if they are reachable now; the phases that need them ask again.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await nodeFacts.ObserveEtcdAsync(cancellationToken);

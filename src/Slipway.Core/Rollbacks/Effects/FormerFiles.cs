@@ -64,7 +64,7 @@ public static class FormerFiles
         effects.KeepFormer(Policies, new Sensitive(new JsonArray([.. policies]).ToJsonString()));
     }
 
-    /// <param name="runFolder">Of the run that is undone.</param>
+    /// <param name="runFolder">Folder of the run that is undone.</param>
     /// <param name="interrupted">
     /// Folder of a rollback of the same run that is continued; null for none. To undo both is to go back to before the first of them.
     /// </param>
@@ -77,7 +77,7 @@ public static class FormerFiles
         }
     }
 
-    /// <param name="runFolder">Of the run that is continued: to undo one of the two is to go back to before both.</param>
+    /// <param name="runFolder">Folder of the run that is continued: to undo one of the two is to go back to before both.</param>
     internal static void KeepContinued(EffectRecorder effects, string runFolder)
     {
         effects.Keep(Continued, Path.GetFileName(runFolder));

@@ -15,7 +15,7 @@ namespace Slipway.Core.Rollbacks.Effects;
 public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
 {
     /// <summary>Looks at the cluster; changes nothing.</summary>
-    /// <param name="runFolder">Of the run that is undone.</param>
+    /// <param name="runFolder">Folder of the run that is undone.</param>
     public static async Task<Rollback> PrepareAsync(RunContext run, string runFolder, CancellationToken cancellationToken)
     {
         var former = FormerFiles.Read(runFolder);

@@ -15,7 +15,7 @@ internal sealed class DraftLines
 
     public void Blank() => _text.Append('\n');
 
-    /// <summary>A comment, wrapped; what came from outside has been cleaned of control characters.</summary>
+    /// <summary>A comment, wrapped; external text has been cleaned of control characters.</summary>
     public void Comment(int indent, string words)
     {
         var line = new StringBuilder();

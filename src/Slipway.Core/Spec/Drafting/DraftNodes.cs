@@ -9,9 +9,9 @@ namespace Slipway.Core.Spec.Drafting;
 /// <summary>The nodes of a drafted spec.</summary>
 internal static class DraftNodes
 {
-    /// <param name="profiles">What is proposed for a node, as a comment.</param>
+    /// <param name="profiles">The profile proposed for each node, as a comment.</param>
     /// <param name="others">Nodes that the spec has already.</param>
-    /// <param name="profile">That every node gets; null for none.</param>
+    /// <param name="profile">The profile for every node; null for none.</param>
     /// <param name="explain">False in a file that explains its keys already, or that does not.</param>
     public static void Write(
         DraftLines lines,

@@ -10,7 +10,7 @@ namespace Slipway.Core.Spec.Drafting;
 public static class NodeDraft
 {
     /// <summary>The nodes as items of the list <c>nodes</c>, with the dash in column 3.</summary>
-    /// <param name="spec">That the nodes are added to.</param>
+    /// <param name="spec">The spec that the nodes are added to.</param>
     /// <param name="profile">Null for none.</param>
     public static string Write(ClusterSpec spec, IReadOnlyList<DraftNode> nodes, string? profile)
     {

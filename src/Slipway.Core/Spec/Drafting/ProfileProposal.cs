@@ -8,7 +8,7 @@ namespace Slipway.Core.Spec.Drafting;
 /// siblings in the same order, so core i has the CPUs i and i + cores.
 /// </summary>
 /// <param name="NumaNode">Null when there is one, or none is told.</param>
-/// <param name="Queues">Of the NIC; null when it does not tell how many it can have, or it is not named.</param>
+/// <param name="Queues">Queue count of the NIC; null when it does not tell how many it can have, or it is not named.</param>
 internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuSet Workload, int? NumaNode, int? Queues)
 {
     /// <summary>Below this a machine has too little to divide.</summary>

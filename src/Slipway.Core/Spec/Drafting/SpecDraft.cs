@@ -3,7 +3,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Spec.Drafting;
 
-/// <summary>What <see cref="SpecWriter"/> writes a cluster.yaml from: choices of the operator and what the nodes said.</summary>
+/// <summary>Input from which <see cref="SpecWriter"/> writes a cluster.yaml: the operator's choices and the nodes' facts.</summary>
 public sealed record SpecDraft
 {
     /// <summary>Name of the cluster.</summary>
@@ -38,6 +38,6 @@ public sealed record DraftNode
     /// <summary>Queues that each NIC can have, by its name; empty when the machine does not tell.</summary>
     public IReadOnlyDictionary<string, int> Queues { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>What it said in maintenance mode; its name is used when it can be a node name and nobody else has it.</summary>
+    /// <summary>The machine's facts from maintenance mode; its name is used when it can be a node name and nobody else has it.</summary>
     public required NodeObservation Observation { get; init; }
 }

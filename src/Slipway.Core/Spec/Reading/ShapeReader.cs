@@ -7,7 +7,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec.Reading;
 
 /// <summary>
-/// Holds YAML nodes against their shapes. Everything that does not fit is a finding; what fits comes back as
+/// Holds YAML nodes against their shapes. Everything that does not fit is a finding; valid input comes back as
 /// <see cref="SpecValue"/>. Never stops at the first error.
 /// </summary>
 internal sealed partial class ShapeReader(SpecFindings findings)

@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec.Reading;
 
 /// <summary>
-/// One value of cluster.yaml that has the right shape, with its place. What has not is left out (and told), so rules work
+/// One value of cluster.yaml that has the right shape, with its place. Invalid values are omitted (and reported), so rules work
 /// with what there is and never meet a wrong type.
 /// </summary>
 internal sealed class SpecValue(string path, ValueShape shape, YamlNode node)
@@ -27,7 +27,7 @@ internal sealed class SpecValue(string path, ValueShape shape, YamlNode node)
     /// <summary>The right ones among the items, in their order.</summary>
     public IReadOnlyList<SpecValue> Items => _items;
 
-    /// <summary>Of a mapping whose keys the user chooses: the right ones, in their order.</summary>
+    /// <summary>Entries of a mapping whose keys the user chooses: the right ones, in their order.</summary>
     public IReadOnlyDictionary<string, SpecValue> Entries => _children;
 
     /// <summary>False when an item or key under it was left out.</summary>

@@ -3,7 +3,7 @@ using Slipway.Core.Spec.Reading;
 
 namespace Slipway.Core.Spec.Shapes;
 
-/// <summary>What may stand under a key, and what the spec holds of it.</summary>
+/// <summary>A key's allowed values and their representation in the spec.</summary>
 internal abstract class KeyType<T>
 {
     public abstract ValueShape Shape { get; }

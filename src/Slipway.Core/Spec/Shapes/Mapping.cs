@@ -4,7 +4,7 @@ using Slipway.Core.Spec.Reading;
 namespace Slipway.Core.Spec.Shapes;
 
 /// <summary>
-/// The keys of one mapping and the properties of the record that they set. What a record has before any key is read are the defaults.
+/// The keys of one mapping and the properties of the record that they set. The record's initial values are the defaults.
 /// </summary>
 /// <param name="blank">For a record without a constructor that takes nothing.</param>
 internal sealed class Mapping<T>(T? blank = null) : KeyType<T>

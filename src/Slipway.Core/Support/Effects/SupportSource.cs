@@ -74,7 +74,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
         ("endpoints.json", ["cilium-dbg", "endpoint", "list", "-o", "json"]),
     ];
 
-    /// <summary>What fails is an item with its reason.</summary>
+    /// <summary>Returns each failure as an item with its reason.</summary>
     public async Task<IReadOnlyList<SupportItem>> GatherAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         var items = new List<SupportItem>();
@@ -122,7 +122,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
         return [.. items, .. read.SelectMany(ofNode => ofNode)];
     }
 
-    /// <summary>What is short and tells most of all nodes comes first, because there may be no room for the rest.</summary>
+    /// <summary>Short, informative items from all nodes come first, because there may be no room for the rest.</summary>
     private List<Wanted> Answers(IReadOnlyList<NodeSpec> nodes, IReadOnlyList<ClusterPod> agents)
     {
         return
@@ -170,7 +170,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
         ];
     }
 
-    /// <summary>What one log leaves of the node's share is for the next ones.</summary>
+    /// <summary>Passes the unused part of the node's size budget from each log to the next.</summary>
     private async Task<IReadOnlyList<SupportItem>> ReadLogsAsync(
         IReadOnlyList<Wanted> logs,
         long share,
@@ -201,7 +201,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
         }
     }
 
-    /// <summary>Of an agent's last two starts, the newest last.</summary>
+    /// <summary>Finds the logs of an agent's last two starts, the newest last.</summary>
     private async Task<IReadOnlyList<string>> FindLogsAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         try
@@ -236,7 +236,7 @@ public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
         return list.ToJsonString(new System.Text.Json.JsonSerializerOptions { WriteIndented = true });
     }
 
-    /// <summary>What the agents were told, in their own words.</summary>
+    /// <summary>Reads the agents' configuration in their own format.</summary>
     private async Task<string> SettingsAsync(CancellationToken cancellationToken)
     {
         var id = new ManifestId("v1", "ConfigMap", CiliumPlanner.ReleaseNamespace, "cilium-config");

@@ -13,8 +13,8 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Troubles.Effects;
 
-/// <summary>Asks the running agents whether traffic gets through: who is not ready, and what policies refuse to pods.</summary>
-/// <param name="values">Of Cilium's chart.</param>
+/// <summary>Asks the running agents whether traffic gets through: unready agents, and pod traffic that policies deny.</summary>
+/// <param name="values">Values of Cilium's chart.</param>
 internal sealed class TrafficExaminer(IPods pods, JsonObject values)
 {
     private const int MostNamed = 5;

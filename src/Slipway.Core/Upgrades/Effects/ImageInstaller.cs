@@ -59,6 +59,6 @@ internal sealed class ImageInstaller(NodeImages images, UpgradeRequest request, 
         return true;
     }
 
-    /// <param name="image">That the node booted from; null when it booted its former one again.</param>
+    /// <param name="image">The image that the node booted; null when it booted its former one again.</param>
     public void NoteBooted(NodeSpec node, NodeImage? image) => images.NoteBooted(node, image);
 }

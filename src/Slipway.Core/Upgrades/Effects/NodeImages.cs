@@ -60,7 +60,7 @@ internal sealed class NodeImages(ITalosFleet fleet, UpgradeFile file, RunState s
         }
     }
 
-    /// <summary>Of a node that installs, drains and reboots by itself.</summary>
+    /// <summary>Upgrades a node that installs, drains and reboots by itself.</summary>
     public Task UpgradeAsync(NodeSpec node, PulledImage pulled, CancellationToken cancellationToken) =>
         fleet.Node(node).UpgradeAsync(pulled, Progress(node), cancellationToken);
 
@@ -72,7 +72,7 @@ internal sealed class NodeImages(ITalosFleet fleet, UpgradeFile file, RunState s
         return effects.StepAsync(node.Name, "reboot into the new image", () => fleet.Node(node).RebootAsync(CancellationToken.None));
     }
 
-    /// <param name="image">That the node has booted from; null when it booted its former one again.</param>
+    /// <param name="image">The image that the node booted; null when it booted its former one again.</param>
     public void NoteBooted(NodeSpec node, NodeImage? image)
     {
         file.Note(node.Name, new UpgradeRecord(image is null ? UpgradeRecord.Former : Identity(image), WrittenIn: null));

@@ -11,7 +11,7 @@ namespace Slipway.Core.Upgrades.Effects;
 internal sealed class NodeReboot(ITalosFleet fleet, DownRequest request, EffectRecorder effects, RunLog log)
 {
     /// <param name="before">The node before the reboot.</param>
-    /// <param name="step">What the journal calls it.</param>
+    /// <param name="step">The step's name in the journal.</param>
     /// <param name="otherEntry">Boots the system from before the last upgrade.</param>
     public Task RunAsync(
         NodeSpec node,

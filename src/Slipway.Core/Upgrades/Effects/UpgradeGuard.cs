@@ -5,7 +5,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Upgrades.Effects;
 
-/// <summary>What must be settled before the first node is upgraded.</summary>
+/// <summary>Checks preconditions before the first node is upgraded.</summary>
 internal sealed class UpgradeGuard(NodeDrain drain, RunState state)
 {
     /// <exception cref="SlipwayException">Unsafe: an upgrade would harm the node.</exception>

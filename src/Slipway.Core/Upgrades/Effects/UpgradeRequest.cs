@@ -11,7 +11,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Upgrades.Effects;
 
 /// <summary>
-/// Asks a node for parts of its upgrade. What a lost connection left open is asked of the node: another boot id means that it happened.
+/// Asks a node for parts of its upgrade. After a lost connection it checks the outcome on the node: another boot id means that it happened.
 /// </summary>
 internal sealed class UpgradeRequest(ITalosFleet fleet, NodeWaiter waiter, RunLog log, RunClock clock)
 {

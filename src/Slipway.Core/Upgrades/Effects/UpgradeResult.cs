@@ -93,7 +93,7 @@ internal sealed class UpgradeResult(UpgradeStage stage, RunState state)
                 .. (before.Boot?.Extensions ?? [])
                     .Select(had => had.Name)
                     .Except(state.Spec.DropExtensions)
-                    // What a factory calls an extension is not always what the extension calls itself.
+                    // A factory's name for an extension may differ from the extension's own.
                     .Union(image.SchematicId is null ? image.Extensions : [])
                     .Except(boot.Extensions.Select(has => has.Name))
                     .Order(StringComparer.Ordinal),

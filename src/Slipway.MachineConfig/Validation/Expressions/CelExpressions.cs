@@ -31,5 +31,5 @@ internal static class CelExpressions
     }
 }
 
-/// <summary>What is wrong with an expression. It never leaves <see cref="Expressions"/>.</summary>
+/// <summary>An error in an expression. It never leaves <see cref="Expressions"/>.</summary>
 internal sealed class ExpressionException(string message) : Exception(message);

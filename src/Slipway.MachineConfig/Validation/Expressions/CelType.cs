@@ -1,7 +1,7 @@
 namespace Slipway.MachineConfig.Validation.Expressions;
 
 /// <summary>The type of an expression, by CEL's own name for it.</summary>
-/// <param name="Element">What an index, or an optional's value, gives.</param>
+/// <param name="Element">The type of an indexed element or of an optional's value.</param>
 internal sealed record CelType(string Name, CelType? Element = null)
 {
     /// <summary>A type that only a run can tell; every check passes.</summary>

@@ -1,7 +1,9 @@
 namespace Slipway.MachineConfig.Validation.Expressions;
 
-/// <summary>What an expression can name, by pkg/machinery/cel/celenv and the messages in pkg/machinery/api/resource/definitions.</summary>
-/// <param name="Result">What it must give.</param>
+/// <summary>
+/// Names available to an expression, by pkg/machinery/cel/celenv and the messages in pkg/machinery/api/resource/definitions.
+/// </summary>
+/// <param name="Result">Required result type.</param>
 internal sealed record ExpressionScope(CelType Result, string Example, IReadOnlyDictionary<string, CelType> Variables)
 {
     private static readonly CelType s_pressure = new("map", CelType.Double);

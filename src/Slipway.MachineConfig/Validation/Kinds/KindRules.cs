@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Schema;
 namespace Slipway.MachineConfig.Validation.Kinds;
 
 /// <summary>
-/// What Talos demands of the values of a single document: the Validate methods under pkg/machinery/config/types. A kind that is not
+/// Talos' rules for the values of a single document: the Validate methods under pkg/machinery/config/types. A kind that is not
 /// here demands nothing beyond what its fields can hold.
 /// </summary>
 internal sealed class KindRules : IDocumentRule
@@ -105,7 +105,7 @@ internal sealed class KindRules : IDocumentRule
     {
         foreach (var document in context.Documents)
         {
-            // A kind that comes later is reported as such; what is in it does not matter then.
+            // A kind that comes later is reported as such; its content does not matter then.
             if (s_rules.TryGetValue(document.Kind, out var rule) && FieldCatalog.Talos.Kinds[document.Kind].Since <= context.Talos)
             {
                 rule(ConfigValue.ForDocument(context, document));

@@ -113,7 +113,7 @@ internal static class KubernetesRules
         }
     }
 
-    /// <summary>What a component's pod may ask for.</summary>
+    /// <summary>Validates the resources of a component's pod.</summary>
     public static void Resources(ConfigValue resources)
     {
         foreach (

@@ -8,7 +8,7 @@ namespace Slipway.MachineConfig.Validation.Kinds;
 /// </summary>
 internal static class NetworkRules
 {
-    /// <summary>What IPv6 demands of a link.</summary>
+    /// <summary>IPv6's minimum link MTU.</summary>
     public const int LeastKubeSpanMtu = 1280;
 
     private const int ClusterSecretBytes = 32;

@@ -15,7 +15,7 @@ internal static class RuntimeRules
         "HTTP_PROXY"
     );
 
-    /// <summary>What Talos writes in /etc itself: files, and folders that end with '/'.</summary>
+    /// <summary>Paths in /etc that Talos writes itself: files, and folders that end with '/'.</summary>
     private static readonly string[] s_ownFiles =
     [
         "resolv.conf",

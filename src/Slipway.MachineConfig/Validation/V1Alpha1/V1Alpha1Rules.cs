@@ -1,6 +1,6 @@
 namespace Slipway.MachineConfig.Validation.V1Alpha1;
 
-/// <summary>What Talos demands of the document without a kind: pkg/machinery/config/types/v1alpha1/v1alpha1_validation.go.</summary>
+/// <summary>Talos' rules for the document without a kind: pkg/machinery/config/types/v1alpha1/v1alpha1_validation.go.</summary>
 internal sealed class V1Alpha1Rules : IConfigRule
 {
     public void Check(ValidationContext context)

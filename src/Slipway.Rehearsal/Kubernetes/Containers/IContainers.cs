@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
-/// <summary>What goes on inside running containers, for those who ask the API server about it. Pods come as the API has them.</summary>
+/// <summary>The behaviour of running containers, as seen through the API server. Pods come as the API has them.</summary>
 public interface IContainers
 {
     /// <summary>Runs a command. Null when the container has no such program.</summary>

@@ -9,8 +9,8 @@ using Slipway.Rehearsal.Kubernetes.Resources;
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
 /// <summary>
-/// Whether a probe's connection gets through, by the policies that are in the cluster. Between simulated machines nothing is sent: who may
-/// reach whom can be told all the same.
+/// Whether a probe's connection gets through, by the policies that are in the cluster. Between simulated machines nothing is sent, but
+/// reachability can still be computed.
 /// </summary>
 internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider time)
 {

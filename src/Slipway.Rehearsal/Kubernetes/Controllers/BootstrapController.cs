@@ -7,7 +7,7 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>
-/// What is in a cluster before anybody installs anything: the namespaces, the <c>kubernetes</c> Service, and what Talos applies once a
+/// Creates a cluster's initial objects: the namespaces, the <c>kubernetes</c> Service, and what Talos applies once a
 /// control plane has registered (CoreDNS, without kube-proxy and CNI), with the mirror pods of each control plane.
 /// </summary>
 internal sealed class BootstrapController : IController

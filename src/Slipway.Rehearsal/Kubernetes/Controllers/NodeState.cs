@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>One kubelet as the rehearsal runs it; what it tells the API is the Node object.</summary>
+/// <summary>One kubelet as the rehearsal runs it; it reports the Node object to the API.</summary>
 internal sealed class NodeState(RehearsedKubelet kubelet, IPAddress podNetwork)
 {
     public RehearsedKubelet Kubelet { get; set; } = kubelet;

@@ -8,7 +8,7 @@ using Slipway.Rehearsal.Kubernetes.Writing;
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>
-/// What controllers do to objects. Status goes straight into the store, without owners of fields: nobody applies a status here.
+/// Object operations for controllers. Status goes straight into the store, without owners of fields: nobody applies a status here.
 /// </summary>
 internal sealed class ObjectAccess(KubernetesStore store, ObjectWriter writer, ObjectDeleter deleter)
 {

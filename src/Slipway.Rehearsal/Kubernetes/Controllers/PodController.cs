@@ -135,7 +135,7 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
         }
     }
 
-    /// <summary>Of a volume that cannot be mounted, a pod's status tells nothing but that containers are being created.</summary>
+    /// <summary>For a volume that cannot be mounted, a pod's status tells nothing but that containers are being created.</summary>
     private (string Reason, string? Message)? Problem(StoredObject pod, NodeState node) =>
         SecretsOf(pod).Any(name => objects.Find(BuiltInResources.Secrets, pod.Namespace, name) is null) ? ("ContainerCreating", null)
         : node.Kubelet.ContainerProblem() is { } problem ? ("RunContainerError", problem)

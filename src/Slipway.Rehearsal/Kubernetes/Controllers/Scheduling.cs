@@ -33,8 +33,8 @@ internal static class Scheduling
             return $"Insufficient {scarce}";
         }
 
-        // The cordon is a taint like others (Kubernetes: pkg/scheduler/framework/plugins/nodeunschedulable): who tolerates everything comes
-        // back to the very node.
+        // The cordon is a taint like others (Kubernetes: pkg/scheduler/framework/plugins/nodeunschedulable): a pod that tolerates
+        // everything comes back to the very node.
         if (
             node.Flag("spec", "unschedulable")
             && !Tolerates(podSpec, new JsonObject { ["key"] = "node.kubernetes.io/unschedulable", ["effect"] = "NoSchedule" }, isDaemon)

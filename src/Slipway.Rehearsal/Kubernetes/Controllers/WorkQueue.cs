@@ -6,7 +6,7 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 /// </summary>
 internal sealed class WorkQueue : IDisposable
 {
-    /// <summary>What informers and rate limits cost a real controller; it is also what batches.</summary>
+    /// <summary>Simulates the delay of informers and rate limits in a real controller; also batches work.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(5);

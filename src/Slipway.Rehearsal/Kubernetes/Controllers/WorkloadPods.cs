@@ -82,7 +82,7 @@ internal sealed class WorkloadPods(ObjectAccess objects, PodSecurity security, T
         return null;
     }
 
-    /// <summary>What kubectl describe tells of a ReplicaSet without pods.</summary>
+    /// <summary>Sets the status that kubectl describe shows for a ReplicaSet without pods.</summary>
     public void ReportStatus(JsonObject status, string? refusal)
     {
         if (refusal is null)

@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>Every request comes through here: who asks, what for, and a Status object for whatever goes wrong.</summary>
+/// <summary>Every request comes through here: authentication, routing, and a Status object for whatever goes wrong.</summary>
 internal sealed class ApiRouter(
     KubernetesStore store,
     ReadEndpoint reader,
@@ -14,7 +14,7 @@ internal sealed class ApiRouter(
     CancellationToken stopping
 )
 {
-    /// <summary>What /version says.</summary>
+    /// <summary>The version served at /version.</summary>
     public required ReleaseVersion Served { get; set; }
 
     public async Task HandleAsync(HttpContext http)

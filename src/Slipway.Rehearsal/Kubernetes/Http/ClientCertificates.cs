@@ -21,7 +21,7 @@ internal sealed class ClientCertificates(X509Certificate2 ca)
         http.Connection.ClientCertificate is { } certificate ? _known.GetValue(certificate, Verify) : Anonymous;
 
     /// <summary>
-    /// True for a certificate that is expired or another CA's: whoever shows it gets no answer, not even those that strangers get.
+    /// True for a certificate that is expired or another CA's: a client that presents it gets no answer, not even those that strangers get.
     /// </summary>
     public static bool IsRefused(HttpContext http) => ReferenceEquals(http.User, Refused);
 

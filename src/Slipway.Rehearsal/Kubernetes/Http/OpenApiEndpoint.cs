@@ -6,7 +6,7 @@ namespace Slipway.Rehearsal.Kubernetes.Http;
 
 /// <summary>
 /// OpenAPI v3 per group version: every kind by name, each an open object. helm and kubectl need the documents to be there and to say that
-/// patch takes <c>dryRun</c> and <c>fieldValidation</c>; what the fields are they leave to the server's strict decoding.
+/// patch takes <c>dryRun</c> and <c>fieldValidation</c>; they leave field checks to the server's strict decoding.
 /// </summary>
 internal static class OpenApiEndpoint
 {

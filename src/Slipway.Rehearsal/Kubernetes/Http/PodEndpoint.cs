@@ -5,7 +5,7 @@ using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>What an API server hands on to kubelets: exec, log and proxy of a pod.</summary>
+/// <summary>Requests that an API server forwards to kubelets: exec, log and proxy of a pod.</summary>
 internal sealed class PodEndpoint(KubernetesStore store, IContainers containers)
 {
     public static bool Serves(ResourceRequest request) => request is { Type.Kind: "Pod", Subresource: "exec" or "log" or "proxy" };

@@ -111,7 +111,7 @@ internal static class ProtobufBody
             "Namespace" => ReadInto(json, raw, s_namespace),
             "DeleteOptions" => ReadInto(json, raw, s_deleteOptions),
             "Eviction" => ReadInto(json, raw, s_eviction),
-            // What they ask does not matter: everything is allowed.
+            // The request's content does not matter: everything is allowed.
             "SelfSubjectReview" or "SelfSubjectAccessReview" or "SelfSubjectRulesReview" or "SubjectAccessReview" => json,
             var kind => throw new ApiException(415, "UnsupportedMediaType", $"a {kind} is read as JSON only here, not as {ContentType}"),
         };

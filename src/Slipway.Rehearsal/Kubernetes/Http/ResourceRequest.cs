@@ -7,7 +7,7 @@ namespace Slipway.Rehearsal.Kubernetes.Http;
 /// <summary>A request below a resource: <c>/apis/apps/v1/namespaces/NS/deployments/NAME/status</c>, taken apart.</summary>
 internal sealed record ResourceRequest(HttpContext Http, ResourceType Type, string Namespace, string Name, string Subresource)
 {
-    /// <summary>What follows a subresource that hands on whole paths: <c>metrics</c> in <c>pods/x:9962/proxy/metrics</c>.</summary>
+    /// <summary>The path after a proxying subresource: <c>metrics</c> in <c>pods/x:9962/proxy/metrics</c>.</summary>
     public string Rest { get; private init; } = "";
 
     public bool IsWatch => Query("watch") is "true" or "1";

@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>Who am I, and may I: every certificate of the cluster's CA may do everything in a rehearsal.</summary>
+/// <summary>Answers identity and access reviews: every certificate of the cluster's CA may do everything in a rehearsal.</summary>
 internal static class ReviewAnswer
 {
     public static JsonObject To(JsonObject review, ClaimsPrincipal user)

@@ -22,7 +22,7 @@ internal static class FieldPath
 
     public static string ValueStep(JsonNode? item) => "v:" + (item?.ToJsonString(JsonAccess.Output) ?? "null");
 
-    /// <summary>What lies at <paramref name="step"/> below <paramref name="node"/>, or null.</summary>
+    /// <summary>The value at <paramref name="step"/> below <paramref name="node"/>, or null.</summary>
     public static JsonNode? Step(JsonNode? node, string step) =>
         step[0] switch
         {

@@ -3,7 +3,7 @@ using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Patching;
 
-/// <summary>Who owns which fields of one object: <c>metadata.managedFields</c>, read into sets and written back.</summary>
+/// <summary>Field ownership of one object: <c>metadata.managedFields</c>, read into sets and written back.</summary>
 internal sealed class ManagedFields
 {
     private readonly List<Entry> _entries;

@@ -22,7 +22,7 @@ internal sealed record ResourceType(string Group, string Version, string Plural,
     /// <summary>A question that is answered and not stored, such as SelfSubjectAccessReview.</summary>
     public bool IsReview => Verbs is ["create"];
 
-    /// <summary>What is known of the fields: <see cref="SchemaNode.Anything"/> checks and prunes nothing.</summary>
+    /// <summary>The schema of the fields: <see cref="SchemaNode.Anything"/> checks and prunes nothing.</summary>
     public SchemaNode Schema { get; init; } = SchemaNode.Anything;
 
     /// <summary>Columns from a CRD; null for a built-in kind, whose columns are code.</summary>

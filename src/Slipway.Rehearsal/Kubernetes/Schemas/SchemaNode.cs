@@ -17,7 +17,7 @@ internal enum SchemaType
 }
 
 /// <summary>
-/// What is known of one place in an object: its type, its fields, how its list merges. Shared by strict decoding, pruning, validation and
+/// The schema of one position in an object: its type, its fields, how its list merges. Shared by strict decoding, pruning, validation and
 /// apply.
 /// </summary>
 internal sealed class SchemaNode

@@ -18,7 +18,7 @@ internal sealed class PodSecurity(KubernetesStore store, PodSecurityDefaults def
     public string? Refusal(string ns, string name, JsonNode? spec) =>
         Violation(ns, "enforce", defaults.Enforce, spec) is { } violation ? $"pods \"{name}\" is forbidden: violates {violation}" : null;
 
-    /// <summary>What a client is told that creates or changes a pod or a workload; null when there is nothing to tell.</summary>
+    /// <summary>The warning for a client that creates or changes a pod or workload; null when there is none.</summary>
     public string? Warning(string ns, JsonNode? spec) =>
         Violation(ns, "warn", defaults.Warn, spec) is { } violation ? $"would violate {violation}" : null;
 

@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal.Kubernetes.Security;
 
-/// <summary>What the API server's PodSecurityConfiguration says of namespaces without a label.</summary>
+/// <summary>Defaults for unlabelled namespaces, from the API server's PodSecurityConfiguration.</summary>
 /// <param name="Enforce"><c>privileged</c>, <c>baseline</c> or <c>restricted</c>.</param>
 /// <param name="ExemptNamespaces">Where anything runs, whatever their labels say.</param>
 public sealed record PodSecurityDefaults(string Enforce, IReadOnlyCollection<string> ExemptNamespaces)
@@ -8,6 +8,6 @@ public sealed record PodSecurityDefaults(string Enforce, IReadOnlyCollection<str
     /// <summary>The level whose violations a client is warned of.</summary>
     public string Warn { get; init; } = "privileged";
 
-    /// <summary>Of an API server that was told nothing.</summary>
+    /// <summary>Defaults of an API server that was told nothing.</summary>
     public static PodSecurityDefaults None { get; } = new("privileged", []);
 }

@@ -55,7 +55,7 @@ internal static class DisruptionBudgets
             .Items.Where(pod => Covers(budget, pod) && pod.Json.Text("status", "phase") is not ("Succeeded" or "Failed"))
             .ToList();
         var healthy = pods.Count(WorkloadPods.IsReady);
-        // Of pods with a controller as many are expected as it is to have, whatever is there just now.
+        // For pods with a controller as many are expected as it is to have, whatever is there just now.
         var expected =
             pods.Count(pod => WorkloadPods.OwnerKey(pod, "ReplicaSet") is null)
             + pods.Select(pod => WorkloadPods.OwnerKey(pod, "ReplicaSet"))

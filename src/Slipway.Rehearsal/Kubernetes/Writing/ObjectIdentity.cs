@@ -5,7 +5,7 @@ using Slipway.Rehearsal.Kubernetes.Resources;
 
 namespace Slipway.Rehearsal.Kubernetes.Writing;
 
-/// <summary>What of an object is not the client's to change: which one it is, and the fields that the server keeps.</summary>
+/// <summary>The parts of an object that clients cannot change: its identity and the server-managed fields.</summary>
 internal static class ObjectIdentity
 {
     /// <summary>
@@ -86,7 +86,7 @@ internal static class ObjectIdentity
         return given;
     }
 
-    /// <summary>What a client cannot change, and the half of the object that this call is not about.</summary>
+    /// <summary>Preserves read-only fields, and the half of the object that this call is not about.</summary>
     public static void KeepSystemFields(ResourceType type, JsonObject live, JsonObject body, WriteOptions options)
     {
         if (options.Subresource == "status")

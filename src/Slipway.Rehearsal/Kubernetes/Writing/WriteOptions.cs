@@ -16,7 +16,7 @@ internal sealed record WriteOptions
     public Action<string> Warn { get; init; } = _ => { };
 }
 
-/// <summary>What becomes of unknown fields: dropped in silence, dropped with a Warning header, or 400.</summary>
+/// <summary>Handling of unknown fields: dropped in silence, dropped with a Warning header, or 400.</summary>
 internal enum FieldValidation
 {
     Ignore,

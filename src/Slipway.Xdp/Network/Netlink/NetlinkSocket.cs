@@ -38,7 +38,7 @@ internal sealed unsafe class NetlinkSocket : IDisposable
         }
     }
 
-    /// <summary>What a caller makes of one answer: <paramref name="body"/> begins after the netlink header.</summary>
+    /// <summary>Handles one response: <paramref name="body"/> begins after the netlink header.</summary>
     public delegate void Handler(ushort type, ReadOnlySpan<byte> body);
 
     /// <summary>Sends a request and hands over each answer; gives the errno of the kernel's refusal, or 0.</summary>

@@ -17,7 +17,7 @@ internal sealed class CpuLayoutCheck : NodeCheck
 
     public override CheckStages Stages => CheckStages.Always;
 
-    /// <summary>Of a blank machine no file is to be had, but names are: <c>cpu0</c>, <c>cpu1</c> … for each CPU that there is.</summary>
+    /// <summary>On a blank machine no file is to be had, but names are: <c>cpu0</c>, <c>cpu1</c> … for each CPU that there is.</summary>
     public override IEnumerable<string> Folders(NodeSubject subject) =>
         subject.Node.Layout?.Cpus is not null && subject.Stage == CheckStages.BlankMachine ? [Cpus] : [];
 

@@ -62,7 +62,7 @@ internal sealed class GovernorCheck : NodeCheck
         );
     }
 
-    /// <summary>What sysfs says of one CPU goes before the kernel argument, which is for all.</summary>
+    /// <summary>The per-CPU value in sysfs overrides the global kernel argument.</summary>
     private static Governor ReadGovernor(NodeSubject subject, string policy)
     {
         var own = Own(subject, policy);

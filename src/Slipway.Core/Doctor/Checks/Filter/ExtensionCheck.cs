@@ -77,7 +77,7 @@ internal sealed class ExtensionCheck : NodeCheck
             CheckOutcome.Warn
         );
 
-    /// <summary>What the agent says of itself; of a node that does not tell its time, not whether that is fresh.</summary>
+    /// <summary>Describes the agent's status; its age is not checked if the node does not report its time.</summary>
     private CheckLine Describe(NodeSubject subject, ExtensionObservation extension)
     {
         var file = subject.File(FilterExtension.StatusFile);

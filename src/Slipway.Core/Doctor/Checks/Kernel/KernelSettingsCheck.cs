@@ -3,7 +3,7 @@ namespace Slipway.Core.Doctor.Checks.Kernel;
 /// <summary>Settings that the config makes, each against the file in which the kernel has it.</summary>
 internal abstract class KernelSettingsCheck : NodeCheck
 {
-    /// <summary>What to do about a value that is another.</summary>
+    /// <summary>Suggested fix for a wrong value.</summary>
     protected abstract string Fix { get; }
 
     public override IEnumerable<string> Files(NodeSubject subject) => Settings(subject.Intent).Select(setting => setting.Path);

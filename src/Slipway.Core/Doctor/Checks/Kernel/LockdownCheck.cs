@@ -1,6 +1,6 @@
 namespace Slipway.Core.Doctor.Checks.Kernel;
 
-/// <summary>What kernel lockdown leaves to BPF.</summary>
+/// <summary>Checks which BPF features kernel lockdown allows.</summary>
 internal sealed class LockdownCheck : NodeCheck
 {
     private const string Lockdown = "/sys/kernel/security/lockdown";

@@ -9,7 +9,7 @@ internal sealed class LimitsCheck : NodeCheck
     /// <summary>The OCI spec that containerd starts every pod from (Talos pkg/machinery/constants, CRIBaseRuntimeSpec).</summary>
     private const string BaseSpec = "/etc/cri/conf.d/base-spec.json";
 
-    /// <summary>What Anza's documentation asks for: LimitNOFILE and LimitMEMLOCK.</summary>
+    /// <summary>Limits that Anza's documentation requires: LimitNOFILE and LimitMEMLOCK.</summary>
     private static readonly (string Name, ulong Least)[] OfValidators = [("RLIMIT_NOFILE", 1_000_000), ("RLIMIT_MEMLOCK", 2_000_000_000)];
 
     public override string Id => "runtime.limits";
@@ -87,7 +87,7 @@ internal sealed class LimitsCheck : NodeCheck
         }
         catch (JsonException)
         {
-            // Whoever wrote it: it sets no limit that could be relied on.
+            // Malformed input sets no reliable limit.
         }
 
         return limits;

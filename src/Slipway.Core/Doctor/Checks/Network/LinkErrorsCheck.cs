@@ -3,7 +3,7 @@ namespace Slipway.Core.Doctor.Checks.Network;
 /// <summary>No packet is lost between the wire and the kernel.</summary>
 internal sealed class LinkErrorsCheck : NodeCheck
 {
-    /// <summary>Of all packets received: a few on a link that once flapped are no news.</summary>
+    /// <summary>Tolerated share of all packets received: a few on a link that once flapped are no news.</summary>
     private const double Tolerable = 1e-5;
 
     public override string Id => "link.errors";

@@ -19,7 +19,7 @@ internal sealed class LinkMtuCheck : NodeCheck
 
         foreach (var link in subject.Hops)
         {
-            // The node's own network has the spec's MTU; what lies beneath may be asked for a larger one.
+            // The node's own network has the spec's MTU; underlying links may need a larger one.
             var asked = subject.Intent.Links.GetValueOrDefault(link.Name)?.Mtu;
             var wanted = link == subject.MainLink ? subject.WantedMtu ?? asked : asked ?? (link.IsPhysical ? subject.WantedMtu : null);
             yield return wanted is not { } mtu

@@ -58,7 +58,7 @@ internal sealed class ExtensionsCheck : NodeCheck
     }
 
     /// <summary>
-    /// What the node will lack after the run, as far as the spec tells what its image carries. A service may be called otherwise than its
+    /// Predicts missing extensions after the run, as far as the spec describes the image. A service's name may differ from that of its
     /// extension (iscsi-tools brings iscsid): where there are others, it is only a warning, and only for what the node has not got yet.
     /// </summary>
     private IEnumerable<CheckLine> Foresee(NodeSubject subject, List<string> services)

@@ -23,7 +23,7 @@ internal sealed class ProfileNamesRule : ISpecRule
             var message = $"the profile '{profile.Text}' does not exist, so it has no effect";
             var expected = $"a name under profiles, or {string.Join(", ", ValidatorClients.Names.SkipLast(1))}";
             var hint = similar is null ? null : $"did you mean '{similar}'?";
-            // Whoever declares profiles means one of them; a name alone may be there for people only.
+            // If profiles are declared, the name must match one; otherwise it may be just a label.
             if (declared.Count > 0)
             {
                 findings.Error(profile, message, expected, hint);

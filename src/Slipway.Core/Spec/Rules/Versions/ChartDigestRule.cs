@@ -2,7 +2,7 @@ using Slipway.Core.Spec.Reading;
 
 namespace Slipway.Core.Spec.Rules.Versions;
 
-/// <summary>Helm checks no signature: whoever answers for a repository chooses what runs on every node.</summary>
+/// <summary>Helm checks no signature: the repository's server chooses what runs on every node.</summary>
 internal sealed class ChartDigestRule : ISpecRule
 {
     public void Check(SpecValue root, SpecFindings findings)

@@ -7,7 +7,7 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 
-/// <summary>What the agent in a pod knows: its configuration, the other nodes, and which policies are about its own.</summary>
+/// <summary>The state of the agent in a pod: its configuration, the other nodes, and which policies are about its own.</summary>
 internal sealed class AgentView
 {
     /// <summary>The NIC that carries a rehearsed node's traffic.</summary>
@@ -47,7 +47,7 @@ internal sealed class AgentView
 
     public IReadOnlyList<StoredObject> Nodes { get; }
 
-    /// <summary>Of all policies; it grows with each change.</summary>
+    /// <summary>Revision of all policies; it grows with each change.</summary>
     public long Revision { get; }
 
     /// <summary>Names of those that select this node.</summary>

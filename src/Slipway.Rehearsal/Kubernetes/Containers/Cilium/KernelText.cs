@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 
-/// <summary>What <c>iptables-save</c> and <c>tc</c> print on a rehearsed node.</summary>
+/// <summary>Output of <c>iptables-save</c> and <c>tc</c> on a rehearsed node.</summary>
 internal static class KernelText
 {
     public static string Iptables(AgentView agent)

@@ -70,7 +70,7 @@ internal sealed class PolicyTrials(VirtualClock clock, Action<string, bool> chan
         {
             var trial = new Trial();
             trial.Timers.Add(clock.CreateTimer(_ => BeginToDrop(node, trial), null, s_compiling, Timeout.InfiniteTimeSpan));
-            // Whoever waits for the end may do so in the rehearsal's time or, in a process of his own, in real time.
+            // A caller may wait for the end in virtual time or, from another process, in real time.
             trial.Timers.Add(clock.CreatePassiveTimer(() => End(node, pod), length));
             trial.Timers.Add(TimeProvider.System.CreateTimer(_ => End(node, pod), null, length, Timeout.InfiniteTimeSpan));
             _pods[pod] = trial;
