@@ -16,7 +16,11 @@ internal sealed class OldAndNewFormRule : IConfigRule
                 foreach (var (path, value) in form.Excluded)
                 {
                     var old = context.Value(path);
-                    if ((value is null ? IsSet(old) : old.Is(value)) && context.Find(path) is { } node && !IsReportedOnChild(context, path, node))
+                    if (
+                        (value is null ? IsSet(old) : old.Is(value))
+                        && context.Find(path) is { } node
+                        && !IsReportedOnChild(context, path, node)
+                    )
                     {
                         Report(context, document, node, path);
                     }

@@ -12,8 +12,7 @@ namespace Slipway.Kernel.Tests.Service;
 public sealed class ServiceTests(ShippedExtension shipped) : IDisposable
 {
     private const long MostMemory = 32 * 1024; // KiB
-    private const string Guard =
-        """
+    private const string Guard = """
         {"mode": "enforce", "interfaces": [{"name": "eth0"}], "status": {"everySeconds": 1}, "stake": {"rpc": "http://127.0.0.1:8899"}}
         """;
 

@@ -20,8 +20,7 @@ public sealed class ApiErrorsTests
     [Fact]
     public void The_servers_message_and_its_causes_are_told()
     {
-        const string body =
-            """
+        const string body = """
             {"kind":"Status","reason":"Invalid","message":"it is invalid",
               "details":{"causes":[{"reason":"FieldValueRequired","message":"Required value","field":"spec.x"}]}}
             """;

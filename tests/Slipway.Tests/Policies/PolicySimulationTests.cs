@@ -128,9 +128,9 @@ public sealed class PolicySimulationTests
     )]
     [InlineData(
         """
-        {"nodeSelector":{"matchExpressions":[{"key":"node-role.kubernetes.io/control-plane","operator":"Exists"}]},"ingress":[{}],
-          "ingressDeny":[{"fromEntities":["remote-node"]}]}
-        """,
+            {"nodeSelector":{"matchExpressions":[{"key":"node-role.kubernetes.io/control-plane","operator":"Exists"}]},"ingress":[{}],
+              "ingressDeny":[{"fromEntities":["remote-node"]}]}
+            """,
         "etcd (2379/tcp) of cp-1"
     )]
     [InlineData(

@@ -6,7 +6,7 @@ namespace Slipway.Tests.Spec;
 public sealed class SpecRulesTests
 {
     private const string Chart =
-        "chart: {oci: \"oci://quay.io/cilium/charts/cilium\", digest: "
+        "chart: {oci: \"oci://quay.io/cilium/charts/cilium\",\n    digest: "
         + "\"sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef\"}";
 
     [Theory]
@@ -79,7 +79,7 @@ public sealed class SpecRulesTests
     [InlineData(
         "ledger: {serial: S5GXNX0T100001}",
         "ledger: {serial: \"0042\"}",
-        "error: nodes[3].disks.ledger.serial: disk '0042' is also used by the same node (line 71); expected another disk"
+        "error: nodes[3].disks.ledger.serial: disk '0042' is also used by the same node (line 73); expected another disk"
     )]
     [InlineData(
         "ledger: {serial: S5GXNX0T100001}",

@@ -13,15 +13,15 @@ internal static class Answers
 
     public static string Vote((int Node, ulong Lamports) vote) =>
         $$"""
-        {"activatedStake":{{vote.Lamports}},"commission":5,"epochCredits":[[1,2,3],[4,5,6]],"epochVoteAccount":true,"lastVote":7,
-          "nodePubkey":"{{Key(vote.Node)}}","rootSlot":1,"votePubkey":"{{Key(99)}}"}
-        """;
+            {"activatedStake":{{vote.Lamports}},"commission":5,"epochCredits":[[1,2,3],[4,5,6]],"epochVoteAccount":true,"lastVote":7,
+              "nodePubkey":"{{Key(vote.Node)}}","rootSlot":1,"votePubkey":"{{Key(99)}}"}
+            """;
 
     public static string Node(int node, string? gossip) =>
         $$"""
-        {"featureSet":1,"gossip":{{Text(gossip)}},"pubkey":"{{Key(node)}}","pubsub":null,"rpc":null,"shredVersion":50093,
-          "tpu":null,"tvu":null,"version":"2.1.0"}
-        """;
+            {"featureSet":1,"gossip":{{Text(gossip)}},"pubkey":"{{Key(node)}}","pubsub":null,"rpc":null,"shredVersion":50093,
+              "tpu":null,"tvu":null,"version":"2.1.0"}
+            """;
 
     private static string Text(string? text) => text is null ? "null" : $"\"{text}\"";
 }

@@ -82,8 +82,7 @@ public sealed class RpcStakeSourceTests
     [Fact]
     public async Task A_port_that_gossip_gives_two_roles_has_none()
     {
-        var own =
-            $$"""
+        var own = $$"""
             {"result":[{"pubkey":"{{Answers.Key(1)}}","gossip":"192.0.2.1:8001","tvu":"192.0.2.1:8001","tpuVote":"192.0.2.1:8005"}]}
             """;
         await using var rpc = FakeRpc.Create(Answers.Votes((1, Sol)), own, identity: 1);

@@ -108,14 +108,18 @@ public sealed class LayoutRenderingTests
     [Fact]
     public void The_agent_gets_the_network_CPUs_the_friends_and_the_ports()
     {
-        var request = Request("1.13.9", FullProfile.Firedancer, spec => spec with { Xdp = new XdpSpec
+        static ClusterSpec WithFilter(ClusterSpec spec) =>
+            spec with
+            {
+                Xdp = new XdpSpec
                 {
                     Mode = FilterMode.Enforce,
                     Stake = new StakeSpec { Rpc = new Uri("https://rpc.example.org/key") },
                 },
                 Network = spec.Network with { OperatorCidrs = ["192.0.2.0/24"] },
                 Policies = spec.Policies with { DenyCidrs = ["203.0.113.0/24"] },
-            });
+            };
+        var request = Request("1.13.9", FullProfile.Firedancer, WithFilter);
 
         var written = new Rendered(NodeRenderer.Render(request))["ExtensionServiceConfig/slipway-xdp", "configFiles"]!;
         var json = JsonNode.Parse(AgentConfigJson.Render(request.Spec, request.Node))!;

@@ -120,9 +120,9 @@ public sealed class CiliumTests
     {
         string Template(string app) =>
             $$$"""
-            {"metadata":{"labels":{"k8s-app":"{{{app}}}"}},"spec":{"hostNetwork":true,"tolerations":[{"operator":"Exists"}],
-              "containers":[{"name":"c","image":"i"}]}}
-            """;
+                {"metadata":{"labels":{"k8s-app":"{{{app}}}"}},"spec":{"hostNetwork":true,"tolerations":[{"operator":"Exists"}],
+                  "containers":[{"name":"c","image":"i"}]}}
+                """;
         foreach (
             var (plural, name, app) in ((string, string, string)[])
                 [("daemonsets", "cilium", "cilium"), ("deployments", "cilium-operator", "operator")]
