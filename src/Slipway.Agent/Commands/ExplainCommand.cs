@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Slipway.Xdp;
 using Slipway.Xdp.Reference;
 using Slipway.Xdp.Status;
 

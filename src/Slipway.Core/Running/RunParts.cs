@@ -53,7 +53,7 @@ internal sealed class RunParts(RunContext run)
 
     public RunClock Clock => new(run.Ports.Time, run.Options);
 
-    // What looks.
+    // Parts that only read.
     public LocalFacts LocalFacts => new(run.Folder, State, run.Ports.Time);
 
     public NodeFacts NodeFacts => new(Fleet, State, Clock);
@@ -80,7 +80,7 @@ internal sealed class RunParts(RunContext run)
 
     public ResetFile Resets => new(run.Folder);
 
-    // What acts on nodes.
+    // Parts that change nodes.
     private DrainingApi DrainingApi => new(KubernetesFacts, State);
 
     public NodeDrain Drain =>
@@ -150,7 +150,7 @@ internal sealed class RunParts(RunContext run)
             ]
         );
 
-    /// <summary>What an installation needs from elsewhere than its machine.</summary>
+    /// <summary>Checks of the files and services that an installation needs.</summary>
     private IReadOnlyList<IPreflightCheck> InstallChecks =>
         [
             new ArchiveCheck(State),

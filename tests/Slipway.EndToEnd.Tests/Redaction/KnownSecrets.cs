@@ -51,7 +51,8 @@ internal static partial class KnownSecrets
     /// Lines such as <c>key: …</c>, <c>token: …</c>, <c>client-key-data: …</c>; certificates and the cluster's id are no secrets.
     /// </summary>
     [GeneratedRegex(
-        @"^\s*(?:-\s+)?(?:key|secret|token|bootstraptoken|trustdtoken|secretboxencryptionsecret|aescbcencryptionsecret|client-key-data)\s*:\s*(?<value>\S+)\s*$",
+        @"^\s*(?:-\s+)?(?:key|secret|token|bootstraptoken|trustdtoken|secretboxencryptionsecret"
+            + @"|aescbcencryptionsecret|client-key-data)\s*:\s*(?<value>\S+)\s*$",
         RegexOptions.Multiline | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
     )]
     private static partial Regex Secret();

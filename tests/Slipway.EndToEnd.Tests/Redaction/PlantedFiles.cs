@@ -14,7 +14,8 @@ internal static partial class PlantedFiles
           logging: {destinations: [{endpoint: "udp://ship:LEAK-log-Wq7hunter@192.0.2.9:5044", format: json_lines}]}
           files: [{content: "license: LEAK-file-Wq7hunter", permissions: 0o600, path: /var/etc/license, op: create}]
           registries:
-            mirrors: {docker.io: {endpoints: ["https://u:LEAK-mirror-Wq7hunter@mirror.example/v2/LEAK-path-Wq7hunter?k=LEAK-query-Wq7hunter"]}}
+            mirrors:
+              docker.io: {endpoints: ["https://u:LEAK-mirror-Wq7hunter@mirror.example/v2/LEAK-path-Wq7hunter?k=LEAK-query-Wq7hunter"]}
         ---
         apiVersion: v1alpha1
         kind: ExtensionServiceConfig

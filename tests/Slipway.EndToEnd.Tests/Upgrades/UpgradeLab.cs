@@ -79,7 +79,9 @@ internal sealed class UpgradeLab(Lab lab) : IAsyncDisposable
     public Task GiveProfileAsync(CancellationToken cancellationToken) =>
         Lab.ChangeSpecAsync(
             spec =>
-                $"{spec.Replace("  profile: agave\n", "", StringComparison.Ordinal).Replace("  role:", "  profile: rounds\n  role:", StringComparison.Ordinal)}\nprofiles:\n  rounds: {{kernelArgs: [slipway.round=0]}}\n",
+                spec.Replace("  profile: agave\n", "", StringComparison.Ordinal)
+                    .Replace("  role:", "  profile: rounds\n  role:", StringComparison.Ordinal)
+                + "\nprofiles:\n  rounds: {kernelArgs: [slipway.round=0]}\n",
             cancellationToken
         );
 

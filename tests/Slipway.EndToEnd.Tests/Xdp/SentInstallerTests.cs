@@ -10,7 +10,7 @@ namespace Slipway.EndToEnd.Tests.Xdp;
 public sealed class SentInstallerTests
 {
     [Fact]
-    public async Task A_blank_machine_is_sent_the_installer_with_the_filter_before_the_cluster_starts_and_a_new_one_later_under_the_same_name()
+    public async Task A_blank_machine_gets_the_installer_with_the_filter_before_the_cluster_starts_and_a_new_one_later_under_the_same_name()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var lab = await Lab.StartAsync(1, 1, cancellationToken);

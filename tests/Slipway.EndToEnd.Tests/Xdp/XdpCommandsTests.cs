@@ -69,7 +69,7 @@ public sealed class XdpCommandsTests
         Assert.Contains("enforce", after.Out, StringComparison.Ordinal);
         Assert.Equal(0, (await lab.PlanAsync()).ExitCode);
 
-        // The way out of a filter that drops too much needs no disk that can be written to. No draft fits beside a file with so long a name.
+        // The way out of a filter that drops too much needs no writable disk. No draft fits beside a file with so long a name.
         var locked = Path.Combine(lab.Folder, $"{new string('a', 240)}.yaml");
         File.Copy(spec, locked);
         var unwritten = await lab.SlipwayAsync("xdp", "mode", "observe", "-f", locked, "--yes");

@@ -80,7 +80,6 @@ public sealed class ArchitectureTests
 
         var tooLong =
             from file in SourceTree.Files(root)
-            where !file.StartsWith("Slipway.EndToEnd.Tests", StringComparison.Ordinal)
             from line in File.ReadLines(Path.Combine(root, file)).Index()
             where line.Item.Length > LongestLine
             select $"{file}:{line.Index + 1}";

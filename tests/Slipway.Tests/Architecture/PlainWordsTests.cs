@@ -6,11 +6,8 @@ public sealed partial class PlainWordsTests
 {
     private static readonly string s_sources = Path.Combine(SourceTree.Root, "src");
 
-    private static readonly string[] s_notYetReworded = ["/FilterSettingsSender.cs", "/LeavingRun.cs", "/RunParts.cs"];
-
     [Fact]
-    public void No_docstring_starts_with_a_clause_in_place_of_a_noun() =>
-        Assert.DoesNotContain(FindLines(LeadingClause()), line => !s_notYetReworded.Any(line.Contains));
+    public void No_docstring_starts_with_a_clause_in_place_of_a_noun() => Assert.Empty(FindLines(LeadingClause()));
 
     [Fact]
     public void No_type_or_method_has_a_vague_name() => Assert.Empty(FindLines(VagueName()));

@@ -9,14 +9,14 @@ namespace Slipway.Core.Etcd.Effects;
 /// Whether etcd still is as the plan showed it. A restore mostly begins without an API, and so without the lease that would tell of another
 /// run: that one may have restored etcd since.
 /// </summary>
-/// <param name="planned">What the plan was made from.</param>
+/// <param name="planned">etcd as the plan showed it.</param>
 internal sealed class RestoreGuard(EtcdPicture planned, NodeFacts nodes, ITalosFleet fleet, EtcdBackup backup, RunState state)
 {
     public async Task BackUpAsync(CancellationToken cancellationToken)
     {
         if ((await EtcdSurvey.AskAsync(fleet, [.. state.Spec.ControlPlanes], cancellationToken)).HasQuorum)
         {
-            // Whoever chose the wrong file can go back.
+            // This snapshot undoes a restore from the wrong file.
             await backup.SaveAsync(cancellationToken);
         }
     }

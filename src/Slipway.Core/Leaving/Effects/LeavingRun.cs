@@ -79,7 +79,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     }
 
     /// <summary>
-    /// What is changed is what the plan shows, and the nodes that leave. What was pending on others before, such as an upgrade, is left to
+    /// Changes only the nodes that leave and those in the plan. Pending changes on other nodes, such as an upgrade, are left to
     /// 'slipway up'.
     /// </summary>
     public DesiredState Limit(DesiredState desired, Plan shown)
