@@ -55,7 +55,7 @@ public sealed class FilterSettingsChange
     }
 
     /// <summary>Sends them to all nodes at once: one that fails keeps none from the others.</summary>
-    /// <returns>What went wrong, by node.</returns>
+    /// <returns>The errors, by node.</returns>
     public Task<IReadOnlyDictionary<string, string>> SendAsync(RunContext run, CancellationToken cancellationToken) =>
         run.Parts.FilterSender.SendAsync(Plan, _nodes, cancellationToken);
 
