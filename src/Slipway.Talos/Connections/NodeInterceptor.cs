@@ -120,7 +120,7 @@ internal sealed class NodeInterceptor(
             try
             {
                 var more = await inner.MoveNext(cancellationToken);
-                _read += more && inner.Current is IMessage message ? message.CalculateSize() : 0;
+                _read += more && inner.Current is IMessage message ? StreamLimits.Charge(method, message.CalculateSize()) : 0;
                 return _read <= StreamLimits.ForMethod(method) ? more : throw owner.TooMuch(method);
             }
             catch (RpcException error)

@@ -18,6 +18,10 @@ internal static class StreamLimits
         "/machine.MachineService/Dmesg",
     };
 
+    /// <summary>Returns the bytes that a message counts for. At least 2 KiB in lists, whose entries stay in memory.</summary>
+    public static long Charge(string method, int bytes) =>
+        method.EndsWith("/List", StringComparison.Ordinal) ? Math.Max(bytes, 2048) : bytes;
+
     /// <param name="method">Full gRPC name.</param>
     public static long ForMethod(string method) =>
         Passing.Contains(method) ? long.MaxValue
