@@ -44,7 +44,7 @@ internal sealed partial record ClusterSession
         var now = request.Time.GetUtcNow();
         var own = ReadSecrets(spec.SecretsFile, files, warnings);
         // Without a secrets file generate new secrets; the first phase of a run saves them before they are used.
-        var secrets = own ?? NewSecrets(spec, now, request.IsCheck);
+        var secrets = own ?? NewSecrets(spec, now, request.IsCheck ? SecretsOptions.ThrowAway : request.NewSecrets);
         var talosconfig = OperatorTalosconfig.Write(
             spec,
             secrets.Os,
@@ -104,11 +104,9 @@ internal sealed partial record ClusterSession
         return bundle;
     }
 
-    private static SecretsBundle NewSecrets(ClusterSpec spec, DateTimeOffset now, bool isCheck)
+    private static SecretsBundle NewSecrets(ClusterSpec spec, DateTimeOffset now, SecretsOptions options)
     {
         using var random = RandomNumberGenerator.Create();
-        // A check throws its secrets away, and an RSA key takes seconds.
-        var options = isCheck ? new SecretsOptions { ServiceAccountKey = KeyAlgorithm.EcdsaP256 } : SecretsOptions.Default;
         return SecretsFactory.Create(spec.Talos, now, random, options);
     }
 

@@ -3,6 +3,7 @@ using Slipway.Cli.Input;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.Talos.Pki;
 
 namespace Slipway.Cli.Composition;
 
@@ -33,6 +34,9 @@ internal sealed record SpecInput
 
     /// <summary>True when no config is sent and no secrets are saved. A missing secrets file is replaced by throw-away keys.</summary>
     public bool IsCheck { get; init; }
+
+    /// <summary>Kinds of keys to generate when there is no secrets file.</summary>
+    public SecretsOptions NewSecrets { get; init; } = SecretsOptions.Default;
 
     /// <summary>Reads the spec that -f names.</summary>
     /// <exception cref="BadInputException">The file cannot be read.</exception>

@@ -2,6 +2,7 @@ using Slipway.Cli;
 using Slipway.Cli.Composition;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.Talos.Pki;
 
 namespace Slipway.Rehearsal.Commands;
 
@@ -51,6 +52,7 @@ internal sealed class RehearsalSession : IAsyncDisposable
                     Place = spec => WithChart(own is null ? spec : SpecPlacement.Place(spec, machines, folder), chart),
                     StateFolder = Path.Combine(folder, ".slipway"),
                     Time = time,
+                    NewSecrets = SecretsOptions.ThrowAway,
                 }
             );
             cluster.Factory?.Dispose();

@@ -5,6 +5,9 @@ public sealed record SecretsOptions
 {
     public static SecretsOptions Default { get; } = new();
 
+    /// <summary>For secrets that no real machine gets: spares the seconds of an RSA key.</summary>
+    public static SecretsOptions ThrowAway { get; } = new() { ServiceAccountKey = KeyAlgorithm.EcdsaP256 };
+
     /// <summary>EcdsaP256 gives certificates that every TLS library can use; needs Talos 1.11 or later on workers.</summary>
     public KeyAlgorithm TalosCa { get; init; } = KeyAlgorithm.Ed25519;
 

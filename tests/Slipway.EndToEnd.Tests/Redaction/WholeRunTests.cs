@@ -17,7 +17,7 @@ public sealed class WholeRunTests
         using var folder = new TemporaryFolder();
         var lab = folder.At("lab");
         var run = await SlipwayProcess.RunAsync(
-            new SlipwayProcess.Start { Timeout = TimeSpan.FromMinutes(3) },
+            new SlipwayProcess.Start(),
             ["rehearse", "--control-planes", "1", "--workers", "1", "--dir", lab, .. args]
         );
         Assert.True(run.ExitCode == exitCode, run.Error);
@@ -26,7 +26,7 @@ public sealed class WholeRunTests
         var holders = files.Where(HoldsSecrets).ToList();
         var secrets = holders.SelectMany(path => KnownSecrets.Collect(File.ReadAllText(path))).ToHashSet(StringComparer.Ordinal);
         // Five keys, with their lines, and five tokens: a search for nothing would find nothing.
-        Assert.True(secrets.Count > 30, $"only {secrets.Count} secrets are known");
+        Assert.True(secrets.Count > 20, $"only {secrets.Count} secrets are known");
         Assert.Contains(holders, path => Path.GetFileName(path) == "secrets.yaml");
 
         var wrote = files
