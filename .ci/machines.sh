@@ -164,9 +164,7 @@ prepare_agent() {
       # A test runner's own settings are not for this compiler.
       # shellcheck disable=SC2046  # one word a variable
       unset $(compgen -e | grep -i '^msbuild' || true) || true
-      # In folders of its own, since the solution may be built meanwhile.
-      dotnet publish src/Slipway.Agent -c Release -o artifacts/agent --artifacts-path artifacts/build -v q -nologo -nodeReuse:false \
-        -p:RunAnalyzers=false >&2 9>&-
+      dotnet publish src/Slipway.Agent -c Release -o artifacts/agent -p:RunAnalyzers=false -v q -nologo -nodeReuse:false >&2 9>&-
       touch artifacts/agent/xdp-agent
     fi
   )

@@ -35,7 +35,12 @@ public sealed class OfflineCommandsTests
     [Fact]
     public async Task A_depth_bomb_neither_kills_nor_hangs()
     {
-        var run = await SlipwayProcess.RunAsync(new SlipwayProcess.Start { Input = new string('[', 200_000) }, "validate", "-f", "-");
+        var run = await SlipwayProcess.RunAsync(
+            new SlipwayProcess.Start { Input = new string('[', 200_000), Timeout = TimeSpan.FromMinutes(1) },
+            "validate",
+            "-f",
+            "-"
+        );
 
         Assert.Equal(3, run.ExitCode);
     }

@@ -7,10 +7,8 @@ namespace Slipway.EndToEnd.Tests;
 /// <summary>The built program as its own process: what a user runs. Killed, with its children, when it outlives its time.</summary>
 internal sealed record SlipwayProcess(int ExitCode, string Out, string Error)
 {
-    /// <summary>For a whole run on simulated machines.</summary>
-    public static readonly TimeSpan LongPatience = TimeSpan.FromMinutes(3);
-
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    /// <summary>Ends a command that hangs. The longest run takes three minutes while other tests share the CPUs.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(8);
 
     /// <summary>Variables of whoever runs the tests that would change what they see.</summary>
     private static readonly string[] s_unset = ["NO_COLOR", "SLIPWAY_STATE_DIR"];
@@ -62,7 +60,7 @@ internal sealed record SlipwayProcess(int ExitCode, string Out, string Error)
             Time = TimeProvider.System,
         };
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        patience.CancelAfter(LongPatience);
+        patience.CancelAfter(Patience);
         var code = await new CliApplication(environment, new RehearseCommand()).RunAsync(args, patience.Token);
         return patience.IsCancellationRequested
             ? throw new TimeoutException($"slipway {string.Join(' ', args)} did not end in time; it wrote:\n{output}\n{error}")

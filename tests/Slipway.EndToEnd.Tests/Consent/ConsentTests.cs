@@ -11,12 +11,7 @@ public sealed class ConsentTests
     {
         await using var lab = await Lab.StartAsync(1, 1, TestContext.Current.CancellationToken);
 
-        var up = await SlipwayProcess.RunAsync(
-            new SlipwayProcess.Start { Folder = lab.Folder, Timeout = TimeSpan.FromMinutes(1) },
-            "up",
-            "-f",
-            "cluster.yaml"
-        );
+        var up = await SlipwayProcess.RunAsync(new SlipwayProcess.Start { Folder = lab.Folder }, "up", "-f", "cluster.yaml");
 
         Assert.True(up.ExitCode == 7, up.Error);
         Assert.Contains("all data is overwritten", up.Error, StringComparison.Ordinal);

@@ -38,7 +38,6 @@ public sealed class HelmKilledTests
             new SlipwayProcess.Start
             {
                 Folder = lab.Folder,
-                Timeout = TimeSpan.FromMinutes(3),
                 Variables = new Dictionary<string, string> { [HelmLocator.Variable] = helm },
             },
             "up",

@@ -22,7 +22,7 @@ public sealed class InitTests
             cancellationToken
         );
         var draft = await SlipwayProcess.RunAsync(
-            new SlipwayProcess.Start { Timeout = TimeSpan.FromMinutes(3) },
+            new SlipwayProcess.Start(),
             "init",
             "--nodes",
             string.Join(',', lab.Host.Nodes.Select(machine => machine.Address)),

@@ -137,7 +137,6 @@ internal sealed class Lab : IAsyncDisposable
                     // It has slipway's commands, and dies on demand.
                     Program = $"{SlipwayProcess.Program}-rehearsal",
                     Folder = Folder,
-                    Timeout = SlipwayProcess.LongPatience,
                     Variables = new Dictionary<string, string> { [CrashPoint.Variable] = death.ToString() },
                 },
                 args

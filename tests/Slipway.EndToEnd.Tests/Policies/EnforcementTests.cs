@@ -65,7 +65,6 @@ public sealed class EnforcementTests
             new SlipwayProcess.Start
             {
                 Folder = lab.Folder,
-                Timeout = TimeSpan.FromMinutes(3),
                 // Simulated containers take any program.
                 Variables = new Dictionary<string, string> { ["SLIPWAY_PROBE"] = Path.Combine(lab.Folder, "cluster.yaml") },
             },

@@ -42,12 +42,7 @@ public sealed partial class PlantedSecretsTests
         async Task RunAsync(int exitCode, params string[] args)
         {
             var variables = new Dictionary<string, string> { [HelmLocator.Variable] = exitCode == 1 ? QuotingHelm(lab) : Tools.Helm };
-            var start = new SlipwayProcess.Start
-            {
-                Folder = lab.Folder,
-                Timeout = TimeSpan.FromMinutes(3),
-                Variables = variables,
-            };
+            var start = new SlipwayProcess.Start { Folder = lab.Folder, Variables = variables };
             var run = await SlipwayProcess.RunAsync(start, args);
             Assert.DoesNotMatch(Secret(), run.Out + run.Error);
             // Whoever refuses quotes what he was sent.

@@ -16,7 +16,7 @@ public sealed class KeptFailureTests
             ]
         );
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        patience.CancelAfter(StandingCluster.Patience);
+        patience.CancelAfter(SlipwayProcess.Patience);
         try
         {
             var lines = new List<string>();

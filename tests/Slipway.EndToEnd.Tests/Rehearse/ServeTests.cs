@@ -110,7 +110,7 @@ public sealed class ServeTests(StandingCluster cluster)
     private static async Task UntilAsync(HttpClient http, string path, Func<string, bool> holds)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        patience.CancelAfter(StandingCluster.Patience);
+        patience.CancelAfter(SlipwayProcess.Patience);
         var last = "";
         while (!holds(last))
         {

@@ -8,8 +8,6 @@ public sealed class StandingCluster : IAsyncLifetime
     private readonly TemporaryFolder _folder = new();
     private Process? _rehearsal;
 
-    internal static TimeSpan Patience { get; } = TimeSpan.FromMinutes(3);
-
     internal string Folder => _folder.At("lab");
 
     internal string Kubeconfig => _folder.At("lab", ".slipway", "rehearsal", "kubeconfig");
@@ -28,7 +26,7 @@ public sealed class StandingCluster : IAsyncLifetime
             SharedSecrets.File
         );
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        patience.CancelAfter(Patience);
+        patience.CancelAfter(SlipwayProcess.Patience);
         while (await _rehearsal.StandardError.ReadLineAsync(patience.Token) is { } line)
         {
             if (line.Contains("Ctrl-C", StringComparison.Ordinal))

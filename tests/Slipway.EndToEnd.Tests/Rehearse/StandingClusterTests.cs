@@ -9,7 +9,7 @@ public sealed class StandingClusterTests(StandingCluster cluster)
     [Fact]
     public async Task Real_kubectl_and_helm_answer_and_a_second_up_changes_nothing()
     {
-        var start = new SlipwayProcess.Start { Folder = cluster.Folder, Timeout = StandingCluster.Patience };
+        var start = new SlipwayProcess.Start { Folder = cluster.Folder };
 
         var nodes = await RunAsync(Tools.Kubectl, "--kubeconfig", cluster.Kubeconfig, "get", "nodes", "--no-headers");
         var pods = await RunAsync(Tools.Kubectl, "--kubeconfig", cluster.Kubeconfig, "get", "pods", "-A", "--no-headers");

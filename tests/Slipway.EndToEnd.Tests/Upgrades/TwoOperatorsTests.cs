@@ -22,13 +22,7 @@ public sealed class TwoOperatorsTests
 
         var runs = await Task.WhenAll(
             lab.UpAsync(),
-            SlipwayProcess.RunAsync(
-                new SlipwayProcess.Start { Folder = other.Path, Timeout = TimeSpan.FromMinutes(3) },
-                "up",
-                "-f",
-                "cluster.yaml",
-                "--yes"
-            )
+            SlipwayProcess.RunAsync(new SlipwayProcess.Start { Folder = other.Path }, "up", "-f", "cluster.yaml", "--yes")
         );
 
         // Whoever is second is refused, or finds no pending changes.
