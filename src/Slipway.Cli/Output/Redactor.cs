@@ -106,7 +106,7 @@ internal sealed partial class Redactor
     }
 
     [GeneratedRegex(
-        """^[\s-]*[\w-]*(key|token|secret)(-data)?\s*:\s*["']?(?<value>[^\s"'{}\[\],]{16,})""",
+        """^[ \t-]*[\w-]*(key|token|secret)(-data)?\s*:\s*["']?(?<value>[^\s"'{}\[\],]{16,})""",
         RegexOptions.Multiline | RegexOptions.IgnoreCase
     )]
     private static partial Regex SecretValue();

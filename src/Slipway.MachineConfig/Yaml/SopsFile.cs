@@ -17,6 +17,7 @@ internal static partial class SopsFile
                 $"decrypt it for one run: name /dev/fd/9 in place of {file}, and run slipway … 9< <(sops decrypt {file})"
             );
 
-    [GeneratedRegex(@"^[\s{]*""?sops""?\s*:", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
+    /// <summary>The indentation has no line breaks, or many blank lines would take quadratic time.</summary>
+    [GeneratedRegex(@"^[ \t{]*""?sops""?\s*:", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
     private static partial Regex Section();
 }

@@ -1,4 +1,5 @@
 using Slipway.MachineConfig.Comparing;
+using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Tests.MachineConfig;
 
@@ -19,5 +20,17 @@ public sealed class SecretTextTests
             .WaitAsync(TimeSpan.FromSeconds(30), cancellationToken);
 
         Assert.Equal($"{harmless} token=*** h2://***@host", masked);
+    }
+
+    [Fact]
+    public async Task Blank_lines_are_searched_for_SOPS_in_linear_time()
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
+        var config = "# ENC[AES256_GCM," + new string('\n', 1_000_000);
+
+        Assert.Null(
+            await Task.Run(() => SopsFile.Finding("config", config), cancellationToken)
+                .WaitAsync(TimeSpan.FromSeconds(30), cancellationToken)
+        );
     }
 }
