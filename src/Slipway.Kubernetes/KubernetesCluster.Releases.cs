@@ -11,15 +11,28 @@ internal sealed partial class KubernetesCluster
 
     public async Task<ReleaseObservation?> FindReleaseAsync(string ns, string name, CancellationToken cancellationToken)
     {
-        if (await ListRevisionsAsync(ns, name, cancellationToken) is not [.., var newest])
+        var revisions = await ListRevisionsAsync(ns, name, cancellationToken);
+        if (revisions is not [.., var newest])
         {
             return null;
         }
 
+        var release = await ReadReleaseAsync(name, newest, cancellationToken);
+        var isUnfinished = release.Status is "failed" or "pending-upgrade" or "pending-rollback";
+        return isUnfinished && revisions.LastOrDefault(revision => revision.WasDeployed) is { } deployed
+            ? release with
+            {
+                LastDeployed = await ReadReleaseAsync(name, deployed, cancellationToken),
+            }
+            : release;
+    }
+
+    private async Task<ReleaseObservation> ReadReleaseAsync(string name, HelmRevision revision, CancellationToken cancellationToken)
+    {
         // A Secret that is deleted right now is an error, not "no release": older revisions may still be there.
-        var path = $"{SecretsPath(ns)}/{Uri.EscapeDataString(newest.Secret.Name)}";
+        var path = $"{SecretsPath(revision.Secret.Namespace)}/{Uri.EscapeDataString(revision.Secret.Name)}";
         var answer = await api.GetAsync(path, KubernetesDeadlines.Read, cancellationToken);
-        return Read(answer, $"reading {newest.Secret}", secret => ReleaseRecord.Decode(name, newest, secret));
+        return Read(answer, $"reading {revision.Secret}", secret => ReleaseRecord.Decode(name, revision, secret));
     }
 
     /// <summary>Lists the revisions of a release, oldest first; empty when there is no release.</summary>

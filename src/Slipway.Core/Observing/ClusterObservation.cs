@@ -92,8 +92,12 @@ public sealed record KubernetesNode(
     public bool IsCordonedByUs { get; init; }
 }
 
-/// <summary>A helm release as helm itself tells it.</summary>
+/// <summary>One revision of a helm release, as helm recorded it.</summary>
 /// <param name="Status"><c>deployed</c>, <c>failed</c>, <c>pending-install</c> …</param>
 /// <param name="Chart">Name and version, such as <c>cilium-1.16.19</c>.</param>
 /// <param name="Values">The values that a user supplied at the last upgrade.</param>
-public sealed record ReleaseObservation(string Name, string Namespace, int Revision, string Status, string Chart, JsonObject Values);
+public sealed record ReleaseObservation(string Name, string Namespace, int Revision, string Status, string Chart, JsonObject Values)
+{
+    /// <summary>After a failed or interrupted upgrade: the last revision that was deployed. Otherwise null.</summary>
+    public ReleaseObservation? LastDeployed { get; init; }
+}

@@ -196,8 +196,9 @@ public static class ChangeRefusals
 
     private static IEnumerable<ChangeRefusal> Cilium(DesiredState desired, ObservedState observed)
     {
+        var deployed = observed.Cluster.Release?.LastDeployed ?? observed.Cluster.Release;
         if (
-            observed.Cluster.Release is { Status: "deployed" or "superseded" } release
+            deployed is { Status: "deployed" or "superseded" } release
             && ReleaseVersion.TryParse(release.Chart[(release.Chart.IndexOf('-', StringComparison.Ordinal) + 1)..], out var runs)
             && VersionStep.Refuse("Cilium", "cilium.version", runs, desired.Spec.Cilium.Version, []) is { } refusal
         )
@@ -206,7 +207,7 @@ public static class ChangeRefusals
         }
 
         if (
-            observed.Cluster.Release is { Status: "deployed" or "superseded" } running
+            deployed is { Status: "deployed" or "superseded" } running
             && ClusterName(running.Values) is var runsAs
             && ClusterName(desired.CiliumValues) is var wanted
             && runsAs != wanted

@@ -50,7 +50,7 @@ public sealed partial class HelmCli
 
     public async Task RollbackAsync(HelmTarget target, int revision, CancellationToken cancellationToken) =>
         Succeeded(
-            await RunAsync(
+            await ApplyAsync(
                 target,
                 ["rollback", target.Release, $"{revision}", "--history-max", $"{HistoryMax}"],
                 s_query * 5,

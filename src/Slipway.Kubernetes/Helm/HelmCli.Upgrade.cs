@@ -2,6 +2,7 @@ using System.Globalization;
 using Slipway.Core.Failures;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig;
 
 namespace Slipway.Kubernetes.Helm;
 
@@ -34,25 +35,32 @@ public sealed partial class HelmCli
             "--timeout",
             string.Create(CultureInfo.InvariantCulture, $"{upgrade.Timeout.TotalSeconds:0}s"),
         ];
-        var result = await RunAsync(target, arguments, upgrade.Timeout + s_margin, upgrade.Progress, upgrade.Values, cancellationToken);
-        if (result.ExitCode != 0 && HelmErrors.ConflictingManagers(result) is { Count: > 0 } managers && managers.All(IsHand))
-        {
-            upgrade.Progress($"{string.Join(", ", managers)} changed fields of the release; overwriting them");
-            result = await RunAsync(
-                target,
-                [.. arguments, "--force-conflicts"],
-                upgrade.Timeout + s_margin,
-                upgrade.Progress,
-                upgrade.Values,
-                cancellationToken
-            );
-        }
-
+        var result = await ApplyAsync(target, arguments, upgrade.Timeout + s_margin, upgrade.Progress, upgrade.Values, cancellationToken);
         Succeeded(
             result,
             $"installing {(upgrade.Chart.Kind == ChartSourceKind.StandIn ? "the stand-in chart" : upgrade.Chart.Location)} "
                 + $"{upgrade.ChartVersion} as {target.Namespace}/{target.Release}"
         );
+    }
+
+    /// <summary>Runs an upgrade or a rollback, and once more by force if only manual edits are in its way.</summary>
+    private async Task<HelmResult> ApplyAsync(
+        HelmTarget target,
+        IReadOnlyList<string> arguments,
+        TimeSpan limit,
+        Action<string>? progress,
+        Sensitive? values,
+        CancellationToken cancellationToken
+    )
+    {
+        var result = await RunAsync(target, arguments, limit, progress, values, cancellationToken);
+        if (result.ExitCode != 0 && HelmErrors.ConflictingManagers(result) is { Count: > 0 } managers && managers.All(IsHand))
+        {
+            progress?.Invoke($"{string.Join(", ", managers)} changed fields of the release; overwriting them");
+            return await RunAsync(target, [.. arguments, "--force-conflicts"], limit, progress, values, cancellationToken);
+        }
+
+        return result;
     }
 
     /// <summary>

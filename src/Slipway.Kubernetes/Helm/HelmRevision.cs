@@ -4,7 +4,7 @@ using Slipway.Core.Policies;
 
 namespace Slipway.Kubernetes.Helm;
 
-/// <summary>One revision of a release, by the labels of its Secret (helm: pkg/storage/driver/secrets.go).</summary>
+/// <summary>One revision of a release, by name and labels of its Secret (helm: pkg/storage/driver/secrets.go).</summary>
 internal sealed record HelmRevision(ManifestId Secret, int Revision, string Status)
 {
     /// <summary>True when the revision was active, so that helm can roll back to it.</summary>
@@ -15,8 +15,8 @@ internal sealed record HelmRevision(ManifestId Secret, int Revision, string Stat
     {
         var id = new ManifestId("v1", "Secret", ns, (string?)secret["metadata"]?["name"] ?? "");
         var labels = secret["metadata"]?["labels"];
-        return int.TryParse((string?)labels?["version"], NumberStyles.None, CultureInfo.InvariantCulture, out var revision)
+        return int.TryParse(id.Name.Split(".v")[^1], NumberStyles.None, CultureInfo.InvariantCulture, out var revision)
             ? new(id, revision, (string?)labels?["status"] ?? "unknown")
-            : throw ReleaseRecord.Damaged(id, "its label 'version' is not a number");
+            : throw ReleaseRecord.Damaged(id, "its name does not end with a revision");
     }
 }

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -16,6 +17,9 @@ internal static class ReleaseRecord
     /// <summary>A Secret holds up to 1 MiB, which can unpack to a thousand times as much.</summary>
     private const int MostBytes = 16 << 20;
 
+    /// <summary>Values are compared one by one, which takes far more memory than their text.</summary>
+    private const int MostValueBytes = 1 << 20;
+
     /// <exception cref="SlipwayException">The record is damaged or has another format (Helm).</exception>
     public static ReleaseObservation Decode(string name, HelmRevision revision, JsonObject secret)
     {
@@ -30,13 +34,13 @@ internal static class ReleaseRecord
             using var record = JsonDocument.Parse(json, ApiAnswer.Options);
             var chart = record.RootElement.GetProperty("chart").GetProperty("metadata");
             // helm leaves empty values out. Writing them again finds broken text now, and not in the planner.
-            var values = record.RootElement.TryGetProperty("config", out var config) ? JsonSerializer.SerializeToNode(config) : null;
+            var values = record.RootElement.TryGetProperty("config", out var config) ? ReadValues(revision.Secret, config) : null;
             return new ReleaseObservation(
                 name,
                 revision.Secret.Namespace,
                 revision.Revision,
-                record.RootElement.GetProperty("info").GetProperty("status").GetString() ?? "unknown",
-                $"{chart.GetProperty("name").GetString()}-{chart.GetProperty("version").GetString()}",
+                ReadName(record.RootElement.GetProperty("info"), "status"),
+                $"{ReadName(chart, "name")}-{ReadName(chart, "version")}",
                 values?.AsObject() ?? []
             );
         }
@@ -53,6 +57,15 @@ internal static class ReleaseRecord
         {
             Hint = $"compare with 'helm history'; to see the Secret: kubectl -n {secret.Namespace} describe secrets -l owner=helm",
         };
+
+    private static JsonNode? ReadValues(ManifestId secret, JsonElement config) =>
+        JsonMarshal.GetRawUtf8Value(config).Length <= MostValueBytes
+            ? JsonSerializer.SerializeToNode(config)
+            : throw Damaged(secret, $"its values exceed {MostValueBytes >> 20} MiB");
+
+    /// <summary>Accepts only one short line: these texts go into plans and logs.</summary>
+    private static string ReadName(JsonElement parent, string key) =>
+        parent.GetProperty(key).GetString() is { Length: <= 250 } text && !text.Any(char.IsControl) ? text : throw new FormatException(key);
 
     private static MemoryStream Unpack(ManifestId secret, string data)
     {

@@ -79,6 +79,7 @@ public sealed class HelmCliTests
         await KillHalfWayAsync(cluster, stand, "pending-upgrade");
         var pending = await stand.FindReleaseAsync();
         Assert.Equal((2, "pending-upgrade"), (pending!.Revision, pending.Status));
+        Assert.Equal((1, "deployed"), (pending.LastDeployed!.Revision, pending.LastDeployed.Status));
 
         await stand.Helm.ClearPendingAsync(stand.Target, pending, Token);
 
@@ -119,7 +120,9 @@ public sealed class HelmCliTests
     [Theory]
     [InlineData("kubectl-edit", true)]
     [InlineData("some-controller", false)]
-    public async Task Fields_that_hands_changed_are_taken_back_and_a_controllers_are_not(string manager, bool taken)
+    [InlineData("kubectl-edit", true, true)]
+    [InlineData("some-controller", false, true)]
+    public async Task Fields_that_hands_changed_are_taken_back_and_a_controllers_are_not(string manager, bool taken, bool rollback = false)
     {
         await using var cluster = await RehearsedCluster.StartAsync();
         await using var stand = await StandIn.InstallAsync(cluster);
@@ -133,7 +136,9 @@ public sealed class HelmCliTests
         );
         Assert.True((int)code == 200, body.ToJsonString());
 
-        var failure = await Record.ExceptionAsync(() => stand.Helm.UpgradeAsync(stand.Target, stand.Upgrade, Token));
+        var failure = await Record.ExceptionAsync(() =>
+            rollback ? stand.Helm.RollbackAsync(stand.Target, 1, Token) : stand.Helm.UpgradeAsync(stand.Target, stand.Upgrade, Token)
+        );
 
         var live = (string?)
             (await cluster.GetAsync("/api/v1/namespaces/kube-system/configmaps/cilium-config")).Body["data"]!["policy-audit-mode"];

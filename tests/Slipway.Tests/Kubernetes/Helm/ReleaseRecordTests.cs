@@ -28,6 +28,7 @@ public sealed class ReleaseRecordTests
     [InlineData("")]
     [InlineData("null")]
     [InlineData("{}")]
+    [InlineData("""{"info": {"status": "a\nhunter2"}, "chart": {"metadata": {"name": "cilium", "version": "1.16.19"}}}""")]
     [InlineData(Head + """, "config": ["hunter2"]}""")]
     [InlineData(Head + """, "config": {"hunter2": 1, "hunter2": 2}}""")]
     [InlineData(Head + """, "config": {"key": "hunter2\ud800"}}""")]
@@ -44,15 +45,17 @@ public sealed class ReleaseRecordTests
         Assert.DoesNotContain("hunter2", error.ToString(), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_small_secret_cannot_fill_the_memory()
+    [Theory]
+    [InlineData(17, "unpacks to more than")]
+    [InlineData(2, "values exceed")]
+    public async Task A_small_secret_cannot_fill_the_memory(int mebibytes, string reason)
     {
         await using var cluster = await RehearsedCluster.StartAsync();
-        await StoreAsync(cluster, Head + new string(' ', 17 << 20) + "}", version: "1");
+        await StoreAsync(cluster, Head + ", \"config\": {" + new string(' ', mebibytes << 20) + "}}", version: "1");
 
         var error = await Assert.ThrowsAsync<SlipwayException>(StandIn.On(cluster).FindReleaseAsync);
 
-        Assert.Contains("unpacks to more than", error.Message, StringComparison.Ordinal);
+        Assert.Contains(reason, error.Message, StringComparison.Ordinal);
     }
 
     private static async Task StoreAsync(
@@ -72,7 +75,7 @@ public sealed class ReleaseRecordTests
         var secret = $$"""
             {"apiVersion": "v1", "kind": "Secret", "type": "{{type}}",
              "metadata": {"name": "sh.helm.release.v1.{{name}}.v{{version}}",
-                          "labels": {"owner": "helm", "name": "{{name}}", "version": "{{version}}"} },
+                          "labels": {"owner": "helm", "name": "{{name}}"} },
              "data": {"release": "{{Convert.ToBase64String(Encoding.ASCII.GetBytes(Convert.ToBase64String(packed.ToArray())))}}"} }
             """;
         Assert.Equal(HttpStatusCode.Created, (await cluster.PostAsync("/api/v1/namespaces/kube-system/secrets", secret)).Code);
