@@ -3,7 +3,7 @@
 #   docker build --build-arg HELM=.tools/bin/helm -t slipway .
 #   docker run --rm --user "$(id -u):$(id -g)" -v "$PWD:/work" slipway plan -f cluster.yaml
 #
-# HELM is the path of a helm 4 program inside the build context; './run' leaves one at .tools/bin/helm.
+# HELM is the path of a helm 4 program that .dockerignore lets in; './run' leaves one at .tools/bin/helm.
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
 # For slipway-probe, the program that measures from inside pods.
