@@ -18,7 +18,8 @@ internal sealed class SchematicRegistration(IImageFactory? factory, RunState sta
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         // Rehearsed machines have a factory of their own.
-        if (factory is null || (state.Nodes.Values.Any(seen => seen.IsRehearsed) && state.Spec.ImageFactory == PublicFactory))
+        var isRehearsal = state.Spec.Endpoint.IsLoopback && state.Nodes.Values.Any(seen => seen.IsRehearsed);
+        if (factory is null || (isRehearsal && state.Spec.ImageFactory == PublicFactory))
         {
             return;
         }
