@@ -42,7 +42,7 @@ internal sealed partial class DriftWatcher(
             var (seen, lastRun) = await look(cancellationToken);
             Metrics.Set(seen);
             Metrics.Set(lastRun, time.GetUtcNow());
-            Report(Drift.Find(seen));
+            Report(Drift.Find(seen), IsBlind(seen));
             if (IsBlind(seen))
             {
                 Fail(string.Join("; ", seen.Pending.Unknown.Take(MostReasons)));
@@ -72,9 +72,15 @@ internal sealed partial class DriftWatcher(
     private static bool IsBlind(ClusterStatus seen) =>
         seen.Gaps.Kubernetes is not null || seen.Nodes.All(node => seen.Pending.Unknown.Any(part => part.Target == node.Name));
 
-    private void Report(IReadOnlyList<Drift> drifts)
+    private void Report(IReadOnlyList<Drift> drifts, bool isBlind)
     {
         var now = drifts.Select(drift => redactor.Redact($"{drift.Target}: {drift.Text}")).ToHashSet();
+        if (isBlind)
+        {
+            // A difference that cannot be seen is not solved.
+            now.UnionWith(_known);
+        }
+
         foreach (var text in now.Except(_known))
         {
             DriftBegan(text);

@@ -60,7 +60,7 @@ public sealed class ServeTests(StandingCluster cluster)
         Assert.Equal(0, daemon.ExitCode);
         Assert.Contains("differs from the spec: w1: change 1 setting of the machine config", await log, StringComparison.Ordinal);
         Assert.All((await log).Split('\n', StringSplitOptions.RemoveEmptyEntries), line =>
-            Assert.StartsWith("{", line, StringComparison.Ordinal)
+            Assert.StartsWith("{\"Timestamp\":", line, StringComparison.Ordinal)
         );
     }
 

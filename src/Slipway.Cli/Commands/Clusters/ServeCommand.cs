@@ -78,7 +78,7 @@ internal sealed class ServeCommand : SlipwayCommand
         builder.Services.AddRoutingCore().AddSystemd();
         // After systemd's part, which would choose its own format.
         builder
-            .Logging.AddJsonConsole()
+            .Logging.AddJsonConsole(json => (json.TimestampFormat, json.UseUtcTimestamp) = ("O", true))
             .AddFilter("Microsoft", LogLevel.Warning)
             .AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Information);
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromSeconds(10));

@@ -11,7 +11,7 @@ internal static class NodeCriteria
             DoctorProofs.FindWorking(answers, "kernel.version", "bpf.mount", "bpf.btf", "bpf.jit")
         ),
         new("node.sriov", "It is known what the NICs offer for SR-IOV", answers => DoctorProofs.FindFacts(answers, "link.sriov")),
-        new("cluster.converged", "The conditions of every phase of 'slipway up' hold", answers =>
+        new("cluster.converged", "No changes are pending, and no problems are known", answers =>
             [Proof.From(answers.Pending, JudgePhases)]
         ),
     ];
@@ -20,7 +20,7 @@ internal static class NodeCriteria
         plan switch
         {
             { Problems.Count: > 0 } => Finding.Failed(
-                $"unmet conditions: {plan.Problems.Count}",
+                $"problem 1 of {plan.Problems.Count}: {plan.Problems[0]}",
                 "run 'slipway doctor' to find the cause"
             ) with
             {
