@@ -12,7 +12,7 @@ internal sealed class GuestAgent(VirtualMachine machine)
     private const string Folder = "/run/slipway/xdp";
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
     private const int IdleLooks = 25; // several times as long as the agent takes to write its status
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Writes the configuration as Talos does, whole and under the same name.</summary>
     public Task ConfigureAsync(string json, CancellationToken cancellationToken) =>
