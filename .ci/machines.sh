@@ -152,6 +152,7 @@ unpack_kernel() {
 }
 
 # prepare_agent: builds the node agent and the filter into artifacts/, as image/build.sh does, when a source is newer.
+# It shares obj/ with the solution, so do not build that at the same time.
 prepare_agent() {
   (
     cd "$SLIPWAY_ROOT"
