@@ -3,7 +3,7 @@ using Slipway.Kubernetes.Helm;
 
 namespace Slipway.Kubernetes;
 
-/// <content>Reads helm's releases from its Secrets. One start of helm costs more CPU time than a whole check of a small cluster.</content>
+/// <content>Reads helm's releases from its Secrets, so that a check of the cluster starts no process.</content>
 internal sealed partial class KubernetesCluster
 {
     /// <summary>Each Secret of a release holds the whole chart, so lists leave the data out.</summary>
