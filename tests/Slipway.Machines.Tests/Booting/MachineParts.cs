@@ -35,4 +35,8 @@ internal static class MachineParts
 
         return folder.FullName;
     }
+
+    /// <summary>Adds to what ./test prints at its end.</summary>
+    public static Task ReportAsync(string name, IEnumerable<string> lines) =>
+        File.WriteAllLinesAsync($"{Directory.CreateDirectory(Path.Combine(Root, "artifacts/machines")).FullName}/{name}.txt", lines);
 }

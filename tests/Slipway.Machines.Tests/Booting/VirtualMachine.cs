@@ -11,6 +11,11 @@ namespace Slipway.Machines.Tests.Booting;
 /// </summary>
 internal sealed class VirtualMachine : IAsyncDisposable
 {
+    private const int MostBoots = 3;
+
+    /// <summary>The kernel prints this after 21 s without the timer of a CPU (kernel/rcu/tree_stall.h).</summary>
+    private const string LostTimer = "Possible timer handling issue";
+
     private static readonly TimeSpan s_boot = TimeSpan.FromMinutes(4);
     private static readonly TimeSpan s_command = TimeSpan.FromMinutes(2);
 
@@ -59,19 +64,34 @@ internal sealed class VirtualMachine : IAsyncDisposable
     private string PortPath => Path.Combine(_folder, "port");
 
     /// <summary>Boots a machine; it can be given commands when this returns.</summary>
+    /// <remarks>
+    /// QEMU 10.0 now and then crashes or loses a CPU's timer while Linux boots. Neither the agent nor the filter has run by then, so the
+    /// boot is repeated, and ./test says so at its end. Later failures are never repeated.
+    /// </remarks>
     public static async Task<VirtualMachine> StartAsync(MachineRequest request, CancellationToken cancellationToken)
     {
         await MachineParts.PrepareAsync(cancellationToken);
-        var machine = new VirtualMachine(request);
-        try
+        for (var boot = 1; ; boot++)
         {
-            await machine.BootAsync(cancellationToken);
-            return machine;
-        }
-        catch
-        {
-            await machine.DisposeAsync();
-            throw;
+            var machine = new VirtualMachine(request);
+            try
+            {
+                await machine.BootAsync(cancellationToken);
+                return machine;
+            }
+            catch (InvalidOperationException error) when (boot < MostBoots)
+            {
+                await machine.DisposeAsync();
+                await MachineParts.ReportAsync(
+                    Path.GetFileName(machine._folder),
+                    [$"booted again: Linux {request.Kernel} {request.KernelArguments}: {error.Message.Split('\n')[0]}"]
+                );
+            }
+            catch
+            {
+                await machine.DisposeAsync();
+                throw;
+            }
         }
     }
 
@@ -124,7 +144,16 @@ internal sealed class VirtualMachine : IAsyncDisposable
             }
         }
 
-        await RunAsync("true", s_boot, cancellationToken);
+        var answer = RunAsync("true", s_boot, cancellationToken);
+        while (await Task.WhenAny(answer, Task.Delay(1000, cancellationToken)) != answer)
+        {
+            if (ReadConsole().Any(line => line.Contains(LostTimer, StringComparison.Ordinal)))
+            {
+                throw new InvalidOperationException($"a CPU lost its timer. {Report()}");
+            }
+        }
+
+        await answer;
     }
 
     private async Task<CommandResult> RunAsync(string command, TimeSpan patience, CancellationToken cancellationToken)
@@ -143,10 +172,7 @@ internal sealed class VirtualMachine : IAsyncDisposable
     }
 
     /// <summary>What the machine and QEMU printed, for a failure's message.</summary>
-    private string Report()
-    {
-        var console = Path.Combine(_folder, "console");
-        var lines = File.Exists(console) ? File.ReadLines(console).TakeLast(60) : [];
-        return $"QEMU printed: {_errors}\nThe console's last lines:\n{string.Join('\n', lines)}";
-    }
+    private string Report() => $"QEMU printed: {_errors}\nThe console's last lines:\n{string.Join('\n', ReadConsole().TakeLast(60))}";
+
+    private string[] ReadConsole() => Path.Combine(_folder, "console") is var path && File.Exists(path) ? File.ReadAllLines(path) : [];
 }

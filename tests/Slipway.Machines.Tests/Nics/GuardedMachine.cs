@@ -67,9 +67,7 @@ public abstract class GuardedMachine(string kernel) : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        var folder = Path.Combine(MachineParts.Root, "artifacts/machines");
-        Directory.CreateDirectory(folder);
-        await File.WriteAllLinesAsync(Path.Combine(folder, kernel + ".txt"), _report);
+        await MachineParts.ReportAsync(kernel, _report);
         if (_machine is not null)
         {
             await _machine.DisposeAsync();
