@@ -58,8 +58,8 @@ internal sealed class BootstrapFacts(NodeConnector connector, NodeFacts nodeFact
                 Expected = "an etcd member, or a state folder from the run that installed these machines",
                 Found = $"{reason}, and {state.Local.BootstrapProblem ?? $"{file.Path} does not exist"}",
                 Hint =
-                    "start the control planes again or restore a snapshot ('slipway etcd restore'); if this "
-                    + "cluster never ran, add --bootstrap-etcd",
+                    "start the control planes again; only if they are lost for good, restore a snapshot ('slipway etcd restore'); "
+                    + "if this cluster never ran, add --bootstrap-etcd",
             },
             cancellationToken
         );
