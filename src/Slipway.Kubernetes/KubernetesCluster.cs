@@ -94,11 +94,11 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
             {
                 Hint = "Cilium's operator registers its resource types when it starts",
             };
-        var answer = await PatchAsync(path, manifest, force: false, cancellationToken);
+        var answer = await SendApplyAsync(path, manifest, force: false, cancellationToken);
         if (answer.Status == HttpStatusCode.Conflict)
         {
             answer = await ServerSideApply.MayForceAsync(this, manifest, cancellationToken)
-                ? await PatchAsync(path, manifest, force: true, cancellationToken)
+                ? await SendApplyAsync(path, manifest, force: true, cancellationToken)
                 : throw ServerSideApply.Conflict(answer, manifest.Id);
         }
 
@@ -108,6 +108,21 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
         }
 
         return Object(answer, $"applying {manifest.Id}");
+    }
+
+    public async Task<JsonObject> PatchAsync(ManifestId id, JsonObject patch, bool dryRun, CancellationToken cancellationToken)
+    {
+        var what = dryRun ? $"patching {id} in a dry run" : $"patching {id}";
+        var path = await _paths.ResolveAsync(id, cancellationToken)
+            ?? throw new SlipwayException(FailureReason.NotFound, $"{what}: the API server does not know {id.Kind} of {id.ApiVersion}");
+        var answer = await api.SendAsync(
+            HttpMethod.Patch,
+            $"{path}?fieldManager={ServerSideApply.Manager}{(dryRun ? "&dryRun=All" : "")}",
+            ("application/merge-patch+json", patch),
+            KubernetesDeadlines.Write,
+            cancellationToken
+        );
+        return Object(answer, what);
     }
 
     public async Task<IReadOnlyList<Workload>> WorkloadsAsync(string ns, CancellationToken cancellationToken)
@@ -134,10 +149,11 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
 
     public void Dispose() => api.Dispose();
 
-    private Task<ApiAnswer> PatchAsync(string path, Manifest manifest, bool force, CancellationToken cancellationToken) =>
+    private Task<ApiAnswer> SendApplyAsync(string path, Manifest manifest, bool force, CancellationToken cancellationToken) =>
         api.SendAsync(
             HttpMethod.Patch,
-            $"{path}?fieldManager={ServerSideApply.Manager}&fieldValidation=Strict&force={(force ? "true" : "false")}",
+            $"{path}?fieldManager={manifest.Manager ?? ServerSideApply.Manager}&fieldValidation=Strict"
+                + $"&force={(force ? "true" : "false")}",
             ("application/apply-patch+yaml", manifest.Content),
             KubernetesDeadlines.Write,
             cancellationToken

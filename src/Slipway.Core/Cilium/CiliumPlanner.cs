@@ -17,17 +17,41 @@ public static class CiliumPlanner
 
     public const string ReleaseNamespace = "kube-system";
 
+    /// <summary>Keys of cilium-config that an operator edits to end a lockout.</summary>
+    private static readonly string[] s_enforcement = ["data.enable-policy", "data.policy-audit-mode", "data.enable-host-firewall"];
+
+    /// <summary>Plans at most one action: helm's work, and the restoring of objects that were changed outside helm.</summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
+    {
+        var (action, edited) = (PlanRelease(desired, observed), observed.Cluster.EditedObjects);
+        if (edited.Count == 0 || UnknownParts.Gaps(desired, observed).Release is not null)
+        {
+            return action is null ? [] : [action];
+        }
+
+        var note = action is null ? null : "changed outside helm; the upgrade may set another value";
+        action ??= CreateUpdate("undo changes that were made outside helm");
+        return
+        [
+            action with
+            {
+                Changes = [.. action.Changes, .. edited.SelectMany(edit => edit.Changes).Select(change => change with { Note = note })],
+                Consequences = [.. action.Consequences.Union(DescribeRestoring(edited, desired))],
+            },
+        ];
+    }
+
+    /// <summary>Plans helm's work; null when the release has the chart and the values of the spec, or is unknown.</summary>
+    internal static PlannedAction? PlanRelease(DesiredState desired, ObservedState observed)
     {
         if (UnknownParts.Gaps(desired, observed).Release is not null)
         {
-            return [];
+            return null;
         }
 
-        var version = desired.Spec.Cilium.Version;
         if (observed.Cluster.Release is not { } live)
         {
-            return [PlannedAction.Create(Target, $"install Cilium {version} with helm")];
+            return PlannedAction.Create(Target, $"install Cilium {desired.Spec.Cilium.Version} with helm");
         }
 
         var changes = FindChanges(desired, live);
@@ -36,20 +60,15 @@ public static class CiliumPlanner
             : changes.Count > 0 ? "upgrade the release with helm"
             : null;
         return summary is null
-            ? []
-            :
-            [
-                new PlannedAction
-                {
-                    Target = Target,
-                    Kind = ActionKind.Update,
-                    Cost = ActionCost.Live,
-                    Summary = summary,
-                    Changes = changes,
-                    Consequences = [.. ConsequencesOf(live.Values, desired)],
-                },
-            ];
+            ? null
+            : CreateUpdate(summary) with
+            {
+                Changes = changes,
+                Consequences = [.. ConsequencesOf(live.Values, desired)],
+            };
     }
+
+    private static PlannedAction CreateUpdate(string summary) => PlannedAction.Create(Target, summary) with { Kind = ActionKind.Update };
 
     /// <summary>Differences between the live release and the spec: the chart's version first, then its values.</summary>
     public static IReadOnlyList<ConfigChange> FindChanges(DesiredState desired, ReleaseObservation live)
@@ -74,11 +93,32 @@ public static class CiliumPlanner
         return changes;
     }
 
-    private static IEnumerable<string> ConsequencesOf(JsonObject before, DesiredState desired)
+    private static IEnumerable<string> DescribeRestoring(IReadOnlyList<EditedObject> edited, DesiredState desired)
+    {
+        if (edited.Any(edit => edit.Id is { Kind: "DaemonSet", Name: "cilium" } or { Kind: "ConfigMap", Name: "cilium-config" }))
+        {
+            yield return DescribeRestart(desired);
+        }
+
+        var paths = edited.SelectMany(edit => edit.Changes).Select(change => change.Path);
+        if (!IsAudit(desired.CiliumValues) && paths.Intersect(s_enforcement).Any())
+        {
+            yield return "policies are enforced again without a trial; to try them first, run once with policies.audit: true";
+        }
+
+        yield return "manual edits are lost; to keep one, put it into cilium.values";
+    }
+
+    private static string DescribeRestart(DesiredState desired)
     {
         // Measured: gaps of 4 to 19 s in four restarts. The agent's proxy answers for pods that have rules on names.
         var pace = desired.CiliumValues["updateStrategy"]?["rollingUpdate"]?["maxUnavailable"]?.ToString() == "1" ? ", one at a time" : "";
-        yield return $"each node's agent restarts{pace}: connections go on, but Jupiter's pods there cannot look up names for up to 20 s";
+        return $"each node's agent restarts{pace}: connections go on, but Jupiter's pods there cannot look up names for up to 20 s";
+    }
+
+    private static IEnumerable<string> ConsequencesOf(JsonObject before, DesiredState desired)
+    {
+        yield return DescribeRestart(desired);
 
         // One value among many, and the one that can cut a validator off.
         if (EndsAudit(before, desired.CiliumValues))

@@ -60,11 +60,11 @@ internal sealed partial class YamlValues(string file, int lineOffset, ICollectio
     }
 
     /// <summary>The mappings in all documents of a file, such as Kubernetes objects.</summary>
-    public static IReadOnlyList<JsonObject> ReadAll(string file, string text, ICollection<Diagnostic> findings)
+    public static IReadOnlyList<JsonObject> ReadAll(string file, string text, ICollection<Diagnostic> findings, YamlLimits? limits = null)
     {
         var own = new List<Diagnostic>();
         var reader = new YamlValues(file, 0, own);
-        var roots = YamlText.Load(file, text, own).OfType<YamlMappingNode>().Select(root => reader.Map(root, "")).ToList();
+        var roots = YamlText.Load(file, text, own, limits).OfType<YamlMappingNode>().Select(root => reader.Map(root, "")).ToList();
         own.ForEach(finding => findings.Add(finding with { Path = "" }));
         return roots;
     }
@@ -154,6 +154,12 @@ internal sealed partial class YamlValues(string file, int lineOffset, ICollectio
 
     private static JsonValue? Number(string text)
     {
+        // helm reads a leading zero as YAML 1.1 does: the file mode 0400 is 256.
+        if (Octal().Match(text) is { Success: true } octal)
+        {
+            return Json(Convert.ToInt64(octal.Groups[1].Value, 8));
+        }
+
         if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var integer))
         {
             return Json(integer);
@@ -165,11 +171,6 @@ internal sealed partial class YamlValues(string file, int lineOffset, ICollectio
         )
         {
             return Json(hex);
-        }
-
-        if (text.StartsWith("0o", StringComparison.Ordinal) && text.Length < 22)
-        {
-            return Json(Convert.ToInt64(text[2..], 8));
         }
 
         return double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) && double.IsFinite(real)
@@ -202,6 +203,9 @@ internal sealed partial class YamlValues(string file, int lineOffset, ICollectio
             YamlSequenceNode => "list",
             _ => "scalar",
         };
+
+    [GeneratedRegex("^0o?([0-7]{1,20})$", RegexOptions.CultureInvariant)]
+    private static partial Regex Octal();
 
     [GeneratedRegex("^(yes|Yes|YES|no|No|NO|on|On|ON|off|Off|OFF)$", RegexOptions.CultureInvariant)]
     private static partial Regex Yaml11Boolean();

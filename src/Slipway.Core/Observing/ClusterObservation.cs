@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
+using Slipway.Core.Cilium;
 using Slipway.Core.Etcd;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig;
 
 namespace Slipway.Core.Observing;
 
@@ -23,6 +25,9 @@ public sealed record ClusterObservation
     public IReadOnlyList<KubernetesNode>? Nodes { get; init; }
 
     public ReleaseObservation? Release { get; init; }
+
+    /// <summary>Objects of the deployed release that differ from helm's record.</summary>
+    public IReadOnlyList<EditedObject> EditedObjects { get; init; } = [];
 
     /// <summary>Live objects by <see cref="ManifestId"/>; absent ones are missing.</summary>
     public IReadOnlyDictionary<ManifestId, JsonObject> Objects { get; init; } = new Dictionary<ManifestId, JsonObject>();
@@ -62,6 +67,8 @@ public sealed record ClusterGaps
 
     public string? Release { get; init; }
 
+    public string? ReleaseObjects { get; init; }
+
     public string? Policies { get; init; }
 }
 
@@ -98,6 +105,9 @@ public sealed record KubernetesNode(
 /// <param name="Values">The values that a user supplied at the last upgrade.</param>
 public sealed record ReleaseObservation(string Name, string Namespace, int Revision, string Status, string Chart, JsonObject Values)
 {
+    /// <summary>The rendered objects as YAML documents, Secrets included.</summary>
+    public Sensitive Manifest { get; init; } = new("");
+
     /// <summary>After a failed or interrupted upgrade: the last revision that was deployed. Otherwise null.</summary>
     public ReleaseObservation? LastDeployed { get; init; }
 }

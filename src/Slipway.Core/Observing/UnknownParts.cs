@@ -46,6 +46,7 @@ public static class UnknownParts
             Etcd = seen.Etcd is { Count: > 0 } ? null : gaps.Etcd ?? "no control plane lists its members",
             Kubernetes = kubernetes,
             Release = kubernetes ?? gaps.Release,
+            ReleaseObjects = gaps.ReleaseObjects,
             Policies = kubernetes ?? gaps.Policies,
         };
     }
@@ -97,7 +98,7 @@ public static class UnknownParts
             yield break;
         }
 
-        if (gaps.Release is { } release)
+        if ((gaps.Release ?? gaps.ReleaseObjects) is { } release)
         {
             yield return new UnknownPart($"release/{CiliumPlanner.Release}", release);
         }

@@ -9,12 +9,22 @@ public static class ManifestComparison
 {
     /// <summary>
     /// True when all of <paramref name="desired"/> is in <paramref name="live"/>: every field of a map, lists item by item and of
-    /// the same length. Data that only the live object has (status, managedFields, defaults, others' labels) does not count.
+    /// the same length. Data that only the live object has (status, managedFields, defaults, others' labels) does not count,
+    /// except in the rules of a Cilium policy.
     /// </summary>
     public static bool Covers(JsonObject desired, JsonObject live) => !FindDifferences(desired, live).Any();
 
-    /// <summary>The fields, in dotted form, in which the live object falls short.</summary>
-    public static IEnumerable<string> FindDifferences(JsonObject desired, JsonObject live) => FindDifferences(desired, live, "");
+    /// <summary>The fields, in dotted form, in which the live object differs.</summary>
+    public static IEnumerable<string> FindDifferences(JsonObject desired, JsonObject live) =>
+        FindDifferences(desired, live, "").Concat(FindAddedRules(desired, live));
+
+    /// <summary>The fields of a live Cilium policy's rules that <paramref name="desired"/> lacks.</summary>
+    public static IEnumerable<string> FindAddedRules(JsonObject desired, JsonObject live) =>
+        PolicySet.IsPolicy(Manifest.Read(desired).Id)
+            ? FindDifferences(live["spec"], desired["spec"], "spec")
+                .Concat(FindDifferences(live["specs"], desired["specs"], "specs"))
+                .Except(FindDifferences(desired, live, ""))
+            : [];
 
     private static IEnumerable<string> FindDifferences(JsonNode? desired, JsonNode? live, string path)
     {

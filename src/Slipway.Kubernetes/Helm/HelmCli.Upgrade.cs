@@ -64,11 +64,11 @@ public sealed partial class HelmCli
     }
 
     /// <summary>
-    /// True for field owners that the release may overwrite: kubectl and earlier helm runs. Fields of controllers are never forced, because
-    /// the controller would change them back again and again.
+    /// True for field owners that the release may overwrite: kubectl, Cilium's CLI and earlier runs. Fields of controllers are never
+    /// forced, because the controller would change them back again and again.
     /// </summary>
     private static bool IsHand(string manager) =>
-        manager is "helm" or "slipway" || manager == "kubectl" || manager.StartsWith("kubectl-", StringComparison.Ordinal);
+        manager is "helm" or "slipway" or "kubectl" or "cilium" || manager.StartsWith("kubectl-", StringComparison.Ordinal);
 
     private async Task<IReadOnlyList<string>> ChartAsync(ChartSource chart, string version, CancellationToken cancellationToken) =>
         chart.Digest is null

@@ -42,7 +42,10 @@ internal static class ReleaseRecord
                 ReadName(record.RootElement.GetProperty("info"), "status"),
                 $"{ReadName(chart, "name")}-{ReadName(chart, "version")}",
                 values?.AsObject() ?? []
-            );
+            )
+            {
+                Manifest = new(record.RootElement.TryGetProperty("manifest", out var manifest) ? manifest.GetString() ?? "" : ""),
+            };
         }
         catch (Exception error)
             when (error is FormatException or InvalidDataException or JsonException or KeyNotFoundException or InvalidOperationException)

@@ -17,4 +17,7 @@ public sealed record YamlLimits
 
     /// <summary>Scalars and collections in one text.</summary>
     public int Nodes { get; init; } = 1_000_000;
+
+    /// <summary>Accepts a repeated key and keeps its last value, as helm does.</summary>
+    public bool LastKeyWins { get; init; }
 }

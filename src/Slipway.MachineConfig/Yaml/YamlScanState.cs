@@ -14,12 +14,12 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
     private readonly Stack<Level> _levels = new();
     private readonly Dictionary<string, Extent> _anchors = new(StringComparer.Ordinal);
     private readonly HashSet<string> _open = new(StringComparer.Ordinal);
-    private readonly List<ParsingEvent> _events = [];
+    private readonly List<ParsingEvent?> _events = [];
     private long _total;
     private int _skipping;
     private int _skipTo = -1;
 
-    public IReadOnlyList<ParsingEvent> Events => _events;
+    public IReadOnlyList<ParsingEvent> Events => [.. _events.OfType<ParsingEvent>()];
 
     /// <summary>How far the scan came, for errors that do not say it themselves.</summary>
     public Mark Reached { get; private set; } = Mark.Empty;
@@ -196,7 +196,12 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
     private void NoteKey(Scalar scalar)
     {
         var keys = _levels.Peek().Keys;
-        if (keys.TryAdd(scalar.Value, (int)scalar.Start.Line))
+        if (limits.LastKeyWins && keys.Remove(scalar.Value, out var earlier))
+        {
+            DropPair(earlier.Event);
+        }
+
+        if (keys.TryAdd(scalar.Value, ((int)scalar.Start.Line, _events.Count)))
         {
             return;
         }
@@ -204,7 +209,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         findings.Add(
             Finding(
                 scalar,
-                $"key {Excerpt.Quote(scalar.Value)} is given twice; it stands on line {keys[scalar.Value]} already",
+                $"key {Excerpt.Quote(scalar.Value)} is given twice; it stands on line {keys[scalar.Value].Line} already",
                 "each key once",
                 "keep one of the two"
             )
@@ -212,6 +217,16 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         // This key and the next complete value are not recorded, so that the loader sees the first value only.
         _skipping = Math.Max(_skipping, 1);
         _skipTo = _skipTo < 0 ? _levels.Count : _skipTo;
+    }
+
+    /// <summary>Drops a recorded key and its value. Leaves holes, so that the indexes of other keys hold.</summary>
+    private void DropPair(int key)
+    {
+        for (var (at, depth) = (key, 0); at <= key + 1 || depth > 0; at++)
+        {
+            depth += _events[at]?.NestingIncrease ?? 0;
+            _events[at] = null;
+        }
     }
 
     private void Record(ParsingEvent current)
@@ -251,7 +266,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
 
     private sealed class Level(bool isMapping, string? anchor, bool isOutermost)
     {
-        private Dictionary<string, int>? keys;
+        private Dictionary<string, (int Line, int Event)>? keys;
 
         public string? Anchor { get; } = anchor;
 
@@ -265,7 +280,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
 
         public bool ExpectsKey => isMapping && Children % 2 == 0;
 
-        /// <summary>Keys so far and the line of each.</summary>
-        public Dictionary<string, int> Keys => keys ??= new(StringComparer.Ordinal);
+        /// <summary>Keys so far, each with its line and the index of its event.</summary>
+        public Dictionary<string, (int Line, int Event)> Keys => keys ??= new(StringComparer.Ordinal);
     }
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Slipway.EndToEnd.Tests.Kills;
+using Slipway.EndToEnd.Tests.Upgrades;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 
@@ -83,6 +84,9 @@ public sealed class ServeTests(StandingCluster cluster)
         {
             await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
 
+            await new UpgradeLab(lab).KubectlAsync("-n", "kube-system", "patch", "cm/cilium-config", "-p", "data: {enable-policy: never}");
+            await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 1", StringComparison.Ordinal));
+
             // A colleague with another spec changes a worker's config and a value of the chart.
             const string Chart = "  chart: {standIn: true}";
             await File.WriteAllTextAsync(Path.Combine(lab.Folder, "label.yaml"), "machine: {nodeLabels: {rack: r7}}\n", Cancel);
@@ -103,6 +107,7 @@ public sealed class ServeTests(StandingCluster cluster)
             using var stop = Process.Start("kill", $"{daemon.Id}");
         }
 
+        Assert.Contains("cilium-config data.enable-policy", await log, StringComparison.Ordinal);
         Assert.Contains("nodeLabels", await log, StringComparison.Ordinal);
         Assert.Contains("debug", await log, StringComparison.Ordinal);
     }

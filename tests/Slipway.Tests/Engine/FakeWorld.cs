@@ -12,6 +12,7 @@ using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Kubernetes.Containers;
+using Slipway.Rehearsal.Kubernetes.Patching;
 using Slipway.Tests.Engine.Running;
 using Slipway.Tests.Evidence;
 using Slipway.Tests.Planning;
@@ -243,6 +244,12 @@ internal sealed class FakeWorld : ITalosFleet, IClusterConnector, ICluster, IHel
         var live = (JsonObject)manifest.Content.DeepClone();
         live["status"] = JsonNode.Parse("""{"conditions":[{"type":"Valid","status":"True"}]}""");
         return Task.FromResult(_objects[manifest.Id] = live);
+    }
+
+    public Task<JsonObject> PatchAsync(ManifestId id, JsonObject patch, bool dryRun, CancellationToken cancellationToken)
+    {
+        var patched = MergePatch.Apply(_objects[id].DeepClone(), patch)!.AsObject();
+        return Task.FromResult(dryRun ? patched : _objects[id] = patched);
     }
 
     public Task<IReadOnlyList<Workload>> WorkloadsAsync(string ns, CancellationToken cancellationToken) =>

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using CsCheck;
 using Slipway.Core.Policies;
+using Slipway.Rehearsal.Kubernetes.Patching;
 
 namespace Slipway.Tests.Planning;
 
@@ -21,6 +22,20 @@ public sealed class ManifestComparisonTests
     [InlineData("""{"a":8002}""", """{"a":8002.0}""", true)]
     public void Live_covers_desired_when_all_of_it_is_there(string desired, string live, bool covers) =>
         Assert.Equal(covers, ManifestComparison.Covers(Parse(desired), Parse(live)));
+
+    [Theory]
+    [InlineData("""{"spec":{"ingressDeny":[{}]}}""", "spec.ingressDeny")]
+    [InlineData("""{"spec":{"nodeSelector":{"matchLabels":{"rack":"r7"}}}}""", "spec.nodeSelector.matchLabels")]
+    [InlineData("""{"spec":{"ingress":[{"fromEntities":["world"]}]}}""", "spec.ingress[0].fromEntities")]
+    [InlineData("""{"specs":[{}]}""", "specs")]
+    public void A_field_that_was_added_to_a_policy_is_a_difference_and_the_patch_removes_it(string edit, string path)
+    {
+        var desired = Parse("""{"apiVersion":"cilium.io/v2","kind":"CiliumNetworkPolicy","spec":{"nodeSelector":{},"ingress":[{}]}}""");
+        var live = MergePatch.Apply(desired.DeepClone(), Parse(edit))!.AsObject();
+
+        Assert.Equal([path], ManifestComparison.FindDifferences(desired, live));
+        Assert.True(JsonNode.DeepEquals(desired, MergePatch.Apply(live, ManifestPatch.Create(desired, live))));
+    }
 
     [Fact]
     public void Each_difference_is_named() =>

@@ -21,7 +21,7 @@ internal sealed class FactGatherer(LocalFacts local, NodeFacts nodes, Kubernetes
         }
 
         await kubernetes.ObserveAsync(cancellationToken);
-        await TryAsync(kubernetes.ObserveReleaseAsync, (gaps, reason) => gaps with { Release = reason }, cancellationToken);
+        await TryAsync(kubernetes.ObserveReleaseAndObjectsAsync, (gaps, reason) => gaps with { Release = reason }, cancellationToken);
         await TryAsync(kubernetes.ObservePoliciesAsync, (gaps, reason) => gaps with { Policies = reason }, cancellationToken);
     }
 

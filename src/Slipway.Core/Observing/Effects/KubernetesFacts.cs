@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
+using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
@@ -9,7 +10,7 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>Reads nodes, Cilium's release and policies from the Kubernetes API. Changes nothing.</summary>
-internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunClock clock)
+internal sealed class KubernetesFacts(ICluster kubernetes, ReleaseObjects releaseObjects, RunState state, RunClock clock)
 {
     /// <summary>An API that does not answer, or refuses us, is an observation too.</summary>
     public async Task ObserveAsync(CancellationToken cancellationToken)
@@ -55,6 +56,15 @@ internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunCl
                 Gaps = state.Cluster.Gaps with { Release = null },
             };
         }
+    }
+
+    public async Task ObserveReleaseAndObjectsAsync(CancellationToken cancellationToken)
+    {
+        await ObserveReleaseAsync(cancellationToken);
+        var (edited, gap) = state.Cluster is { ApiReady: true, Release: { } release }
+            ? await releaseObjects.FindEditedAsync(release, cancellationToken)
+            : ([], null);
+        state.Cluster = state.Cluster with { EditedObjects = edited, Gaps = state.Cluster.Gaps with { ReleaseObjects = gap } };
     }
 
     public async Task ObservePoliciesAsync(CancellationToken cancellationToken)

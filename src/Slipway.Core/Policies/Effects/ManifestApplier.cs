@@ -24,7 +24,7 @@ internal sealed class ManifestApplier(ICluster kubernetes, RunState state, RunCl
                     await kubernetes.ApplyAsync(home, cancellationToken);
                 }
 
-                if (!IsBeingDeleted(await kubernetes.ApplyAsync(manifest, cancellationToken)))
+                if (!IsBeingDeleted(await WriteAsync(manifest, cancellationToken)))
                 {
                     return;
                 }
@@ -46,6 +46,23 @@ internal sealed class ManifestApplier(ICluster kubernetes, RunState state, RunCl
     /// <param name="action">The planned deletion.</param>
     public Task DeleteAsync(PlannedAction action, CancellationToken cancellationToken) =>
         kubernetes.DeleteAsync(state.Cluster.OwnedPolicies.Keys.First(id => id.ToString() == action.Target), cancellationToken);
+
+    private async Task<JsonObject> WriteAsync(Manifest manifest, CancellationToken cancellationToken)
+    {
+        // All rules change in one write: a restored selector beside somebody's deny rule could cut off every node.
+        if (state.Cluster.OwnedPolicies.ContainsKey(manifest.Id) && await kubernetes.GetAsync(manifest.Id, cancellationToken) is { } own)
+        {
+            await ReplaceRulesAsync(manifest, own, cancellationToken);
+        }
+
+        // A policy that is not Slipway's yet is first adopted, which fails when its fields conflict.
+        return await ReplaceRulesAsync(manifest, await kubernetes.ApplyAsync(manifest, cancellationToken), cancellationToken);
+    }
+
+    private async Task<JsonObject> ReplaceRulesAsync(Manifest manifest, JsonObject live, CancellationToken cancellationToken) =>
+        ManifestComparison.FindAddedRules(manifest.Content, live).Any()
+            ? await kubernetes.PatchAsync(manifest.Id, ManifestPatch.Create(manifest.Content, live), dryRun: false, cancellationToken)
+            : live;
 
     private Manifest? NamespaceOf(Manifest manifest) =>
         state.Desired.Policies.FirstOrDefault(other => other.Id.Kind == "Namespace" && other.Id.Name == manifest.Id.Namespace);

@@ -1,4 +1,3 @@
-using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
@@ -43,14 +42,10 @@ internal sealed class PoliciesPhase(
     /// Before Cilium begins to drop packets: what is tried then is what will be enforced. Only DNS names stay open until the trial has
     /// passed.
     /// </summary>
-    /// <param name="planner">Finds what differs from the live policies.</param>
-    public async Task PrepareAsync(
-        Func<DesiredState, ObservedState, IReadOnlyList<PlannedAction>> planner,
-        CancellationToken cancellationToken
-    )
+    public async Task PrepareAsync(CancellationToken cancellationToken)
     {
         await KeepAsync(cancellationToken);
-        var actions = planner(AuditedPolicies.For(state.Desired, state.Cluster), state.Snapshot());
+        var actions = PolicyPlanner.Plan(AuditedPolicies.For(state.Desired, state.Cluster), state.Snapshot());
         await ApplyAsync([.. actions.Select(action => action with { Phase = PhaseIds.Policies })], cancellationToken);
     }
 

@@ -1,7 +1,5 @@
 using Slipway.Core.Cilium;
-using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
-using Slipway.Core.Planning;
 
 namespace Slipway.Core.Policies.Effects;
 
@@ -14,15 +12,11 @@ internal sealed class PolicyModeChange(PoliciesPhase policies, EnforcementTrial 
     /// <summary>Whether policies only count now, and are enforced afterwards.</summary>
     public bool EndsAudit => state.Cluster.Release is { } live && CiliumPlanner.EndsAudit(live.Values, state.Desired.CiliumValues);
 
-    /// <param name="planner">Finds what differs from the live policies.</param>
-    public async Task PrepareAsync(
-        Func<DesiredState, ObservedState, IReadOnlyList<PlannedAction>> planner,
-        CancellationToken cancellationToken
-    )
+    public async Task PrepareAsync(CancellationToken cancellationToken)
     {
         if (EndsAudit)
         {
-            await policies.PrepareAsync(planner, cancellationToken);
+            await policies.PrepareAsync(cancellationToken);
             await trial.RunAsync(cancellationToken);
         }
         else if (state.Cluster.Release is { } live && CiliumPlanner.EndsAudit(state.Desired.CiliumValues, live.Values))

@@ -33,7 +33,7 @@ internal sealed class CiliumRollbackPhase(
             HarmfulChanges.ThrowIfAny([.. PolicyRefusals.Find(state.Desired, state.Snapshot())]);
         }
 
-        await mode.PrepareAsync(RollbackPlanner.Policies, cancellationToken);
+        await mode.PrepareAsync(cancellationToken);
 
         await effects.EffectAsync(actions[0], () => installer.RollBackAsync(revision, cancellationToken));
         await installer.ObserveAsync(cancellationToken);

@@ -5,6 +5,7 @@ using Slipway.Core.Journal;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Leaving;
 using Slipway.Core.Planning;
+using Slipway.Core.Policies;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Rollbacks.Effects;
@@ -115,7 +116,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
     {
         PhaseDefinition[] policies = former.Policies is null
             ? []
-            : [new(PhaseIds.Policies, "Restore network policies", RollbackPlanner.Policies, run => run.Policies)];
+            : [new(PhaseIds.Policies, "Restore network policies", PolicyPlanner.Plan, run => run.Policies)];
         PhaseDefinition[] cilium = former.Release is not { } release
             ? []
             :
