@@ -1,3 +1,4 @@
+using Slipway.Core.Cilium;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 
@@ -7,18 +8,49 @@ namespace Slipway.Cli.Serving;
 /// <param name="Kind"><c>pending</c>: 'slipway up' would change it. <c>problem</c>: unhealthy, but nothing to change. <c>unknown</c>:
 /// could not be checked. <c>leftover</c>: no longer in the spec.</param>
 /// <param name="Target">A node, an object or the whole cluster.</param>
-internal sealed record Drift(string Kind, string Target, string Text)
+/// <param name="Phase">The phase that plans or checks it, if any.</param>
+/// <param name="Condition">The unmet condition of a problem.</param>
+internal sealed record Drift(string Kind, string Target, string Text, string Phase = "", string? Condition = null)
 {
+    public const string Pending = "pending";
+    public const string Problem = "problem";
+    public const string Unknown = "unknown";
+    public const string Leftover = "leftover";
+
+    /// <summary>Stays the same until the difference is solved, however its text changes.</summary>
+    public (string Kind, string Phase, string Subject) Id => (Kind, Phase, Condition ?? Target);
+
     /// <summary>Ignores access files on this machine.</summary>
     public static IReadOnlyList<Drift> Find(ClusterStatus seen) =>
         [
             .. seen
                 .Pending.Actions.Where(action => action.Phase != PhaseIds.Access)
-                .Select(action => new Drift("pending", action.Target, Describe(action))),
-            .. seen.Pending.Problems.Select(problem => new Drift("problem", problem.Node ?? seen.Cluster, problem.ToString())),
-            .. seen.Pending.Unknown.Select(unknown => new Drift("unknown", seen.Cluster, unknown.ToString())),
-            .. seen.Pending.Leftovers.Select(leftover => new Drift("leftover", seen.Cluster, leftover)),
+                .Select(action => new Drift(Pending, action.Target, Describe(action), action.Phase)),
+            .. seen.Pending.Problems.Select(unmet => new Drift(
+                Problem,
+                unmet.Node ?? seen.Cluster,
+                $"{unmet}",
+                unmet.Phase,
+                unmet.Expected
+            )),
+            .. seen.Pending.Unknown.Select(unknown => new Drift(Unknown, unknown.Target, unknown.Reason)),
+            // Each text starts with the name of the node or member.
+            .. seen.Pending.Leftovers.Select(leftover => new Drift(Leftover, leftover.Split(' ')[0], leftover)),
         ];
+
+    /// <summary>True when a check could not have seen this difference, so that its absence proves nothing.</summary>
+    public bool IsHiddenIn(ClusterStatus seen, bool isBlind) =>
+        Kind switch
+        {
+            Unknown => isBlind && Target is CiliumPlanner.Target or "policies",
+            _ when isBlind || seen.Pending.Unknown.Any(part => part.Target == Target) => true,
+            Problem => !seen.ApiReady || seen.Pending.SkipsConditionsOf(Phase),
+            Leftover => seen.Gaps.Etcd is not null,
+            _ when Phase == PhaseIds.Cilium => seen.Gaps.Release is not null,
+            _ when Phase == PhaseIds.Policies => seen.Gaps.Policies is not null,
+            // A change of the whole cluster may depend on any part.
+            _ => seen.Pending.Unknown.Count > 0 && seen.Nodes.All(node => node.Name != Target),
+        };
 
     /// <summary>Includes the names of the first changed settings, because a log line stands alone.</summary>
     private static string Describe(PlannedAction action) =>

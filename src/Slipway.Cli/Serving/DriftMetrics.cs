@@ -10,7 +10,7 @@ internal sealed class DriftMetrics
     /// <summary>A run that writes nothing for longer was killed; the longest silence is a node that reboots.</summary>
     private static readonly TimeSpan s_silence = TimeSpan.FromMinutes(30);
 
-    private static readonly string[] s_kinds = ["pending", "problem", "unknown", "leftover"];
+    private static readonly string[] s_kinds = [Drift.Pending, Drift.Problem, Drift.Unknown, Drift.Leftover];
 
     private readonly Gauge _drift,
         _nodeReady,
@@ -41,15 +41,12 @@ internal sealed class DriftMetrics
 
     public Counter FailedChecks { get; }
 
-    public void Set(ClusterStatus seen)
+    public void SetDrift(IReadOnlyList<Drift> drifts)
     {
-        var drifts = Drift.Find(seen);
         foreach (var kind in s_kinds)
         {
             _drift.WithLabels(kind).Set(drifts.Count(drift => drift.Kind == kind));
         }
-
-        SetNodes(seen.Nodes);
     }
 
     /// <param name="duration">Duration of a check that saw the cluster.</param>

@@ -17,8 +17,9 @@ internal sealed partial class DriftWatcher(
 ) : BackgroundService
 {
     private const int MostReasons = 3;
+    private const int TimeoutMinutes = 5;
 
-    private HashSet<string> _known = [];
+    private List<Drift> _known = [];
 
     public DriftMetrics Metrics { get; } = new();
 
@@ -34,16 +35,23 @@ internal sealed partial class DriftWatcher(
         } while (await timer.WaitForNextTickAsync(stoppingToken));
     }
 
-    private async Task CheckAsync(CancellationToken cancellationToken)
+    internal async Task CheckAsync(CancellationToken cancellationToken)
     {
         var started = time.GetTimestamp();
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(TimeoutMinutes), time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        var token = linked.Token;
         try
         {
-            var (seen, lastRun) = await look(cancellationToken);
-            Metrics.Set(seen);
+            // On another thread, because reading a file can block and ignores the token.
+            var (seen, lastRun) = await Task.Run(() => look(token), token).WaitAsync(token);
+            var matchedBefore = Problem is null && _known.Count == 0;
+            var isBlind = IsBlind(seen);
+            Report(seen, isBlind);
+            Metrics.SetDrift(_known);
+            Metrics.SetNodes(seen.Nodes);
             Metrics.Set(lastRun, time.GetUtcNow());
-            Report(Drift.Find(seen), IsBlind(seen));
-            if (IsBlind(seen))
+            if (isBlind)
             {
                 Fail(string.Join("; ", seen.Pending.Unknown.Take(MostReasons)));
                 return;
@@ -51,13 +59,17 @@ internal sealed partial class DriftWatcher(
 
             Metrics.Succeed(time.GetUtcNow(), time.GetElapsedTime(started));
             Problem = null;
+            if (_known.Count == 0 && !matchedBefore)
+            {
+                LogMatches(seen.Cluster);
+            }
         }
 #pragma warning disable CA1031 // Any error may be temporary; try again at the next check.
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
             Metrics.SetNodes([]);
-            Fail(error.Message);
+            Fail(timeout.IsCancellationRequested ? $"the check timed out after {TimeoutMinutes} min" : error.Message);
         }
     }
 
@@ -72,33 +84,44 @@ internal sealed partial class DriftWatcher(
     private static bool IsBlind(ClusterStatus seen) =>
         seen.Gaps.Kubernetes is not null || seen.Nodes.All(node => seen.Pending.Unknown.Any(part => part.Target == node.Name));
 
-    private void Report(IReadOnlyList<Drift> drifts, bool isBlind)
+    private void Report(ClusterStatus seen, bool isBlind)
     {
-        var now = drifts.Select(drift => redactor.Redact($"{drift.Target}: {drift.Text}")).ToHashSet();
-        if (isBlind)
+        var now = Drift
+            .Find(seen)
+            .Select(drift => drift with { Target = redactor.Redact(drift.Target), Text = redactor.Redact(drift.Text) })
+            .ToList();
+        foreach (var drift in now.ExceptBy(_known.Select(WithoutReason), WithoutReason))
         {
-            // A difference that cannot be seen is not solved.
-            now.UnionWith(_known);
+            DriftBegan(drift.Target, drift.Text, drift.Kind);
         }
 
-        foreach (var text in now.Except(_known))
+        var found = now.Select(drift => drift.Id).ToHashSet();
+        foreach (var drift in _known.Where(drift => !found.Contains(drift.Id)))
         {
-            DriftBegan(text);
-        }
-
-        foreach (var text in _known.Except(now))
-        {
-            DriftEnded(text);
+            if (drift.IsHiddenIn(seen, isBlind))
+            {
+                now.Add(drift);
+            }
+            else
+            {
+                DriftEnded(drift.Target, drift.Text, drift.Kind);
+            }
         }
 
         _known = now;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "differs from the spec: {Drift}")]
-    private partial void DriftBegan(string drift);
+    /// <summary>Reasons may differ at each check and would flood the log. Another text of a pending change means other settings.</summary>
+    private static Drift WithoutReason(Drift drift) => drift.Kind == Drift.Pending ? drift : drift with { Text = "" };
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "no longer differs from the spec: {Drift}")]
-    private partial void DriftEnded(string drift);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "differs from the spec: {Target}: {Drift} ({Kind})")]
+    private partial void DriftBegan(string target, string drift, string kind);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "no longer differs from the spec: {Target}: {Drift} ({Kind})")]
+    private partial void DriftEnded(string target, string drift, string kind);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "cluster {Cluster} matches the spec")]
+    private partial void LogMatches(string cluster);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "could not check the cluster: {Problem}")]
     private partial void LogCheckFailed(string problem);

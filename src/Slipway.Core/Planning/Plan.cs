@@ -38,6 +38,10 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
 
     /// <summary>True when all was looked at, and is what the spec says.</summary>
     public bool IsAsWanted => !ChangesCluster && Unknown.Count == 0 && Leftovers.Count == 0 && Problems.Count == 0;
+
+    /// <summary>True when <see cref="Problems"/> leaves a phase out: it has pending changes. The last phase waits for all others.</summary>
+    public bool SkipsConditionsOf(string phase) =>
+        phase == PhaseIds.Verify ? ChangesCluster || Unknown.Count > 0 : Actions.Any(action => action.Phase == phase);
 }
 
 /// <summary>A condition that a run verifies and that does not hold now.</summary>

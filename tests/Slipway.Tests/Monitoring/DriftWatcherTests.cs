@@ -1,4 +1,4 @@
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Slipway.Cli.Output;
 using Slipway.Cli.Serving;
@@ -8,14 +8,26 @@ using Slipway.Core.Planning;
 
 namespace Slipway.Tests.Monitoring;
 
-public sealed class DriftWatcherTests
+public sealed class DriftWatcherTests : IDisposable
 {
+    private static readonly Plan s_none = new([], []);
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly RecordedLog _log = new();
+    private readonly DriftWatcher _watcher;
+    private TaskCompletionSource<ClusterStatus> _answer = new();
+
+    public DriftWatcherTests() =>
+        _watcher = new(async _ => (await _answer.Task, null), TimeSpan.FromMinutes(1), new Redactor(), _time, _log);
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
     [Theory]
     [InlineData(false, "w1", "w2", "etcd")]
     [InlineData(true, "the Kubernetes API")]
     public async Task A_check_that_saw_nothing_has_failed(bool isSilent, params string[] unknown)
     {
-        var (problem, metrics) = await CheckAsync(isSilent, unknown);
+        var (problem, metrics) = await CheckAsync(Unknown(unknown), isSilent);
 
         Assert.Contains($"{unknown[0]}: no answer", problem, StringComparison.Ordinal);
         Assert.Contains("\nslipway_failed_checks_total 1\n", metrics, StringComparison.Ordinal);
@@ -26,14 +38,86 @@ public sealed class DriftWatcherTests
     [Fact]
     public async Task One_silent_node_leaves_a_view_of_the_others()
     {
-        var (problem, metrics) = await CheckAsync(isSilent: false, "w1");
+        var (problem, metrics) = await CheckAsync(Unknown("w1"));
 
         Assert.Null(problem);
         Assert.Contains("\nslipway_failed_checks_total 0\n", metrics, StringComparison.Ordinal);
         Assert.DoesNotContain("\nslipway_last_check_timestamp_seconds 0\n", metrics, StringComparison.Ordinal);
     }
 
-    private static async Task<(string? Problem, string Metrics)> CheckAsync(bool isSilent, params string[] unknown)
+    [Fact]
+    public async Task A_check_that_hangs_times_out_and_the_next_one_recovers()
+    {
+        await CheckAsync(s_none);
+        _answer = new();
+
+        var check = _watcher.CheckAsync(Cancel);
+        _time.Advance(TimeSpan.FromMinutes(5));
+        await check.WaitAsync(TimeSpan.FromSeconds(30), Cancel);
+
+        Assert.Equal("the check timed out after 5 min", _watcher.Problem);
+        Assert.Null((await CheckAsync(s_none)).Problem);
+        Assert.Equal(["LogMatches", "LogCheckFailed", "LogMatches"], _log.Lines);
+    }
+
+    [Theory]
+    [InlineData(PhaseIds.Workers, "w1", "w1", false, 1)]
+    [InlineData(PhaseIds.Workers, "w1", "w2", false, 0)]
+    [InlineData(PhaseIds.Cilium, "release/cilium", "release/cilium", false, 1)]
+    [InlineData(PhaseIds.Cilium, "release/cilium", "the Kubernetes API", true, 1)]
+    [InlineData(PhaseIds.Policies, "CiliumNetworkPolicy/a/b", "policies", false, 1)]
+    [InlineData(PhaseIds.Policies, "CiliumNetworkPolicy/a/b", "w1", false, 0)]
+    public async Task A_change_is_solved_only_when_its_target_was_seen(string phase, string target, string unknown, bool isSilent, int left)
+    {
+        await CheckAsync(new Plan([PlannedAction.Create(target, "change it") with { Phase = phase }], []));
+
+        var (_, metrics) = await CheckAsync(Unknown(unknown), isSilent);
+
+        Assert.Contains($"\nslipway_drift{{kind=\"pending\"}} {left}\n", metrics, StringComparison.Ordinal);
+        Assert.Equal(left == 0, _log.Lines.Contains($"DriftEnded {target} pending"));
+        await CheckAsync(s_none);
+        Assert.Single(_log.Lines, $"DriftEnded {target} pending");
+    }
+
+    [Fact]
+    public async Task A_problem_is_not_solved_by_other_words_or_by_a_check_that_skips_it()
+    {
+        await CheckAsync(s_none with { Problems = [new(PhaseIds.Verify, "filter active on w1", "w1", "silent for 60 s")] });
+        await CheckAsync(s_none with { Problems = [new(PhaseIds.Verify, "filter active on w1", "w1", "silent for 110 s")] });
+        await CheckAsync(Unknown("w2"));
+
+        Assert.Equal(["DriftBegan w1 problem", "DriftBegan w2 unknown"], _log.Lines);
+    }
+
+    [Fact]
+    public async Task A_change_that_grows_is_logged_again_and_not_as_solved()
+    {
+        await CheckAsync(new Plan([PlannedAction.Create("w1", "change 1 setting")], []));
+        await CheckAsync(new Plan([PlannedAction.Create("w1", "change 2 settings")], []));
+
+        Assert.Equal(["DriftBegan w1 pending", "DriftBegan w1 pending"], _log.Lines);
+    }
+
+    [Fact]
+    public async Task Reasons_do_not_pile_up_while_nothing_is_seen_and_a_match_is_logged_once()
+    {
+        await CheckAsync(s_none with { Unknown = [new("API", "refused")] }, isSilent: true);
+        await CheckAsync(s_none with { Unknown = [new("API", "timed out")] }, isSilent: true);
+        await CheckAsync(s_none);
+        await CheckAsync(s_none);
+
+        Assert.Equal(["DriftBegan API unknown", "LogCheckFailed", "LogCheckFailed", "DriftEnded API unknown", "LogMatches"], _log.Lines);
+    }
+
+    public void Dispose() => _watcher.Dispose();
+
+    private static Plan Unknown(params string[] parts) =>
+        s_none with
+        {
+            Unknown = [.. parts.Select(part => new UnknownPart(part, "no answer"))],
+        };
+
+    private async Task<(string? Problem, string Metrics)> CheckAsync(Plan plan, bool isSilent = false)
     {
         var seen = new ClusterStatus
         {
@@ -44,27 +128,42 @@ public sealed class DriftWatcherTests
             Release = null,
             PoliciesPresent = 0,
             PoliciesWanted = 0,
-            Gaps = new ClusterGaps { Kubernetes = isSilent ? "no answer" : null },
-            Bootstrapped = true,
-            Pending = new Plan([], []) { Unknown = [.. unknown.Select(part => new UnknownPart(part, "no answer"))] },
-        };
-        var looked = new TaskCompletionSource();
-        using var watcher = new DriftWatcher(
-            _ =>
+            Gaps = new ClusterGaps
             {
-                looked.SetResult();
-                return Task.FromResult((seen, (Slipway.Core.Journal.RunRecord?)null));
+                Kubernetes = isSilent ? "no answer" : null,
+                Policies = plan.Unknown.FirstOrDefault(part => part.Target == "policies")?.Reason,
             },
-            TimeSpan.FromMinutes(1),
-            new Redactor(),
-            new FakeTimeProvider(),
-            NullLogger<DriftWatcher>.Instance
-        );
-        await watcher.StartAsync(TestContext.Current.CancellationToken);
-        await looked.Task;
-        await watcher.StopAsync(TestContext.Current.CancellationToken);
+            Bootstrapped = true,
+            Pending = plan,
+        };
+        _answer = new();
+        _answer.SetResult(seen);
+        await _watcher.CheckAsync(Cancel);
         using var stream = new MemoryStream();
-        await watcher.Metrics.Registry.CollectAndExportAsTextAsync(stream, TestContext.Current.CancellationToken);
-        return (watcher.Problem, System.Text.Encoding.UTF8.GetString(stream.ToArray()));
+        await _watcher.Metrics.Registry.CollectAndExportAsTextAsync(stream, Cancel);
+        return (_watcher.Problem, System.Text.Encoding.UTF8.GetString(stream.ToArray()));
+    }
+
+    /// <summary>Keeps the name of each event with its fields Target and Kind.</summary>
+    private sealed class RecordedLog : ILogger<DriftWatcher>
+    {
+        public List<string> Lines { get; } = [];
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter
+        )
+        {
+            var fields = ((IEnumerable<KeyValuePair<string, object?>>)state!).ToDictionary();
+            Lines.Add($"{eventId.Name} {fields.GetValueOrDefault("Target")} {fields.GetValueOrDefault("Kind")}".Trim());
+        }
     }
 }

@@ -13,7 +13,7 @@ internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool chec
     public async Task<IReadOnlyList<UnmetVerification>> FindUnmetAsync(Plan pending, CancellationToken cancellationToken)
     {
         var unmet = new List<UnmetVerification>();
-        foreach (var phase in DayZero.Phases.Where(phase => !IsPending(phase, pending)))
+        foreach (var phase in DayZero.Phases.Where(phase => !pending.SkipsConditionsOf(phase.Id)))
         {
             var verification = create(phase) switch
             {
@@ -31,12 +31,6 @@ internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool chec
 
         return unmet;
     }
-
-    /// <summary>The last phase looks at everything, and has something to say when there is nothing else to do.</summary>
-    private static bool IsPending(PhaseDefinition phase, Plan pending) =>
-        phase.Id == PhaseIds.Verify
-            ? pending.ChangesCluster || pending.Unknown.Count > 0
-            : pending.Actions.Any(action => action.Phase == phase.Id);
 
     private static async Task<UnmetVerification?> CheckAsync(string phase, Condition condition, CancellationToken cancellationToken)
     {
