@@ -1,12 +1,14 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Console;
 using Prometheus;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
@@ -39,7 +41,7 @@ internal sealed class ServeCommand : SlipwayCommand
     {
         _listen.Validators.Add(result =>
         {
-            if (!IPEndPoint.TryParse(result.GetValueOrDefault<string>() ?? "", out var listen) || listen.Port == 0)
+            if (ParseListen(result.GetValueOrDefault<string>() ?? "") is null)
             {
                 result.AddError(
                     $"--listen: '{result.Tokens[^1].Value}' is not an address with a port, for example 127.0.0.1:9469 or [::]:9469"
@@ -70,7 +72,7 @@ internal sealed class ServeCommand : SlipwayCommand
             ThrowIfGoneOnceRead(session.Spec.SecretsFile, "secrets");
         }
 
-        var listen = IPEndPoint.Parse(context.Get(_listen)!);
+        var listen = ParseListen(context.Get(_listen)!)!;
         ThrowIfTaken(listen);
         // The other builders read and watch appsettings.json in the working folder, which may be somebody else's.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -78,7 +80,7 @@ internal sealed class ServeCommand : SlipwayCommand
         builder.Services.AddRoutingCore().AddSystemd();
         // After systemd's part, which would choose its own format.
         builder
-            .Logging.AddJsonConsole(json => (json.TimestampFormat, json.UseUtcTimestamp) = ("O", true))
+            .Logging.AddJsonConsole(ConfigureLog)
             .AddFilter("Microsoft", LogLevel.Warning)
             .AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Information);
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromSeconds(10));
@@ -100,6 +102,19 @@ internal sealed class ServeCommand : SlipwayCommand
         host.MapMetrics(registry: watcher.Metrics.Registry);
         await host.RunAsync(cancellationToken);
         return ExitCodes.Ok;
+    }
+
+    internal static void ConfigureLog(JsonConsoleFormatterOptions json)
+    {
+        (json.TimestampFormat, json.UseUtcTimestamp) = ("O", true);
+        // The default escapes the apostrophes around commands, as for a web page.
+        json.JsonWriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    }
+
+    private static IPEndPoint? ParseListen(string text)
+    {
+        var address = text.Split(':') is ["localhost", var port] ? $"127.0.0.1:{port}" : text;
+        return IPEndPoint.TryParse(address, out var listen) && listen.Port != 0 ? listen : null;
     }
 
     /// <summary>A pipe of the shell has an end, and each check reads all files again.</summary>
