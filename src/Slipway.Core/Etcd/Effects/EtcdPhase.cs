@@ -63,10 +63,18 @@ internal sealed class EtcdPhase(NodeFacts nodes, RunState state, RunOptions opti
         );
     }
 
-    private string NoMember() =>
-        state.Local.Bootstrap is { Confirmed: true } record
-            ? $"no control plane lists a member, although etcd was "
-                + $"bootstrapped{(record.Node is null ? "" : $" on {record.Node}")}: start the control planes again or "
-                + $"run 'slipway etcd restore' (Slipway does not bootstrap twice, because that would create an empty cluster)"
-            : "no member yet";
+    private string NoMember()
+    {
+        if (state.Local.Bootstrap is not { Confirmed: true } record)
+        {
+            return "no member yet";
+        }
+
+        // etcd may be healthy behind a network fault, and a restore would lose all that is newer than the snapshot.
+        return state.Spec.ControlPlanes.Any(node => state.Nodes.GetValueOrDefault(node.Name) is null or { Mode: NodeMode.Unreachable })
+            ? "the members are unknown, and etcd may still be running: check power and network of the unreachable control planes"
+            : $"no control plane lists a member, although etcd was bootstrapped{(record.Node is null ? "" : $" on {record.Node}")}: "
+                + "run 'slipway etcd status'; only if the members are lost for good, run 'slipway etcd restore' "
+                + "(Slipway does not bootstrap twice, because that would create an empty cluster)";
+    }
 }

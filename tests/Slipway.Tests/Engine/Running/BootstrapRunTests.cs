@@ -145,6 +145,22 @@ public sealed class BootstrapRunTests : RunTests
         );
     }
 
+    [Fact]
+    public async Task Control_planes_that_do_not_answer_are_no_reason_to_restore_etcd()
+    {
+        var parts = World.Context(new ReadOnlyJournal("")).Parts;
+        parts.State.Local = new LocalObservation { Bootstrap = new BootstrapRecord("cp1", Confirmed: true) };
+        foreach (var node in World.Nodes.Values)
+        {
+            node.IsDead = true;
+        }
+
+        var verdict = await Assert.Single(parts.Etcd.Verify().Conditions).Check(Cancel);
+
+        Assert.Contains("check power and network", verdict.Reason, StringComparison.Ordinal);
+        Assert.DoesNotContain("restore", verdict.Reason, StringComparison.Ordinal);
+    }
+
     private void TakeOut(params string[] names) =>
         World.Desired = World.Desired with
         {
