@@ -24,6 +24,7 @@ public sealed class CriteriaTests
                 Pending = Told(new Plan([], []) { Problems = [new(PhaseIds.Etcd, "3 members", "cp2", "2 members")] }),
             },
         ["cluster.converged: change"] = all => all with { Pending = Told(Core.Policies.Effects.EnforcementStop.Plan) },
+        ["cluster.converged: leftover"] = all => all with { Pending = Told(new Plan([], []) { Leftovers = ["w9 is not in the spec"] }) },
         ["cilium.installed: release"] = all => all with { Release = Told(all.Release.Value! with { Status = "failed" }) },
         ["cilium.installed: pods"] = all =>
             all with

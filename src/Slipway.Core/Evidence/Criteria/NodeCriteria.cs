@@ -27,6 +27,13 @@ internal static class NodeCriteria
                 Details = [.. plan.Problems.Select(problem => $"{problem.Node ?? problem.Phase}: {problem}")],
             },
             { ChangesCluster: true } => Finding.Failed("changes are pending", "'slipway plan' shows them, 'slipway up' applies them"),
+            { Leftovers.Count: > 0 } => Finding.Failed(
+                "the cluster has nodes or etcd members that are not in the spec",
+                "add them to the spec, or remove them; 'slipway status' shows the commands"
+            ) with
+            {
+                Details = plan.Leftovers,
+            },
             { Unknown.Count: > 0 } => Finding.Unknown(string.Join("; ", plan.Unknown)),
             _ => Finding.Proven("no pending changes, no unmet conditions"),
         };
