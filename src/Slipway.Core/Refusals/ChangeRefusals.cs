@@ -194,11 +194,17 @@ public static class ChangeRefusals
     private static IEnumerable<ChangeRefusal> Removed(DesiredState desired, ObservedState observed) =>
         RemovedControlPlanes.Find(desired, observed) is { } refusal ? [refusal] : [];
 
+    /// <summary>The last revision of Cilium that was deployed, also after a failed upgrade; null when there is none.</summary>
+    internal static ReleaseObservation? FindDeployedRelease(ObservedState observed) =>
+        (observed.Cluster.Release?.LastDeployed ?? observed.Cluster.Release) is { Status: "deployed" or "superseded" } release
+            ? release
+            : null;
+
     private static IEnumerable<ChangeRefusal> Cilium(DesiredState desired, ObservedState observed)
     {
-        var deployed = observed.Cluster.Release?.LastDeployed ?? observed.Cluster.Release;
+        var deployed = FindDeployedRelease(observed);
         if (
-            deployed is { Status: "deployed" or "superseded" } release
+            deployed is { } release
             && ReleaseVersion.TryParse(release.Chart[(release.Chart.IndexOf('-', StringComparison.Ordinal) + 1)..], out var runs)
             && VersionStep.Refuse("Cilium", "cilium.version", runs, desired.Spec.Cilium.Version, []) is { } refusal
         )
@@ -207,7 +213,7 @@ public static class ChangeRefusals
         }
 
         if (
-            deployed is { Status: "deployed" or "superseded" } running
+            deployed is { } running
             && ClusterName(running.Values) is var runsAs
             && ClusterName(desired.CiliumValues) is var wanted
             && runsAs != wanted

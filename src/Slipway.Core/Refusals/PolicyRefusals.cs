@@ -59,7 +59,7 @@ internal static class PolicyRefusals
         return
             closes is null
             || policies.JupiterClients.Count > 0
-            || observed.Cluster.Release is not { Status: "deployed" } release
+            || ChangeRefusals.FindDeployedRelease(observed) is not { } release
             || CiliumPlanner.IsAudit(release.Values)
             ? null
             : new ChangeRefusal(

@@ -137,6 +137,21 @@ public sealed class ChangeRefusalsTests
         Assert.Empty(ChangeRefusals.Find(desired, With(nine)));
     }
 
+    [Theory]
+    [InlineData("failed")]
+    [InlineData("pending-upgrade")]
+    public void After_an_unfinished_upgrade_Ciliums_step_counts_from_the_last_deployed_revision(string status)
+    {
+        var desired = Sample.Desired();
+        var live = Sample.Converged(desired);
+        var release = live.Cluster.Release!;
+        release = release with { Status = status, LastDeployed = release with { Chart = "cilium-1.14.9" } };
+
+        var refusal = Assert.Single(ChangeRefusals.Find(desired, live with { Cluster = live.Cluster with { Release = release } }));
+
+        Assert.StartsWith("set cilium.version to a release of v1.15", refusal.Hint, StringComparison.Ordinal);
+    }
+
     private static string? Refuse(string live, string wanted)
     {
         var desired = Sample.Desired(controlPlanes: 1, workers: 0);

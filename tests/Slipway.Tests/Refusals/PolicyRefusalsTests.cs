@@ -63,13 +63,25 @@ public sealed class PolicyRefusalsTests
     [InlineData(false, null, true)]
     [InlineData(false, "ingress-nginx", false)]
     [InlineData(true, null, false)]
-    public void Closing_Jupiters_pods_to_everybody_who_uses_them_now_needs_a_word(bool liveAudit, string? client, bool refused)
+    [InlineData(false, null, true, true)]
+    [InlineData(true, null, false, true)]
+    public void Closing_Jupiters_pods_to_everybody_who_uses_them_now_needs_a_word(
+        bool liveAudit,
+        string? client,
+        bool refused,
+        bool upgradeFailed = false
+    )
     {
         var desired = Desired(policies => policies with { Audit = false, JupiterClients = client is null ? [] : [client] });
         var live = Sample.Converged(desired);
         var old = live.Cluster.Objects.First(entry => entry.Key.Name == "slipway-jupiter");
         ((JsonObject)old.Value["spec"]!).Remove("ingress");
         live.Cluster.Release!.Values["policyAuditMode"] = liveAudit;
+        if (upgradeFailed)
+        {
+            var failed = live.Cluster.Release with { Status = "failed", Values = [], LastDeployed = live.Cluster.Release };
+            live = live with { Cluster = live.Cluster with { Release = failed } };
+        }
 
         Assert.Equal(
             refused,
