@@ -13,16 +13,26 @@ public sealed record PortRoles
     public static PortRoles Create(IEnumerable<PortStatus> ranges)
     {
         ArgumentNullException.ThrowIfNull(ranges);
-        var (udp, tcp) = (new Dictionary<ushort, PortRole>(), new Dictionary<ushort, PortRole>());
+        var byProtocol = ranges.ToLookup(range => range.Protocol == "udp");
+        return new PortRoles { Udp = Expand(byProtocol[true]), Tcp = Expand(byProtocol[false]) };
+    }
+
+    /// <summary>The ranges may come from a file that a node sent: clamps them, and skips taken ports in bulk.</summary>
+    private static Dictionary<ushort, PortRole> Expand(IEnumerable<PortStatus> ranges)
+    {
+        var roles = new Dictionary<ushort, PortRole>();
+        var taken = new bool[ushort.MaxValue + 1];
         foreach (var range in ranges)
         {
-            // Clamped: the ranges may come from a file that a node sent.
-            for (var port = Math.Max(range.First, 0); port <= Math.Min(range.Last, ushort.MaxValue); port++)
+            var (port, last) = (Math.Max(range.First, 0), Math.Min(range.Last, ushort.MaxValue));
+            while (port <= last && Array.IndexOf(taken, false, port, last - port + 1) is >= 0 and var free)
             {
-                (range.Protocol == "udp" ? udp : tcp).TryAdd((ushort)port, range.Role);
+                taken[free] = true;
+                roles[(ushort)free] = range.Role;
+                port = free + 1;
             }
         }
 
-        return new PortRoles { Udp = udp, Tcp = tcp };
+        return roles;
     }
 }

@@ -63,12 +63,22 @@ public static partial class StatusJson
     /// <summary>The serializer gives null for a missing list, and does not check the items of a list for null.</summary>
     private static List<T> WithoutNulls<T>(IReadOnlyList<T>? list) => [.. list?.OfType<T>() ?? []];
 
+    /// <summary>Refuses numbers so large that they, or their sums, are infinite: those cannot be written as JSON again.</summary>
+    private sealed class FiniteNumbers : JsonConverter<double>
+    {
+        public override double Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            reader.TryGetDouble(out var value) && Math.Abs(value) <= float.MaxValue ? value : throw new JsonException();
+
+        public override void Write(Utf8JsonWriter writer, double value, JsonSerializerOptions options) => writer.WriteNumberValue(value);
+    }
+
     // Metadata only: generated writers would hold a whole file in memory.
     [JsonSourceGenerationOptions(
         GenerationMode = JsonSourceGenerationMode.Metadata,
         PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         RespectNullableAnnotations = true,
+        Converters = [typeof(FiniteNumbers)],
         UseStringEnumConverter = true
     )]
     [JsonSerializable(typeof(AgentStatus))]

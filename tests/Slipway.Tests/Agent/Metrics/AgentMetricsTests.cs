@@ -189,6 +189,22 @@ public sealed class AgentMetricsTests
         Assert.False(File.Exists(path));
     }
 
+    [Theory]
+    [InlineData("1e999")]
+    [InlineData("-1e999")]
+    [InlineData("1e308")]
+    [InlineData("true")]
+    public void A_status_with_an_impossible_number_is_unreadable(string number)
+    {
+        var json = JsonNode.Parse(StatusJson.Write(Samples.Full))!;
+        var other = json.DeepClone();
+        json["heartbeatAgeSeconds"] = JsonNode.Parse(number);
+        other["interfaces"]![0]!["rxBitsPerSecond"] = JsonNode.Parse(number);
+
+        Assert.Null(StatusJson.ReadStatus(Encoding.UTF8.GetBytes(json.ToJsonString())));
+        Assert.Null(StatusJson.ReadStatus(Encoding.UTF8.GetBytes(other.ToJsonString())));
+    }
+
     private static async Task<string> RequestAsync(Socket socket, EndPoint to, string request)
     {
         using (socket)
