@@ -22,7 +22,7 @@ public sealed partial class CompatibilityRange
         {
             var comparators = new List<Func<ReleaseVersion, bool>>();
             var at = 0;
-            for (var match = Comparator().Match(part); match.Success && match.Index == at; match = match.NextMatch())
+            for (var match = Comparator().Match(part); match.Success; match = match.NextMatch())
             {
                 if (Compare(match) is not { } comparator)
                 {
@@ -105,8 +105,9 @@ public sealed partial class CompatibilityRange
         };
     }
 
+    // Anchored and atomic, or a text that does not match is read again from each of its characters.
     [GeneratedRegex(
-        @"\s*(?<sign>>=|<=|==|!=|>|<|=|!)?\s*v?(?<version>[0-9][0-9A-Za-z.+\-]*)(?=\s|$|[<>=!])\s*",
+        @"\G(?>\s*)(?<sign>>=|<=|==|!=|>|<|=|!)?\s*v?(?<version>[0-9][0-9A-Za-z.+\-]*)(?=\s|$|[<>=!])\s*",
         RegexOptions.CultureInvariant
     )]
     private static partial Regex Comparator();

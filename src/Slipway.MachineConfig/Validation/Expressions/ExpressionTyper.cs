@@ -282,10 +282,11 @@ internal sealed partial class ExpressionTyper
         }
     }
 
+    // Anchored, or a string without an end is read again from each quote in it.
     [GeneratedRegex(
-        """\s+|//[^\n]*|[rRbB]{0,2}("([^"\\\n]|\\.)*"|'([^'\\\n]|\\.)*')"""
+        """\G(\s+|//[^\n]*|[rRbB]{0,2}("([^"\\\n]|\\.)*"|'([^'\\\n]|\\.)*')"""
             + """|0x[0-9a-fA-F]+[uU]?|([0-9]+(\.[0-9]+)?|\.[0-9]+)([eE][-+]?[0-9]+)?[uU]?"""
-            + """|[A-Za-z_][A-Za-z0-9_]*|\|\||&&|[=!<>]=|[-+*/%<>!?:.,()\[\]{}]""",
+            + """|[A-Za-z_][A-Za-z0-9_]*|\|\||&&|[=!<>]=|[-+*/%<>!?:.,()\[\]{}])""",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture
     )]
     private static partial Regex Token();

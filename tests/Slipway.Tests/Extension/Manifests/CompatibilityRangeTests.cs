@@ -39,4 +39,16 @@ public sealed class CompatibilityRangeTests
         Assert.False(CompatibilityRange.TryParse(text, out _, out var problem));
         Assert.NotEmpty(problem);
     }
+
+    [Theory]
+    [InlineData(' ')]
+    [InlineData('1')]
+    public async Task A_long_text_is_refused_without_delay(char repeated)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+
+        var parsing = Task.Run(() => CompatibilityRange.TryParse(new string(repeated, 500_000) + "~", out _, out _), cancel);
+
+        Assert.False(await parsing.WaitAsync(TimeSpan.FromSeconds(30), cancel));
+    }
 }
