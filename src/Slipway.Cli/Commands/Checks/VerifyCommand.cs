@@ -48,6 +48,15 @@ internal sealed class VerifyCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
+        var file = context.Get(_html);
+        if (file is not null && !File.Exists(context.FullPath(file)))
+        {
+            // The checks may take minutes: try the path first.
+            Write(context, file, path =>
+                File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, options: FileOptions.DeleteOnClose).Dispose()
+            );
+        }
+
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
         var run = session.Context(new ReadOnlyJournal(session.Folder.Path), new Reporting.NoReporter());
         var suite = context.Get(_suite)
@@ -65,9 +74,10 @@ internal sealed class VerifyCommand : SlipwayCommand
             cancellationToken
         );
         context.Output.Write("EvidenceReport", report, console => EvidenceView.Write(console, report));
-        if (context.Get(_html) is { } file)
+        if (file is not null)
         {
-            Write(context, file, context.Output.Redactor.Redact(EvidencePage.Render(report)));
+            Write(context, file, path => File.WriteAllText(path, context.Output.Redactor.Redact(EvidencePage.Render(report))));
+            context.Output.Note($"Report written to {file}");
         }
 
         return report.Failed > 0 ? ExitCodes.Preflight
@@ -75,17 +85,15 @@ internal sealed class VerifyCommand : SlipwayCommand
             : ExitCodes.Ok;
     }
 
-    private static void Write(CommandContext context, string file, string page)
+    private static void Write(CommandContext context, string file, Action<string> write)
     {
         try
         {
-            File.WriteAllText(context.FullPath(file), page);
+            write(context.FullPath(file));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw TextFiles.Bad("--html", $"cannot write {file}: {error.Message}", "a file in a folder that you may write to");
         }
-
-        context.Output.Note($"Report written to {file}");
     }
 }
