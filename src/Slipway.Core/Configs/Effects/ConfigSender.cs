@@ -16,9 +16,6 @@ namespace Slipway.Core.Configs.Effects;
 /// </summary>
 internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, RunState state, RunLog log, RunClock clock)
 {
-    /// <summary>A line that breaks this often is not going to carry a config.</summary>
-    private const int Attempts = 3;
-
     /// <summary>The node's response; null when the answer was lost but the node has the config.</summary>
     /// <param name="apply">How, at the first attempt and at any other.</param>
     public async Task<ApplyOutcome?> SendAsync(
@@ -29,44 +26,31 @@ internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, R
         CancellationToken cancellationToken
     )
     {
-        for (var attempt = 1; ; attempt++)
+        ApplyOutcome? outcome = null;
+        await Resend.UntilArrivedAsync(ApplyAsync, HasArrivedAsync, error => Lost(node, error));
+        return outcome;
+
+        async Task ApplyAsync()
         {
-            try
-            {
-                // Not cancelled by Ctrl-C: a config that is half-way on the wire is the one thing nobody wants.
-                return await fleet
-                    .Node(node)
-                    .ApplyConfigurationAsync(
-                        new ApplyRequest(
-                            config,
-                            mode == NodeMode.Maintenance ? ApplyMode.Auto : apply,
-                            mode == NodeMode.Maintenance,
-                            Fingerprint: state.Nodes[node.Name].Fingerprint
-                        ),
-                        CancellationToken.None
-                    );
-            }
-            catch (SlipwayException error) when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut)
-            {
-                if (attempt == Attempts)
-                {
-                    throw Lost(node, error);
-                }
+            var isBlank = mode == NodeMode.Maintenance;
+            var request = new ApplyRequest(
+                config,
+                isBlank ? ApplyMode.Auto : apply,
+                isBlank,
+                Fingerprint: state.Nodes[node.Name].Fingerprint
+            );
+            // Not cancelled by Ctrl-C: a config that is half-way on the wire is the one thing nobody wants.
+            outcome = await fleet.Node(node).ApplyConfigurationAsync(request, CancellationToken.None);
+        }
 
-                log.Notice(
-                    $"{node.Name}: lost the connection while sending the config ({error.Found ?? error.Message}); checking "
-                        + $"whether it arrived",
-                    warning: true
-                );
-                await Task.Delay(clock.Options.SettleTime, clock.Time, cancellationToken);
-                var seen = await connector.AwaitAnswerAsync(node, "the node reports whether the config arrived", cancellationToken);
-                if (!Needs(seen, config, apply))
-                {
-                    return null;
-                }
-
-                mode = seen.Mode;
-            }
+        async Task<bool> HasArrivedAsync(SlipwayException error)
+        {
+            var cause = error.Found ?? error.Message;
+            log.Notice($"{node.Name}: lost the connection while sending the config ({cause}); checking whether it arrived", warning: true);
+            await Task.Delay(clock.Options.SettleTime, clock.Time, cancellationToken);
+            var seen = await connector.AwaitAnswerAsync(node, "the node reports whether the config arrived", cancellationToken);
+            mode = seen.Mode;
+            return !Needs(seen, config, apply);
         }
     }
 
@@ -84,7 +68,7 @@ internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, R
         {
             Node = node.Name,
             Expected = "the node accepts its machine config",
-            Found = $"the connection was lost {Attempts} times in a row: {error.Found ?? error.Message}",
+            Found = $"the connection was lost {Resend.Attempts} times in a row: {error.Found ?? error.Message}",
             Hint = "check the network between this machine and the node, then run the same command to continue",
         };
 }

@@ -15,8 +15,6 @@ namespace Slipway.Core.Upgrades.Effects;
 /// </summary>
 internal sealed class UpgradeRequest(ITalosFleet fleet, NodeWaiter waiter, RunLog log, RunClock clock)
 {
-    private const int Attempts = 3;
-
     /// <summary>Asks the node for a part of its upgrade, again when the connection is lost on the way.</summary>
     /// <returns>True when the node turned out to be on its way to the new image already.</returns>
     public async Task<bool> SendAsync(
@@ -37,35 +35,17 @@ internal sealed class UpgradeRequest(ITalosFleet fleet, NodeWaiter waiter, RunLo
             return true;
         }
 
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                await ask();
-                return false;
-            }
-            catch (SlipwayException error)
-                when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut or FailureReason.NotYet)
-            {
-                if (attempt == Attempts)
-                {
-                    throw Lost(node, image, error);
-                }
-
-                log.Notice(
-                    $"{node.Name}: lost the upgrade request ({error.Found ?? error.Message}); checking its result on the node",
-                    warning: true
-                );
-                if (await IsUnderWayAsync(node, before, cancellationToken))
-                {
-                    return true;
-                }
-            }
-        }
+        return await Resend.UntilArrivedAsync(
+            ask,
+            error => IsUnderWayAsync(node, before, error.Found ?? error.Message, cancellationToken),
+            error => Lost(node, image, error),
+            alsoLost: FailureReason.NotYet
+        );
     }
 
-    private async Task<bool> IsUnderWayAsync(NodeSpec node, NodeObservation before, CancellationToken cancellationToken)
+    private async Task<bool> IsUnderWayAsync(NodeSpec node, NodeObservation before, string cause, CancellationToken cancellationToken)
     {
+        log.Notice($"{node.Name}: lost the upgrade request ({cause}); checking its result on the node", warning: true);
         await Task.Delay(clock.Options.SettleTime, clock.Time, cancellationToken);
         var seen = await waiter.WaitAsync(
             node,
@@ -86,7 +66,7 @@ internal sealed class UpgradeRequest(ITalosFleet fleet, NodeWaiter waiter, RunLo
         {
             Node = node.Name,
             Expected = $"the node accepts {image.Name}",
-            Found = $"failed {Attempts} times in a row: {error.Found ?? error.Message}",
+            Found = $"failed {Resend.Attempts} times in a row: {error.Found ?? error.Message}",
             Hint = "the node was not upgraded; run the same command to continue",
         };
 }
