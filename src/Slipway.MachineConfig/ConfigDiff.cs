@@ -15,11 +15,17 @@ public static class ConfigDiff
     /// The changes that turn <paramref name="before"/> into <paramref name="after"/>: documents in the order of the first config, then new
     /// ones; inside a document in the order of its fields. Secrets are <c>***</c>, also where they differ.
     /// </summary>
-    /// <exception cref="BadInputException">One of the texts is no machine config.</exception>
+    /// <exception cref="BadInputException">The texts differ, and one of them is no machine config.</exception>
     public static IReadOnlyList<ConfigChange> Between(string before, string after)
     {
-        var left = Parse("before", before);
-        var right = Parse("after", after).ToDictionary(document => document.Identity);
+        // Most nodes report the text that they were sent, which needs no parsing.
+        if (before == after)
+        {
+            return [];
+        }
+
+        var left = MachineConfigText.ParseOrThrow("before", before);
+        var right = MachineConfigText.ParseOrThrow("after", after).ToDictionary(document => document.Identity);
         var changes = new List<ChangedNode>();
         foreach (var document in left)
         {
@@ -58,12 +64,5 @@ public static class ConfigDiff
             },
             content
         );
-    }
-
-    private static IReadOnlyList<ConfigDocument> Parse(string file, string text)
-    {
-        var findings = new List<Diagnostic>();
-        var documents = MachineConfigText.Parse(file, text, findings);
-        return findings.Count == 0 ? documents : throw new BadInputException(findings);
     }
 }

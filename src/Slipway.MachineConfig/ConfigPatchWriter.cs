@@ -17,9 +17,9 @@ public static class ConfigPatchWriter
     /// <exception cref="BadInputException">One of the texts is no machine config.</exception>
     public static IReadOnlyList<Sensitive> Between(string before, string after, ReleaseVersion talos)
     {
-        var right = Parse("after", after).ToDictionary(document => document.Identity);
+        var right = MachineConfigText.ParseOrThrow("after", after).ToDictionary(document => document.Identity);
         var (deletes, sets) = (new List<ConfigDocument>(), new List<ConfigDocument>());
-        foreach (var document in Parse("before", before))
+        foreach (var document in MachineConfigText.ParseOrThrow("before", before))
         {
             var (delete, set) = (new YamlMappingNode(), new YamlMappingNode());
             if (right.Remove(document.Identity, out var counterpart))
@@ -71,13 +71,6 @@ public static class ConfigPatchWriter
     }
 
     private static YamlMappingNode Deletion() => new(new YamlScalarNode("$patch"), new YamlScalarNode("delete"));
-
-    private static IReadOnlyList<ConfigDocument> Parse(string file, string text)
-    {
-        var findings = new List<Diagnostic>();
-        var documents = MachineConfigText.Parse(file, text, findings);
-        return findings.Count == 0 ? documents : throw new BadInputException(findings);
-    }
 
     private readonly record struct Writer(bool FindsAll)
     {

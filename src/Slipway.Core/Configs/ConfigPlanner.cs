@@ -104,8 +104,7 @@ public static class ConfigPlanner
     private static PlannedAction? Change(DesiredState desired, NodeSpec node, NodeObservation seen, string live)
     {
         var wanted = desired.Configs[node.Name].Reveal();
-        // Most nodes report the text that they were sent, which needs no parsing.
-        var changes = live == wanted ? [] : ConfigDiff.Between(live, wanted);
+        var changes = ConfigDiff.Between(live, wanted);
         if (changes.Count > 0 && KubernetesImages.Compare(live, wanted) is { Count: > 0 } images)
         {
             // They have a phase of their own before this one.

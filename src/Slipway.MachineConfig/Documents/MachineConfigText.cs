@@ -19,6 +19,14 @@ public static class MachineConfigText
     public static IReadOnlyList<ConfigDocument> Parse(string file, string text, ICollection<Diagnostic> findings) =>
         Parse(file, YamlText.Load(file, text, findings), findings);
 
+    /// <exception cref="BadInputException">The text is no machine config.</exception>
+    public static IReadOnlyList<ConfigDocument> ParseOrThrow(string file, string text)
+    {
+        var findings = new List<Diagnostic>();
+        var documents = Parse(file, text, findings);
+        return findings.Count == 0 ? documents : throw new BadInputException(findings);
+    }
+
     /// <summary>The same for YAML that is already loaded.</summary>
     internal static IReadOnlyList<ConfigDocument> Parse(string file, IReadOnlyList<YamlNode> roots, ICollection<Diagnostic> findings)
     {
