@@ -44,7 +44,7 @@ internal sealed partial record ClusterSession
         var now = request.Time.GetUtcNow();
         var own = ReadSecrets(spec.SecretsFile, files, warnings);
         // Without a secrets file generate new secrets; the first phase of a run saves them before they are used.
-        var secrets = own ?? NewSecrets(spec, now, request.IsCheck ? SecretsOptions.ThrowAway : request.NewSecrets);
+        var secrets = own ?? NewSecrets(spec, now, request.NewSecrets);
         var talosconfig = OperatorTalosconfig.Write(
             spec,
             secrets.Os,

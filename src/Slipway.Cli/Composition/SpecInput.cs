@@ -32,11 +32,14 @@ internal sealed record SpecInput
     /// <summary>Changes the spec before it is used.</summary>
     public Func<ClusterSpec, ClusterSpec> Place { get; init; } = spec => spec;
 
-    /// <summary>True when no config is sent and no secrets are saved. A missing secrets file is replaced by throw-away keys.</summary>
-    public bool IsCheck { get; init; }
+    /// <summary>True when no config is sent and no secrets are saved.</summary>
+    public bool IsCheck { get; private init; }
 
     /// <summary>Kinds of keys to generate when there is no secrets file.</summary>
     public SecretsOptions NewSecrets { get; init; } = SecretsOptions.Default;
+
+    /// <summary>The same input for a command that only checks. A missing secrets file is replaced by throw-away keys.</summary>
+    public SpecInput ForCheck() => this with { IsCheck = true, NewSecrets = SecretsOptions.ThrowAway };
 
     /// <summary>Reads the spec that -f names.</summary>
     /// <exception cref="BadInputException">The file cannot be read.</exception>

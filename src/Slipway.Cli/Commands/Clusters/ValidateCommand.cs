@@ -21,7 +21,7 @@ internal sealed class ValidateCommand() : SlipwayCommand("validate", "Check the 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var request = await SpecInput.ReadAsync(context, cancellationToken);
-        await using var session = ClusterSession.Open(context, request with { IsCheck = true });
+        await using var session = ClusterSession.Open(context, request.ForCheck());
         var (spec, findings) = (session.Spec, session.Warnings);
         var (controlPlanes, workers) = (spec.ControlPlanes.Count(), spec.Workers.Count());
         var result = new Validation(request.File, true, spec.Name, controlPlanes, workers, findings);

@@ -36,13 +36,7 @@ internal sealed class CiliumRenderCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var session = ClusterSession.Open(
-            context,
-            (await SpecInput.ReadAsync(context, cancellationToken)) with
-            {
-                IsCheck = true,
-            }
-        );
+        await using var session = ClusterSession.Open(context, (await SpecInput.ReadAsync(context, cancellationToken)).ForCheck());
         var spec = session.Spec;
         var reveal = context.Get(_reveal);
         var manifests = await session.Helm.RenderAsync(
