@@ -160,7 +160,8 @@ prepare_agent() {
     exec 9>artifacts/lock
     flock 9
     if is_older artifacts/bpf/solana_xdp.bpf.o bpf; then bash bpf/build.sh artifacts/bpf; fi
-    if is_older artifacts/agent/xdp-agent src/Slipway.Agent src/Slipway.Xdp src/Slipway.MachineConfig/Diagnostics src/Directory.*; then
+    if is_older artifacts/agent/xdp-agent src/Slipway.Agent src/Slipway.Xdp src/Slipway.MachineConfig/Diagnostics \
+      src/Slipway.Core/Spec/CpuSet.cs src/Directory.*; then
       say "building the node agent ..."
       # A test runner's own settings are not for this compiler.
       # shellcheck disable=SC2046  # one word a variable

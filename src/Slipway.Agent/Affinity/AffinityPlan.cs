@@ -19,7 +19,7 @@ internal static class AffinityPlan
             settings.AddRange(
                 Queues(nic, "rx-")
                     .Where(_ => wishes.Rps.Count > 0)
-                    .Select(queue => new SysfsWrite(Path.Combine(queue, "rps_cpus"), CpuList.Mask(wishes.Rps)))
+                    .Select(queue => new SysfsWrite(Path.Combine(queue, "rps_cpus"), new CpuSet(wishes.Rps).ToMask()))
             );
             settings.AddRange(Xps(wishes, nic));
             if (wishes.ThreadedNapi is { } threaded && File.Exists(Path.Combine(nic, "threaded")))
@@ -69,7 +69,7 @@ internal static class AffinityPlan
                 queues.Count >= wishes.Xps.Count
                     ? [wishes.Xps[i % wishes.Xps.Count]]
                     : [.. wishes.Xps.Where((_, index) => index % queues.Count == i)];
-            yield return new SysfsWrite(Path.Combine(queues[i], "xps_cpus"), CpuList.Mask(cpus));
+            yield return new SysfsWrite(Path.Combine(queues[i], "xps_cpus"), new CpuSet(cpus).ToMask());
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Text.Json;
+using Slipway.Agent.Affinity;
 
 namespace Slipway.Agent.Configuration;
 
@@ -123,10 +124,9 @@ internal static partial class ConfigReader
     {
         var isList = value.Json.ValueKind == JsonValueKind.Array;
         var text = isList ? string.Join(',', value.Json.EnumerateArray().Select(cpu => cpu.GetRawText())) : value.Text;
-        result = [];
-        return (isList && text.Length == 0)
-            || CpuList.TryParse(text, MostCpus, out result)
-            || value.Refuse($"CPUs below {MostCpus}, as \"2-3,8\" or [2, 3, 8]");
+        var isValid = CpuSet.TryParse(text.Trim(), out var cpus, MostCpus) || (isList && text.Length == 0);
+        result = cpus.Cpus;
+        return isValid || value.Refuse($"CPUs below {MostCpus}, as \"2-3,8\" or [2, 3, 8]");
     }
 
     private static MarksConfig Marks(ConfigSection section) =>

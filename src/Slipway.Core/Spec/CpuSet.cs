@@ -1,7 +1,13 @@
 using System.Globalization;
 using System.Text;
 
+#if XDP_AGENT // The node agent compiles this file too, and tests see both.
+namespace Slipway.Agent.Affinity;
+
+#else
 namespace Slipway.Core.Spec;
+
+#endif
 
 /// <summary>
 /// A set of logical CPUs by their numbers in the kernel. As text it has the kernel's list form (<c>0-3,8</c>), and as a
@@ -32,16 +38,17 @@ public sealed class CpuSet : IEquatable<CpuSet>
     public CpuSet Except(CpuSet other) => new(_cpus.Where(cpu => !other.Contains(cpu)));
 
     /// <summary>
-    /// Reads <c>0-3,8</c>: numbers and ascending ranges, without spaces, below <see cref="Most"/>. The order and repetitions do not matter.
+    /// Reads <c>0-3,8</c>: numbers and ascending ranges, without spaces, in any order and with repetitions.
     /// </summary>
-    public static bool TryParse(string text, out CpuSet cpus)
+    /// <param name="most">All numbers must be below it.</param>
+    public static bool TryParse(string text, out CpuSet cpus, int most = Most)
     {
         var found = new SortedSet<int>();
         cpus = Empty;
         foreach (var part in text.Split(','))
         {
             var ends = part.Split('-', 2);
-            if (!TryNumber(ends[0], out var first) || !TryNumber(ends[^1], out var last) || first > last)
+            if (!TryNumber(ends[0], out var first) || !TryNumber(ends[^1], out var last) || first > last || last >= most)
             {
                 return false;
             }

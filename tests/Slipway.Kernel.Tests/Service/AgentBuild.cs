@@ -5,7 +5,14 @@ namespace Slipway.Kernel.Tests.Service;
 /// <summary>Agent and filter, built from the sources in one folder.</summary>
 internal sealed class AgentBuild
 {
-    private static readonly string[] s_parts = ["bpf", "src/Slipway.Agent", "src/Slipway.Xdp", "src/Slipway.MachineConfig/Diagnostics"];
+    private static readonly string[] s_parts =
+    [
+        "bpf",
+        "src/Slipway.Agent",
+        "src/Slipway.Xdp",
+        "src/Slipway.MachineConfig/Diagnostics",
+        "src/Slipway.Core/Spec",
+    ];
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(15);
     private static readonly Lazy<AgentBuild> s_checkout = new(InCheckout);
 
