@@ -109,7 +109,7 @@ internal static class ScalarWriter
     private static bool MustBeEscaped(char c) =>
         c < ' ' || (c >= '\u007f' && c < '\u00a0') || c is '\u2028' or '\u2029' or '\uFEFF' || YamlCharacters.IsForbidden(c);
 
-    private static string DoubleQuoted(string value)
+    public static string DoubleQuoted(string value)
     {
         var text = new StringBuilder("\"", value.Length + 2);
         foreach (var c in value)

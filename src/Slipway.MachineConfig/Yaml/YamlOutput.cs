@@ -1,12 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Yaml;
 
 /// <summary>Writes YAML for files and output whose layout nobody prescribes.</summary>
-public static class YamlOutput
+public static partial class YamlOutput
 {
     /// <summary>One document. An anchor is written where it first comes up, so the text of a part stands alone.</summary>
     public static string Write(YamlNode root)
@@ -39,4 +40,18 @@ public static class YamlOutput
             },
             _ => new YamlScalarNode(node.ToJsonString()),
         };
+
+    /// <summary>Quoted when it could be read as anything but this text, as null, ~ or 1e3 could.</summary>
+    public static YamlScalarNode Text(string value) =>
+        new(value)
+        {
+            Style = PlainPattern().IsMatch(value) && !WordPattern().IsMatch(value) ? ScalarStyle.Plain : ScalarStyle.DoubleQuoted,
+        };
+
+    [GeneratedRegex(@"^(?:[A-Za-z/][A-Za-z0-9_./:@+=-]*(?<!:)|\d+\.\d+\.\d+\.\d+(?:/\d+)?)$", RegexOptions.CultureInvariant)]
+    private static partial Regex PlainPattern();
+
+    /// <summary>Words that some reader of YAML takes for a boolean, null or a number.</summary>
+    [GeneratedRegex("^(?:true|false|yes|no|on|off|y|n|null|nan|inf)$", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
+    private static partial Regex WordPattern();
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Slipway.MachineConfig.Documents;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
@@ -26,7 +27,7 @@ internal static partial class YamlScalars
     /// Text as a YAML scalar: as it is when every reader, of YAML 1.1 too, takes it for the same text; in double quotes
     /// otherwise.
     /// </summary>
-    public static string Write(string text) => IsSafePlain(text) ? text : Quoted(text);
+    public static string Write(string text) => IsSafePlain(text) ? text : ScalarWriter.DoubleQuoted(text);
 
     private static bool IsSafePlain(string text) =>
         SafePlain().IsMatch(text)
@@ -35,25 +36,6 @@ internal static partial class YamlScalars
         && !text.EndsWith(':')
         // YAML 1.1 reads these as booleans, 1:30 as a number in base 60 and 2026-01-01 as a date.
         && !Yaml11().IsMatch(text);
-
-    private static string Quoted(string text)
-    {
-        var quoted = new System.Text.StringBuilder("\"");
-        foreach (var c in text)
-        {
-            _ = c switch
-            {
-                '"' or '\\' => quoted.Append('\\').Append(c),
-                < ' ' or '\u007f' or '\u0085' or '\u00a0' or '\u2028' or '\u2029' or '\uFEFF' => quoted.Append(
-                    System.Globalization.CultureInfo.InvariantCulture,
-                    $"\\u{(int)c:X4}"
-                ),
-                _ => quoted.Append(c),
-            };
-        }
-
-        return quoted.Append('"').ToString();
-    }
 
     [GeneratedRegex(@"^(?:[-+]?[0-9]+|0o[0-7]+|0x[0-9a-fA-F]+)\z", RegexOptions.CultureInvariant)]
     private static partial Regex Integer();

@@ -1,14 +1,12 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Yaml;
-using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Talos.Talosconfig;
 
 /// <summary>Writes a talosconfig in talosctl's format: PEM texts in standard base64.</summary>
-public static partial class TalosconfigWriter
+public static class TalosconfigWriter
 {
     /// <summary>YAML including private keys.</summary>
     public static Sensitive Write(TalosClientConfig config)
@@ -16,10 +14,10 @@ public static partial class TalosconfigWriter
         var contexts = new YamlMappingNode();
         foreach (var (name, context) in config.Contexts)
         {
-            contexts.Add(Text(name), Context(context));
+            contexts.Add(YamlOutput.Text(name), Context(context));
         }
 
-        var root = new YamlMappingNode { { "context", Text(config.Context ?? "") }, { "contexts", contexts } };
+        var root = new YamlMappingNode { { "context", YamlOutput.Text(config.Context ?? "") }, { "contexts", contexts } };
 
         return new Sensitive(YamlOutput.Write(root));
     }
@@ -46,7 +44,7 @@ public static partial class TalosconfigWriter
 
         if (context.SideroIdentity is not null)
         {
-            auth.Add("siderov1", new YamlMappingNode { { "identity", Text(context.SideroIdentity) } });
+            auth.Add("siderov1", new YamlMappingNode { { "identity", YamlOutput.Text(context.SideroIdentity) } });
         }
 
         if (auth.Children.Count > 0)
@@ -59,7 +57,7 @@ public static partial class TalosconfigWriter
         return node;
     }
 
-    private static YamlSequenceNode List(IReadOnlyList<string> items) => new(items.Select(Text));
+    private static YamlSequenceNode List(IReadOnlyList<string> items) => new(items.Select(YamlOutput.Text));
 
     private static string? Base64(string? pem) => pem is null ? null : Convert.ToBase64String(Encoding.UTF8.GetBytes(pem));
 
@@ -67,18 +65,7 @@ public static partial class TalosconfigWriter
     {
         if (value is not null)
         {
-            node.Add(key, Text(value));
+            node.Add(key, YamlOutput.Text(value));
         }
     }
-
-    /// <summary>Adds quotes where YAML could read another type: a context may be named null, ~ or 1e3.</summary>
-    private static YamlScalarNode Text(string value) =>
-        new(value) { Style = Unambiguous().IsMatch(value) ? ScalarStyle.Plain : ScalarStyle.DoubleQuoted };
-
-    // Addresses, and what starts with a letter (base64 of PEM does), but for the words that YAML or its older readers take for more.
-    [GeneratedRegex(
-        @"^(?!(?i:null|true|false|yes|no|on|off|y|n)$)(?:[A-Za-z][A-Za-z0-9+/=._-]*|\d+\.\d+\.\d+\.\d+)$",
-        RegexOptions.CultureInvariant
-    )]
-    private static partial Regex Unambiguous();
 }

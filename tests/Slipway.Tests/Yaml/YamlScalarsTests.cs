@@ -23,7 +23,7 @@ public sealed class YamlScalarsTests
     [InlineData("2026-01-31", "\"2026-01-31\"")]
     [InlineData("a: b", "\"a: b\"")]
     [InlineData("- a", "\"- a\"")]
-    [InlineData("a\"b\n", "\"a\\\"b\\u000A\"")]
+    [InlineData("a\"b\n", "\"a\\\"b\\n\"")]
     public void Text_is_quoted_where_a_YAML_reader_would_take_it_for_something_else(string text, string written) =>
         Assert.Equal(written, YamlScalars.Write(text));
 

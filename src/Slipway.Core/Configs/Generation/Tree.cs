@@ -1,4 +1,4 @@
-using System.Text.RegularExpressions;
+using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
@@ -6,7 +6,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Configs.Generation;
 
 /// <summary>Builds YAML nodes in the order and the shape in which they will stand in a file.</summary>
-internal static partial class Tree
+internal static class Tree
 {
     public static YamlScalarNode True => new("true") { Style = ScalarStyle.Plain };
 
@@ -31,12 +31,7 @@ internal static partial class Tree
     public static YamlMappingNode Document(string kind, params IEnumerable<(string Key, YamlNode? Value)> pairs) =>
         Map([("apiVersion", "v1alpha1"), ("kind", kind), .. pairs]);
 
-    /// <summary>Quoted when it could be read as anything but this text.</summary>
-    public static YamlScalarNode Text(string value) =>
-        new(value)
-        {
-            Style = PlainPattern().IsMatch(value) && !WordPattern().IsMatch(value) ? ScalarStyle.Plain : ScalarStyle.DoubleQuoted,
-        };
+    public static YamlScalarNode Text(string value) => YamlOutput.Text(value);
 
     public static YamlScalarNode Number(int value) =>
         new(value.ToString(System.Globalization.CultureInfo.InvariantCulture)) { Style = ScalarStyle.Plain };
@@ -50,11 +45,4 @@ internal static partial class Tree
 
     public static YamlMappingNode Map(IEnumerable<KeyValuePair<string, string>> pairs) =>
         Map(pairs.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => (pair.Key, (YamlNode?)Text(pair.Value))));
-
-    [GeneratedRegex(@"^(?:[A-Za-z/][A-Za-z0-9_./:@+=-]*(?<!:)|\d+\.\d+\.\d+\.\d+(?:/\d+)?)$", RegexOptions.CultureInvariant)]
-    private static partial Regex PlainPattern();
-
-    /// <summary>Words that some reader of YAML takes for a boolean, null or a number.</summary>
-    [GeneratedRegex("^(?:true|false|yes|no|on|off|y|n|null|nan|inf)$", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
-    private static partial Regex WordPattern();
 }
