@@ -38,15 +38,13 @@ public static class ConfigValidator
         {
             // Talos: "config not found" (pkg/machinery/config/configloader).
             findings.Add(
-                new Diagnostic
-                {
-                    Severity = Severity.Error,
-                    File = file,
-                    Line = 1,
-                    Column = 1,
-                    Message = "there is no document in it, and a node takes no empty config",
-                    Expected = "machine and cluster at the top, or documents with apiVersion and kind",
-                }
+                Diagnostic.AtLine(
+                    file,
+                    1,
+                    1,
+                    "there is no document in it, and a node takes no empty config",
+                    "machine and cluster at the top, or documents with apiVersion and kind"
+                )
             );
         }
 

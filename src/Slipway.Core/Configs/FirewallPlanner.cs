@@ -33,12 +33,8 @@ public static class FirewallPlanner
             let seen = observed.Nodes.GetValueOrDefault(node.Name)
             let opened = Open(desired, node, seen)
             where opened is not null
-            select new PlannedAction
+            select PlannedAction.Update(node.Name, $"let {Names(desired.NodesInScope)} in through Talos' firewall") with
             {
-                Target = node.Name,
-                Kind = ActionKind.Update,
-                Cost = ActionCost.Live,
-                Summary = $"let {Names(desired.NodesInScope)} in through Talos' firewall",
                 Changes = ConfigDiff.Between(seen.Config!.Reveal(), opened.Reveal()),
             },
         ];

@@ -27,6 +27,17 @@ public sealed record CheckLine
     /// <summary><c>kernel.sysctl net.core.rmem_max</c></summary>
     public string Name => Subject is null ? Check : $"{Check} {Subject}";
 
+    /// <summary>The line of a check that could not run.</summary>
+    public static CheckLine Unknown(string check, string? reason, string why, string? subject = null) =>
+        new()
+        {
+            Check = check,
+            Subject = subject,
+            Outcome = CheckOutcome.Unknown,
+            Reason = reason,
+            Why = why,
+        };
+
     public override string ToString() =>
         Outcome switch
         {

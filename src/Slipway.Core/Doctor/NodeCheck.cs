@@ -52,15 +52,7 @@ public abstract class NodeCheck
             Why = Why,
         };
 
-    protected CheckLine Unknown(string reason, string? of = null) =>
-        new()
-        {
-            Check = Id,
-            Subject = of,
-            Outcome = CheckOutcome.Unknown,
-            Reason = reason,
-            Why = Why,
-        };
+    protected CheckLine Unknown(string reason, string? of = null) => CheckLine.Unknown(Id, reason, Why, of);
 
     /// <summary>The line for a file that gives no text: <paramref name="absent"/> judges the one that is not there.</summary>
     protected CheckLine Unread(string path, FileContent content, Func<CheckLine> absent, string? of = null) =>

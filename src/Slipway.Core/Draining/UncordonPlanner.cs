@@ -31,12 +31,5 @@ public static class UncordonPlanner
             .Where(action => action.Cost is ActionCost.Upgrade or ActionCost.Reboot)
             .Select(action => action.Target);
 
-    private static PlannedAction Uncordon(string node) =>
-        new()
-        {
-            Target = node,
-            Kind = ActionKind.Execute,
-            Cost = ActionCost.Live,
-            Summary = "uncordon: an interrupted run left it cordoned",
-        };
+    private static PlannedAction Uncordon(string node) => PlannedAction.Execute(node, "uncordon: an interrupted run left it cordoned");
 }

@@ -19,12 +19,8 @@ public static class BootstrapPlanner
         var node = observed.Local.Bootstrap?.Node ?? EtcdBootstrap.Choose(desired.Spec, observed.Nodes).Name;
         return
         [
-            new PlannedAction
+            PlannedAction.Execute("etcd", $"bootstrap etcd on {node} (only once per cluster)") with
             {
-                Target = "etcd",
-                Kind = ActionKind.Execute,
-                Cost = ActionCost.Live,
-                Summary = $"bootstrap etcd on {node} (only once per cluster)",
                 Consequences = ["cannot be undone: creates an empty cluster on this node"],
             },
         ];

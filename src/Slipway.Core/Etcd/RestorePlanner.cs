@@ -37,12 +37,8 @@ internal static class RestorePlanner
         ];
 
     private static PlannedAction Action(string target, ActionCost cost, string summary, params string[] consequences) =>
-        new()
+        PlannedAction.Execute(target, summary, cost) with
         {
-            Target = target,
-            Kind = ActionKind.Execute,
-            Cost = cost,
-            Summary = summary,
             Consequences = consequences,
         };
 }

@@ -40,12 +40,8 @@ public static class KubernetesPlanner
         var changes = images.Where(image => step.Parts.Contains(image.Part)).ToList();
         return changes.Count == 0
             ? null
-            : new PlannedAction
+            : PlannedAction.Update(node, $"upgrade the {step.Title} to Kubernetes {spec.Kubernetes}") with
             {
-                Target = node,
-                Kind = ActionKind.Update,
-                Cost = ActionCost.Live,
-                Summary = $"upgrade the {step.Title} to Kubernetes {spec.Kubernetes}",
                 Consequences = [.. changes.Where(change => change.Part == KubernetesPart.ApiServer).SelectMany(Consequences)],
                 Changes =
                 [

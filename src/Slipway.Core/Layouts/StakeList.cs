@@ -117,16 +117,7 @@ public static class StakeList
     }
 
     private static Diagnostic Finding(PatchSource file, string message) =>
-        new()
-        {
-            Severity = Severity.Error,
-            File = file.Name,
-            Line = 1,
-            Column = 1,
-            Message = message,
-            Expected = Expected,
-            Hint = "talos-patches/README.md has a command that creates the list from an RPC",
-        };
+        Diagnostic.AtLine(file.Name, 1, 1, message, Expected, "talos-patches/README.md has a command that creates the list from an RPC");
 
     private static string Write(SortedDictionary<string, ulong> stakes)
     {

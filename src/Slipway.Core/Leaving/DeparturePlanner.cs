@@ -97,11 +97,5 @@ public static class DeparturePlanner
         && (departure.IsDead || observed.Local.Wiped.Contains(departure.Node.Name));
 
     private static PlannedAction Act(Departure departure, ActionKind kind, string summary) =>
-        new()
-        {
-            Target = departure.Node.Name,
-            Kind = kind,
-            Cost = ActionCost.Live,
-            Summary = summary,
-        };
+        PlannedAction.For(kind, departure.Node.Name, summary);
 }

@@ -55,13 +55,21 @@ public sealed record PlannedAction
     /// <summary>Set when a running node's network is changed.</summary>
     public NetworkTrial? Trial { get; init; }
 
-    /// <summary>Something that is made while everything runs.</summary>
-    public static PlannedAction Create(string target, string summary) =>
+    public static PlannedAction Create(string target, string summary, ActionCost cost = ActionCost.Live) =>
+        For(ActionKind.Create, target, summary, cost);
+
+    public static PlannedAction Update(string target, string summary, ActionCost cost = ActionCost.Live) =>
+        For(ActionKind.Update, target, summary, cost);
+
+    public static PlannedAction Execute(string target, string summary, ActionCost cost = ActionCost.Live) =>
+        For(ActionKind.Execute, target, summary, cost);
+
+    public static PlannedAction For(ActionKind kind, string target, string summary, ActionCost cost = ActionCost.Live) =>
         new()
         {
             Target = target,
-            Kind = ActionKind.Create,
-            Cost = ActionCost.Live,
+            Kind = kind,
+            Cost = cost,
             Summary = summary,
         };
 }

@@ -25,15 +25,13 @@ public sealed class SpecFolder(string file, string folder)
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             findings.Add(
-                new Diagnostic
-                {
-                    Severity = Severity.Error,
-                    File = File,
-                    Line = line,
-                    Column = line > 0 ? 1 : 0,
-                    Message = $"cannot read {path}: {error.Message}",
-                    Hint = "paths are relative to the folder of this file",
-                }
+                Diagnostic.AtLine(
+                    File,
+                    line,
+                    line > 0 ? 1 : 0,
+                    $"cannot read {path}: {error.Message}",
+                    hint: "paths are relative to the folder of this file"
+                )
             );
             return null;
         }

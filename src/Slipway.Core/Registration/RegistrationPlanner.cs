@@ -25,11 +25,5 @@ public static class RegistrationPlanner
         seen is { Mode: NodeMode.Configured, Stage: NodeStage.Running } && seen.Unmet.All(unmet => unmet.Name != "services");
 
     private static PlannedAction RestartKubelet(string node) =>
-        new()
-        {
-            Target = node,
-            Kind = ActionKind.Execute,
-            Cost = ActionCost.Live,
-            Summary = "restart kubelet: it runs, but the node is not registered in Kubernetes",
-        };
+        PlannedAction.Execute(node, "restart kubelet: it runs, but the node is not registered in Kubernetes");
 }

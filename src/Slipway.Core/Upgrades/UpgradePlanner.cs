@@ -82,15 +82,7 @@ public static class UpgradePlanner
         NodeImage image,
         LocalObservation local,
         IReadOnlyList<ConfigChange> changes
-    ) =>
-        new()
-        {
-            Target = node.Name,
-            Kind = ActionKind.Update,
-            Cost = ActionCost.Upgrade,
-            Summary = $"upgrade to {image.Name}{Size(image, local)}",
-            Changes = changes,
-        };
+    ) => PlannedAction.Update(node.Name, $"upgrade to {image.Name}{Size(image, local)}", ActionCost.Upgrade) with { Changes = changes };
 
     private static string Size(NodeImage image, LocalObservation local) =>
         image.Archive is { } archive && local.Archives.GetValueOrDefault(archive) is { Problem: null } file

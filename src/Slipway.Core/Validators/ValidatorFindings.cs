@@ -78,16 +78,10 @@ public static class ValidatorFindings
         }
 
         Diagnostic Finding(Severity severity, string path, string message, string expected, string? hint) =>
-            new()
+            Diagnostic.ForFile(file, message, expected, hint) with
             {
                 Severity = severity,
-                File = file,
-                Line = 0,
-                Column = 0,
                 Path = $"nodes.{node.Name}.{path}",
-                Message = message,
-                Expected = expected,
-                Hint = hint,
             };
     }
 }

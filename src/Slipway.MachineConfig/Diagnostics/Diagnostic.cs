@@ -45,12 +45,16 @@ public sealed record Diagnostic
 
     /// <summary>An error about a whole file, or about something that has no lines.</summary>
     public static Diagnostic ForFile(string file, string message, string? expected = null, string? hint = null) =>
+        AtLine(file, 0, 0, message, expected, hint);
+
+    /// <summary>An error at a line and column.</summary>
+    public static Diagnostic AtLine(string file, int line, int column, string message, string? expected = null, string? hint = null) =>
         new()
         {
             Severity = Severity.Error,
             File = file,
-            Line = 0,
-            Column = 0,
+            Line = line,
+            Column = column,
             Message = message,
             Expected = expected,
             Hint = hint,

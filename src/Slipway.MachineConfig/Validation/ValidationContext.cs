@@ -129,16 +129,10 @@ internal sealed class ValidationContext(
             ? new SourcePlace(file, (int)(at?.Start.Line ?? 0), (int)(at?.Start.Column ?? 0))
             : sources.Find(at) ?? new SourcePlace(file, 0, 0);
         findings.Add(
-            new Diagnostic
+            Diagnostic.AtLine(place.File, place.Line, place.Column, message, expected, hint) with
             {
                 Severity = severity,
-                File = place.File,
-                Line = place.Line,
-                Column = place.Column,
                 Path = path,
-                Message = message,
-                Expected = expected,
-                Hint = hint,
             }
         );
     }

@@ -22,7 +22,7 @@ internal static class YamlCharacters
     {
         if (text.Length > limits.Characters)
         {
-            return Finding(
+            return Diagnostic.AtLine(
                 file,
                 1,
                 1,
@@ -39,7 +39,7 @@ internal static class YamlCharacters
         }
 
         var before = text.AsSpan(0, at);
-        return Finding(
+        return Diagnostic.AtLine(
             file,
             before.Count('\n') + 1,
             at - before.LastIndexOf('\n'),
@@ -48,16 +48,4 @@ internal static class YamlCharacters
             "is this a binary file, or one in another encoding?"
         );
     }
-
-    private static Diagnostic Finding(string file, int line, int column, string message, string expected, string hint) =>
-        new()
-        {
-            Severity = Severity.Error,
-            File = file,
-            Line = line,
-            Column = column,
-            Message = message,
-            Expected = expected,
-            Hint = hint,
-        };
 }

@@ -249,16 +249,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
     }
 
     private Diagnostic Finding(ParsingEvent current, string message, string? expected = null, string? hint = null) =>
-        new()
-        {
-            Severity = Severity.Error,
-            File = file,
-            Line = (int)current.Start.Line,
-            Column = (int)current.Start.Column,
-            Message = message,
-            Expected = expected,
-            Hint = hint,
-        };
+        Diagnostic.AtLine(file, (int)current.Start.Line, (int)current.Start.Column, message, expected, hint);
 
     /// <param name="Nodes">Values in it, itself included, aliases followed.</param>
     /// <param name="Height">Levels of collections in it, itself included.</param>

@@ -86,13 +86,11 @@ public static class YamlText
         node is YamlScalarNode { Style: ScalarStyle.Plain or ScalarStyle.Any } scalar && scalar.Value is null or "" or "~" or "null";
 
     private static Diagnostic Unreadable(string file, Mark at, string message, string hint) =>
-        new()
-        {
-            Severity = Severity.Error,
-            File = file,
-            Line = Math.Max((int)at.Line, 1),
-            Column = Math.Max((int)at.Column, 1),
-            Message = $"not valid YAML: {Excerpt.Clean(message.TrimEnd('.'), 160)}",
-            Hint = hint,
-        };
+        Diagnostic.AtLine(
+            file,
+            Math.Max((int)at.Line, 1),
+            Math.Max((int)at.Column, 1),
+            $"not valid YAML: {Excerpt.Clean(message.TrimEnd('.'), 160)}",
+            hint: hint
+        );
 }

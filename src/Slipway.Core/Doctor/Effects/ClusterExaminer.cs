@@ -22,14 +22,7 @@ public static class ClusterExaminer
         [
             .. seen
                 .Pending.Unknown.Where(part => seen.Nodes.All(node => node.Name != part.Target))
-                .Select(part => new CheckLine
-                {
-                    Check = "cluster.answers",
-                    Subject = part.Target,
-                    Outcome = CheckOutcome.Unknown,
-                    Reason = part.Reason,
-                    Why = Why,
-                }),
+                .Select(part => CheckLine.Unknown("cluster.answers", part.Reason, Why, part.Target)),
             .. seen.Pending.Problems.Select(problem =>
                 Line($"cluster.{problem.Phase}", CheckOutcome.Fail, problem.Expected, problem.Found, null)
             ),

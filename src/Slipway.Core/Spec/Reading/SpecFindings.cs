@@ -29,31 +29,14 @@ internal sealed class SpecFindings(string file)
         Add(Severity.Error, path, at, message, expected, hint);
 
     public void WholeFile(string message, string? expected, string? hint) =>
-        _all.Add(
-            new Diagnostic
-            {
-                Severity = Severity.Error,
-                File = file,
-                Line = 1,
-                Column = 1,
-                Message = message,
-                Expected = expected,
-                Hint = hint,
-            }
-        );
+        _all.Add(Diagnostic.AtLine(file, 1, 1, message, expected, hint));
 
     private void Add(Severity severity, string path, YamlNode at, string message, string? expected, string? hint, bool isAdvice = false) =>
         _all.Add(
-            new Diagnostic
+            Diagnostic.AtLine(file, Math.Max((int)at.Start.Line, 1), Math.Max((int)at.Start.Column, 1), message, expected, hint) with
             {
                 Severity = severity,
-                File = file,
-                Line = Math.Max((int)at.Start.Line, 1),
-                Column = Math.Max((int)at.Start.Column, 1),
                 Path = path,
-                Message = message,
-                Expected = expected,
-                Hint = hint,
                 IsAdvice = isAdvice,
             }
         );

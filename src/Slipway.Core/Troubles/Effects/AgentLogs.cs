@@ -113,14 +113,7 @@ public static partial class AgentLogs
             Why = Why,
         };
 
-    private static CheckLine Unknown(string reason) =>
-        new()
-        {
-            Check = "cilium.log",
-            Outcome = CheckOutcome.Unknown,
-            Reason = reason,
-            Why = Why,
-        };
+    private static CheckLine Unknown(string reason) => CheckLine.Unknown("cilium.log", reason, Why);
 
     private const string Why = "the agent tells there why it does not start, and which policies it refuses";
 

@@ -92,14 +92,7 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
     }
 
     private static CheckLine Silent(string check, string node, string? problem) =>
-        new()
-        {
-            Check = check,
-            Subject = node,
-            Outcome = CheckOutcome.Unknown,
-            Reason = problem,
-            Why = "an agent that does not answer may not work either",
-        };
+        CheckLine.Unknown(check, problem, "an agent that does not answer may not work either", node);
 
     /// <summary>Strangers who are refused are a policy at work; a pod that is refused may be why something fails.</summary>
     private static IEnumerable<CheckLine> Refused(GatheredFlows gathered, IReadOnlyList<NodeSpec> nodes)
