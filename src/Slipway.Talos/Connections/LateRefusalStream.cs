@@ -7,22 +7,8 @@ namespace Slipway.Talos.Connections;
 /// cref="System.Net.Security.SslStream"/> reports only a general I/O error.
 /// </summary>
 /// <param name="report">Called with the error, because HTTP/2 does not always report it; with null when the server has answered.</param>
-internal sealed class LateRefusalStream(Stream inner, Action<TlsFailedException?> report) : Stream
+internal sealed class LateRefusalStream(Stream inner, Action<TlsFailedException?> report) : ConnectionStream
 {
-    public override bool CanRead => true;
-
-    public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
-
     /// <summary>Finds the TLS alert in OpenSSL's message, because .NET does not expose its number.</summary>
     internal static TlsFailedException Translate(Exception error)
     {
@@ -68,14 +54,8 @@ internal sealed class LateRefusalStream(Stream inner, Action<TlsFailedException?
         }
     }
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
         inner.WriteAsync(buffer, cancellationToken);
-
-    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        inner.WriteAsync(buffer, offset, count, cancellationToken);
 
     public override Task FlushAsync(CancellationToken cancellationToken) => inner.FlushAsync(cancellationToken);
 
@@ -84,10 +64,6 @@ internal sealed class LateRefusalStream(Stream inner, Action<TlsFailedException?
     public override void Write(byte[] buffer, int offset, int count) => inner.Write(buffer, offset, count);
 
     public override void Flush() => inner.Flush();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     public override async ValueTask DisposeAsync()
     {

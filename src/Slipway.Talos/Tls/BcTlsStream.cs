@@ -9,7 +9,7 @@ namespace Slipway.Talos.Tls;
 /// TLS stream with BouncyCastle's engine, which supports Ed25519 private keys, unlike .NET. Fully asynchronous. Supports one reader and one
 /// writer at the same time, as HTTP/2 needs.
 /// </summary>
-public sealed partial class BcTlsStream : Stream
+public sealed partial class BcTlsStream : ConnectionStream
 {
     // A TLS record holds 16 KiB of text, and some for header and tag.
     private const int RecordSize = 17 * 1024;
@@ -39,20 +39,6 @@ public sealed partial class BcTlsStream : Stream
 
     /// <summary><c>h2</c>, or null when the peer does not speak ALPN.</summary>
     public string? ApplicationProtocol => _peer.Protocol;
-
-    public override bool CanRead => true;
-
-    public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     /// <summary>Returns 0 at the end. With an empty <paramref name="buffer"/> it waits for data, as SocketsHttpHandler needs it.</summary>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
@@ -103,21 +89,7 @@ public sealed partial class BcTlsStream : Stream
 
     public override Task FlushAsync(CancellationToken cancellationToken) => _inner.FlushAsync(cancellationToken);
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw OnlyAsync();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw OnlyAsync();
-
     public override void Flush() { }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     /// <summary>Sends close_notify and closes the inner stream.</summary>
     public override async ValueTask DisposeAsync()
@@ -143,8 +115,6 @@ public sealed partial class BcTlsStream : Stream
 
         base.Dispose(disposing);
     }
-
-    private static NotSupportedException OnlyAsync() => new("this stream is read and written asynchronously only");
 
     private int ReadBuffered(Span<byte> target)
     {
