@@ -13,6 +13,15 @@ internal abstract class SlipwayCommand(string name, string description) : Comman
 
     /// <summary>Runs the command and returns one of <see cref="ExitCodes"/>. Failures are exceptions; CliApplication prints them.</summary>
     public abstract Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken);
+
+    /// <summary>Adds options in the order of --help.</summary>
+    protected void AddOptions(params IEnumerable<Option> options)
+    {
+        foreach (var option in options)
+        {
+            Options.Add(option);
+        }
+    }
 }
 
 /// <param name="Line">A command line that works when copied.</param>

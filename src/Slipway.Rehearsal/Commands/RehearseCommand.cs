@@ -27,10 +27,7 @@ internal sealed class RehearseCommand : SlipwayCommand
     public RehearseCommand()
         : base("rehearse", RehearsalCommand.Summary)
     {
-        foreach (var option in _options.All)
-        {
-            Options.Add(option);
-        }
+        AddOptions(_options.All);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

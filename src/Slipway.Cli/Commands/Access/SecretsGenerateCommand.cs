@@ -39,10 +39,7 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
     public SecretsGenerateCommand()
         : base("generate", "Generate the secrets of a new cluster, or extract those of a running one (format of 'talosctl gen secrets')")
     {
-        Options.Add(_path);
-        Options.Add(_talos);
-        Options.Add(_ca);
-        Options.Add(_from);
+        AddOptions(_path, _talos, _ca, _from);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

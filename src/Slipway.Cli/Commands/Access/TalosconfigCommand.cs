@@ -45,10 +45,7 @@ internal sealed class TalosconfigCommand : SlipwayCommand
         : base("talosconfig", "Write a talosconfig with a new client certificate, or renew the certificates in an existing one")
     {
         _file = new AccessFile("talosconfig", this);
-        foreach (var option in (Option[])[_roles, _life, _context, _renew, _check])
-        {
-            Options.Add(option);
-        }
+        AddOptions(_roles, _life, _context, _renew, _check);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

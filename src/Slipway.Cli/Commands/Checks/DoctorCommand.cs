@@ -12,11 +12,9 @@ namespace Slipway.Cli.Commands.Checks;
 
 internal sealed class DoctorCommand : SlipwayCommand
 {
-    private readonly Option<string[]> _nodes = new("--node", "-n")
-    {
-        Description = "only this node: its name in the spec, or its address when there is no spec; repeatable (default: all)",
-        HelpName = "name",
-    };
+    private readonly NodesOption _nodes = new(
+        "only this node: its name in the spec, or its address when there is no spec; repeatable (default: all)"
+    );
 
     private readonly Option<string?> _talosconfig = new("--talosconfig")
     {
@@ -36,10 +34,7 @@ internal sealed class DoctorCommand : SlipwayCommand
     public DoctorCommand()
         : base("doctor", "Check live nodes in detail; for each problem, explain why it matters and how to fix it; changes nothing")
     {
-        Options.Add(_nodes);
-        Options.Add(_talosconfig);
-        Options.Add(_context);
-        Options.Add(_brief);
+        AddOptions(_nodes, _talosconfig, _context, _brief);
         Subcommands.Add(new DoctorNetworkCommand());
     }
 

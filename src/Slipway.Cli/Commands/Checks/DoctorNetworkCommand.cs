@@ -8,19 +8,14 @@ namespace Slipway.Cli.Commands.Checks;
 
 internal sealed class DoctorNetworkCommand : SlipwayCommand
 {
-    private readonly Option<string[]> _nodes = new("--node", "-n")
-    {
-        Description = "only this node; repeatable (default: all)",
-        HelpName = "name",
-    };
+    private readonly NodesOption _nodes = new("only this node; repeatable (default: all)");
 
     private readonly Option<bool> _brief = new("--brief") { Description = "show only warnings and failures" };
 
     public DoctorNetworkCommand()
         : base("network", "Find out why pods cannot talk, Cilium does not start, XDP does not attach, or packets are lost; changes nothing")
     {
-        Options.Add(_nodes);
-        Options.Add(_brief);
+        AddOptions(_nodes, _brief);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

@@ -27,8 +27,7 @@ internal sealed class MonitoringCommand : SlipwayCommand
         : base("monitoring", "Write alerts and scrape jobs for Prometheus, and dashboards for Grafana")
     {
         Arguments.Add(_folder);
-        Options.Add(_force);
-        Options.Add(_namespace);
+        AddOptions(_force, _namespace);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

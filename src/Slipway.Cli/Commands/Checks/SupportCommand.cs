@@ -23,17 +23,12 @@ internal sealed class SupportCommand : SlipwayCommand
         HelpName = "file.tar.gz",
     };
 
-    private readonly Option<string[]> _nodes = new("--node", "-n")
-    {
-        Description = "files, agent and logs of this node only; repeatable (default: all)",
-        HelpName = "name",
-    };
+    private readonly NodesOption _nodes = new("files, agent and logs of this node only; repeatable (default: all)");
 
     public SupportCommand()
         : base("support", "Collect logs, status, policies and events of a cluster for somebody who helps; keys and tokens are masked")
     {
-        Options.Add(_file);
-        Options.Add(_nodes);
+        AddOptions(_file, _nodes);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

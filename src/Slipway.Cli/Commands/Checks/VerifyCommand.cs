@@ -33,9 +33,7 @@ internal sealed class VerifyCommand : SlipwayCommand
     public VerifyCommand()
         : base("verify", "Prove that network, policies and filter do what was asked for, each with the answer that shows it")
     {
-        Options.Add(_html);
-        Options.Add(_passive);
-        Options.Add(_suite);
+        AddOptions(_html, _passive, _suite);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

@@ -48,10 +48,7 @@ internal sealed class InitCommand : SlipwayCommand
     public InitCommand()
         : base("init", "Inspect machines in maintenance mode and print a commented cluster.yaml for them")
     {
-        foreach (var option in (Option[])[_nodes, _controlPlanes, _name, _endpoint, _talos, _kubernetes])
-        {
-            Options.Add(option);
-        }
+        AddOptions(_nodes, _controlPlanes, _name, _endpoint, _talos, _kubernetes);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

@@ -37,11 +37,7 @@ internal sealed class UpCommand : SlipwayCommand
 
     private readonly DrainFlags _drain = new();
 
-    private readonly Option<string[]> _nodes = new("--node", "-n")
-    {
-        Description = "change only this node, on a running cluster; repeatable (default: the whole cluster)",
-        HelpName = "name",
-    };
+    private readonly NodesOption _nodes = new("change only this node, on a running cluster; repeatable (default: the whole cluster)");
 
     private readonly RolloutFlags _rollout = new();
 
@@ -51,15 +47,7 @@ internal sealed class UpCommand : SlipwayCommand
         : base("up", "Create the cluster, or change it to match the spec; safe to repeat")
     {
         _renamedUntested = new RenamedFlag("--yes-i-may-lose-it", _untested);
-        Options.Add(_untested);
-        Options.Add(_renamedUntested);
-        Options.Add(_bootstrap);
-        Options.Add(_nodes);
-        Options.Add(_trusted.Option);
-        foreach (var option in _drain.All.Concat(_rollout.All))
-        {
-            Options.Add(option);
-        }
+        AddOptions([_untested, _renamedUntested, _bootstrap, _nodes, _trusted.Option, .. _drain.All, .. _rollout.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

@@ -1,5 +1,3 @@
-using System.CommandLine;
-using Slipway.Cli.Completion;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
 using Slipway.MachineConfig;
@@ -10,9 +8,9 @@ namespace Slipway.Cli.Commands.Configs;
 
 internal sealed class ConfigDiffCommand : SlipwayCommand
 {
-    private readonly Argument<string> _before = File("before", "machine config, or - for standard input");
+    private readonly FileArgument _before = new("before", "machine config, or - for standard input", [".yaml", ".yml"]);
 
-    private readonly Argument<string> _after = File("after", "machine config to compare with");
+    private readonly FileArgument _after = new("after", "machine config to compare with", [".yaml", ".yml"]);
 
     public ConfigDiffCommand()
         : base("diff", "Compare two machine configs by their meaning to Talos; secrets are masked")
@@ -47,9 +45,6 @@ internal sealed class ConfigDiffCommand : SlipwayCommand
         var result = ConfigPatcher.Apply(name, text, []);
         return result.HasErrors ? throw new BadInputException(result.Findings) : text;
     }
-
-    private static Argument<string> File(string name, string description) =>
-        new(name) { Description = description, CompletionSources = { FileCompletions.Source(".yaml", ".yml") } };
 
     private sealed record Differences(IReadOnlyList<ConfigChange> Changes);
 }

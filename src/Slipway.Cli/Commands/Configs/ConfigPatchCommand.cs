@@ -10,11 +10,7 @@ namespace Slipway.Cli.Commands.Configs;
 
 internal sealed class ConfigPatchCommand : SlipwayCommand
 {
-    private readonly Argument<string> _base = new("base")
-    {
-        Description = "machine config to patch, or - for standard input",
-        CompletionSources = { FileCompletions.Source(".yaml", ".yml") },
-    };
+    private readonly FileArgument _base = new("base", "machine config to patch, or - for standard input", [".yaml", ".yml"]);
 
     private readonly Option<string[]> _patches = new("--patch", "-p", "--config-patch")
     {
@@ -39,9 +35,7 @@ internal sealed class ConfigPatchCommand : SlipwayCommand
         : base("patch", "Apply patches to a machine config and print the result")
     {
         Arguments.Add(_base);
-        Options.Add(_patches);
-        Options.Add(_once);
-        Options.Add(_talos);
+        AddOptions(_patches, _once, _talos);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

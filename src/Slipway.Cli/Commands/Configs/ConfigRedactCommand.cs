@@ -1,5 +1,3 @@
-using System.CommandLine;
-using Slipway.Cli.Completion;
 using Slipway.Cli.Input;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
@@ -8,11 +6,7 @@ namespace Slipway.Cli.Commands.Configs;
 
 internal sealed class ConfigRedactCommand : SlipwayCommand
 {
-    private readonly Argument<string> _config = new("config")
-    {
-        Description = "machine config, or - for standard input",
-        CompletionSources = { FileCompletions.Source(".yaml", ".yml") },
-    };
+    private readonly FileArgument _config = new("config", "machine config, or - for standard input", [".yaml", ".yml"]);
 
     public ConfigRedactCommand()
         : base("redact", "Print a machine config with all secrets masked") => Arguments.Add(_config);

@@ -16,11 +16,7 @@ namespace Slipway.Cli.Commands.Configs;
 /// <summary>Prints the machine configs that 'slipway up' would send. Uses the same code, but contacts no node.</summary>
 internal sealed class ConfigRenderCommand : SlipwayCommand
 {
-    private readonly Option<string[]> _nodes = new("--node", "-n")
-    {
-        Description = "only this node; repeatable (default: all)",
-        HelpName = "name",
-    };
+    private readonly NodesOption _nodes = new("only this node; repeatable (default: all)");
 
     private readonly Option<ReleaseVersion?> _talos = VersionOption.Talos("render for this Talos version (default: the spec's version)");
 
@@ -36,10 +32,7 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
     public ConfigRenderCommand()
         : base("render", "Print the machine config of each node in the spec; contacts no node")
     {
-        Options.Add(_nodes);
-        Options.Add(_talos);
-        Options.Add(_reveal);
-        Options.Add(_folder);
+        AddOptions(_nodes, _talos, _reveal, _folder);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

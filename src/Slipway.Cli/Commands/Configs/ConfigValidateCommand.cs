@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Slipway.Cli.Completion;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
 using Slipway.MachineConfig;
@@ -11,11 +10,7 @@ namespace Slipway.Cli.Commands.Configs;
 
 internal sealed class ConfigValidateCommand : SlipwayCommand
 {
-    private readonly Argument<string> _config = new("config")
-    {
-        Description = "machine config, or - for standard input",
-        CompletionSources = { FileCompletions.Source(".yaml", ".yml") },
-    };
+    private readonly FileArgument _config = new("config", "machine config, or - for standard input", [".yaml", ".yml"]);
 
     private readonly Option<ReleaseVersion?> _talos = VersionOption.TalosLine("Talos version to validate for");
 

@@ -1,5 +1,3 @@
-using System.CommandLine;
-using Slipway.Cli.Completion;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Filter;
 using Slipway.Cli.Input;
@@ -18,11 +16,11 @@ internal sealed class XdpExplainCommand : SlipwayCommand
     /// <summary>Largest frame that an interface can carry.</summary>
     private const int LargestFrame = 65_550;
 
-    private readonly Argument<string> _packet = new("packet")
-    {
-        Description = "Ethernet frame in hexadecimal digits; or @file (digits or raw bytes); or - for standard input",
-        CompletionSources = { FileCompletions.Source(".hex", ".bin") },
-    };
+    private readonly FileArgument _packet = new(
+        "packet",
+        "Ethernet frame in hexadecimal digits; or @file (digits or raw bytes); or - for standard input",
+        [".hex", ".bin"]
+    );
 
     private readonly XdpNodes _nodes;
 

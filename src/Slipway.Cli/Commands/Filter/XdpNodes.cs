@@ -10,11 +10,7 @@ namespace Slipway.Cli.Commands.Filter;
 /// <summary>Selects the nodes for the 'xdp' commands.</summary>
 internal sealed class XdpNodes
 {
-    private readonly Option<string[]> _nodes = new("--node", "-n")
-    {
-        Description = "only this node (name in the spec); repeatable (default: all nodes with the filter)",
-        HelpName = "name",
-    };
+    private readonly NodesOption _nodes = new("only this node (name in the spec); repeatable (default: all nodes with the filter)");
 
     public XdpNodes(Command command) => command.Options.Add(_nodes);
 

@@ -51,10 +51,7 @@ internal sealed class ImportCommand : SlipwayCommand
         : base("import", "Write the spec of a running cluster, or of one that talhelper or topf describes; changes nothing in the cluster")
     {
         Arguments.Add(_file);
-        Options.Add(_talosconfig);
-        Options.Add(_context);
-        Options.Add(_nodes);
-        Options.Add(_folder);
+        AddOptions(_talosconfig, _context, _nodes, _folder);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

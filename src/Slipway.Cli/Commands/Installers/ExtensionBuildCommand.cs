@@ -44,10 +44,7 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
     public ExtensionBuildCommand()
         : base("build", "Build the system extension image (reproducible)")
     {
-        Options.Add(_agent);
-        Options.Add(_object);
-        Options.Add(_target);
-        Options.Add(_tag);
+        AddOptions(_agent, _object, _target, _tag);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

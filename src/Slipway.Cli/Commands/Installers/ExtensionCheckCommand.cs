@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Slipway.Cli.Completion;
 using Slipway.Cli.Output.Views;
 using Slipway.Extension.Checking;
 using Slipway.MachineConfig.Diagnostics;
@@ -10,11 +9,7 @@ namespace Slipway.Cli.Commands.Installers;
 
 internal sealed class ExtensionCheckCommand : SlipwayCommand
 {
-    private readonly Argument<string> _image = new("image")
-    {
-        Description = "OCI layout: a folder or a .tar file",
-        CompletionSources = { FileCompletions.Source(".tar") },
-    };
+    private readonly FileArgument _image = new("image", "OCI layout: a folder or a .tar file", [".tar"]);
 
     private readonly Option<ReleaseVersion?> _talos = VersionOption.TalosLine("Talos version to check for");
 

@@ -16,11 +16,7 @@ namespace Slipway.Cli.Commands.Installers;
 
 internal sealed class ExtensionInstallerCommand : SlipwayCommand
 {
-    private readonly Option<string[]> _nodes = new("--node", "-n")
-    {
-        Description = "only this node; repeatable (default: all nodes with the filter)",
-        HelpName = "name",
-    };
+    private readonly NodesOption _nodes = new("only this node; repeatable (default: all nodes with the filter)");
 
     private readonly Option<string[]> _extensions = new("--extension")
     {
@@ -51,11 +47,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
     public ExtensionInstallerCommand()
         : base("installer", "Build Talos installers that include the extension and each node's kernel arguments")
     {
-        Options.Add(_nodes);
-        Options.Add(_extensions);
-        Options.Add(_target);
-        Options.Add(_imager);
-        Options.Add(_print);
+        AddOptions(_nodes, _extensions, _target, _imager, _print);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

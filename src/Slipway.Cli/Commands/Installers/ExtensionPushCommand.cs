@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Slipway.Cli.Completion;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
 using Slipway.Extension.Checking;
@@ -12,11 +11,7 @@ namespace Slipway.Cli.Commands.Installers;
 
 internal sealed class ExtensionPushCommand : SlipwayCommand
 {
-    private readonly Argument<string> _image = new("image")
-    {
-        Description = "OCI layout: a folder or a .tar file",
-        CompletionSources = { FileCompletions.Source(".tar") },
-    };
+    private readonly FileArgument _image = new("image", "OCI layout: a folder or a .tar file", [".tar"]);
 
     private readonly Argument<string> _reference = new("reference") { Description = "destination: registry/name:tag" };
 

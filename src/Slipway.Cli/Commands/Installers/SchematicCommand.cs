@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
@@ -14,11 +13,7 @@ namespace Slipway.Cli.Commands.Installers;
 /// <summary>Prints the installer image and the schematic of each node. Computed locally; contacts no image factory.</summary>
 internal sealed class SchematicCommand : SlipwayCommand
 {
-    private readonly Option<string[]> _nodes = new("--node", "-n")
-    {
-        Description = "only this node; repeatable (default: all)",
-        HelpName = "name",
-    };
+    private readonly NodesOption _nodes = new("only this node; repeatable (default: all)");
 
     public SchematicCommand()
         : base("schematic", "Print the image factory schematic, its id and the installer image of each group of nodes") =>

@@ -24,8 +24,7 @@ internal sealed class BenchNetworkCommand : SlipwayCommand
             "Measure packet rate, latency and throughput between two nodes; puts full load on their network for about 10 seconds"
         )
     {
-        Options.Add(_from);
-        Options.Add(_to);
+        AddOptions(_from, _to);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

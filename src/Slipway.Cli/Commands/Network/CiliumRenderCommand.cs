@@ -24,8 +24,7 @@ internal sealed class CiliumRenderCommand : SlipwayCommand
     public CiliumRenderCommand()
         : base("render", "Print the Kubernetes objects of Cilium's chart; contacts no cluster")
     {
-        Options.Add(_chart);
-        Options.Add(_reveal);
+        AddOptions(_chart, _reveal);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

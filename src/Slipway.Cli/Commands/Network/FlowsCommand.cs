@@ -12,11 +12,7 @@ internal sealed class FlowsCommand : SlipwayCommand
 {
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(2);
 
-    private readonly Option<string[]> _nodes = new("--node", "-n")
-    {
-        Description = "only packets that this node saw; repeatable (default: all)",
-        HelpName = "name",
-    };
+    private readonly NodesOption _nodes = new("only packets that this node saw; repeatable (default: all)");
 
     private readonly Option<TimeSpan?> _since = DurationOption.Named(
         "--since",
@@ -30,9 +26,7 @@ internal sealed class FlowsCommand : SlipwayCommand
     public FlowsCommand()
         : base("flows", "Show which packets Cilium dropped, or would drop if policies were enforced: from, to, port and reason")
     {
-        Options.Add(_nodes);
-        Options.Add(_since);
-        Options.Add(_follow);
+        AddOptions(_nodes, _since, _follow);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

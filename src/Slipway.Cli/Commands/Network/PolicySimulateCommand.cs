@@ -49,11 +49,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
     public PolicySimulateCommand()
         : base("simulate", "Show who could reach which port under the policies of the spec, once they are enforced; changes nothing")
     {
-        Options.Add(_from);
-        Options.Add(_to);
-        Options.Add(_ports);
-        Options.Add(_add);
-        Options.Add(_live);
+        AddOptions(_from, _to, _ports, _add, _live);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

@@ -29,11 +29,7 @@ internal abstract class LeavingCommand : SlipwayCommand
     protected LeavingCommand(string name, string description)
         : base(name, description)
     {
-        Options.Add(_dryRun);
-        foreach (var option in _drain.All.Append(_windows.Option))
-        {
-            Options.Add(option);
-        }
+        AddOptions([_dryRun, .. _drain.All, _windows.Option]);
     }
 
     /// <param name="before">The cluster as its spec is now.</param>

@@ -35,10 +35,7 @@ internal sealed class NodeAddCommand : SlipwayCommand
         : base("add", "Write machines in maintenance mode into the spec; the rest of the file stays as it is")
     {
         Arguments.Add(_nodes);
-        foreach (var option in (Option[])[_name, _controlPlane, _profile, _dryRun])
-        {
-            Options.Add(option);
-        }
+        AddOptions(_name, _controlPlane, _profile, _dryRun);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

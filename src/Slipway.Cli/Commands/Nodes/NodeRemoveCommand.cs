@@ -27,8 +27,7 @@ internal sealed class NodeRemoveCommand : LeavingCommand
         : base("remove", "Take nodes out of the cluster: drain, leave etcd, wipe the machine, delete the node, update spec and policies")
     {
         Arguments.Add(_names);
-        Options.Add(_dead);
-        Options.Add(SwitchedOff);
+        AddOptions(_dead, SwitchedOff);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

@@ -30,9 +30,7 @@ internal sealed class NodeReplaceCommand : LeavingCommand
         : base("replace", "Let another machine take the place of a dead one, control planes included")
     {
         Arguments.Add(_name);
-        Options.Add(_with);
-        Options.Add(SwitchedOff);
-        Options.Add(_trusted.Option);
+        AddOptions(_with, SwitchedOff, _trusted.Option);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

@@ -22,10 +22,7 @@ internal sealed class RebootCommand : SlipwayCommand
         )
     {
         _nodes = NodeChoice.Disturbing(this);
-        foreach (var option in _drain.All.Append(_windows.Option))
-        {
-            Options.Add(option);
-        }
+        AddOptions([.. _drain.All, _windows.Option]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

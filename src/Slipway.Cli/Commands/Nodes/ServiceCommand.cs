@@ -25,9 +25,7 @@ internal sealed class ServiceCommand : SlipwayCommand
         : base("service", "Show the services of Talos on several nodes, or restart one")
     {
         _nodes = NodeChoice.Either(this);
-        Options.Add(_restart);
-        Options.Add(_start);
-        Options.Add(_stop);
+        AddOptions(_restart, _start, _stop);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

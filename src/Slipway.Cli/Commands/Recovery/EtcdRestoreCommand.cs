@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Slipway.Cli.Commands.Clusters;
-using Slipway.Cli.Completion;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Cli.Reporting;
@@ -11,11 +10,11 @@ namespace Slipway.Cli.Commands.Recovery;
 
 internal sealed class EtcdRestoreCommand : SlipwayCommand
 {
-    private readonly Argument<string> _path = new("file")
-    {
-        Description = "a file of 'slipway etcd snapshot' or 'talosctl etcd snapshot'",
-        CompletionSources = { FileCompletions.Source(".db", ".snapshot") },
-    };
+    private readonly FileArgument _path = new(
+        "file",
+        "a file of 'slipway etcd snapshot' or 'talosctl etcd snapshot'",
+        [".db", ".snapshot"]
+    );
 
     private readonly Option<string[]> _dead = new("--dead")
     {
@@ -29,8 +28,7 @@ internal sealed class EtcdRestoreCommand : SlipwayCommand
         : base("restore", "Start etcd again from a snapshot, when it lost its quorum or its data for good; says first what is lost")
     {
         Arguments.Add(_path);
-        Options.Add(_dead);
-        Options.Add(_windows.Option);
+        AddOptions(_dead, _windows.Option);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

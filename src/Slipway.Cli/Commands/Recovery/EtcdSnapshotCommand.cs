@@ -25,8 +25,7 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         : base("snapshot", "Save all data of etcd, and so every object and secret of Kubernetes, to a file")
     {
         Arguments.Add(_path);
-        Options.Add(_node);
-        Options.Add(_force);
+        AddOptions(_node, _force);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

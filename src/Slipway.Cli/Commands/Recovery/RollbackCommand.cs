@@ -39,12 +39,7 @@ internal sealed class RollbackCommand : SlipwayCommand
         : base("rollback", "Undo a run: machine configs, Cilium, network policies and the filter's mode become what they were before it")
     {
         Arguments.Add(_run);
-        Options.Add(_boot);
-        Options.Add(_list);
-        foreach (var option in _drain.All)
-        {
-            Options.Add(option);
-        }
+        AddOptions([_boot, _list, .. _drain.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =

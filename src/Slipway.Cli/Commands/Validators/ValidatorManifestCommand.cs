@@ -50,10 +50,7 @@ internal sealed partial class ValidatorManifestCommand : SlipwayCommand
     public ValidatorManifestCommand()
         : base("manifest", "Print the Kubernetes objects that run a validator on a node; contacts no cluster")
     {
-        Options.Add(_node);
-        Options.Add(_image);
-        Options.Add(_namespace);
-        Options.Add(_memory);
+        AddOptions(_node, _image, _namespace, _memory);
         Arguments.Add(_arguments);
     }
 
