@@ -1,5 +1,6 @@
 using Slipway.Cli.Commands;
 using Slipway.Cli.Output.Views;
+using Slipway.Cli.Reporting;
 using Slipway.Core.Journal;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
@@ -52,6 +53,9 @@ internal sealed partial record ClusterSession : IAsyncDisposable
         DiagnosticsView.Write(context, session.Warnings);
         return session;
     }
+
+    /// <summary>For gathering facts: reports nothing, and throws on any change.</summary>
+    public RunContext ReadOnlyContext() => Context(new ReadOnlyJournal(Folder.Path), new NoReporter());
 
     /// <param name="approved">The run makes only the changes in this plan; null for no limit.</param>
     public RunContext Context(IJournal journal, IReporter reporter, Plan? approved = null) =>

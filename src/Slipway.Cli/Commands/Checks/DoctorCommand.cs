@@ -3,10 +3,8 @@ using Slipway.Cli.Completion;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
-using Slipway.Cli.Reporting;
 using Slipway.Core.Doctor;
 using Slipway.Core.Doctor.Effects;
-using Slipway.Core.Journal;
 
 namespace Slipway.Cli.Commands.Checks;
 
@@ -65,7 +63,7 @@ internal sealed class DoctorCommand : SlipwayCommand
             ChosenNodes.Select(session.Spec, session.Spec.Nodes, names),
             cancellationToken
         );
-        var run = session.Context(new ReadOnlyJournal(session.Folder.Path), new NoReporter());
+        var run = session.ReadOnlyContext();
         return PrintReport(
             context,
             names.Length > 0 ? report : report with { ClusterChecks = await ClusterExaminer.ExamineAsync(run, cancellationToken) }

@@ -115,7 +115,7 @@ internal sealed class UpCommand : SlipwayCommand
     {
         for (var plans = 1; ; plans++)
         {
-            var look = session.Context(new ReadOnlyJournal(session.Folder.Path), new NoReporter());
+            var look = session.ReadOnlyContext();
             var plan = (await ClusterStatus.GatherAsync(look, cancellationToken)).Pending;
             await Approval.RequireAsync(context, plan, RefusedPlan.Find(look), cancellationToken, Unchanged(session));
             try

@@ -81,7 +81,7 @@ internal sealed class XdpModeCommand : SlipwayCommand
         }
 
         using var held = RunLock.Acquire(session.Folder);
-        var look = session.Context(new ReadOnlyJournal(session.Folder.Path), new NoReporter());
+        var look = session.ReadOnlyContext();
         var plan = (await ClusterStatus.GatherAsync(look, cancellationToken)).Pending;
         ThrowIfRefused(plan);
         await Approval.RequireAsync(context, plan, RefusedPlan.Find(look), cancellationToken);
@@ -102,13 +102,7 @@ internal sealed class XdpModeCommand : SlipwayCommand
         CancellationToken cancellationToken
     )
     {
-        if (
-            await FilterSettingsChange.PrepareAsync(
-                session.Context(new ReadOnlyJournal(session.Folder.Path), new NoReporter()),
-                cancellationToken
-            )
-            is not { } settings
-        )
+        if (await FilterSettingsChange.PrepareAsync(session.ReadOnlyContext(), cancellationToken) is not { } settings)
         {
             return null;
         }

@@ -47,7 +47,7 @@ internal abstract class LeavingCommand : SlipwayCommand
         var plan = await PlanAsync(context, before, wanted, leaving, cancellationToken);
         var shown = leaving.Complete(plan.Plan);
         before.Options = _windows.Into(before.Options, context);
-        var look = before.Context(new ReadOnlyJournal(before.Folder.Path), new NoReporter());
+        var look = before.ReadOnlyContext();
         var refusal = (plan.Refusal ?? FindUnconfirmed(context, plan)) is { } reason
             ? LeavingRun.Refuse(reason)
             : RefusedPlan.FindClosedWindow(look, plan.Plan);
@@ -120,11 +120,7 @@ internal abstract class LeavingCommand : SlipwayCommand
     )
     {
         await using var session = Open(context, wanted);
-        return await leaving.PlanAsync(
-            session.Context(new ReadOnlyJournal(session.Folder.Path), new NoReporter()),
-            before.Desired,
-            cancellationToken
-        );
+        return await leaving.PlanAsync(session.ReadOnlyContext(), before.Desired, cancellationToken);
     }
 
     private static ClusterSession Open(CommandContext context, SpecInput input)

@@ -1,8 +1,6 @@
 using System.CommandLine;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
-using Slipway.Cli.Reporting;
-using Slipway.Core.Journal;
 using Slipway.Core.Leaving;
 using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Spec;
@@ -42,7 +40,7 @@ internal sealed class NodeRemoveCommand : LeavingCommand
     {
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         await using var before = ClusterSession.Open(context, input);
-        var look = before.Context(new ReadOnlyJournal(before.Folder.Path), new NoReporter());
+        var look = before.ReadOnlyContext();
         var nodes = new List<NodeSpec>();
         foreach (var name in context.Get(_names)!.Distinct())
         {

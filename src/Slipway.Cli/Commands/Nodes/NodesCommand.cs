@@ -1,6 +1,4 @@
 using Slipway.Cli.Composition;
-using Slipway.Cli.Reporting;
-using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
 using Spectre.Console;
 
@@ -23,7 +21,7 @@ internal sealed class NodesCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var look = session.Context(new ReadOnlyJournal(session.Folder.Path), new NoReporter());
+        var look = session.ReadOnlyContext();
         var nodes = await NodeOverview.GatherAsync(look, _nodes.Select(context, session), cancellationToken);
         context.Output.Write("Nodes", new NodeList(nodes), console => Write(console, nodes));
         return nodes.Any(node => node.Talos is null) ? ExitCodes.Unreachable : ExitCodes.Ok;

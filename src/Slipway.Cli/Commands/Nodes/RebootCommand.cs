@@ -1,7 +1,6 @@
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Commands.Recovery;
 using Slipway.Cli.Composition;
-using Slipway.Cli.Reporting;
 using Slipway.Core.Journal;
 using Slipway.Core.Reboots.Effects;
 
@@ -37,7 +36,7 @@ internal sealed class RebootCommand : SlipwayCommand
         session.Options = _windows.Into(session.Options with { Drain = _drain.Read(context) }, context);
         var nodes = _nodes.Select(context, session);
         using var held = RunLock.Acquire(session.Folder);
-        var look = session.Context(new ReadOnlyJournal(session.Folder.Path), new NoReporter());
+        var look = session.ReadOnlyContext();
         var reboots = await NodeReboots.PrepareAsync(look, nodes, cancellationToken);
         await RollbackCommand.ApplyAsync(context, session, reboots.Plan, reboots.Phases, "", cancellationToken);
         return ExitCodes.Ok;

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
-using Slipway.Cli.Reporting;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Journal;
 
@@ -44,7 +43,7 @@ internal sealed class EtcdRestoreCommand : SlipwayCommand
         var snapshot = await SnapshotFile.CheckAsync(context.FullPath(context.Get(_path)!), cancellationToken);
         var dead = ChosenNodes.Select(session.Spec, [], context.Get(_dead) ?? []);
         using var held = RunLock.Acquire(session.Folder);
-        var look = session.Context(new ReadOnlyJournal(session.Folder.Path), new NoReporter());
+        var look = session.ReadOnlyContext();
         var restore = await EtcdRestore.PrepareAsync(look, snapshot, [.. dead.Select(node => node.Name)], cancellationToken);
         var wanted = session with { Desired = restore.Desired };
         await RollbackCommand.ApplyAsync(context, wanted, restore.Plan, restore.Phases, "", cancellationToken);

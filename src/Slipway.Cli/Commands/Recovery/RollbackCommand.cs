@@ -60,7 +60,7 @@ internal sealed class RollbackCommand : SlipwayCommand
         }
 
         using var held = RunLock.Acquire(session.Folder);
-        var look = session.Context(new ReadOnlyJournal(session.Folder.Path), new NoReporter());
+        var look = session.ReadOnlyContext();
         if (context.Get(_boot) is { } node)
         {
             return await BootAsync(context, session, look, node, cancellationToken);
@@ -105,7 +105,7 @@ internal sealed class RollbackCommand : SlipwayCommand
         CancellationToken cancellationToken
     )
     {
-        var look = session.Context(new ReadOnlyJournal(session.Folder.Path), new NoReporter());
+        var look = session.ReadOnlyContext();
         var closed = RefusedPlan.FindClosedWindow(look, plan);
         await Approval.RequireAsync(context, plan, closed, cancellationToken, unchanged);
         if (plan.IsEmpty)
