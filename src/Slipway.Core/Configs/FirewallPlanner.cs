@@ -87,8 +87,7 @@ public static class FirewallPlanner
 
     private static bool IsRule(ConfigDocument document) => document.Kind == Rule;
 
-    private static IEnumerable<YamlMappingNode> Sources(ConfigDocument rule) =>
-        (rule.Root.Find("ingress") as YamlSequenceNode ?? []).OfType<YamlMappingNode>();
+    private static IEnumerable<YamlMappingNode> Sources(ConfigDocument rule) => rule.Root.Find("ingress").Maps();
 
     private static string Text(YamlMappingNode source) => $"{source.Find("subnet").Text()} {source.Find("except").Text()}";
 

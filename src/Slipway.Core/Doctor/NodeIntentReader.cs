@@ -25,7 +25,10 @@ public static class NodeIntentReader
                 machine?.Map("baseRuntimeSpecOverrides"),
                 .. FindKind(documents, "CRIBaseRuntimeSpecConfig").Select(document => document.Root.Map("overrides")),
             ]),
-            SeccompProfiles = [.. Items(machine?.Find("seccompProfiles")).Select(profile => profile.Find("name").Text()).OfType<string>()],
+            SeccompProfiles =
+            [
+                .. (machine?.Find("seccompProfiles")).Maps().Select(profile => profile.Find("name").Text()).OfType<string>(),
+            ],
             Labels = FindKind(documents, "KubeNodeConfig")
                 .Select(document => document.Root.Map("labels"))
                 .Prepend(machine?.Map("nodeLabels"))
@@ -81,12 +84,12 @@ public static class NodeIntentReader
     private static Dictionary<string, LinkIntent> Links(YamlMappingNode? machine, IReadOnlyList<ConfigDocument> documents)
     {
         var links = new Dictionary<string, LinkIntent>(StringComparer.Ordinal);
-        foreach (var item in Items(machine?.Map("network")?.Find("interfaces")))
+        foreach (var item in (machine?.Map("network")?.Find("interfaces")).Maps())
         {
             if (item.Find("interface").Text() is { } name)
             {
                 Set(name, link => link with { Mtu = Number(item.Find("mtu")) ?? link.Mtu });
-                foreach (var vlan in Items(item.Find("vlans")))
+                foreach (var vlan in item.Find("vlans").Maps())
                 {
                     Set($"{name}.{vlan.Find("vlanId").Text()}", link => link with { Mtu = Number(vlan.Find("mtu")) ?? link.Mtu });
                 }
@@ -124,7 +127,7 @@ public static class NodeIntentReader
     private static Dictionary<string, long> Limits(IEnumerable<YamlMappingNode?> overrides)
     {
         var limits = new Dictionary<string, long>(StringComparer.Ordinal);
-        foreach (var limit in overrides.SelectMany(map => Items(map?.Map("process")?.Find("rlimits"))))
+        foreach (var limit in overrides.SelectMany(map => (map?.Map("process")?.Find("rlimits")).Maps()))
         {
             if (
                 limit.Find("type").Text() is { } type
@@ -142,8 +145,6 @@ public static class NodeIntentReader
         documents.Where(document => document.Kind == kind);
 
     private static YamlMappingNode? Map(this YamlMappingNode map, string key) => map.Find(key) as YamlMappingNode;
-
-    private static IEnumerable<YamlMappingNode> Items(YamlNode? list) => (list as YamlSequenceNode)?.OfType<YamlMappingNode>() ?? [];
 
     private static IEnumerable<string> Texts(YamlNode? list) =>
         (list as YamlSequenceNode)?.Select(item => item.Text()).OfType<string>() ?? [];

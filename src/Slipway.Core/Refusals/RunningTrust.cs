@@ -70,13 +70,13 @@ internal sealed record RunningTrust
             [
                 .. Some(config.Text("KubeAPIServerCAConfig", "issuingCA.cert") ?? config.Text(Old, "cluster.ca.crt"))
                     .Concat(Texts(config.Find("KubeAPIServerCAConfig", "acceptedCAs")))
-                    .Concat(Items(config.Find(Old, "cluster.acceptedCAs")).Select(item => item.Find("crt").Text()).OfType<string>())
+                    .Concat(config.Find(Old, "cluster.acceptedCAs").Maps().Select(item => item.Find("crt").Text()).OfType<string>())
                     .Select(PemIdentity.Compute),
             ],
             TalosCas =
             [
                 .. Some(config.Text(Old, "machine.ca.crt"))
-                    .Concat(Items(config.Find(Old, "machine.acceptedCAs")).Select(item => item.Find("crt").Text()).OfType<string>())
+                    .Concat(config.Find(Old, "machine.acceptedCAs").Maps().Select(item => item.Find("crt").Text()).OfType<string>())
                     .Select(PemIdentity.Compute),
             ],
             Shared = new (string Path, string? Value)[]
@@ -111,19 +111,18 @@ internal sealed record RunningTrust
             }
         }
 
-        var providers = Items(config.Find("KubeEtcdEncryptionConfig", "config.resources"))
-            .SelectMany(resource => Items(resource.Find("providers")));
+        var providers = config
+            .Find("KubeEtcdEncryptionConfig", "config.resources")
+            .Maps()
+            .SelectMany(resource => resource.Find("providers").Maps());
         foreach (var (provider, settings) in providers.SelectMany(provider => provider.Children))
         {
-            foreach (var key in Items((settings as YamlMappingNode)?.Find("keys")))
+            foreach (var key in ((settings as YamlMappingNode)?.Find("keys")).Maps())
             {
                 yield return $"{provider.KeyText()} {key.Find("name").Text()} {key.Find("secret").Text()}";
             }
         }
     }
-
-    private static IEnumerable<YamlMappingNode> Items(YamlNode? list) =>
-        list is YamlSequenceNode items ? items.Children.OfType<YamlMappingNode>() : [];
 
     private static List<string> Texts(YamlNode? node) =>
         node switch

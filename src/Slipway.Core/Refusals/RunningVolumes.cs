@@ -34,7 +34,7 @@ internal static class RunningVolumes
 
     private static IReadOnlyList<string> Keys(YamlNode? encryption) =>
         encryption is YamlMappingNode map && !map.Find("provider").IsNil()
-            ? [.. (map.Find("keys") as YamlSequenceNode ?? []).OfType<YamlMappingNode>().Select(Key).DefaultIfEmpty("no key")]
+            ? [.. map.Find("keys").Maps().Select(Key).DefaultIfEmpty("no key")]
             : [];
 
     private static string Key(YamlMappingNode key) =>

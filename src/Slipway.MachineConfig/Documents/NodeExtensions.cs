@@ -65,6 +65,9 @@ internal static class NodeExtensions
     /// <summary>Reads text that identifies a document: null, however it is spelt, names nothing.</summary>
     public static string TextOrNothing(this YamlNode? node) => node.IsNil() ? "" : node.Text() ?? "";
 
+    /// <summary>The maps in a list; none when the node is no list.</summary>
+    public static IEnumerable<YamlMappingNode> Maps(this YamlNode? list) => (list as YamlSequenceNode ?? []).OfType<YamlMappingNode>();
+
     public static string KeyText(this YamlNode key) => (key as YamlScalarNode)?.Value ?? "";
 
     /// <summary>True when the key is absent or its value is null, which is the same to a Go decoder.</summary>

@@ -249,7 +249,7 @@ internal static class ConfigRules
     private static IEnumerable<string> PortRanges(ConfigRuleContext context) =>
         context
             .Config.DocumentsOf("NetworkRuleConfig")
-            .SelectMany(rule => rule.At("portSelector", "ports") as YamlSequenceNode ?? [])
+            .SelectMany(rule => rule.ItemsAt("portSelector", "ports"))
             .OfType<YamlScalarNode>()
             .Where(port => !(port.Style is ScalarStyle.Plain && IsPort(port.Value)))
             .Where(port => !(port.Value?.Split('-', 2) is [var low, var high] && IsPort(low) && IsPort(high)))

@@ -42,7 +42,7 @@ internal static class ContainerLimits
             config.Main.At("machine", "baseRuntimeSpecOverrides"),
             config.Document("CRIBaseRuntimeSpecConfig").At("overrides"),
         ];
-        foreach (var limit in overrides.SelectMany(spec => spec.At("process", "rlimits") as YamlSequenceNode ?? []))
+        foreach (var limit in overrides.SelectMany(spec => spec.ItemsAt("process", "rlimits")))
         {
             var (type, soft, hard) = (limit.TextAt("type"), Number(limit.TextAt("soft")) ?? 0, Number(limit.TextAt("hard")) ?? 0);
             var refusal =

@@ -39,7 +39,7 @@ internal static class NetworkReach
         }
 
         var first = hardware.Links[0].Name;
-        var old = (config.Main.At("machine", "network", "interfaces") as YamlSequenceNode ?? []).ToList();
+        var old = config.Main.ItemsAt("machine", "network", "interfaces").ToList();
         var addressed = config
             .DocumentsOf("DHCPv4Config")
             .Concat(
@@ -69,5 +69,5 @@ internal static class NetworkReach
         item.FlagAt("dhcp")
         || item.TextAt("cidr") is not null
         || item.At("addresses") is YamlSequenceNode { Children.Count: > 0 }
-        || (item.At("vlans") as YamlSequenceNode ?? []).Any(HasAddress);
+        || item.ItemsAt("vlans").Any(HasAddress);
 }

@@ -98,7 +98,7 @@ internal sealed class NodeConfig
     {
         get
         {
-            var plugins = _main.At("cluster", "apiServer", "admissionControl") as YamlSequenceNode ?? [];
+            var plugins = _main.ItemsAt("cluster", "apiServer", "admissionControl");
             var told = plugins
                 .Concat(DocumentsOf("KubeAdmissionControlConfig"))
                 .LastOrDefault(plugin => plugin.TextAt("name") == "PodSecurity")
@@ -175,7 +175,7 @@ internal sealed class NodeConfig
 
     public IReadOnlyList<string> KernelModules =>
         [
-            .. (_main.At("machine", "kernel", "modules") as YamlSequenceNode ?? []).Select(module => module.TextAt("name") ?? ""),
+            .. _main.ItemsAt("machine", "kernel", "modules").Select(module => module.TextAt("name") ?? ""),
             .. DocumentsOf("KernelModuleConfig").Select(module => module.TextAt("name") ?? ""),
         ];
 

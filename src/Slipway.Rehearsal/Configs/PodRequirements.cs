@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Kubernetes.Json;
-using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Configs;
 
@@ -29,9 +28,7 @@ internal static class PodRequirements
             return ("ContainerCreating", null);
         }
 
-        var profiles = (config.Main.At("machine", "seccompProfiles") as YamlSequenceNode ?? [])
-            .Select(profile => $"profiles/{profile.TextAt("name")}")
-            .ToList();
+        var profiles = config.Main.ItemsAt("machine", "seccompProfiles").Select(profile => $"profiles/{profile.TextAt("name")}").ToList();
         var missing = pod.Items("containers")
             .Concat(pod.Items("initContainers"))
             .Prepend(pod as JsonObject ?? [])

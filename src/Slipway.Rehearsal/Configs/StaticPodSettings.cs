@@ -72,7 +72,7 @@ internal static class StaticPodSettings
             return $"invalid argument for \"--feature-gates\" flag: unrecognized feature gate: {unknown}";
         }
 
-        var plugins = (places[0].At("admissionControl") as YamlSequenceNode ?? []).Select(plugin => plugin.TextAt("name"));
+        var plugins = places[0].ItemsAt("admissionControl").Select(plugin => plugin.TextAt("name"));
         return plugins.GroupBy(plugin => plugin).FirstOrDefault(group => group.Count() > 1) is { } twice
             ? $"failed to read plugin config: the admission plugin {twice.Key} is configured twice"
             : null;

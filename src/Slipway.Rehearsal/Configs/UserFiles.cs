@@ -1,5 +1,3 @@
-using YamlDotNet.RepresentationModel;
-
 namespace Slipway.Rehearsal.Configs;
 
 /// <summary>machine.files, which a node writes at every boot (Talos: v1alpha1_sequencer_tasks.go, WriteUserFiles).</summary>
@@ -7,7 +5,8 @@ internal static class UserFiles
 {
     /// <returns>Why the boot fails, in Talos' words; null when every file can be written.</returns>
     public static string? Problem(NodeConfig config) =>
-        (config.Main.At("machine", "files") as YamlSequenceNode ?? [])
+        config
+            .Main.ItemsAt("machine", "files")
             .Select(file => Problem(file.TextAt("path") ?? "", file.TextAt("op") ?? ""))
             .FirstOrDefault(problem => problem is not null);
 

@@ -22,6 +22,9 @@ internal static class YamlPaths
     public static bool FlagAt(this YamlNode? node, params ReadOnlySpan<string> path) =>
         node.TextAt(path)?.ToLowerInvariant() is "true" or "yes" or "on" or "y";
 
+    public static IEnumerable<YamlNode> ItemsAt(this YamlNode? node, params ReadOnlySpan<string> path) =>
+        node.At(path) as YamlSequenceNode ?? [];
+
     public static IReadOnlyList<string> TextsAt(this YamlNode? node, params ReadOnlySpan<string> path) =>
         node.At(path) is YamlSequenceNode list ? [.. list.OfType<YamlScalarNode>().Select(item => item.Value ?? "")] : [];
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Nodes;
-using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Files;
 
@@ -23,8 +22,9 @@ internal static class EtcFiles
 
         var limits = new SortedDictionary<string, long>(StringComparer.Ordinal) { ["RLIMIT_NOFILE"] = 1024 };
         foreach (
-            var item in Items(config.Main.At("machine", "baseRuntimeSpecOverrides", "process", "rlimits"))
-                .Concat(Items(config.Document("CRIBaseRuntimeSpecConfig").At("overrides", "process", "rlimits")))
+            var item in config
+                .Main.ItemsAt("machine", "baseRuntimeSpecOverrides", "process", "rlimits")
+                .Concat(config.Document("CRIBaseRuntimeSpecConfig").ItemsAt("overrides", "process", "rlimits"))
         )
         {
             limits[item.TextAt("type") ?? ""] = long.Parse(item.TextAt("soft") ?? "0", CultureInfo.InvariantCulture);
@@ -52,11 +52,9 @@ internal static class EtcFiles
             ["defaultCpuSet"] = "",
             ["checksum"] = 1353318690,
         }.ToJsonString();
-        foreach (var profile in Items(config.Main.At("machine", "seccompProfiles")))
+        foreach (var profile in config.Main.ItemsAt("machine", "seccompProfiles"))
         {
             files[$"/var/lib/kubelet/seccomp/profiles/{profile.TextAt("name")}"] = "{}\n";
         }
     }
-
-    private static IEnumerable<YamlNode> Items(YamlNode? list) => list as YamlSequenceNode ?? [];
 }

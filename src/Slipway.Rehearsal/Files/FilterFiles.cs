@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Filter;
 using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Nodes;
-using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Files;
 
@@ -46,7 +45,7 @@ internal static class FilterFiles
         var document = active
             .DocumentsOf("ExtensionServiceConfig")
             .FirstOrDefault(document => document.TextAt("name") == FilterExtension.Name);
-        var file = (document.At("configFiles") as YamlSequenceNode ?? []).FirstOrDefault(file => file.TextAt("mountPath") == ConfigFile);
+        var file = document.ItemsAt("configFiles").FirstOrDefault(file => file.TextAt("mountPath") == ConfigFile);
         return file.TextAt("content");
     }
 

@@ -84,12 +84,11 @@ internal static class NodeLinks
                         (
                             item.TextAt("interface") ?? "",
                             Known(
-                                (item.At("bond", "interfaces") as YamlSequenceNode ?? [])
+                                item.ItemsAt("bond", "interfaces")
                                     .Select(link => ((YamlScalarNode)link).Value)
                                     .Concat(
-                                        (item.At("bond", "deviceSelectors") as YamlSequenceNode ?? []).Select(selector =>
-                                            Find(node, selector.TextAt("permanentAddr"), selector.TextAt("busPath"))
-                                        )
+                                        item.ItemsAt("bond", "deviceSelectors")
+                                            .Select(selector => Find(node, selector.TextAt("permanentAddr"), selector.TextAt("busPath")))
                                     )
                             )
                         )
@@ -115,5 +114,5 @@ internal static class NodeLinks
     private static IEnumerable<YamlNode> Interfaces(RehearsedNode node) =>
         node.Active?.Main.At("machine", "network", "interfaces") as YamlSequenceNode ?? [];
 
-    private static IEnumerable<YamlNode> OldVlans(YamlNode item) => item.At("vlans") as YamlSequenceNode ?? [];
+    private static IEnumerable<YamlNode> OldVlans(YamlNode item) => item.ItemsAt("vlans");
 }

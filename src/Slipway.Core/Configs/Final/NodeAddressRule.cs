@@ -87,9 +87,7 @@ internal sealed class NodeAddressRule : IFinalConfigRule
         ];
 
     private static IEnumerable<YamlMappingNode> Interfaces(ValidationContext config) =>
-        (config.Find("machine.network.interfaces") as YamlSequenceNode ?? [])
-            .OfType<YamlMappingNode>()
-            .Where(item => item.Find("interface").Text() != "lo");
+        config.Find("machine.network.interfaces").Maps().Where(item => item.Find("interface").Text() != "lo");
 
     private static bool UsesDhcp(YamlMappingNode item) => Scalars.IsTrue(item.Find("dhcp")) || Vlans(item).Any(UsesDhcp);
 
@@ -101,6 +99,5 @@ internal sealed class NodeAddressRule : IFinalConfigRule
             .Select(address => address.Split('/')[0])
             .Concat(Vlans(link).SelectMany(Addresses));
 
-    private static IEnumerable<YamlMappingNode> Vlans(YamlMappingNode item) =>
-        (item.Find("vlans") as YamlSequenceNode ?? []).OfType<YamlMappingNode>();
+    private static IEnumerable<YamlMappingNode> Vlans(YamlMappingNode item) => item.Find("vlans").Maps();
 }

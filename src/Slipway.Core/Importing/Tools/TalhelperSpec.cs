@@ -113,7 +113,7 @@ internal static class TalhelperSpec
         List<YamlMappingNode> documents =
         [
             .. config.Children.Count > 0 ? [config] : (YamlMappingNode[])[],
-            .. s_documents.SelectMany(kind => Items(Either(kind.Key)).Select(item => Document(kind.Kind, item))),
+            .. s_documents.SelectMany(kind => Either(kind.Key).Maps().Select(item => Document(kind.Kind, item))),
             .. Firewall(Either("ingressFirewall") as YamlMappingNode),
         ];
         if (documents.Count > 0)
@@ -215,14 +215,11 @@ internal static class TalhelperSpec
         }
 
         yield return Tree.Document("NetworkDefaultActionConfig", ("ingress", Tree.Text(firewall.Find("defaultAction").Text() ?? "block")));
-        foreach (var rule in Items(firewall.Find("rules")))
+        foreach (var rule in firewall.Find("rules").Maps())
         {
             yield return Document("NetworkRuleConfig", rule);
         }
     }
-
-    private static IEnumerable<YamlMappingNode> Items(YamlNode? list) =>
-        (list as YamlSequenceNode)?.Children.OfType<YamlMappingNode>() ?? [];
 
     private static YamlMappingNode Document(string kind, YamlMappingNode content) =>
         Tree.Document(kind, content.Children.Select(pair => (pair.Key.KeyText(), (YamlNode?)pair.Value)));
