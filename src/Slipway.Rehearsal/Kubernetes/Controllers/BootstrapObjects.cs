@@ -6,51 +6,34 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 /// <summary>The objects of a fresh Talos cluster, as small as they can be and still behave.</summary>
 internal static class BootstrapObjects
 {
+    private const string CoreDnsJson = """
+        {
+          "metadata": {"labels": {"k8s-app": "kube-dns"}},
+          "spec": {
+            "replicas": 2,
+            "selector": {"matchLabels": {"k8s-app": "kube-dns"}},
+            "strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxUnavailable": 1, "maxSurge": "25%"}},
+            "template": {
+              "metadata": {"labels": {"k8s-app": "kube-dns"}},
+              "spec": {
+                "serviceAccountName": "coredns",
+                "tolerations": [
+                  {"key": "node-role.kubernetes.io/control-plane", "operator": "Exists", "effect": "NoSchedule"},
+                  {"key": "node.cloudprovider.kubernetes.io/uninitialized", "operator": "Exists", "effect": "NoSchedule"}
+                ],
+                "containers": [{"name": "coredns", "image": "registry.k8s.io/coredns/coredns"}]
+              }
+            }
+          }
+        }
+        """;
+
     public static JsonObject KubernetesService(string address) => Service(address, [], ("https", 443, "TCP"));
 
     public static JsonObject DnsService(string address) =>
         Service(address, new JsonObject { ["k8s-app"] = "kube-dns" }, ("dns", 53, "UDP"), ("dns-tcp", 53, "TCP"), ("metrics", 9153, "TCP"));
 
-    public static JsonObject CoreDns() =>
-        new()
-        {
-            ["metadata"] = new JsonObject { ["labels"] = new JsonObject { ["k8s-app"] = "kube-dns" } },
-            ["spec"] = new JsonObject
-            {
-                ["replicas"] = 2,
-                ["selector"] = new JsonObject { ["matchLabels"] = new JsonObject { ["k8s-app"] = "kube-dns" } },
-                ["strategy"] = new JsonObject
-                {
-                    ["type"] = "RollingUpdate",
-                    ["rollingUpdate"] = new JsonObject { ["maxUnavailable"] = 1, ["maxSurge"] = "25%" },
-                },
-                ["template"] = new JsonObject
-                {
-                    ["metadata"] = new JsonObject { ["labels"] = new JsonObject { ["k8s-app"] = "kube-dns" } },
-                    ["spec"] = new JsonObject
-                    {
-                        ["serviceAccountName"] = "coredns",
-                        ["tolerations"] = new JsonArray(
-                            new JsonObject
-                            {
-                                ["key"] = "node-role.kubernetes.io/control-plane",
-                                ["operator"] = "Exists",
-                                ["effect"] = "NoSchedule",
-                            },
-                            new JsonObject
-                            {
-                                ["key"] = "node.cloudprovider.kubernetes.io/uninitialized",
-                                ["operator"] = "Exists",
-                                ["effect"] = "NoSchedule",
-                            }
-                        ),
-                        ["containers"] = new JsonArray(
-                            new JsonObject { ["name"] = "coredns", ["image"] = "registry.k8s.io/coredns/coredns" }
-                        ),
-                    },
-                },
-            },
-        };
+    public static JsonObject CoreDns() => (JsonObject)JsonNode.Parse(CoreDnsJson)!;
 
     public static JsonObject StaticPod(string component, StoredObject node, string version) =>
         new()
