@@ -19,17 +19,7 @@ internal sealed partial class TalosNode
         {
             var facts = new NodeResources(new ResourceState(connection));
             var hardware = new HardwareApi(connection);
-            var services = OrNull(async () =>
-                (IReadOnlyList<ServiceObservation>)
-                    [
-                        .. (await new ServicesApi(connection).ListAsync(cancellationToken)).Select(service => new ServiceObservation(
-                            service.Id,
-                            service.State,
-                            service.Healthy,
-                            service.LastMessage
-                        )),
-                    ]
-            );
+            var services = OrNull(async () => await ServicesAsync(connection, cancellationToken));
             var clock = ClockAsync(connection, cancellationToken);
             var processors = OrNull(async () => Processor(await hardware.ProcessorsAsync(cancellationToken)));
             var counters = OrNull(async () =>

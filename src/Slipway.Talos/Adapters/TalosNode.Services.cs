@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Slipway.Core.Doctor;
 using Slipway.Core.Ports;
 using Slipway.Talos.Api;
+using Slipway.Talos.Connections;
 
 namespace Slipway.Talos.Adapters;
 
@@ -9,17 +10,16 @@ namespace Slipway.Talos.Adapters;
 internal sealed partial class TalosNode
 {
     public Task<IReadOnlyList<ServiceObservation>> ServicesAsync(CancellationToken cancellationToken) =>
-        CallAsync(connections.LastWasMaintenance, async connection =>
-            (IReadOnlyList<ServiceObservation>)
-                [
-                    .. (await new ServicesApi(connection).ListAsync(cancellationToken)).Select(service => new ServiceObservation(
-                        service.Id,
-                        service.State,
-                        service.Healthy,
-                        service.LastMessage
-                    )),
-                ]
-        );
+        CallAsync(connections.LastWasMaintenance, connection => ServicesAsync(connection, cancellationToken));
+
+    private static async Task<IReadOnlyList<ServiceObservation>> ServicesAsync(
+        TalosConnection connection,
+        CancellationToken cancellationToken
+    )
+    {
+        var services = await new ServicesApi(connection).ListAsync(cancellationToken);
+        return [.. services.Select(service => new ServiceObservation(service.Id, service.State, service.Healthy, service.LastMessage))];
+    }
 
     public Task<string> ControlServiceAsync(string service, ServiceCommand command, CancellationToken cancellationToken) =>
         CallAsync(maintenance: false, connection => new ServicesApi(connection).ControlAsync(service, command, cancellationToken));
