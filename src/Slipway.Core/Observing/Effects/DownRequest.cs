@@ -1,4 +1,3 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Leaving;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -11,35 +10,21 @@ namespace Slipway.Core.Observing.Effects;
 /// </summary>
 internal sealed class DownRequest(NodeWaiter waiter, RunClock clock)
 {
-    private const int Attempts = 3;
-
     /// <param name="before">The node before the call.</param>
     /// <param name="ask">Not to be cancelled by Ctrl-C: a drained node that waits for its reboot helps nobody.</param>
-    public async Task SendAsync(NodeSpec node, NodeObservation before, Func<Task> ask, CancellationToken cancellationToken)
+    public Task SendAsync(NodeSpec node, NodeObservation before, Func<Task> ask, CancellationToken cancellationToken) =>
+        Resend.UntilArrivedAsync(ask, async _ => HasGoneDown(before, await AwaitAnswerAsync(node, cancellationToken)), error => error);
+
+    private async Task<NodeObservation> AwaitAnswerAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                await ask();
-                return;
-            }
-            catch (SlipwayException error) when (attempt < Attempts && error.Reason is FailureReason.Unreachable or FailureReason.TimedOut)
-            {
-                await Task.Delay(clock.Options.SettleTime, clock.Time, cancellationToken);
-                var seen = await waiter.WaitAsync(
-                    node,
-                    "the node reports whether it went down",
-                    clock.Options.InstallTimeout,
-                    seen => DeparturePlanner.IsBlank(seen) || seen.Mode == NodeMode.Configured,
-                    cancellationToken
-                );
-                if (HasGoneDown(before, seen))
-                {
-                    return;
-                }
-            }
-        }
+        await Task.Delay(clock.Options.SettleTime, clock.Time, cancellationToken);
+        return await waiter.WaitAsync(
+            node,
+            "the node reports whether it went down",
+            clock.Options.InstallTimeout,
+            seen => DeparturePlanner.IsBlank(seen) || seen.Mode == NodeMode.Configured,
+            cancellationToken
+        );
     }
 
     private static bool HasGoneDown(NodeObservation before, NodeObservation seen) =>
