@@ -30,7 +30,7 @@ public static class CiliumPlanner
         }
 
         var note = action is null ? null : "changed outside helm; the upgrade may set another value";
-        action ??= CreateUpdate("undo changes that were made outside helm");
+        action ??= PlannedAction.Update(Target, "undo changes that were made outside helm");
         return
         [
             action with
@@ -61,14 +61,12 @@ public static class CiliumPlanner
             : null;
         return summary is null
             ? null
-            : CreateUpdate(summary) with
+            : PlannedAction.Update(Target, summary) with
             {
                 Changes = changes,
                 Consequences = [.. ConsequencesOf(live.Values, desired)],
             };
     }
-
-    private static PlannedAction CreateUpdate(string summary) => PlannedAction.Create(Target, summary) with { Kind = ActionKind.Update };
 
     /// <summary>Differences between the live release and the spec: the chart's version first, then its values.</summary>
     public static IReadOnlyList<ConfigChange> FindChanges(DesiredState desired, ReleaseObservation live)

@@ -81,13 +81,22 @@ internal static partial class ReleaseManifest
     }
 
     /// <summary>Compares two answers of the API server, so that defaults and units are the same on both sides.</summary>
-    public static IReadOnlyList<ConfigChange> FindChanges(ManifestId id, JsonObject live, JsonObject restored) =>
+    public static IReadOnlyList<ConfigChange> FindChanges(ManifestId id, JsonObject live, JsonObject restored)
+    {
+        var (before, after) = (ToComparable(live), ToComparable(restored));
+        // A diff masks everything below 'data'. In a ConfigMap these are settings, which are masked like chart values.
+        var settings = id.Kind == "ConfigMap" ? ValueDiff.Between(RemoveData(before), RemoveData(after)) : [];
+        return
         [
-            .. ValueDiff
-                .Between(ToComparable(live), ToComparable(restored))
+            .. settings
+                .Select(change => change with { Path = $"data.{change.Path}" })
+                .Concat(ValueDiff.Between(before, after))
                 .Select(change => id.Kind == "Secret" ? change with { Before = null, After = null } : change)
                 .Select(change => change with { Document = $"{id}", Path = Excerpt.Clean(change.Path, 200) }),
         ];
+
+        static JsonObject RemoveData(JsonObject configMap) => configMap.Remove("data", out var data) && data is JsonObject map ? map : [];
+    }
 
     private static JsonObject ToComparable(JsonObject answer)
     {

@@ -18,7 +18,12 @@ public sealed class ManualEditTests
         await KubectlAsync("patch", "deploy/hubble-relay", "-p", "spec: {replicas: 0}");
         await KubectlAsync("delete", "deploy/cilium-operator");
 
-        await RepairAsync("spec.egressDeny", "data.enable-policy", "spec.replicas = 0 -> 1", "+ Deployment/kube-system/cilium-operator");
+        await RepairAsync(
+            "spec.egressDeny",
+            "data.enable-policy = \"never\"",
+            "spec.replicas = 0 -> 1",
+            "+ Deployment/kube-system/cilium-operator"
+        );
 
         Assert.DoesNotContain("egressDeny", await KubectlAsync("get", policy, "-o", "json"), StringComparison.Ordinal);
         Assert.NotEqual(agents, await KubectlAsync("get", "pods", "-l", "k8s-app=cilium", "-o", "name"));
