@@ -31,6 +31,12 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
                 {
                     _runs.Remove(change.Object.Uid);
                 }
+
+                // Its anti-affinity may have kept a pending pod off the node.
+                foreach (var (ns, name) in index.On(""))
+                {
+                    queue.Add(this, $"{ns}/{name}");
+                }
             }
             else
             {
