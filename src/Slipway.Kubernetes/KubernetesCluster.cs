@@ -152,8 +152,7 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
     private Task<ApiAnswer> SendApplyAsync(string path, Manifest manifest, bool force, CancellationToken cancellationToken) =>
         api.SendAsync(
             HttpMethod.Patch,
-            $"{path}?fieldManager={manifest.Manager ?? ServerSideApply.Manager}&fieldValidation=Strict"
-                + $"&force={(force ? "true" : "false")}",
+            $"{path}?fieldManager={ServerSideApply.Manager}&fieldValidation=Strict&force={(force ? "true" : "false")}",
             ("application/apply-patch+yaml", manifest.Content),
             KubernetesDeadlines.Write,
             cancellationToken

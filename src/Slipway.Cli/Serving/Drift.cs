@@ -1,12 +1,14 @@
 using Slipway.Core.Cilium;
+using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Serving;
 
 /// <summary>One difference between a cluster and its spec.</summary>
 /// <param name="Kind"><c>pending</c>: 'slipway up' would change it. <c>problem</c>: unhealthy, but nothing to change. <c>unknown</c>:
-/// could not be checked. <c>leftover</c>: no longer in the spec.</param>
+/// could not be checked. <c>leftover</c>: no longer in the spec. <c>edited</c>: changed outside helm.</param>
 /// <param name="Target">A node, an object or the whole cluster.</param>
 /// <param name="Phase">The phase that plans or checks it, if any.</param>
 /// <param name="Condition">The unmet condition of a problem.</param>
@@ -16,6 +18,7 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
     public const string Problem = "problem";
     public const string Unknown = "unknown";
     public const string Leftover = "leftover";
+    public const string Edited = "edited";
 
     /// <summary>Stays the same until the difference is solved, however its text changes.</summary>
     public (string Kind, string Phase, string Subject) Id => (Kind, Phase, Condition ?? Target);
@@ -36,17 +39,21 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
             .. seen.Pending.Unknown.Select(unknown => new Drift(Unknown, unknown.Target, unknown.Reason)),
             // Each text starts with the name of the node or member.
             .. seen.Pending.Leftovers.Select(leftover => new Drift(Leftover, leftover.Split(' ')[0], leftover)),
+            .. seen
+                .Pending.Edits.GroupBy(edit => edit.Document, edit => edit.Path)
+                .Select(paths => new Drift(Edited, paths.Key, ShortList.Names([.. paths], 3))),
         ];
 
     /// <summary>True when a check could not have seen this difference, so that its absence proves nothing.</summary>
     public bool IsHiddenIn(ClusterStatus seen, bool isBlind) =>
         Kind switch
         {
-            Unknown => isBlind && Target is CiliumPlanner.Target or "policies",
+            Unknown => isBlind && Target is CiliumPlanner.Target or UnknownParts.CiliumObjects or UnknownParts.Policies,
             _ when isBlind || seen.Pending.Unknown.Any(part => part.Target == Target) => true,
             Problem => !seen.ApiReady || seen.Pending.SkipsConditionsOf(Phase),
             Leftover => seen.Gaps.Etcd is not null,
-            _ when Phase == PhaseIds.Cilium => seen.Gaps.Release is not null,
+            Edited => seen.Pending.Unknown.Any(part => part.Target is CiliumPlanner.Target or UnknownParts.CiliumObjects),
+            _ when Phase == PhaseIds.Cilium => false,
             _ when Phase == PhaseIds.Policies => seen.Gaps.Policies is not null,
             // A change of the whole cluster may depend on any part.
             _ => seen.Pending.Unknown.Count > 0 && seen.Nodes.All(node => node.Name != Target),

@@ -10,7 +10,7 @@ internal sealed class DriftMetrics
     /// <summary>A run that writes nothing for longer was killed; the longest silence is a node that reboots.</summary>
     private static readonly TimeSpan s_silence = TimeSpan.FromMinutes(30);
 
-    private static readonly string[] s_kinds = [Drift.Pending, Drift.Problem, Drift.Unknown, Drift.Leftover];
+    private static readonly string[] s_kinds = [Drift.Pending, Drift.Problem, Drift.Unknown, Drift.Leftover, Drift.Edited];
 
     private readonly Gauge _drift,
         _nodeReady,

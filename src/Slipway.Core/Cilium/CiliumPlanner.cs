@@ -17,56 +17,48 @@ public static class CiliumPlanner
 
     public const string ReleaseNamespace = "kube-system";
 
-    /// <summary>Keys of cilium-config that an operator edits to end a lockout.</summary>
-    private static readonly string[] s_enforcement = ["data.enable-policy", "data.policy-audit-mode", "data.enable-host-firewall"];
-
-    /// <summary>Plans at most one action: helm's work, and the restoring of objects that were changed outside helm.</summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {
-        var (action, edited) = (PlanRelease(desired, observed), observed.Cluster.EditedObjects);
-        if (edited.Count == 0 || UnknownParts.Gaps(desired, observed).Release is not null)
+        if (UnknownParts.Gaps(desired, observed).Release is not null)
         {
-            return action is null ? [] : [action];
+            return [];
         }
 
-        var note = action is null ? null : "changed outside helm; the upgrade may set another value";
-        action ??= PlannedAction.Update(Target, "undo changes that were made outside helm");
+        var version = desired.Spec.Cilium.Version;
+        if (observed.Cluster.Release is not { } live)
+        {
+            return [PlannedAction.Create(Target, $"install Cilium {version} with helm")];
+        }
+
+        var (changes, drift) = (FindChanges(desired, live), observed.Cluster.ReleaseDrift);
+        var upgrades = live.Status != "deployed" || changes.Count > 0;
+        // Edits alone plan nothing: one may be a controller's, or the way out of a lockout.
+        if (!upgrades && drift.Deleted.Count == 0)
+        {
+            return [];
+        }
+
+        var summary =
+            live.Status != "deployed" ? $"repair the release, which is {live.Status}"
+            : upgrades ? "upgrade the release with helm"
+            : "create deleted objects again with helm";
         return
         [
-            action with
+            PlannedAction.Update(Target, summary) with
             {
-                Changes = [.. action.Changes, .. edited.SelectMany(edit => edit.Changes).Select(change => change with { Note = note })],
-                Consequences = [.. action.Consequences.Union(DescribeRestoring(edited, desired))],
+                Changes = [.. changes, .. ListDeleted(drift)],
+                Consequences = [.. upgrades ? ConsequencesOf(live.Values, desired) : [], .. DescribeLostEdits(drift)],
             },
         ];
     }
 
-    /// <summary>Plans helm's work; null when the release has the chart and the values of the spec, or is unknown.</summary>
-    internal static PlannedAction? PlanRelease(DesiredState desired, ObservedState observed)
-    {
-        if (UnknownParts.Gaps(desired, observed).Release is not null)
+    public static IEnumerable<ConfigChange> ListDeleted(ReleaseDrift drift) =>
+        drift.Deleted.Select(id => new ConfigChange
         {
-            return null;
-        }
-
-        if (observed.Cluster.Release is not { } live)
-        {
-            return PlannedAction.Create(Target, $"install Cilium {desired.Spec.Cilium.Version} with helm");
-        }
-
-        var changes = FindChanges(desired, live);
-        var summary =
-            live.Status != "deployed" ? $"repair the release, which is {live.Status}"
-            : changes.Count > 0 ? "upgrade the release with helm"
-            : null;
-        return summary is null
-            ? null
-            : PlannedAction.Update(Target, summary) with
-            {
-                Changes = changes,
-                Consequences = [.. ConsequencesOf(live.Values, desired)],
-            };
-    }
+            Kind = ChangeKind.Added,
+            Document = $"{id}",
+            Path = "",
+        });
 
     /// <summary>Differences between the live release and the spec: the chart's version first, then its values.</summary>
     public static IReadOnlyList<ConfigChange> FindChanges(DesiredState desired, ReleaseObservation live)
@@ -91,32 +83,24 @@ public static class CiliumPlanner
         return changes;
     }
 
-    private static IEnumerable<string> DescribeRestoring(IReadOnlyList<EditedObject> edited, DesiredState desired)
+    private static IEnumerable<string> DescribeLostEdits(ReleaseDrift drift)
     {
-        if (edited.Any(edit => edit.Id is { Kind: "DaemonSet", Name: "cilium" } or { Kind: "ConfigMap", Name: "cilium-config" }))
+        foreach (var edited in drift.Edits.Select(edit => edit.Document).Distinct())
         {
-            yield return DescribeRestart(desired);
+            yield return $"helm overwrites manual edits of {edited} in the fields that the chart sets";
         }
 
-        var paths = edited.SelectMany(edit => edit.Changes).Select(change => change.Path);
-        if (!IsAudit(desired.CiliumValues) && paths.Intersect(s_enforcement).Any())
+        if (drift.TouchesEnforcement)
         {
-            yield return "policies are enforced again without a trial; to try them first, run once with policies.audit: true";
+            yield return "an edit that switched policies off may end without a trial; to keep them off, set policies.audit: true";
         }
-
-        yield return "manual edits are lost; to keep one, put it into cilium.values";
-    }
-
-    private static string DescribeRestart(DesiredState desired)
-    {
-        // Measured: gaps of 4 to 19 s in four restarts. The agent's proxy answers for pods that have rules on names.
-        var pace = desired.CiliumValues["updateStrategy"]?["rollingUpdate"]?["maxUnavailable"]?.ToString() == "1" ? ", one at a time" : "";
-        return $"each node's agent restarts{pace}: connections go on, but Jupiter's pods there cannot look up names for up to 20 s";
     }
 
     private static IEnumerable<string> ConsequencesOf(JsonObject before, DesiredState desired)
     {
-        yield return DescribeRestart(desired);
+        // Measured: gaps of 4 to 19 s in four restarts. The agent's proxy answers for pods that have rules on names.
+        var order = desired.CiliumValues["updateStrategy"]?["rollingUpdate"]?["maxUnavailable"]?.ToString() == "1" ? ", one at a time" : "";
+        yield return $"each node's agent restarts{order}: connections go on, but Jupiter's pods there cannot look up names for up to 20 s";
 
         // One value among many, and the one that can cut a validator off.
         if (EndsAudit(before, desired.CiliumValues))

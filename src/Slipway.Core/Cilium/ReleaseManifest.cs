@@ -8,19 +8,28 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Cilium;
 
-/// <summary>An object of the release that was changed or deleted outside helm.</summary>
-/// <param name="Changes">From the live object to helm's version. Secrets are masked.</param>
-public sealed record EditedObject(ManifestId Id, IReadOnlyList<ConfigChange> Changes);
+/// <summary>Changes of a release's objects that were made outside helm.</summary>
+/// <param name="Edits">From helm's version to the live one; the document is the object. Secrets are masked.</param>
+/// <param name="Gap">Why an object could not be compared; null when all were.</param>
+public sealed record ReleaseDrift(IReadOnlyList<ConfigChange> Edits, IReadOnlyList<ManifestId> Deleted, string? Gap)
+{
+    /// <summary>An annotation of a live object; "true" accepts all its edits.</summary>
+    public const string IgnoreEdits = "slipway.dev/ignore-edits";
+
+    public const string Remedy =
+        $"undo the edit ('helm -n kube-system get manifest cilium' has the original), move it into cilium.values, "
+        + $"or annotate the object with {IgnoreEdits}=true";
+
+    public static ReleaseDrift None { get; } = new([], [], null);
+
+    /// <summary>True when a key of cilium-config was edited that can end a lockout.</summary>
+    public bool TouchesEnforcement =>
+        Edits.Any(edit => edit.Path is "data.enable-policy" or "data.policy-audit-mode" or "data.enable-host-firewall");
+}
 
 /// <summary>The objects that helm recorded for a release.</summary>
 internal static partial class ReleaseManifest
 {
-    /// <summary>
-    /// Annotation with the time at which a ConfigMap was restored. Pods read their settings at start, so their templates get the same
-    /// annotation. Until then they count as edited, so that a killed run loses no restart.
-    /// </summary>
-    private const string RestoredAt = "slipway.dev/restored-at";
-
     /// <summary>Cilium's chart has about 30 objects.</summary>
     private const int MostObjects = 300;
 
@@ -32,7 +41,7 @@ internal static partial class ReleaseManifest
         LastKeyWins = true,
     };
 
-    /// <summary>Reads the objects in helm's order: ConfigMaps before workloads. Skips Jobs, which vanish when they are done.</summary>
+    /// <summary>Reads all objects but Jobs, which vanish when they are done.</summary>
     /// <returns>No objects and a problem when the manifest is damaged.</returns>
     public static (IReadOnlyList<Manifest> Objects, string? Problem) Read(ReleaseObservation release)
     {
@@ -44,46 +53,20 @@ internal static partial class ReleaseManifest
             : objects.Count > MostObjects ? $"has more than {MostObjects} objects"
             : !objects.All(manifest => ValidId().IsMatch($"{manifest.Id.ApiVersion} {manifest.Id}")) ? "has an object with an invalid name"
             : null;
-        if (problem is not null)
-        {
-            return ([], $"the output of 'helm get manifest {release.Name}' {problem}");
-        }
-
-        foreach (var (_, content) in objects)
-        {
-            // helm adds these when it applies an object, and does not adopt one without them (pkg/action/validate.go).
-            EnsureMap(content, "metadata", "labels")["app.kubernetes.io/managed-by"] = "Helm";
-            EnsureMap(content, "metadata", "annotations")["meta.helm.sh/release-name"] = release.Name;
-            EnsureMap(content, "metadata", "annotations")["meta.helm.sh/release-namespace"] = release.Namespace;
-        }
-
-        return ([.. objects.Where(manifest => manifest.Id.Kind != "Job")], null);
+        return problem is null
+            ? ([.. objects.Where(manifest => manifest.Id.Kind != "Job")], null)
+            : ([], $"the output of 'helm get manifest {release.Name}' {problem}");
     }
 
-    public static void MarkRestored(Manifest configMap, DateTimeOffset now) =>
-        EnsureMap(configMap.Content, "metadata", "annotations")[RestoredAt] = $"{now.UtcDateTime:O}";
-
-    /// <summary>Copies the newest mark of the live ConfigMaps that a workload names into its pod template.</summary>
-    /// <returns>False when there is no mark, or the object has no pod template.</returns>
-    public static bool CopyRestoredMark(IEnumerable<Manifest> configMaps, Manifest workload)
-    {
-        var pod = Find(workload.Content, "spec", "template", "spec")?.ToJsonString() ?? "";
-        var newest = configMaps
-            .Where(configMap => pod.Contains($"\"name\":\"{configMap.Id.Name}\"", StringComparison.Ordinal))
-            .Select(configMap => Find(configMap.Content, "metadata", "annotations", RestoredAt)?.ToString())
-            .Max(StringComparer.Ordinal);
-        if (newest is not null)
-        {
-            EnsureMap(workload.Content, "spec", "template", "metadata", "annotations")[RestoredAt] = newest;
-        }
-
-        return newest is not null;
-    }
+    /// <summary>A chart ships an empty ConfigMap for a program to fill, such as SPIRE's trust bundle.</summary>
+    public static bool IsIgnored(Manifest recorded, JsonObject live) =>
+        $"{Find(live, "metadata", "annotations", ReleaseDrift.IgnoreEdits)}" == "true"
+        || (recorded.Id.Kind == "ConfigMap" && recorded.Content["data"] is null);
 
     /// <summary>Compares two answers of the API server, so that defaults and units are the same on both sides.</summary>
-    public static IReadOnlyList<ConfigChange> FindChanges(ManifestId id, JsonObject live, JsonObject restored)
+    public static IReadOnlyList<ConfigChange> FindEdits(ManifestId id, JsonObject unedited, JsonObject live)
     {
-        var (before, after) = (ToComparable(live), ToComparable(restored));
+        var (before, after) = (ToComparable(unedited), ToComparable(live));
         // A diff masks everything below 'data'. In a ConfigMap these are settings, which are masked like chart values.
         var settings = id.Kind == "ConfigMap" ? ValueDiff.Between(RemoveData(before), RemoveData(after)) : [];
         return
@@ -91,6 +74,8 @@ internal static partial class ReleaseManifest
             .. settings
                 .Select(change => change with { Path = $"data.{change.Path}" })
                 .Concat(ValueDiff.Between(before, after))
+                // The API server sets this default only when it creates an Ingress.
+                .Where(change => change is not { Kind: ChangeKind.Added, Path: "spec.ingressClassName" })
                 .Select(change => id.Kind == "Secret" ? change with { Before = null, After = null } : change)
                 .Select(change => change with { Document = $"{id}", Path = Excerpt.Clean(change.Path, 200) }),
         ];
@@ -102,12 +87,18 @@ internal static partial class ReleaseManifest
     {
         var copy = KeyByName(answer)!.AsObject();
         copy.Remove("status");
-        var metadata = EnsureMap(copy, "metadata");
         // These count the writes.
-        Array.ForEach(["resourceVersion", "generation", "managedFields"], key => metadata.Remove(key));
+        Array.ForEach(["resourceVersion", "generation", "managedFields"], key => (copy["metadata"] as JsonObject)?.Remove(key));
         Array.ForEach(["deprecated.daemonset.template.generation", "deployment.kubernetes.io/revision"], key =>
-            EnsureMap(metadata, "annotations").Remove(key)
+            (Find(copy, "metadata", "annotations") as JsonObject)?.Remove(key)
         );
+        if (Find(answer, "spec", "template", "spec", "initContainers") is JsonArray steps)
+        {
+            copy["order of initContainers"] = new JsonArray([
+                .. steps.Select(step => new JsonObject { ["name"] = $"{Find(step, "name")}" }),
+            ]);
+        }
+
         return copy;
     }
 
@@ -124,9 +115,6 @@ internal static partial class ReleaseManifest
         };
 
     private static JsonNode? Find(JsonNode? node, params string[] path) => path.Aggregate(node, (at, key) => (at as JsonObject)?[key]);
-
-    private static JsonObject EnsureMap(JsonObject root, params string[] path) =>
-        path.Aggregate(root, (at, key) => at[key] as JsonObject ?? (at[key] = new JsonObject()).AsObject());
 
     /// <summary>Ids become paths of requests and lines of a plan.</summary>
     [GeneratedRegex(@"\A([a-z][a-z0-9.-]{0,252}/)?[a-z0-9]{1,63} [A-Za-z0-9]{1,63}(/[A-Za-z0-9][A-Za-z0-9_.:-]{0,252}){1,2}\z")]

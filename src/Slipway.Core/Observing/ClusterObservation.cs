@@ -26,8 +26,11 @@ public sealed record ClusterObservation
 
     public ReleaseObservation? Release { get; init; }
 
-    /// <summary>Objects of the deployed release that differ from helm's record.</summary>
-    public IReadOnlyList<EditedObject> EditedObjects { get; init; } = [];
+    /// <summary>The last revision of Cilium that was deployed, also after a failed upgrade; null when there is none.</summary>
+    public ReleaseObservation? DeployedRelease =>
+        (Release?.LastDeployed ?? Release) is { Status: "deployed" or "superseded" } last ? last : null;
+
+    public ReleaseDrift ReleaseDrift { get; init; } = ReleaseDrift.None;
 
     /// <summary>Live objects by <see cref="ManifestId"/>; absent ones are missing.</summary>
     public IReadOnlyDictionary<ManifestId, JsonObject> Objects { get; init; } = new Dictionary<ManifestId, JsonObject>();
@@ -66,8 +69,6 @@ public sealed record ClusterGaps
     public string? Kubernetes { get; init; }
 
     public string? Release { get; init; }
-
-    public string? ReleaseObjects { get; init; }
 
     public string? Policies { get; init; }
 }

@@ -15,6 +15,9 @@ public sealed record UnknownPart(string Target, string Reason)
 /// <summary>Tells what is not there from what did not answer.</summary>
 public static class UnknownParts
 {
+    public const string CiliumObjects = "Cilium's objects";
+    public const string Policies = "policies";
+
     private const string NoAnswer = "no answer";
 
     /// <summary>The observation's gaps, with what follows from them: behind a silent API nothing is seen.</summary>
@@ -46,7 +49,6 @@ public static class UnknownParts
             Etcd = seen.Etcd is { Count: > 0 } ? null : gaps.Etcd ?? "no control plane lists its members",
             Kubernetes = kubernetes,
             Release = kubernetes ?? gaps.Release,
-            ReleaseObjects = gaps.ReleaseObjects,
             Policies = kubernetes ?? gaps.Policies,
         };
     }
@@ -98,14 +100,19 @@ public static class UnknownParts
             yield break;
         }
 
-        if ((gaps.Release ?? gaps.ReleaseObjects) is { } release)
+        if (gaps.Release is { } release)
         {
             yield return new UnknownPart($"release/{CiliumPlanner.Release}", release);
         }
 
+        if (observed.Cluster.ReleaseDrift.Gap is { } objects)
+        {
+            yield return new UnknownPart(CiliumObjects, objects);
+        }
+
         if (gaps.Policies is { } policies)
         {
-            yield return new UnknownPart("policies", policies);
+            yield return new UnknownPart(Policies, policies);
         }
     }
 }

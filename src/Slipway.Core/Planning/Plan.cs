@@ -12,6 +12,9 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     /// <summary>Objects in the cluster but not in the spec, each with a remedy. A run leaves them alone.</summary>
     public IReadOnlyList<string> Leftovers { get; init; } = [];
 
+    /// <summary>Edits of Cilium's objects that were made outside helm; the document is the object. They cause no action.</summary>
+    public IReadOnlyList<ConfigChange> Edits { get; init; } = [];
+
     /// <summary>Conditions that a run would wait for or fail on, although it has nothing to change there.</summary>
     public IReadOnlyList<UnmetVerification> Problems { get; init; } = [];
 
@@ -37,7 +40,7 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     public bool ChangesCluster => Actions.Any(action => action.Phase != PhaseIds.Access);
 
     /// <summary>True when all was looked at, and is what the spec says.</summary>
-    public bool IsAsWanted => !ChangesCluster && Unknown.Count == 0 && Leftovers.Count == 0 && Problems.Count == 0;
+    public bool IsAsWanted => !ChangesCluster && Unknown.Count == 0 && Leftovers.Count == 0 && Edits.Count == 0 && Problems.Count == 0;
 
     /// <summary>True when <see cref="Problems"/> leaves a phase out: it has pending changes. The last phase waits for all others.</summary>
     public bool SkipsConditionsOf(string phase) =>

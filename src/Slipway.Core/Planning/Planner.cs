@@ -39,6 +39,7 @@ public static class Planner
         {
             Unknown = [.. UnknownParts.Find(desired, own)],
             Leftovers = desired.Scope is null ? [.. Leftovers.Find(desired.Spec, own.Cluster)] : [],
+            Edits = own.Cluster.ReleaseDrift.Edits,
         };
     }
 

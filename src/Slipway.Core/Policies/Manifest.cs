@@ -12,9 +12,6 @@ public sealed record ManifestId(string ApiVersion, string Kind, string Namespace
 /// <param name="Content">The whole object, with apiVersion, kind and metadata.</param>
 public sealed record Manifest(ManifestId Id, JsonObject Content)
 {
-    /// <summary>The field manager that owns the applied fields; null for Slipway.</summary>
-    public string? Manager { get; init; }
-
     /// <summary>Takes the id from the object; missing parts are empty.</summary>
     public static Manifest Read(JsonObject content) => Read($"{content["apiVersion"]}", $"{content["kind"]}", content);
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Policies;
 
@@ -24,6 +25,7 @@ public static class ManifestComparison
             ? FindDifferences(live["spec"], desired["spec"], "spec")
                 .Concat(FindDifferences(live["specs"], desired["specs"], "specs"))
                 .Except(FindDifferences(desired, live, ""))
+                .Select(path => Excerpt.Clean(path, 200))
             : [];
 
     private static IEnumerable<string> FindDifferences(JsonNode? desired, JsonNode? live, string path)
@@ -48,8 +50,10 @@ public static class ManifestComparison
         }
     }
 
-    /// <summary>An empty selector selects everything and a missing one nothing: there the two are not the same.</summary>
-    private static bool Selects(string path) => path.EndsWith("Selector", StringComparison.Ordinal);
+    /// <summary>An empty selector selects everything and an empty list of peers nobody, unlike missing ones.</summary>
+    private static bool Selects(string path) =>
+        path.EndsWith("Selector", StringComparison.Ordinal)
+        || PolicyFields.IngressPeers.Concat(PolicyFields.EgressPeers).Contains(path.Split('.')[^1]);
 
     private static bool SameScalar(JsonNode desired, JsonNode live) =>
         (desired.GetValueKind(), live.GetValueKind()) switch

@@ -13,7 +13,7 @@ internal static class ManifestPatch
     {
         var patch = Create(wanted, live, keepsAdded: false);
         patch.Remove("status");
-        // Charts also give a namespace to objects that have none.
+        // Charts also give a namespace to cluster-scoped objects.
         if (patch["metadata"] is JsonObject metadata && metadata.Remove("namespace") && metadata.Count == 0)
         {
             patch.Remove("metadata");

@@ -49,7 +49,7 @@ public static class PolicyPlanner
         IReadOnlyList<PlannedAction> actions
     )
     {
-        if (observed.Cluster.Release is not { Status: "deployed" } release)
+        if (observed.Cluster.DeployedRelease is not { } release)
         {
             return actions;
         }
@@ -69,7 +69,7 @@ public static class PolicyPlanner
                 .. before.Where(policy => policy.Id.ToString() != action.Target),
                 .. action.Kind == ActionKind.Delete ? [] : desired.Policies.Where(policy => policy.Id.ToString() == action.Target),
             ];
-            return action with { Consequences = TrafficChanges.Find(desired.Spec, before, live, audit) };
+            return action with { Consequences = [.. action.Consequences, .. TrafficChanges.Find(desired.Spec, before, live, audit)] };
         });
     }
 
@@ -77,16 +77,13 @@ public static class PolicyPlanner
         policy["spec"] is JsonObject spec && (spec.ContainsKey("ingressDeny") || spec.ContainsKey("egressDeny"));
 
     private static PlannedAction Delete(ManifestId id) =>
-        new()
-        {
-            Target = id.ToString(),
-            Kind = ActionKind.Delete,
-            Cost = ActionCost.Live,
-            Summary =
-                id.Kind == "Namespace"
-                    ? "delete: left by a 'verify' or 'bench network' that was killed"
-                    : "delete: created by Slipway, no longer in the spec",
-        };
+        PlannedAction.For(
+            ActionKind.Delete,
+            $"{id}",
+            id.Kind == "Namespace"
+                ? "delete: left by a 'verify' or 'bench network' that was killed"
+                : "delete: created by Slipway, no longer in the spec"
+        );
 
     private static PlannedAction? Policy(Manifest manifest, JsonObject? live)
     {
@@ -96,14 +93,12 @@ public static class PolicyPlanner
         }
 
         var paths = ManifestComparison.FindDifferences(manifest.Content, live).ToList();
+        var added = ManifestComparison.FindAddedRules(manifest.Content, live).ToList();
         return paths.Count == 0
             ? null
-            : new PlannedAction
+            : PlannedAction.Update($"{manifest.Id}", $"update: {ShortList.Names(paths, MostPaths)}") with
             {
-                Target = manifest.Id.ToString(),
-                Kind = ActionKind.Update,
-                Cost = ActionCost.Live,
-                Summary = $"update: {ShortList.Names(paths, MostPaths)}",
+                Consequences = added.Count == 0 ? [] : [$"removes {ShortList.Names(added, MostPaths)}; manual rules need their own policy"],
             };
     }
 }

@@ -28,7 +28,7 @@ public interface ICluster : INodeWork, ILeases, IPods, IDisposable
     /// <summary>True when the object was there.</summary>
     Task<bool> DeleteAsync(ManifestId id, CancellationToken cancellationToken);
 
-    /// <summary>Server-side apply with strict field validation; returns the live object.</summary>
+    /// <summary>Server-side apply as field manager <c>slipway</c> with strict field validation; returns the live object.</summary>
     Task<JsonObject> ApplyAsync(Manifest manifest, CancellationToken cancellationToken);
 
     /// <summary>Sends a JSON merge patch (RFC 7386) and returns the patched object. A dry run stores nothing.</summary>

@@ -194,15 +194,9 @@ public static class ChangeRefusals
     private static IEnumerable<ChangeRefusal> Removed(DesiredState desired, ObservedState observed) =>
         RemovedControlPlanes.Find(desired, observed) is { } refusal ? [refusal] : [];
 
-    /// <summary>The last revision of Cilium that was deployed, also after a failed upgrade; null when there is none.</summary>
-    internal static ReleaseObservation? FindDeployedRelease(ObservedState observed) =>
-        (observed.Cluster.Release?.LastDeployed ?? observed.Cluster.Release) is { Status: "deployed" or "superseded" } release
-            ? release
-            : null;
-
     private static IEnumerable<ChangeRefusal> Cilium(DesiredState desired, ObservedState observed)
     {
-        var deployed = FindDeployedRelease(observed);
+        var deployed = observed.Cluster.DeployedRelease;
         if (
             deployed is { } release
             && ReleaseVersion.TryParse(release.Chart[(release.Chart.IndexOf('-', StringComparison.Ordinal) + 1)..], out var runs)

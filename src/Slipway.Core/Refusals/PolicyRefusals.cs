@@ -59,7 +59,7 @@ internal static class PolicyRefusals
         return
             closes is null
             || policies.JupiterClients.Count > 0
-            || ChangeRefusals.FindDeployedRelease(observed) is not { } release
+            || observed.Cluster.DeployedRelease is not { } release
             || CiliumPlanner.IsAudit(release.Values)
             ? null
             : new ChangeRefusal(

@@ -7,21 +7,16 @@ namespace Slipway.Core.Rollbacks;
 /// <summary>Plans the rollback of Cilium's release.</summary>
 internal static class RollbackPlanner
 {
-    public static IReadOnlyList<PlannedAction> Cilium(FormerRelease former, DesiredState desired, ObservedState observed)
-    {
-        if (CiliumPlanner.PlanRelease(desired, observed) is not { } action)
-        {
-            return [];
-        }
-
-        var edits = observed.Cluster.EditedObjects.Select(edit => $"helm may overwrite manual edits of {edit.Id}");
-        return
+    public static IReadOnlyList<PlannedAction> Cilium(FormerRelease former, DesiredState desired, ObservedState observed) =>
         [
-            action with
-            {
-                Summary = $"roll the release back to revision {former.Revision} ({former.Chart}) with helm",
-                Consequences = [.. action.Consequences, .. edits, "Cilium's custom resource definitions keep their version"],
-            },
+            .. CiliumPlanner
+                .Plan(desired, observed)
+                .Select(action =>
+                    action with
+                    {
+                        Summary = $"roll the release back to revision {former.Revision} ({former.Chart}) with helm",
+                        Consequences = [.. action.Consequences, "Cilium's custom resource definitions keep their version"],
+                    }
+                ),
         ];
-    }
 }

@@ -58,7 +58,7 @@ internal sealed class RunParts(RunContext run)
 
     public NodeFacts NodeFacts => new(Fleet, State, Clock);
 
-    public KubernetesFacts KubernetesFacts => new(Kubernetes, ReleaseObjects, State, Clock);
+    public KubernetesFacts KubernetesFacts => new(Kubernetes, State, Clock);
 
     public FactGatherer Facts => new(LocalFacts, NodeFacts, KubernetesFacts, State);
 
@@ -113,9 +113,7 @@ internal sealed class RunParts(RunContext run)
 
     private EtcdStarter EtcdStarter => new(Fleet, BootstrapFile, State, Log, Clock);
 
-    private ReleaseObjects ReleaseObjects => new(Kubernetes, run.Ports.Time);
-
-    private CiliumInstaller CiliumInstaller => new(run.Ports.Helm, ReleaseObjects, KubernetesFacts, State, Log, Clock);
+    private CiliumInstaller CiliumInstaller => new(run.Ports.Helm, KubernetesFacts, State, Log, Clock);
 
     private CiliumStatus CiliumStatus => new(Kubernetes, RegisteredNodes, State, Options);
 

@@ -188,7 +188,13 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
             Kubeconfig = run.Folder.Kubeconfig,
             Talosconfig = run.Folder.Talosconfig,
             JournalFolder = run.Journal.Folder,
-            Warnings = [.. left.Warnings, .. left.Unknown.Select(part => $"unknown: {part}"), .. left.Leftovers],
+            Warnings =
+            [
+                .. left.Warnings,
+                .. left.Unknown.Select(part => $"unknown: {part}"),
+                .. left.Leftovers,
+                .. left.Edits.Select(edit => $"edited outside helm: {edit.Document}").Distinct(),
+            ],
         };
     }
 

@@ -54,7 +54,7 @@ public sealed partial class HelmCli
     )
     {
         var result = await RunAsync(target, arguments, limit, progress, values, cancellationToken);
-        if (result.ExitCode != 0 && HelmErrors.ConflictingManagers(result) is { Count: > 0 } managers && managers.All(IsHand))
+        if (result.ExitCode != 0 && HelmErrors.ConflictingManagers(result) is { Count: > 0 } managers && managers.All(MayOverwrite))
         {
             progress?.Invoke($"{string.Join(", ", managers)} changed fields of the release; overwriting them");
             return await RunAsync(target, [.. arguments, "--force-conflicts"], limit, progress, values, cancellationToken);
@@ -64,11 +64,11 @@ public sealed partial class HelmCli
     }
 
     /// <summary>
-    /// True for field owners that the release may overwrite: kubectl, Cilium's CLI and earlier runs. Fields of controllers are never
-    /// forced, because the controller would change them back again and again.
+    /// True for field owners that the release may overwrite: kubectl and earlier helm runs. Fields of controllers are never forced, because
+    /// the controller would change them back again and again.
     /// </summary>
-    private static bool IsHand(string manager) =>
-        manager is "helm" or "slipway" or "kubectl" or "cilium" || manager.StartsWith("kubectl-", StringComparison.Ordinal);
+    private static bool MayOverwrite(string manager) =>
+        manager is "helm" or "slipway" || manager == "kubectl" || manager.StartsWith("kubectl-", StringComparison.Ordinal);
 
     private async Task<IReadOnlyList<string>> ChartAsync(ChartSource chart, string version, CancellationToken cancellationToken) =>
         chart.Digest is null

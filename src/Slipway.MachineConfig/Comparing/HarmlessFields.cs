@@ -31,7 +31,8 @@ internal static class HarmlessFields
         apiVersion kind name namespace type mode image repository tag digest pullPolicy imagePullPolicy level feature-gates
         cpuManagerPolicy memoryManagerPolicy topologyManagerPolicy topologyManagerScope defaultAction action names architectures effect
         operator hostname-override node-ip enforce enforce-version audit audit-version warn warn-version
-        k8sServiceHost routingMode tunnelProtocol policyEnforcementMode dsrDispatch acceleration algorithm hostRoot devices enable-policy
+        k8sServiceHost routingMode tunnelProtocol policyEnforcementMode dsrDispatch acceleration algorithm hostRoot devices
+        enable-policy ipam routing-mode tunnel-protocol bpf-lb-mode verbs apiGroups
         dnsRejectResponseCode ciliumAgent cleanCiliumState identityAllocationMode role slot file filePath mountPath hostPath hostPathType
         """
     );

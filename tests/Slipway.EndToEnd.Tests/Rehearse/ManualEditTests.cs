@@ -1,3 +1,5 @@
+using Slipway.Core.Journal;
+using Slipway.Core.Planning;
 using Slipway.EndToEnd.Tests.Upgrades;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
@@ -8,48 +10,40 @@ public sealed class ManualEditTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Plan_shows_manual_edits_and_one_run_undoes_them_with_or_without_an_upgrade()
+    public async Task A_run_restores_policies_and_deleted_objects_and_only_reports_edits_of_Cilium()
     {
         await using var cluster = await UpgradeLab.StartAsync(workers: 1, Cancel);
         var policy = (await KubectlAsync("get", "ccnp", "-o", "name")).Split('\n')[0];
-        var agents = await KubectlAsync("get", "pods", "-l", "k8s-app=cilium", "-o", "name");
-        await KubectlAsync("patch", policy, "--type=merge", "-p", "spec: {egressDeny: [{toEntities: [world]}]}");
-        await KubectlAsync("patch", "cm/cilium-config", "-p", "data: {enable-policy: never}");
         await KubectlAsync("patch", "deploy/hubble-relay", "-p", "spec: {replicas: 0}");
-        await KubectlAsync("delete", "deploy/cilium-operator");
 
-        await RepairAsync(
-            "spec.egressDeny",
-            "data.enable-policy = \"never\"",
-            "spec.replicas = 0 -> 1",
-            "+ Deployment/kube-system/cilium-operator"
-        );
+        await PlanAndRunAsync("spec.replicas = 1 -> 0", "are not undone");
+        Assert.Equal("0", await KubectlAsync("get", "deploy/hubble-relay", "-o", "jsonpath={.spec.replicas}"));
 
-        Assert.DoesNotContain("egressDeny", await KubectlAsync("get", policy, "-o", "json"), StringComparison.Ordinal);
-        Assert.NotEqual(agents, await KubectlAsync("get", "pods", "-l", "k8s-app=cilium", "-o", "name"));
-
-        // helm alone would keep the added key. It must also adopt the operator that Slipway created.
-        const string Chart = "  chart: {standIn: true}";
-        await KubectlAsync("patch", "cm/cilium-config", "--field-manager=cilium", "-p", "data: {enable-policy: never, ipam: eni}");
+        await KubectlAsync("patch", policy, "--type=merge", "-p", "spec: {egressDeny: [{toEntities: [world]}]}");
+        await KubectlAsync("patch", "cm/cilium-config", "-p", "data: {policy-audit-mode: 'false'}");
         await KubectlAsync("delete", "ds/cilium");
-        await cluster.Lab.ChangeSpecAsync(
-            spec => spec.Replace(Chart, Chart + "\n  values: {debug: {enabled: true}}", StringComparison.Ordinal),
-            Cancel
-        );
 
-        await RepairAsync("upgrade the release", "data.ipam", "+ DaemonSet/kube-system/cilium");
+        await PlanAndRunAsync(
+            "data.policy-audit-mode = true -> false",
+            "removes spec.egressDeny",
+            "+ DaemonSet/kube-system/cilium",
+            "helm overwrites manual edits of ConfigMap"
+        );
+        Assert.Equal(0, (await cluster.Lab.PlanAsync()).ExitCode);
+        Assert.DoesNotContain("egressDeny", await KubectlAsync("get", policy, "-o", "json"), StringComparison.Ordinal);
+        // The deny rule went before helm could switch policies on again.
+        var run = Directory.GetDirectories(Path.Combine(cluster.Lab.Folder, ".slipway/rehearsal/runs")).Max(StringComparer.Ordinal)!;
+        Assert.Equal([PhaseIds.Policies, PhaseIds.Cilium], JournalReader.Effects(run).Select(effect => effect.Phase));
 
         Task<string> KubectlAsync(params string[] arguments) => cluster.KubectlAsync(["-n", "kube-system", .. arguments]);
 
-        async Task RepairAsync(params string[] planned)
+        async Task PlanAndRunAsync(params string[] planned)
         {
             var plan = await cluster.Lab.PlanAsync();
             Assert.True(plan.ExitCode == 2, plan.Error);
             Assert.All(planned, text => Assert.Contains(text, plan.Out, StringComparison.Ordinal));
             var up = await cluster.Lab.UpAsync();
             Assert.True(up.ExitCode == 0, up.Error);
-            Assert.Equal(0, (await cluster.Lab.PlanAsync()).ExitCode);
-            Assert.DoesNotContain("never", await KubectlAsync("get", "cm/cilium-config", "-o", "json"), StringComparison.Ordinal);
         }
     }
 }

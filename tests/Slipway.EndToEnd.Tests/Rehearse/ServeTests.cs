@@ -85,7 +85,7 @@ public sealed class ServeTests(StandingCluster cluster)
             await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
 
             await new UpgradeLab(lab).KubectlAsync("-n", "kube-system", "patch", "cm/cilium-config", "-p", "data: {enable-policy: never}");
-            await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 1", StringComparison.Ordinal));
+            await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"edited\"} 1", StringComparison.Ordinal));
 
             // A colleague with another spec changes a worker's config and a value of the chart.
             const string Chart = "  chart: {standIn: true}";
@@ -107,7 +107,7 @@ public sealed class ServeTests(StandingCluster cluster)
             using var stop = Process.Start("kill", $"{daemon.Id}");
         }
 
-        Assert.Contains("cilium-config data.enable-policy", await log, StringComparison.Ordinal);
+        Assert.Contains("cilium-config: data.enable-policy", await log, StringComparison.Ordinal);
         Assert.Contains("nodeLabels", await log, StringComparison.Ordinal);
         Assert.Contains("debug", await log, StringComparison.Ordinal);
     }

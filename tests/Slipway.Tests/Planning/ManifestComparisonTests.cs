@@ -27,6 +27,7 @@ public sealed class ManifestComparisonTests
     [InlineData("""{"spec":{"ingressDeny":[{}]}}""", "spec.ingressDeny")]
     [InlineData("""{"spec":{"nodeSelector":{"matchLabels":{"rack":"r7"}}}}""", "spec.nodeSelector.matchLabels")]
     [InlineData("""{"spec":{"ingress":[{"fromEntities":["world"]}]}}""", "spec.ingress[0].fromEntities")]
+    [InlineData("""{"spec":{"ingress":[{"fromEndpoints":[]}]}}""", "spec.ingress[0].fromEndpoints")]
     [InlineData("""{"specs":[{}]}""", "specs")]
     public void A_field_that_was_added_to_a_policy_is_a_difference_and_the_patch_removes_it(string edit, string path)
     {

@@ -21,7 +21,7 @@ internal sealed class PlanCommand()
 
     protected override bool ReportsRefusal => true;
 
-    protected override bool IsAsWanted(ClusterStatus seen) => !seen.Pending.ChangesCluster && seen.Pending.Leftovers.Count == 0;
+    protected override bool IsAsWanted(ClusterStatus seen) => seen.Pending is { ChangesCluster: false, Leftovers: [], Edits: [] };
 
     protected override void PrintResult(CommandContext context, ClusterStatus seen) =>
         context.Output.Write("Plan", seen.Pending, console => PlanView.Write(console, seen.Pending, context.Settings.Verbose));

@@ -11,7 +11,7 @@ groups:
           summary: "{{ $labels.node }} is not ready"
           description: "Talos reports that the node is not ready for 5 minutes. Run: slipway doctor --node {{ $labels.node }} --brief"
       - alert: ClusterDrift
-        expr: sum by (kind) (slipway_drift{kind=~"pending|problem"}) > 0
+        expr: sum by (kind) (slipway_drift{kind=~"pending|problem|edited"}) > 0
         for: 30m
         labels: {severity: warning}
         annotations:

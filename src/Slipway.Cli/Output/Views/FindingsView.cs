@@ -1,9 +1,11 @@
+using Slipway.Core.Cilium;
 using Slipway.Core.Planning;
+using Slipway.MachineConfig;
 using Spectre.Console;
 
 namespace Slipway.Cli.Output.Views;
 
-/// <summary>Prints the findings of a plan that are not changes: warnings, unknown state, leftovers and problems.</summary>
+/// <summary>Prints the findings of a plan that are not changes: warnings, unknown state, leftovers, edits and problems.</summary>
 internal static class FindingsView
 {
     public static void Write(IAnsiConsole console, Plan plan)
@@ -11,6 +13,7 @@ internal static class FindingsView
         WriteAll(console, "warning", plan.Warnings);
         WriteAll(console, "unknown", plan.Unknown);
         WriteAll(console, "leftover", plan.Leftovers);
+        WriteEdits(console, plan.Edits);
         WriteAll(console, "problem", plan.Problems);
     }
 
@@ -18,8 +21,20 @@ internal static class FindingsView
     public static string Verdict(Plan plan) =>
         plan.Unknown.Count > 0 ? "No changes found, but some parts could not be checked."
         : plan.Problems.Count > 0 ? "No changes, but there are problems; run 'slipway doctor' for details and fixes."
+        : plan.Edits.Count > 0 ? "No changes. Manual edits of Cilium's objects are not undone."
         : plan.Leftovers.Count > 0 ? "No changes. Leftovers that are not in the spec are not removed."
         : "No changes. The cluster matches the spec.";
+
+    public static void WriteEdits(IAnsiConsole console, IReadOnlyList<ConfigChange> edits)
+    {
+        if (edits.Count > 0)
+        {
+            WriteAll(console, "edited", ["Cilium's objects were changed outside helm:"]);
+            ChangesView.Write(console, edits, indent: "  ");
+            console.Markup("  ");
+            console.EndLine(2, ReleaseDrift.Remedy);
+        }
+    }
 
     private static void WriteAll<T>(IAnsiConsole console, string label, IReadOnlyList<T> findings)
     {

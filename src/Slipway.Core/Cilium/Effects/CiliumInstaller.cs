@@ -8,8 +8,8 @@ using Slipway.MachineConfig;
 
 namespace Slipway.Core.Cilium.Effects;
 
-/// <summary>Installs and upgrades the release by helm, and restores its edited objects.</summary>
-internal sealed class CiliumInstaller(IHelm helm, ReleaseObjects objects, KubernetesFacts facts, RunState state, RunLog log, RunClock clock)
+/// <summary>Installs and upgrades the release by helm.</summary>
+internal sealed class CiliumInstaller(IHelm helm, KubernetesFacts facts, RunState state, RunLog log, RunClock clock)
 {
     private HelmTarget Release => new(CiliumPlanner.Release, CiliumPlanner.ReleaseNamespace, state.Desired.Kubernetes);
 
@@ -18,16 +18,6 @@ internal sealed class CiliumInstaller(IHelm helm, ReleaseObjects objects, Kubern
 
     public Task UpgradeAsync(CancellationToken cancellationToken) =>
         RepeatAsync(() => UpgradeAsync(Release, cancellationToken), cancellationToken);
-
-    /// <param name="edited">Includes ConfigMaps that an upgrade has just overwritten: their pods may not have restarted.</param>
-    public async Task RestoreAsync(IReadOnlyList<EditedObject> edited, CancellationToken cancellationToken)
-    {
-        if (edited.Count > 0 && state.Cluster.Release is { } release)
-        {
-            await RepeatAsync(() => objects.RestoreAsync(release, edited, cancellationToken), cancellationToken);
-            await ObserveAsync(cancellationToken);
-        }
-    }
 
     public Task RollBackAsync(int revision, CancellationToken cancellationToken) =>
         RepeatAsync(() => helm.RollbackAsync(Release, revision, cancellationToken), cancellationToken);
@@ -54,7 +44,7 @@ internal sealed class CiliumInstaller(IHelm helm, ReleaseObjects objects, Kubern
 
     private async Task UpgradeAsync(HelmTarget target, CancellationToken cancellationToken)
     {
-        if (state.Cluster.Release is { Status: "pending-install" or "pending-upgrade" or "pending-rollback" or "uninstalling" } release)
+        if (state.Cluster.Release is { } release && release.Status.StartsWith("pending", StringComparison.Ordinal))
         {
             log.Notice($"the release is {release.Status}: an earlier helm run was interrupted; repairing it");
             await helm.ClearPendingAsync(target, release, cancellationToken);

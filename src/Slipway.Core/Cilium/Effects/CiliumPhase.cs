@@ -29,25 +29,13 @@ internal sealed class CiliumPhase(
         }
 
         HarmfulChanges.ThrowIfAny(state);
-        var edited = state.Cluster.EditedObjects;
-        if (CiliumPlanner.PlanRelease(state.Desired, state.Snapshot()) is null)
-        {
-            await effects.EffectAsync(actions[0], () => installer.RestoreAsync(edited, cancellationToken));
-            return;
-        }
-
         installer.WarnAboutBootTimeout();
         FormerFiles.KeepRelease(effects, state.Cluster.Release);
         effects.Keep("configs/cilium-values.yaml", ConfigRedactor.RedactOther(CiliumValues.ToYaml(state.Desired.CiliumValues)));
         await mode.PrepareAsync(cancellationToken);
 
-        await effects.EffectAsync(actions[0], async () =>
-        {
-            // helm goes first: an edit that is in the spec by now must not be undone in between.
-            await installer.UpgradeAsync(cancellationToken);
-            await installer.ObserveAsync(cancellationToken);
-            await installer.RestoreAsync([.. edited, .. state.Cluster.EditedObjects], cancellationToken);
-        });
+        await effects.EffectAsync(actions[0], () => installer.UpgradeAsync(cancellationToken));
+        await installer.ObserveAsync(cancellationToken);
     }
 
     public override Verification Verify() => status.Verify();

@@ -26,6 +26,11 @@ public static class ClusterExaminer
             .. seen.Pending.Problems.Select(problem =>
                 Line($"cluster.{problem.Phase}", CheckOutcome.Fail, problem.Expected, problem.Found, null)
             ),
+            .. seen
+                .Pending.Edits.DistinctBy(edit => edit.Document)
+                .Select(edit =>
+                    Line("cluster.edited", CheckOutcome.Warn, "no edits outside helm", edit.Document, "'slipway plan' shows the edits")
+                ),
             .. seen.Pending.Leftovers.Select(leftover =>
                 Line("cluster.leftover", CheckOutcome.Warn, "only nodes and members of the spec", leftover, null)
             ),

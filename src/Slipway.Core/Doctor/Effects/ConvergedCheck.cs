@@ -31,7 +31,8 @@ internal sealed class ConvergedCheck(FactGatherer facts, RunState state)
         }
 
         var plan = Planner.Plan(state.Desired, observed);
-        if (plan.Unknown.Count > 0)
+        // A run does not undo edits of Cilium's objects, so it only warns when it cannot see them.
+        if (plan.Unknown.Any(part => part.Target != UnknownParts.CiliumObjects))
         {
             var reason = $"unknown: {string.Join("; ", plan.Unknown.Take(3))}";
             var silent = plan

@@ -34,6 +34,7 @@ internal static class NodeCriteria
             {
                 Details = plan.Leftovers,
             },
+            { Edits.Count: > 0 } => Finding.Failed("Cilium's objects were edited outside helm", "'slipway plan' shows the edits"),
             { Unknown.Count: > 0 } => Finding.Unknown(string.Join("; ", plan.Unknown)),
             _ => Finding.Proven("no pending changes, no unmet conditions"),
         };

@@ -10,7 +10,7 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>Reads nodes, Cilium's release and policies from the Kubernetes API. Changes nothing.</summary>
-internal sealed class KubernetesFacts(ICluster kubernetes, ReleaseObjects releaseObjects, RunState state, RunClock clock)
+internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunClock clock)
 {
     /// <summary>An API that does not answer, or refuses us, is an observation too.</summary>
     public async Task ObserveAsync(CancellationToken cancellationToken)
@@ -61,10 +61,11 @@ internal sealed class KubernetesFacts(ICluster kubernetes, ReleaseObjects releas
     public async Task ObserveReleaseAndObjectsAsync(CancellationToken cancellationToken)
     {
         await ObserveReleaseAsync(cancellationToken);
-        var (edited, gap) = state.Cluster is { ApiReady: true, Release: { } release }
-            ? await releaseObjects.FindEditedAsync(release, cancellationToken)
-            : ([], null);
-        state.Cluster = state.Cluster with { EditedObjects = edited, Gaps = state.Cluster.Gaps with { ReleaseObjects = gap } };
+        if (state.Cluster.ApiReady)
+        {
+            var drift = await ReleaseComparison.FindDriftAsync(kubernetes, state.Cluster.Release, cancellationToken);
+            state.Cluster = state.Cluster with { ReleaseDrift = drift };
+        }
     }
 
     public async Task ObservePoliciesAsync(CancellationToken cancellationToken)

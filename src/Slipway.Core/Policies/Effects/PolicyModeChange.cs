@@ -23,5 +23,10 @@ internal sealed class PolicyModeChange(PoliciesPhase policies, EnforcementTrial 
         {
             await policies.StopEnforcingAsync(cancellationToken);
         }
+        else if (state.Cluster.ReleaseDrift.TouchesEnforcement)
+        {
+            // helm may overwrite the edit, so corrected policies must be there first.
+            await policies.PrepareAsync(cancellationToken);
+        }
     }
 }

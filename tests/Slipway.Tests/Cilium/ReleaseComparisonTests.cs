@@ -4,12 +4,11 @@ using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Kubernetes;
-using Slipway.Tests.Kubernetes;
 using Slipway.Tests.Rehearsal.Kubernetes;
 
 namespace Slipway.Tests.Cilium;
 
-public sealed class ReleaseObjectsTests
+public sealed class ReleaseComparisonTests
 {
     private const string Head = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: one}\n";
 
@@ -38,36 +37,42 @@ public sealed class ReleaseObjectsTests
     [Fact]
     public void A_changed_Secret_shows_only_its_key()
     {
-        var changes = ReleaseManifest.FindChanges(new("v1", "Secret", "a", "b"), Parse("""{"pin":"1234"}"""), Parse("""{"pin":"5678"}"""));
+        var changes = ReleaseManifest.FindEdits(new("v1", "Secret", "a", "b"), Parse("""{"pin":"1234"}"""), Parse("""{"pin":"5678"}"""));
 
         Assert.True(changes is [{ Path: "pin", Before: null, After: null }]);
     }
 
-    [Fact]
-    public async Task A_run_that_dies_after_restoring_the_ConfigMap_leaves_the_restart_pending()
+    [Theory]
+    [InlineData("initContainers", 1)]
+    [InlineData("volumes", 0)]
+    public void Only_the_order_of_init_containers_counts(string list, int edits)
+    {
+        Assert.Equal(edits, ReleaseManifest.FindEdits(new("apps/v1", "DaemonSet", "a", "b"), Pod("a", "b"), Pod("b", "a")).Count);
+
+        JsonObject Pod(string first, string second) =>
+            Parse($$"""{"spec": {"template": {"spec": {"{{list}}": [{"name": "{{first}}"}, {"name": "{{second}}"}] } } } }""");
+    }
+
+    [Theory]
+    [InlineData("data: {a: x}", """{"data":{"a":null,"b":"y"}}""", "Removed data.a, Added data.b")]
+    [InlineData("data: {a: x}", """{"metadata":{"labels":{"team":"a"}}}""", "")]
+    [InlineData("data: {a: x}", """{"metadata":{"annotations":{"slipway.dev/ignore-edits":"true"}},"data":{"a":"y"}}""", "")]
+    [InlineData("", """{"data":{"bundle.crt":"x"}}""", "")]
+    public async Task Edits_are_found_without_a_write(string data, string edit, string expected)
     {
         await using var rehearsed = await RehearsedCluster.StartAsync();
-        var release = (await (await StandIn.InstallAsync(rehearsed)).FindReleaseAsync())!;
         using var clusters = new KubernetesConnector(TimeProvider.System);
-        var cluster = clusters.Connect(rehearsed.Access);
-        var objects = new ReleaseObjects(cluster, TimeProvider.System);
-        var config = new ManifestId("v1", "ConfigMap", "kube-system", "cilium-config");
-        await cluster.PatchAsync(config, Parse("""{"metadata":{"labels":{"team":"a"}},"data":{"ipam":null}}"""), dryRun: false, Token);
-        var onlyConfig = Release(
-            release.Manifest.Reveal().Split("---").Single(text => text.Contains("kind: ConfigMap", StringComparison.Ordinal))
-        );
+        var (cluster, release) = (clusters.Connect(rehearsed.Access), Release(Head + data));
+        var id = new ManifestId("v1", "ConfigMap", "kube-system", "one");
+        Assert.Single((await ReleaseComparison.FindDriftAsync(cluster, release, Token)).Deleted);
+        await cluster.ApplyAsync(ReleaseManifest.Read(release).Objects[0] with { Id = id }, Token);
+        var edited = await cluster.PatchAsync(id, Parse(edit), dryRun: false, Token);
 
-        var (edited, _) = await objects.FindEditedAsync(release, Token);
-        Assert.Equal("data.ipam", Assert.Single(Assert.Single(edited).Changes).Path);
-        Assert.Null((await cluster.GetAsync(config, Token))!["data"]!["ipam"]);
-        await objects.RestoreAsync(onlyConfig, edited, Token);
+        var drift = await ReleaseComparison.FindDriftAsync(cluster, release, Token);
 
-        (edited, _) = await objects.FindEditedAsync(release, Token);
-        Assert.Equal("DaemonSet/kube-system/cilium", $"{Assert.Single(edited).Id}");
-        await objects.RestoreAsync(release, edited, Token);
-
-        Assert.True(await objects.FindEditedAsync(release, Token) is ([], null));
-        Assert.Equal("a", (string?)(await cluster.GetAsync(config, Token))!["metadata"]!["labels"]!["team"]);
+        Assert.True(drift is { Deleted: [], Gap: null }, drift.Gap);
+        Assert.Equal(expected, string.Join(", ", drift.Edits.Select(change => $"{change.Kind} {change.Path}")));
+        Assert.True(JsonNode.DeepEquals(edited, await cluster.GetAsync(id, Token)));
     }
 
     private static ReleaseObservation Release(string manifest) =>
