@@ -24,7 +24,7 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
         // 'plan' tells what 'up' would refuse.
         session.Options = session.Options with { KeepsWindows = true };
         TalosconfigWarnings.Print(context, session);
-        var run = session.Context(new ReadOnlyJournal(session.Folder.Path), new Reporting.NoReporter());
+        var run = session.ReadOnlyContext();
         var seen = await ClusterStatus.JudgeAsync(run, checkups: true, cancellationToken);
         if (ReportsRefusal && RefusedPlan.FindClosedWindow(run, seen.Pending) is { } closed)
         {

@@ -7,9 +7,9 @@ using Slipway.Core.Observing.Effects;
 namespace Slipway.Cli.Serving;
 
 /// <summary>Checks a cluster periodically, logs new and resolved differences from the spec, and updates the metrics.</summary>
-/// <param name="look">Gathers the state of the cluster. Reads the spec each time, so that edits take effect at the next check.</param>
+/// <param name="gather">Gathers the state of the cluster. Reads the spec each time, so that edits take effect at the next check.</param>
 internal sealed partial class DriftWatcher(
-    Func<CancellationToken, Task<(ClusterStatus Seen, RunRecord? LastRun)>> look,
+    Func<CancellationToken, Task<(ClusterStatus Seen, RunRecord? LastRun)>> gather,
     TimeSpan interval,
     Redactor redactor,
     TimeProvider time,
@@ -44,7 +44,7 @@ internal sealed partial class DriftWatcher(
         try
         {
             // On another thread, because reading a file can block and ignores the token.
-            var (seen, lastRun) = await Task.Run(() => look(token), token).WaitAsync(token);
+            var (seen, lastRun) = await Task.Run(() => gather(token), token).WaitAsync(token);
             var matchedBefore = Problem is null && _known.Count == 0;
             var isBlind = IsBlind(seen);
             Report(seen, isBlind);

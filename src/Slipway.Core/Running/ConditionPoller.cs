@@ -52,7 +52,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
     )
     {
         Verdict? last = null;
-        var pace = new Backoff(time, options);
+        var backoff = new Backoff(time, options);
         while (true)
         {
             var verdict = await CheckAsync(condition, slots, cancellationToken);
@@ -77,7 +77,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
                 throw Failure(TransientFailures.OutOfTime(verdict.Cause), phase, condition, verdict, timeout);
             }
 
-            await pace.WaitAsync(cancellationToken);
+            await backoff.WaitAsync(cancellationToken);
         }
     }
 

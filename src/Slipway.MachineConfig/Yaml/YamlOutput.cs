@@ -48,7 +48,7 @@ public static partial class YamlOutput
             Style = PlainPattern().IsMatch(value) && !WordPattern().IsMatch(value) ? ScalarStyle.Plain : ScalarStyle.DoubleQuoted,
         };
 
-    [GeneratedRegex(@"^(?:[A-Za-z/][A-Za-z0-9_./:@+=-]*(?<!:)|\d+\.\d+\.\d+\.\d+(?:/\d+)?)$", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^(?:[A-Za-z/][A-Za-z0-9_./:@+=-]*(?<!:)|\d+\.\d+\.\d+\.\d+(?:/\d+)?)\z", RegexOptions.CultureInvariant)]
     private static partial Regex PlainPattern();
 
     /// <summary>Words that some reader of YAML takes for a boolean, null or a number.</summary>

@@ -200,7 +200,7 @@ internal sealed class RehearseCommand : SlipwayCommand
     }
 
     private static Task<ClusterStatus> GatherStatusAsync(RehearsalSession session, CancellationToken cancellationToken) =>
-        ClusterStatus.GatherAsync(session.Cluster.Context(new ReadOnlyJournal(session.Folder), new NoReporter()), cancellationToken);
+        ClusterStatus.GatherAsync(session.Cluster.ReadOnlyContext(), cancellationToken);
 
     private async Task<int> StandAsync(CommandContext context, RehearsalSession session, CancellationToken cancellationToken)
     {

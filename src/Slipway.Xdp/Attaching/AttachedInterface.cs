@@ -179,9 +179,9 @@ public sealed class AttachedInterface : IDisposable
             return;
         }
 
-        for (var look = 0; !LinkChainer.Leave(_pins.Next); look++)
+        for (var attempt = 0; !LinkChainer.Leave(_pins.Next); attempt++)
         {
-            if (look == MaxRaceRetries)
+            if (attempt == MaxRaceRetries)
             {
                 throw new XdpException(
                     XdpFailureReason.ChangedMeanwhile,

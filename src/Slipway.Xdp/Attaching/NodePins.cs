@@ -102,9 +102,9 @@ internal sealed class NodePins : IDisposable
         foreach (var pins in All())
         {
             released |= pins.IsAlive();
-            for (var look = 0; !LinkChainer.Leave(pins.Next); look++)
+            for (var attempt = 0; !LinkChainer.Leave(pins.Next); attempt++)
             {
-                if (look == MaxRaceRetries)
+                if (attempt == MaxRaceRetries)
                 {
                     throw new XdpException(
                         XdpFailureReason.ChangedMeanwhile,

@@ -51,7 +51,7 @@ internal static class ForeignFrames
             var flow = new Flow(TestNetwork.Banned.Ipv4, 53, destination, TestNetwork.Gossip);
             var datagram = Headers.UdpTo(flow, dice.Bytes(20));
             yield return Untouched(
-                $"junk to {destination}",
+                $"malformed to {destination}",
                 Headers.Ethernet(Headers.TypeIpv4, Headers.Ipv4(flow.Source, destination, Headers.Udp, datagram)),
                 Reason.NotOurs
             );
@@ -173,7 +173,7 @@ internal static class ForeignFrames
                     reason
                 );
                 yield return Untouched(
-                    $"junk to {port} from {sender.Name}",
+                    $"malformed to {port} from {sender.Name}",
                     Parcel.Tcp("", port, TcpFlags.None, dice.Bytes(9), headerWords: 1).From(sender, Framing.PlainIpv6),
                     reason
                 );

@@ -13,7 +13,7 @@ namespace Slipway.Tests.Draining;
 /// <summary>Runs that upgrade an installed cluster of one control plane and two workers.</summary>
 public sealed class NodeDrainTests : IAsyncLifetime
 {
-    private readonly FakeWorld _world = new(controlPlanes: 1, workers: 2);
+    private readonly FakeCluster _world = new(controlPlanes: 1, workers: 2);
 
     private FakeNodeWork Work => _world.Work;
 

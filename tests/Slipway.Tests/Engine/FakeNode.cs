@@ -17,7 +17,7 @@ namespace Slipway.Tests.Engine;
 /// <summary>
 /// A node in a few lines, for what the engine must do in odd moments. The true behaviour of Talos is the rehearsal's matter.
 /// </summary>
-internal sealed class FakeNode(NodeSpec spec, FakeWorld world) : ITalosNode
+internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 {
     private static readonly TimeSpan InstallTime = TimeSpan.FromSeconds(90);
 

@@ -16,7 +16,7 @@ public sealed class EvidenceGathererTests
     [Fact]
     public async Task All_filters_are_waited_for_at_the_same_time()
     {
-        using var world = new FakeWorld(workers: 30);
+        using var world = new FakeCluster(workers: 30);
         var labels = new Dictionary<string, string> { [ValidatorNodes.LabelKey] = ValidatorNodes.LabelValue };
         var spec = world.Desired.Spec;
         world.Desired = world.Desired with

@@ -30,7 +30,7 @@ public sealed class FlowSourceTests
 
         var source = new FlowSource(cluster, ["worker-1", "worker-2", "worker-3"], TimeSpan.FromMinutes(5));
         var first = await source.ReadAsync(Token);
-        hubble.Say("2026-12-17T16:00:02.000000001Z");
+        hubble.AddFlow("2026-12-17T16:00:02.000000001Z");
         var second = await source.ReadAsync(Token);
         var third = await source.ReadAsync(Token);
 
@@ -53,7 +53,7 @@ public sealed class FlowSourceTests
 
         public List<string> Since { get; } = [];
 
-        public void Say(string time) => _times.Add(time);
+        public void AddFlow(string time) => _times.Add(time);
 
         public Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken)
         {

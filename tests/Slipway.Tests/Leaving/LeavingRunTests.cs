@@ -11,7 +11,7 @@ namespace Slipway.Tests.Leaving;
 
 public sealed class LeavingRunTests : RunTests
 {
-    private FakeNode Leaving => World.Nodes["cp3"];
+    private FakeNode Leaving => Fake.Nodes["cp3"];
 
     [Fact]
     public async Task A_control_plane_is_wiped_after_etcd_was_saved()
@@ -21,7 +21,7 @@ public sealed class LeavingRunTests : RunTests
         await ResetAsync();
 
         Assert.Equal(1, Leaving.Resets);
-        Assert.Single(Directory.GetFiles(JournalReader.Runs(World.Folder)[^1], "etcd-*.db", SearchOption.AllDirectories));
+        Assert.Single(Directory.GetFiles(JournalReader.Runs(Fake.Folder)[^1], "etcd-*.db", SearchOption.AllDirectories));
     }
 
     [Fact]
@@ -40,13 +40,13 @@ public sealed class LeavingRunTests : RunTests
     public async Task A_control_plane_is_neither_drained_nor_wiped_while_the_etcd_of_another_is_far_behind()
     {
         await UpAsync();
-        World.Nodes["cp2"].RaftIndex = 100;
+        Fake.Nodes["cp2"].RaftIndex = 100;
 
         var error = await Assert.ThrowsAsync<SlipwayException>(ResetAsync);
 
         Assert.Equal("cp2: its etcd is 9900 entries behind", error.Found);
         Assert.Equal((0, true), (Leaving.Resets, Leaving.EtcdMember));
-        Assert.Empty(World.Work.Cordons);
+        Assert.Empty(Fake.Work.Cordons);
     }
 
     /// <summary>The run was stopped in its drain, and others wiped all other control planes meanwhile.</summary>
@@ -54,7 +54,7 @@ public sealed class LeavingRunTests : RunTests
     public async Task The_last_member_of_etcd_is_not_wiped_when_the_others_are_gone_by_then()
     {
         await UpAsync();
-        DuringDrain(() => _ = (World.Nodes["cp1"].ResetAsync(Cancel), World.Nodes["cp2"].ResetAsync(Cancel)));
+        DuringDrain(() => _ = (Fake.Nodes["cp1"].ResetAsync(Cancel), Fake.Nodes["cp2"].ResetAsync(Cancel)));
 
         var error = await Assert.ThrowsAsync<SlipwayException>(ResetAsync);
 
@@ -67,30 +67,30 @@ public sealed class LeavingRunTests : RunTests
     public async Task A_run_that_lost_its_lease_stops_before_its_next_effect()
     {
         await UpAsync();
-        DuringDrain(() => World.Lease = new SharedLease("bob@laptop", "7"));
+        DuringDrain(() => Fake.Lease = new SharedLease("bob@laptop", "7"));
 
         var error = await Assert.ThrowsAsync<SlipwayException>(ResetAsync);
 
         Assert.Contains("another run has changed this cluster meanwhile: bob@laptop", error.Message, StringComparison.Ordinal);
         Assert.Equal((0, true), (Leaving.Resets, Leaving.EtcdMember));
-        Assert.Equal("bob@laptop", World.Lease.Holder);
+        Assert.Equal("bob@laptop", Fake.Lease.Holder);
     }
 
     [Fact]
     public async Task A_node_that_up_brought_back_after_an_interrupted_run_can_be_wiped_again()
     {
         await UpAsync();
-        new ResetFile(World.Folder).Note("w1", World.Time.GetUtcNow());
+        new ResetFile(Fake.Folder).Note("w1", Fake.Time.GetUtcNow());
 
         await UpAsync();
 
-        Assert.Empty(new ResetFile(World.Folder).FindUnfinished(World.Time.GetUtcNow()));
+        Assert.Empty(new ResetFile(Fake.Folder).FindUnfinished(Fake.Time.GetUtcNow()));
     }
 
     [Fact]
     public void Every_step_that_is_planned_is_a_phase()
     {
-        var spec = World.Desired.Spec;
+        var spec = Fake.Desired.Spec;
         var phases = new LeavingRun([new Departure(Leaving.Spec)], GoesOn: false).CreatePhases(spec, spec);
 
         Assert.Equal(DeparturePlanner.Steps.Select(step => step.Id), phases.All.Skip(1).Select(phase => phase.Id));
@@ -100,22 +100,22 @@ public sealed class LeavingRunTests : RunTests
     private void DuringDrain(Action happens)
     {
         DateTimeOffset? since = null;
-        World.Work.Denied[World.Work.Put(Leaving.Spec.Name, "web").Name] = () =>
+        Fake.Work.Denied[Fake.Work.Put(Leaving.Spec.Name, "web").Name] = () =>
         {
             if (since is null)
             {
                 happens();
             }
 
-            since ??= World.Time.GetUtcNow();
-            return World.Time.GetUtcNow() - since < TimeSpan.FromMinutes(2) ? "disruption budget" : null;
+            since ??= Fake.Time.GetUtcNow();
+            return Fake.Time.GetUtcNow() - since < TimeSpan.FromMinutes(2) ? "disruption budget" : null;
         };
     }
 
     private async Task ResetAsync()
     {
-        using var journal = FileJournal.Start(World.Folder, World.Time);
-        var phases = new LeavingRun([new Departure(Leaving.Spec)], GoesOn: false).CreatePhases(World.Desired.Spec, World.Desired.Spec);
-        await new Runner(World.Context(journal), phases).RunAsync(Cancel);
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        var phases = new LeavingRun([new Departure(Leaving.Spec)], GoesOn: false).CreatePhases(Fake.Desired.Spec, Fake.Desired.Spec);
+        await new Runner(Fake.Context(journal), phases).RunAsync(Cancel);
     }
 }

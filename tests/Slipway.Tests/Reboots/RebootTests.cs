@@ -9,18 +9,18 @@ namespace Slipway.Tests.Reboots;
 
 public sealed class RebootTests : RunTests
 {
-    private RunContext Look => World.Context(new ReadOnlyJournal(World.Folder.Path));
+    private RunContext Look => Fake.Context(new ReadOnlyJournal(Fake.Folder.Path));
 
     [Fact]
     public async Task A_control_plane_that_etcd_needs_is_not_drained()
     {
         await UpAsync();
-        World.Nodes["cp2"].RaftIndex = 100;
+        Fake.Nodes["cp2"].RaftIndex = 100;
 
         var error = await RefusedAsync(await NodeReboots.PrepareAsync(Look, [Find("cp1")], Cancel));
 
         Assert.Equal((FailureReason.Unsafe, "cp1"), (error.Reason, error.Node));
-        Assert.Empty(World.Work.Log);
+        Assert.Empty(Fake.Work.Log);
     }
 
     [Fact]
@@ -31,14 +31,14 @@ public sealed class RebootTests : RunTests
         // It was never upgraded and has no other system.
         await RefusedAsync(await NodeReboots.PrepareOtherEntryAsync(Look, Find("w1"), Cancel));
 
-        Assert.Equal(["w1 cordoned", "w1 uncordoned"], World.Work.Log);
+        Assert.Equal(["w1 cordoned", "w1 uncordoned"], Fake.Work.Log);
     }
 
-    private NodeSpec Find(string name) => World.Desired.Spec.Nodes.First(node => node.Name == name);
+    private NodeSpec Find(string name) => Fake.Desired.Spec.Nodes.First(node => node.Name == name);
 
     private async Task<SlipwayException> RefusedAsync(NodeReboots reboots)
     {
-        using var journal = FileJournal.Start(World.Folder, World.Time);
-        return await Assert.ThrowsAsync<SlipwayException>(() => new Runner(World.Context(journal), reboots.Phases).RunAsync(Cancel));
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        return await Assert.ThrowsAsync<SlipwayException>(() => new Runner(Fake.Context(journal), reboots.Phases).RunAsync(Cancel));
     }
 }

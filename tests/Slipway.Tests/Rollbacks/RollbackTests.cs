@@ -16,13 +16,13 @@ namespace Slipway.Tests.Rollbacks;
 
 public sealed class RollbackTests : RunTests
 {
-    private string LastRun => JournalReader.Runs(World.Folder)[^1];
+    private string LastRun => JournalReader.Runs(Fake.Folder)[^1];
 
     [Fact]
     public async Task A_rollback_restores_configs_release_and_policies_and_another_one_brings_the_run_back()
     {
         await UpAsync();
-        var former = World.Desired;
+        var former = Fake.Desired;
         var later = former with
         {
             Configs = former.Configs.ToDictionary(
@@ -32,7 +32,7 @@ public sealed class RollbackTests : RunTests
             CiliumValues = new JsonObject { ["MTU"] = 1500 },
             Policies = [Added(former.Policies[0]), Renamed(former.Policies[1], "c")],
         };
-        World.Desired = later;
+        Fake.Desired = later;
         await UpAsync();
 
         var undone = await RollBackAsync(LastRun);
@@ -51,7 +51,7 @@ public sealed class RollbackTests : RunTests
     public async Task An_interrupted_rollback_is_continued_and_both_are_undone_together()
     {
         await UpAsync();
-        var former = World.Desired;
+        var former = Fake.Desired;
         var later = former with
         {
             Configs = former.Configs.ToDictionary(
@@ -59,12 +59,12 @@ public sealed class RollbackTests : RunTests
                 pair => pair.Key is "w1" or "cp2" ? With(pair.Value, "sysctls", "{vm.swappiness: \"1\"}") : pair.Value
             ),
         };
-        World.Desired = later;
+        Fake.Desired = later;
         await UpAsync();
         var unwanted = LastRun;
-        World.OnApply = node => throw new SlipwayException(FailureReason.Interrupted, $"cut off after {node.Spec.Name}");
+        Fake.OnApply = node => throw new SlipwayException(FailureReason.Interrupted, $"cut off after {node.Spec.Name}");
         await Assert.ThrowsAsync<SlipwayException>(() => RollBackAsync(unwanted));
-        World.OnApply = null;
+        Fake.OnApply = null;
 
         Assert.Equal(unwanted, Rollback.FindTarget(LastRun));
         await RollBackAsync(Rollback.FindTarget(LastRun));
@@ -79,17 +79,17 @@ public sealed class RollbackTests : RunTests
     public async Task A_run_that_continued_an_interrupted_one_is_undone_together_with_it()
     {
         await UpAsync();
-        var former = World.Desired;
-        World.Desired = former with
+        var former = Fake.Desired;
+        Fake.Desired = former with
         {
             Configs = former.Configs.ToDictionary(
                 pair => pair.Key,
                 pair => pair.Key is "w1" or "cp2" ? With(pair.Value, "sysctls", "{vm.swappiness: \"1\"}") : pair.Value
             ),
         };
-        World.OnApply = node => throw new SlipwayException(FailureReason.Interrupted, $"cut off after {node.Spec.Name}");
+        Fake.OnApply = node => throw new SlipwayException(FailureReason.Interrupted, $"cut off after {node.Spec.Name}");
         await Assert.ThrowsAsync<SlipwayException>(UpAsync);
-        World.OnApply = null;
+        Fake.OnApply = null;
         Assert.Equal("w1", Assert.Single((await UpAsync()).Done).Target);
 
         await RollBackAsync(LastRun);
@@ -101,15 +101,15 @@ public sealed class RollbackTests : RunTests
     public async Task Nothing_is_undone_that_the_plan_did_not_show()
     {
         await UpAsync();
-        World.Desired = World.Desired with { CiliumValues = new JsonObject { ["MTU"] = 1500 } };
+        Fake.Desired = Fake.Desired with { CiliumValues = new JsonObject { ["MTU"] = 1500 } };
         await UpAsync();
         var rollback = await PrepareAsync(LastRun);
-        World.Approved = new Plan([], []);
+        Fake.Approved = new Plan([], []);
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => RunAsync(rollback));
 
         Assert.Equal(FailureReason.NotApproved, error.Reason);
-        Assert.Equal("1500", World.Release!.Values["MTU"]!.ToString());
+        Assert.Equal("1500", Fake.Release!.Values["MTU"]!.ToString());
     }
 
     [Fact]
@@ -125,14 +125,14 @@ public sealed class RollbackTests : RunTests
     public async Task The_plan_says_what_stays_and_the_upgraded_node_boots_its_former_system_when_asked()
     {
         await UpAsync();
-        foreach (var node in World.Nodes.Values)
+        foreach (var node in Fake.Nodes.Values)
         {
             node.Boot = new BootObservation { Cmdline = "pti=on slab_nomerge", Uki = true };
         }
 
-        var configs = World.Desired.Configs.ToDictionary();
+        var configs = Fake.Desired.Configs.ToDictionary();
         configs["w2"] = With(configs["w2"], "sysctls", "{vm.swappiness: \"1\"}");
-        World.Desired = World.Desired with { Configs = configs, Spec = World.Desired.Spec with { Talos = new ReleaseVersion(1, 14, 0) } };
+        Fake.Desired = Fake.Desired with { Configs = configs, Spec = Fake.Desired.Spec with { Talos = new ReleaseVersion(1, 14, 0) } };
         await UpAsync();
 
         var rollback = await PrepareAsync(LastRun);
@@ -142,11 +142,11 @@ public sealed class RollbackTests : RunTests
             rollback.Plan.Warnings
         );
 
-        var reboots = await NodeReboots.PrepareOtherEntryAsync(Look(), World.Desired.Spec.Nodes.First(node => node.Name == "w1"), Cancel);
+        var reboots = await NodeReboots.PrepareOtherEntryAsync(Look(), Fake.Desired.Spec.Nodes.First(node => node.Name == "w1"), Cancel);
         Assert.Equal("drain, and boot Talos v1.13.9 again", Assert.Single(reboots.Plan.Actions).Summary);
-        await RunAsync(World.Desired, reboots.Phases);
-        Assert.Equal(new ReleaseVersion(1, 13, 9), World.Nodes["w1"].Talos);
-        Assert.Equal(new ReleaseVersion(1, 14, 0), World.Nodes["w2"].Talos);
+        await RunAsync(Fake.Desired, reboots.Phases);
+        Assert.Equal(new ReleaseVersion(1, 13, 9), Fake.Nodes["w1"].Talos);
+        Assert.Equal(new ReleaseVersion(1, 14, 0), Fake.Nodes["w2"].Talos);
     }
 
     [Fact]
@@ -159,16 +159,16 @@ public sealed class RollbackTests : RunTests
 
         var undone = await RollBackAsync(LastRun);
 
-        Assert.Equal(World.Nodes.Keys.ToHashSet(), undone.Done.Select(action => action.Target).ToHashSet());
+        Assert.Equal(Fake.Nodes.Keys.ToHashSet(), undone.Done.Select(action => action.Target).ToHashSet());
         Want("v1.35.0", "60");
-        Assert.All(World.Nodes, node =>
-            Assert.Empty(ConfigDiff.Between(node.Value.Config!.Reveal(), World.Desired.Configs[node.Key].Reveal()))
+        Assert.All(Fake.Nodes, node =>
+            Assert.Empty(ConfigDiff.Between(node.Value.Config!.Reveal(), Fake.Desired.Configs[node.Key].Reveal()))
         );
 
         void Want(string kubernetes, string swappiness) =>
-            World.Desired = World.Desired with
+            Fake.Desired = Fake.Desired with
             {
-                Configs = World.Desired.Spec.Nodes.ToDictionary(
+                Configs = Fake.Desired.Spec.Nodes.ToDictionary(
                     node => node.Name,
                     node =>
                         With(new Sensitive(WithImages(Sample.Config(node), kubernetes)), "sysctls", $"{{vm.swappiness: \"{swappiness}\"}}")
@@ -195,17 +195,17 @@ public sealed class RollbackTests : RunTests
     public async Task The_plan_says_that_the_address_of_a_node_that_left_is_trusted_again()
     {
         await UpAsync();
-        World.Desired = World.Desired with { Policies = [Added(World.Desired.Policies[0]), .. World.Desired.Policies.Skip(1)] };
+        Fake.Desired = Fake.Desired with { Policies = [Added(Fake.Desired.Policies[0]), .. Fake.Desired.Policies.Skip(1)] };
         await UpAsync();
         var undone = LastRun;
-        using (var journal = FileJournal.Start(World.Folder, World.Time))
+        using (var journal = FileJournal.Start(Fake.Folder, Fake.Time))
         {
             journal.Done(journal.Intend("delete-node", "w1", "delete the node"));
             journal.Done(journal.Intend("delete-node", "w2", "delete the node"));
         }
 
-        var spec = World.Desired.Spec;
-        World.Desired = World.Desired with { Spec = spec with { Nodes = [.. spec.Nodes.Where(node => node.Name != "w2")] } };
+        var spec = Fake.Desired.Spec;
+        Fake.Desired = Fake.Desired with { Spec = spec with { Nodes = [.. spec.Nodes.Where(node => node.Name != "w2")] } };
         var warnings = (await PrepareAsync(undone)).Plan.Warnings;
 
         Assert.Contains(warnings, warning => warning.StartsWith("cannot be undone: w2 stays out of the cluster", StringComparison.Ordinal));
@@ -214,9 +214,9 @@ public sealed class RollbackTests : RunTests
 
     private async Task AssertIs(DesiredState wanted)
     {
-        Assert.All(World.Nodes, node => Assert.Equal(wanted.Configs[node.Key].Reveal(), node.Value.Config!.Reveal()));
-        Assert.True(JsonNode.DeepEquals(wanted.CiliumValues, World.Release!.Values));
-        var live = await World.ObjectsAsync("cilium.io/v2", "CiliumClusterwideNetworkPolicy", Cancel);
+        Assert.All(Fake.Nodes, node => Assert.Equal(wanted.Configs[node.Key].Reveal(), node.Value.Config!.Reveal()));
+        Assert.True(JsonNode.DeepEquals(wanted.CiliumValues, Fake.Release!.Values));
+        var live = await Fake.ObjectsAsync("cilium.io/v2", "CiliumClusterwideNetworkPolicy", Cancel);
         Assert.Equal(
             wanted.Policies.Select(policy => policy.Content["spec"]?.ToJsonString()).Order(StringComparer.Ordinal),
             live.Select(policy => policy.Content["spec"]?.ToJsonString()).Order(StringComparer.Ordinal)
@@ -228,26 +228,26 @@ public sealed class RollbackTests : RunTests
 
     private Task<Rollback> PrepareAsync(string run) => Rollback.PrepareAsync(Look(), run, Cancel);
 
-    private RunContext Look() => World.Context(new ReadOnlyJournal(World.Folder.Path));
+    private RunContext Look() => Fake.Context(new ReadOnlyJournal(Fake.Folder.Path));
 
     private Task<RunReport> RunAsync(Rollback rollback)
     {
-        World.Approved ??= rollback.Plan;
+        Fake.Approved ??= rollback.Plan;
         return RunAsync(rollback.Desired, rollback.Phases);
     }
 
     private async Task<RunReport> RunAsync(DesiredState desired, RunPhases phases)
     {
-        var now = World.Desired;
-        World.Desired = desired;
-        using var journal = FileJournal.Start(World.Folder, World.Time);
+        var now = Fake.Desired;
+        Fake.Desired = desired;
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
         try
         {
-            return await new Runner(World.Context(journal), phases).RunAsync(Cancel);
+            return await new Runner(Fake.Context(journal), phases).RunAsync(Cancel);
         }
         finally
         {
-            (World.Desired, World.Approved) = (now, null);
+            (Fake.Desired, Fake.Approved) = (now, null);
         }
     }
 

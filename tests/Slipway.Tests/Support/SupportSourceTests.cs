@@ -23,7 +23,7 @@ public sealed class SupportSourceTests
     [Fact]
     public async Task Long_logs_of_many_nodes_leave_room_for_every_nodes_status_and_for_the_end_of_every_log()
     {
-        using var world = CreateWorld();
+        using var world = CreateCluster();
 
         var items = await GatherAsync(world, [.. world.Nodes.Keys]);
 
@@ -43,7 +43,7 @@ public sealed class SupportSourceTests
     [Fact]
     public async Task One_nodes_logs_are_whole_and_agents_of_other_nodes_are_not_asked()
     {
-        using var world = CreateWorld();
+        using var world = CreateCluster();
 
         var items = await GatherAsync(world, ["w1"]);
 
@@ -55,7 +55,7 @@ public sealed class SupportSourceTests
     [Fact]
     public async Task The_log_of_an_agent_comes_from_Kubernetes_when_its_node_has_none()
     {
-        using var world = CreateWorld();
+        using var world = CreateCluster();
         world.Nodes["w1"].Folders.Clear();
 
         var items = await GatherAsync(world, ["w1"]);
@@ -63,9 +63,9 @@ public sealed class SupportSourceTests
         Assert.Equal(s_log, Assert.Single(items, item => item.Path == "pods/cilium-w1/cilium-agent.log").Text);
     }
 
-    private static FakeWorld CreateWorld()
+    private static FakeCluster CreateCluster()
     {
-        var world = new FakeWorld(3, Workers);
+        var world = new FakeCluster(3, Workers);
         foreach (var (name, node) in world.Nodes)
         {
             var folder = Path.GetDirectoryName(Log(name, 0))!;
@@ -81,7 +81,7 @@ public sealed class SupportSourceTests
     private static string Log(string node, int start) =>
         $"/var/log/pods/kube-system_cilium-{node.PadLeft(5, '0')}_uid/cilium-agent/{start}.log";
 
-    private static Task<IReadOnlyList<SupportItem>> GatherAsync(FakeWorld world, IReadOnlyList<string> nodes)
+    private static Task<IReadOnlyList<SupportItem>> GatherAsync(FakeCluster world, IReadOnlyList<string> nodes)
     {
         var cluster = DispatchProxy.Create<ICluster, AgentsOnly>();
         ((AgentsOnly)(object)cluster).Nodes = [.. world.Nodes.Keys];

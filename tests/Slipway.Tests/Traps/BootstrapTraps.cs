@@ -13,7 +13,7 @@ namespace Slipway.Tests.Traps;
 /// <summary>The once-in-a-life moments of a cluster.</summary>
 public sealed class BootstrapTraps : IDisposable
 {
-    private readonly FakeWorld _world = new();
+    private readonly FakeCluster _world = new();
 
     public void Dispose() => _world.Dispose();
 

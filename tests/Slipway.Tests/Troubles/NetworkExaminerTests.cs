@@ -10,7 +10,7 @@ public sealed class NetworkExaminerTests
     [Fact]
     public async Task What_is_said_of_a_nodes_agent_stands_with_the_node_in_the_same_words_for_all()
     {
-        using var world = new FakeWorld(1, 2);
+        using var world = new FakeCluster(1, 2);
 
         var report = await new NetworkExaminer(world, world).ExamineAsync(
             world.Desired,
@@ -26,7 +26,7 @@ public sealed class NetworkExaminerTests
     [Fact]
     public async Task A_log_that_cannot_be_read_is_told_and_a_silent_node_has_one_line_for_all()
     {
-        using var world = new FakeWorld(1, 2);
+        using var world = new FakeCluster(1, 2);
         foreach (var node in world.Nodes.Values)
         {
             node.Folders["/var/log/pods"] = ["kube-system_cilium-abcde_uid"];

@@ -14,7 +14,7 @@ public sealed class SchematicRegistrationTests : IDisposable
 {
     private static readonly Schematic s_wanted = new() { Extensions = ["siderolabs/nvme-cli"] };
 
-    private readonly FakeWorld _world = new(controlPlanes: 1, workers: 1);
+    private readonly FakeCluster _world = new(controlPlanes: 1, workers: 1);
 
     public SchematicRegistrationTests() =>
         _world.Desired = _world.Desired with { Spec = _world.Desired.Spec with { Extensions = s_wanted.Extensions } };

@@ -56,7 +56,7 @@ internal sealed class VerifyCommand : SlipwayCommand
         }
 
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var run = session.Context(new ReadOnlyJournal(session.Folder.Path), new Reporting.NoReporter());
+        var run = session.ReadOnlyContext();
         var suite = context.Get(_suite)
             ? await CiliumCli.TestConnectivityAsync(
                 session.Folder.Kubeconfig,

@@ -150,11 +150,7 @@ internal sealed class ServeCommand : SlipwayCommand
     {
         await using var session = ClusterSession.Load(await SpecInput.ReadAsync(context, cancellationToken));
         context.Output.Redactor.Replace(session.Secrets);
-        var seen = await ClusterStatus.JudgeAsync(
-            session.Context(new ReadOnlyJournal(session.Folder.Path), new Reporting.NoReporter()),
-            checkups: false,
-            cancellationToken
-        );
+        var seen = await ClusterStatus.JudgeAsync(session.ReadOnlyContext(), checkups: false, cancellationToken);
         // Nodes that refuse other secrets than their own tell nothing about themselves.
         return seen.Pending.Unknown.FirstOrDefault(part => part.Target == session.Spec.SecretsFile) is { } refused
             ? throw new SlipwayException(FailureReason.BadInput, refused.ToString())

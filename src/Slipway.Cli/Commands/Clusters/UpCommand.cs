@@ -115,9 +115,9 @@ internal sealed class UpCommand : SlipwayCommand
     {
         for (var plans = 1; ; plans++)
         {
-            var look = session.ReadOnlyContext();
-            var plan = (await ClusterStatus.GatherAsync(look, cancellationToken)).Pending;
-            await Approval.RequireAsync(context, plan, RefusedPlan.Find(look), cancellationToken, Unchanged(session));
+            var readOnly = session.ReadOnlyContext();
+            var plan = (await ClusterStatus.GatherAsync(readOnly, cancellationToken)).Pending;
+            await Approval.RequireAsync(context, plan, RefusedPlan.Find(readOnly), cancellationToken, Unchanged(session));
             try
             {
                 return await RunAsync(context, session, plan, approved: plan, new NoReporter(), cancellationToken);

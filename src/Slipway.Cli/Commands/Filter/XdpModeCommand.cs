@@ -81,10 +81,10 @@ internal sealed class XdpModeCommand : SlipwayCommand
         }
 
         using var held = RunLock.Acquire(session.Folder);
-        var look = session.ReadOnlyContext();
-        var plan = (await ClusterStatus.GatherAsync(look, cancellationToken)).Pending;
+        var readOnly = session.ReadOnlyContext();
+        var plan = (await ClusterStatus.GatherAsync(readOnly, cancellationToken)).Pending;
         ThrowIfRefused(plan);
-        await Approval.RequireAsync(context, plan, RefusedPlan.Find(look), cancellationToken);
+        await Approval.RequireAsync(context, plan, RefusedPlan.Find(readOnly), cancellationToken);
         Write(context.FullPath(request.File), text);
         var report = await UpCommand.RunAsync(context, session, plan, approved: plan, new NoReporter(), cancellationToken);
         context.Output.Write("RunReport", report, console => ReportView.Write(console, report));

@@ -48,7 +48,7 @@ internal sealed class XdpTopCommand : SlipwayCommand
         var (nodes, reader) = (_nodes.Select(context, session), new FilterReader(session.Fleet, session.Time));
         var before = new Dictionary<string, AgentStatus>(StringComparer.Ordinal);
         var live = context.Environment.OutIsTerminal && context.Settings.Format == OutputFormat.Table;
-        for (var look = 1; ; look++)
+        for (var sample = 1; ; sample++)
         {
             var reports = await reader.ReadAsync(nodes, tables: false, cancellationToken);
             var rows = reports.Select(report => TopRow.Create(report, before.GetValueOrDefault(report.Node))).ToList();
@@ -57,8 +57,8 @@ internal sealed class XdpTopCommand : SlipwayCommand
                 before[report.Node] = report.Status!;
             }
 
-            PrintRows(context, rows, live, look);
-            if (look == context.Get(_count))
+            PrintRows(context, rows, live, sample);
+            if (sample == context.Get(_count))
             {
                 return rows.All(row => row.Problem is null) ? ExitCodes.Ok : ExitCodes.Failure;
             }
@@ -67,7 +67,7 @@ internal sealed class XdpTopCommand : SlipwayCommand
         }
     }
 
-    private static void PrintRows(CommandContext context, IReadOnlyList<TopRow> rows, bool live, int look)
+    private static void PrintRows(CommandContext context, IReadOnlyList<TopRow> rows, bool live, int sample)
     {
         if (context.Settings.Format != OutputFormat.Table)
         {
@@ -83,7 +83,7 @@ internal sealed class XdpTopCommand : SlipwayCommand
                 console.Clear(home: true);
             }
 
-            XdpTopView.Write(console, rows, heading: live || look == 1);
+            XdpTopView.Write(console, rows, heading: live || sample == 1);
         });
     }
 

@@ -47,10 +47,10 @@ internal abstract class LeavingCommand : SlipwayCommand
         var plan = await PlanAsync(context, before, wanted, leaving, cancellationToken);
         var shown = leaving.Complete(plan.Plan);
         before.Options = _windows.Into(before.Options, context);
-        var look = before.ReadOnlyContext();
+        var readOnly = before.ReadOnlyContext();
         var refusal = (plan.Refusal ?? FindUnconfirmed(context, plan)) is { } reason
             ? LeavingRun.Refuse(reason)
-            : RefusedPlan.FindClosedWindow(look, plan.Plan);
+            : RefusedPlan.FindClosedWindow(readOnly, plan.Plan);
         if (context.Get(_dryRun))
         {
             context.Output.Write("Plan", shown, console => PlanView.Write(console, shown, context.Settings.Verbose, Unchanged));

@@ -40,12 +40,12 @@ internal sealed class NodeRemoveCommand : LeavingCommand
     {
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         await using var before = ClusterSession.Open(context, input);
-        var look = before.ReadOnlyContext();
+        var readOnly = before.ReadOnlyContext();
         var nodes = new List<NodeSpec>();
         foreach (var name in context.Get(_names)!.Distinct())
         {
             nodes.Add(
-                await LeavingRun.FindNodeAsync(look, name, cancellationToken)
+                await LeavingRun.FindNodeAsync(readOnly, name, cancellationToken)
                     ?? throw TextFiles.Bad(
                         "NAME",
                         $"{name} is neither in the spec nor in the cluster",

@@ -21,8 +21,8 @@ internal sealed class NodesCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var look = session.ReadOnlyContext();
-        var nodes = await NodeOverview.GatherAsync(look, _nodes.Select(context, session), cancellationToken);
+        var readOnly = session.ReadOnlyContext();
+        var nodes = await NodeOverview.GatherAsync(readOnly, _nodes.Select(context, session), cancellationToken);
         context.Output.Write("Nodes", new NodeList(nodes), console => Write(console, nodes));
         return nodes.Any(node => node.Talos is null) ? ExitCodes.Unreachable : ExitCodes.Ok;
     }

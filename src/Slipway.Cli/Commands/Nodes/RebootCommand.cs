@@ -36,8 +36,8 @@ internal sealed class RebootCommand : SlipwayCommand
         session.Options = _windows.Into(session.Options with { Drain = _drain.Read(context) }, context);
         var nodes = _nodes.Select(context, session);
         using var held = RunLock.Acquire(session.Folder);
-        var look = session.ReadOnlyContext();
-        var reboots = await NodeReboots.PrepareAsync(look, nodes, cancellationToken);
+        var readOnly = session.ReadOnlyContext();
+        var reboots = await NodeReboots.PrepareAsync(readOnly, nodes, cancellationToken);
         await RollbackCommand.ApplyAsync(context, session, reboots.Plan, reboots.Phases, "", cancellationToken);
         return ExitCodes.Ok;
     }

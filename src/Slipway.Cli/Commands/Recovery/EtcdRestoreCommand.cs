@@ -43,8 +43,8 @@ internal sealed class EtcdRestoreCommand : SlipwayCommand
         var snapshot = await SnapshotFile.CheckAsync(context.FullPath(context.Get(_path)!), cancellationToken);
         var dead = ChosenNodes.Select(session.Spec, [], context.Get(_dead) ?? []);
         using var held = RunLock.Acquire(session.Folder);
-        var look = session.ReadOnlyContext();
-        var restore = await EtcdRestore.PrepareAsync(look, snapshot, [.. dead.Select(node => node.Name)], cancellationToken);
+        var readOnly = session.ReadOnlyContext();
+        var restore = await EtcdRestore.PrepareAsync(readOnly, snapshot, [.. dead.Select(node => node.Name)], cancellationToken);
         var wanted = session with { Desired = restore.Desired };
         await RollbackCommand.ApplyAsync(context, wanted, restore.Plan, restore.Phases, "", cancellationToken);
         context.Output.Hint(

@@ -60,10 +60,10 @@ internal sealed class RollbackCommand : SlipwayCommand
         }
 
         using var held = RunLock.Acquire(session.Folder);
-        var look = session.ReadOnlyContext();
+        var readOnly = session.ReadOnlyContext();
         if (context.Get(_boot) is { } node)
         {
-            return await BootAsync(context, session, look, node, cancellationToken);
+            return await BootAsync(context, session, readOnly, node, cancellationToken);
         }
 
         var chosen = Find(context, session);
@@ -79,7 +79,7 @@ internal sealed class RollbackCommand : SlipwayCommand
             context.Output.Note($"It continued run {first}, which is undone with it.");
         }
 
-        var rollback = await Rollback.PrepareAsync(look, run, cancellationToken);
+        var rollback = await Rollback.PrepareAsync(readOnly, run, cancellationToken);
         var former = session with { Desired = rollback.Desired };
         await ApplyAsync(
             context,
@@ -105,8 +105,8 @@ internal sealed class RollbackCommand : SlipwayCommand
         CancellationToken cancellationToken
     )
     {
-        var look = session.ReadOnlyContext();
-        var closed = RefusedPlan.FindClosedWindow(look, plan);
+        var readOnly = session.ReadOnlyContext();
+        var closed = RefusedPlan.FindClosedWindow(readOnly, plan);
         await Approval.RequireAsync(context, plan, closed, cancellationToken, unchanged);
         if (plan.IsEmpty)
         {
@@ -125,13 +125,13 @@ internal sealed class RollbackCommand : SlipwayCommand
     private static async Task<int> BootAsync(
         CommandContext context,
         ClusterSession session,
-        RunContext look,
+        RunContext readOnly,
         string name,
         CancellationToken cancellationToken
     )
     {
         var node = ChosenNodes.Select(session.Spec, [], [name])[0];
-        var reboots = await NodeReboots.PrepareOtherEntryAsync(look, node, cancellationToken);
+        var reboots = await NodeReboots.PrepareOtherEntryAsync(readOnly, node, cancellationToken);
         await ApplyAsync(context, session, reboots.Plan, reboots.Phases, "", cancellationToken);
         return ExitCodes.Ok;
     }

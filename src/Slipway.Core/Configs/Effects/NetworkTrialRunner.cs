@@ -67,7 +67,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, R
     {
         // Links take their settings a moment after the call; an answer before that proves nothing.
         await Task.Delay(Shorter(clock.Options.SettleTime, trial.Length / 4), clock.Time, cancellationToken);
-        var pace = clock.StartBackoff();
+        var backoff = clock.StartBackoff();
         string? silence = null;
         string? answer = null;
         do
@@ -84,7 +84,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, R
                 return null;
             }
 
-            await pace.WaitAsync(cancellationToken);
+            await backoff.WaitAsync(cancellationToken);
         } while (clock.Time.GetElapsedTime(started) < trial.Length);
 
         // A node that was silent and answers only at the very end has already reverted.

@@ -123,7 +123,7 @@ internal sealed class EtcdStarter(ITalosFleet fleet, BootstrapFile file, RunStat
 
     private async Task<bool> HasMemberAsync(NodeSpec node, long started, CancellationToken cancellationToken)
     {
-        var (asked, pace) = (clock.Time.GetTimestamp(), clock.StartBackoff());
+        var (asked, backoff) = (clock.Time.GetTimestamp(), clock.StartBackoff());
         while (clock.Time.GetElapsedTime(asked) < ConfirmWithin && clock.Time.GetElapsedTime(started) < clock.Options.BootstrapTimeout)
         {
             try
@@ -147,7 +147,7 @@ internal sealed class EtcdStarter(ITalosFleet fleet, BootstrapFile file, RunStat
                 log.Report(node, "bootstrap: etcd is starting");
             }
 
-            await pace.WaitAsync(cancellationToken);
+            await backoff.WaitAsync(cancellationToken);
         }
 
         return false;

@@ -21,26 +21,26 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     /// <summary>
     /// A node by its name: of the spec, or one that is left over from a former spec. Looks at the whole cluster. Null when there is none.
     /// </summary>
-    public static async Task<NodeSpec?> FindNodeAsync(RunContext look, string name, CancellationToken cancellationToken)
+    public static async Task<NodeSpec?> FindNodeAsync(RunContext readOnly, string name, CancellationToken cancellationToken)
     {
-        if (look.Desired.Spec.Nodes.FirstOrDefault(node => node.Name == name) is { } known)
+        if (readOnly.Desired.Spec.Nodes.FirstOrDefault(node => node.Name == name) is { } known)
         {
             return known;
         }
 
-        if (look.Parts.State.Nodes.IsEmpty)
+        if (readOnly.Parts.State.Nodes.IsEmpty)
         {
-            await look.Parts.Facts.ObserveAllAsync(cancellationToken);
+            await readOnly.Parts.Facts.ObserveAllAsync(cancellationToken);
         }
 
-        return Leftovers.FindNode(look.Parts.State.Cluster, name);
+        return Leftovers.FindNode(readOnly.Parts.State.Cluster, name);
     }
 
-    /// <param name="look">Of the cluster that is wanted afterwards.</param>
+    /// <param name="readOnly">Of the cluster that is wanted afterwards.</param>
     /// <param name="before">The cluster as its spec wants it now.</param>
-    public async Task<LeavingPlan> PlanAsync(RunContext look, DesiredState before, CancellationToken cancellationToken)
+    public async Task<LeavingPlan> PlanAsync(RunContext readOnly, DesiredState before, CancellationToken cancellationToken)
     {
-        var parts = look.Parts;
+        var parts = readOnly.Parts;
         await parts.Facts.ObserveAllAsync(cancellationToken);
         await parts.NodeFacts.ObserveAsync(
             before
@@ -51,7 +51,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
             cancellationToken
         );
         await parts.NodeFacts.ObserveEtcdHealthAsync(before.Spec.ControlPlanes, cancellationToken);
-        return LeavingPlan.Create(Departures, look.Desired, before, parts.State.Snapshot(), GoesOn);
+        return LeavingPlan.Create(Departures, readOnly.Desired, before, parts.State.Snapshot(), GoesOn);
     }
 
     /// <param name="now">The spec as the run reads it.</param>

@@ -25,7 +25,7 @@ internal sealed class NodeWaiter(ITalosFleet fleet, RunState state, RunLog log, 
     {
         using var deadline = new CancellationTokenSource(timeout, clock.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
-        var (last, pace) = ("no answer yet", clock.StartBackoff());
+        var (last, backoff) = ("no answer yet", clock.StartBackoff());
         long? refused = null;
         try
         {
@@ -50,7 +50,7 @@ internal sealed class NodeWaiter(ITalosFleet fleet, RunState state, RunLog log, 
                     last = await FollowAsync(node, seen, last, either.Token);
                 }
 
-                await pace.WaitAsync(either.Token);
+                await backoff.WaitAsync(either.Token);
             }
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested)

@@ -94,7 +94,7 @@ internal sealed class EnforcementTrial(
         CancellationToken cancellationToken
     )
     {
-        var pace = clock.StartBackoff();
+        var backoff = clock.StartBackoff();
         // Kept when the timer ends the trial: it is what the policies did.
         string? silence = null;
         long? enforced = null;
@@ -115,7 +115,7 @@ internal sealed class EnforcementTrial(
                 return null;
             }
 
-            await pace.WaitAsync(cancellationToken);
+            await backoff.WaitAsync(cancellationToken);
         }
 
         return silence is null

@@ -13,7 +13,7 @@ internal sealed class ManifestApplier(ICluster kubernetes, RunState state, RunCl
     /// <summary>Cilium's operator makes the CRDs some seconds after it starts: until then their kind is not found.</summary>
     public async Task ApplyAsync(Manifest manifest, CancellationToken cancellationToken)
     {
-        var (started, pace, waited) = (clock.Time.GetTimestamp(), clock.StartBackoff(), false);
+        var (started, backoff, waited) = (clock.Time.GetTimestamp(), clock.StartBackoff(), false);
         while (true)
         {
             try
@@ -37,7 +37,7 @@ internal sealed class ManifestApplier(ICluster kubernetes, RunState state, RunCl
             catch (SlipwayException error)
                 when (TransientFailures.IsTransient(error.Reason) && clock.Time.GetElapsedTime(started) < clock.Options.PolicyTimeout)
             {
-                await pace.WaitAsync(cancellationToken);
+                await backoff.WaitAsync(cancellationToken);
                 waited = true;
             }
         }

@@ -15,7 +15,7 @@ public sealed class NodeLinesTests
     [Fact]
     public async Task Long_logs_are_printed_while_they_are_read_and_a_node_that_fails_spoils_no_other()
     {
-        using var world = new FakeWorld(1, 2);
+        using var world = new FakeCluster(1, 2);
         using var text = new StringWriter();
         var environment = new CliEnvironment
         {

@@ -12,7 +12,7 @@ namespace Slipway.Tests.Cli.Commands;
 /// <summary>Nothing is changed that no printed plan showed, with <c>--yes</c> as without.</summary>
 public sealed class PlanIsKeptTests : IDisposable
 {
-    private readonly FakeWorld _world = new();
+    private readonly FakeCluster _world = new();
 
     private readonly StringWriter _error = new();
 

@@ -9,7 +9,7 @@ namespace Slipway.Tests.Cli.Filter;
 
 public sealed class FilterReaderTests : IDisposable
 {
-    private readonly FakeWorld _world = new(controlPlanes: 1, workers: 1);
+    private readonly FakeCluster _world = new(controlPlanes: 1, workers: 1);
 
     [Theory]
     [InlineData(-120, 0, null)]

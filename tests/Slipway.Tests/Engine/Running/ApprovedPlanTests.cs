@@ -16,7 +16,7 @@ namespace Slipway.Tests.Engine.Running;
 /// <summary>A run does what was approved and nothing else.</summary>
 public sealed class ApprovedPlanTests : IDisposable
 {
-    private readonly FakeWorld _world = new();
+    private readonly FakeCluster _world = new();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 

@@ -13,40 +13,40 @@ public sealed class BootstrapRunTests : RunTests
     [Fact]
     public async Task A_bootstrap_that_the_node_forgot_is_asked_again_of_the_same_node()
     {
-        World.Nodes["cp1"].BootstrapsToForget = 2;
+        Fake.Nodes["cp1"].BootstrapsToForget = 2;
 
         await UpAsync();
 
-        Assert.Equal([3, 0, 0], World.Nodes.Values.Where(node => node.Spec.Role == NodeRole.ControlPlane).Select(node => node.Bootstraps));
-        Assert.Equal(new BootstrapRecord("cp1", Confirmed: true), new BootstrapFile(World.Folder).Read());
+        Assert.Equal([3, 0, 0], Fake.Nodes.Values.Where(node => node.Spec.Role == NodeRole.ControlPlane).Select(node => node.Bootstraps));
+        Assert.Equal(new BootstrapRecord("cp1", Confirmed: true), new BootstrapFile(Fake.Folder).Read());
     }
 
     [Fact]
     public async Task A_bootstrap_is_confirmed_by_the_member_itself_while_etcd_has_no_leader()
     {
         // Longer than a bootstrap may take: no member lists the others without a leader, not even for itself.
-        World.EtcdLeaderFrom = World.Time.GetUtcNow() + TimeSpan.FromMinutes(15);
+        Fake.EtcdLeaderFrom = Fake.Time.GetUtcNow() + TimeSpan.FromMinutes(15);
 
         await UpAsync();
 
-        Assert.Equal(1, World.Nodes.Values.Sum(node => node.Bootstraps));
+        Assert.Equal(1, Fake.Nodes.Values.Sum(node => node.Bootstraps));
     }
 
     [Fact]
     public async Task A_run_after_a_crash_in_the_bootstrap_asks_the_node_that_was_written_down()
     {
-        new BootstrapFile(World.Folder).Write(new BootstrapRecord("cp3", Confirmed: false));
+        new BootstrapFile(Fake.Folder).Write(new BootstrapRecord("cp3", Confirmed: false));
 
         await UpAsync();
 
-        Assert.Equal([0, 0, 1], World.Nodes.Values.Where(node => node.Spec.Role == NodeRole.ControlPlane).Select(node => node.Bootstraps));
+        Assert.Equal([0, 0, 1], Fake.Nodes.Values.Where(node => node.Spec.Role == NodeRole.ControlPlane).Select(node => node.Bootstraps));
     }
 
     [Fact]
     public async Task A_cluster_that_lost_all_its_etcd_members_is_not_bootstrapped_a_second_time()
     {
         await UpAsync();
-        foreach (var node in World.Nodes.Values)
+        foreach (var node in Fake.Nodes.Values)
         {
             node.EtcdMember = false;
         }
@@ -55,18 +55,18 @@ public sealed class BootstrapRunTests : RunTests
 
         Assert.Equal((FailureReason.TimedOut, PhaseIds.Etcd), (error.Reason, error.Phase));
         Assert.Contains("bootstrapped on cp1", error.Found, StringComparison.Ordinal);
-        Assert.Equal(1, World.Nodes.Values.Sum(node => node.Bootstraps));
+        Assert.Equal(1, Fake.Nodes.Values.Sum(node => node.Bootstraps));
     }
 
     [Fact]
     public async Task The_record_of_a_bootstrap_is_written_again_when_its_folder_was_lost()
     {
         await UpAsync();
-        File.Delete(Path.Combine(World.Folder.Path, "bootstrap.json"));
+        File.Delete(Path.Combine(Fake.Folder.Path, "bootstrap.json"));
 
         await UpAsync();
 
-        Assert.True(new BootstrapFile(World.Folder).Read()!.Confirmed);
+        Assert.True(new BootstrapFile(Fake.Folder).Read()!.Confirmed);
     }
 
     [Theory]
@@ -76,17 +76,17 @@ public sealed class BootstrapRunTests : RunTests
     public async Task A_damaged_record_of_a_bootstrap_is_told_kept_aside_and_written_again(string content)
     {
         await UpAsync();
-        var record = Path.Combine(World.Folder.Path, "bootstrap.json");
+        var record = Path.Combine(Fake.Folder.Path, "bootstrap.json");
         await File.WriteAllTextAsync(record, content, Cancel);
 
-        var status = await ClusterStatus.GatherAsync(World.Context(new ReadOnlyJournal("/nowhere")), Cancel);
+        var status = await ClusterStatus.GatherAsync(Fake.Context(new ReadOnlyJournal("/nowhere")), Cancel);
         await UpAsync();
 
         Assert.Contains(status.Pending.Warnings, warning => warning.StartsWith($"{record} is damaged", StringComparison.Ordinal));
         Assert.True(status.Pending.IsEmpty);
         Assert.Equal(content, await File.ReadAllTextAsync($"{record}.damaged", Cancel));
-        Assert.True(new BootstrapFile(World.Folder).Read()!.Confirmed);
-        Assert.Equal(1, World.Nodes.Values.Sum(node => node.Bootstraps));
+        Assert.True(new BootstrapFile(Fake.Folder).Read()!.Confirmed);
+        Assert.Equal(1, Fake.Nodes.Values.Sum(node => node.Bootstraps));
     }
 
     [Theory]
@@ -95,15 +95,15 @@ public sealed class BootstrapRunTests : RunTests
     public async Task With_folder_and_members_lost_nothing_is_bootstrapped_unless_an_operator_says_so(bool allowed, int bootstraps)
     {
         await UpAsync();
-        File.Delete(Path.Combine(World.Folder.Path, "bootstrap.json"));
-        foreach (var node in World.Nodes.Values)
+        File.Delete(Path.Combine(Fake.Folder.Path, "bootstrap.json"));
+        foreach (var node in Fake.Nodes.Values)
         {
             node.EtcdMember = false;
         }
 
         if (allowed)
         {
-            new BootstrapFile(World.Folder).AllowBootstrap();
+            new BootstrapFile(Fake.Folder).AllowBootstrap();
             await UpAsync();
         }
         else
@@ -113,7 +113,7 @@ public sealed class BootstrapRunTests : RunTests
             Assert.Contains("--bootstrap-etcd", error.Hint, StringComparison.Ordinal);
         }
 
-        Assert.Equal(bootstraps, World.Nodes.Values.Sum(node => node.Bootstraps));
+        Assert.Equal(bootstraps, Fake.Nodes.Values.Sum(node => node.Bootstraps));
     }
 
     [Fact]
@@ -148,9 +148,9 @@ public sealed class BootstrapRunTests : RunTests
     [Fact]
     public async Task Control_planes_that_do_not_answer_are_no_reason_to_restore_etcd()
     {
-        var parts = World.Context(new ReadOnlyJournal("")).Parts;
+        var parts = Fake.Context(new ReadOnlyJournal("")).Parts;
         parts.State.Local = new LocalObservation { Bootstrap = new BootstrapRecord("cp1", Confirmed: true) };
-        foreach (var node in World.Nodes.Values)
+        foreach (var node in Fake.Nodes.Values)
         {
             node.IsDead = true;
         }
@@ -162,8 +162,8 @@ public sealed class BootstrapRunTests : RunTests
     }
 
     private void TakeOut(params string[] names) =>
-        World.Desired = World.Desired with
+        Fake.Desired = Fake.Desired with
         {
-            Spec = World.Desired.Spec with { Nodes = [.. World.Desired.Spec.Nodes.Where(node => !names.Contains(node.Name))] },
+            Spec = Fake.Desired.Spec with { Nodes = [.. Fake.Desired.Spec.Nodes.Where(node => !names.Contains(node.Name))] },
         };
 }

@@ -15,7 +15,7 @@ public sealed class CheckupTests : IDisposable
 {
     private const string Nodes = "/sys/devices/system/node";
 
-    private readonly FakeWorld _world = new();
+    private readonly FakeCluster _world = new();
 
     public void Dispose() => _world.Dispose();
 

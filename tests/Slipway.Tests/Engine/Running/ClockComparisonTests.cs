@@ -5,7 +5,7 @@ namespace Slipway.Tests.Engine.Running;
 /// <summary>What was not seen is not called well.</summary>
 public sealed class ClockComparisonTests : IDisposable
 {
-    private readonly FakeWorld _world = new(controlPlanes: 1, workers: 1);
+    private readonly FakeCluster _world = new(controlPlanes: 1, workers: 1);
 
     public void Dispose() => _world.Dispose();
 

@@ -5,7 +5,7 @@ namespace Slipway.Tests.Engine.Running;
 
 public sealed class ConfigDryRunTests : IDisposable
 {
-    private readonly FakeWorld _world = new();
+    private readonly FakeCluster _world = new();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 

@@ -8,7 +8,7 @@ namespace Slipway.Tests.Engine.Running;
 /// <summary>Settings that an API server refuses cost one of them, and not all.</summary>
 public sealed class ControlPlanePodsTests : IDisposable
 {
-    private readonly FakeWorld _world = new();
+    private readonly FakeCluster _world = new();
 
     /// <summary>Nodes whose API server refuses what it was sent last.</summary>
     private readonly HashSet<string> _refusing = [];

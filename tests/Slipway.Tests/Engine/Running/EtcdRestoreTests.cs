@@ -12,33 +12,33 @@ public sealed class EtcdRestoreTests : RunTests
     public async Task Blank_nodes_do_not_keep_etcd_from_its_snapshot()
     {
         await UpAsync();
-        var path = Path.Combine(World.Folder.Path, "etcd.db");
-        await SnapshotFile.SaveAsync(World.Nodes["cp1"], path, replace: false, Cancel);
-        foreach (var node in World.Nodes.Values)
+        var path = Path.Combine(Fake.Folder.Path, "etcd.db");
+        await SnapshotFile.SaveAsync(Fake.Nodes["cp1"], path, replace: false, Cancel);
+        foreach (var node in Fake.Nodes.Values)
         {
             // As an interrupted restore leaves them.
             node.EtcdMember = false;
         }
 
-        World.Desired = World.Desired with
+        Fake.Desired = Fake.Desired with
         {
-            Spec = World.Desired.Spec with
+            Spec = Fake.Desired.Spec with
             {
                 Nodes =
                 [
-                    .. World.Desired.Spec.Nodes.Select(node =>
+                    .. Fake.Desired.Spec.Nodes.Select(node =>
                         node.Name is "w2" or "cp3" ? node with { MaintenanceFingerprint = null } : node
                     ),
                 ],
             },
         };
-        World.Nodes["w2"].Config = null;
-        World.Nodes["cp3"].Config = null;
+        Fake.Nodes["w2"].Config = null;
+        Fake.Nodes["cp3"].Config = null;
 
         var restore = await PrepareAsync(path);
-        World.Desired = restore.Desired;
-        using var journal = FileJournal.Start(World.Folder, World.Time);
-        var report = await new Runner(World.Context(journal), restore.Phases).RunAsync(Cancel);
+        Fake.Desired = restore.Desired;
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        var report = await new Runner(Fake.Context(journal), restore.Phases).RunAsync(Cancel);
 
         Assert.Contains(restore.Plan.Warnings, warning => warning.StartsWith("w2 is in maintenance mode", StringComparison.Ordinal));
         Assert.Equal(["cp1", "cp2", "etcd", "w1"], report.Done.Select(action => action.Target).Order(StringComparer.Ordinal));
@@ -49,16 +49,16 @@ public sealed class EtcdRestoreTests : RunTests
     {
         await UpAsync();
         var path = await SaveAsync();
-        World.OnLeaseRead = () => throw new SlipwayException(FailureReason.Unreachable, "connection refused");
+        Fake.OnLeaseRead = () => throw new SlipwayException(FailureReason.Unreachable, "connection refused");
         var (first, second) = (await PrepareAsync(path), await PrepareAsync(path));
         await RunAsync(first);
-        World.Work.Log.Clear();
+        Fake.Work.Log.Clear();
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => RunAsync(second));
 
         Assert.Equal(FailureReason.Unsafe, error.Reason);
         Assert.Contains("etcd has changed since the plan was made", error.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain(World.Work.Log, line => line.EndsWith(" reboots", StringComparison.Ordinal));
+        Assert.DoesNotContain(Fake.Work.Log, line => line.EndsWith(" reboots", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -66,13 +66,13 @@ public sealed class EtcdRestoreTests : RunTests
     {
         await UpAsync();
         var restore = await PrepareAsync(await SaveAsync());
-        World.OnReboot = _ => World.Lease = new SharedLease("bob@laptop", "1");
-        World.OnLeaseRead = () =>
-            _ = World.Nodes["cp1"].EtcdMember ? World.Lease : throw new SlipwayException(FailureReason.Unreachable, "connection refused");
+        Fake.OnReboot = _ => Fake.Lease = new SharedLease("bob@laptop", "1");
+        Fake.OnLeaseRead = () =>
+            _ = Fake.Nodes["cp1"].EtcdMember ? Fake.Lease : throw new SlipwayException(FailureReason.Unreachable, "connection refused");
 
         await RunAsync(restore);
 
-        Assert.Null(World.Lease.Holder);
+        Assert.Null(Fake.Lease.Holder);
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class EtcdRestoreTests : RunTests
     {
         await UpAsync();
         var path = await SaveAsync();
-        World.Nodes["cp2"].IsDead = World.Nodes["cp3"].IsDead = true;
+        Fake.Nodes["cp2"].IsDead = Fake.Nodes["cp3"].IsDead = true;
 
         var warned = await PrepareAsync(path);
         Assert.Contains(warned.Plan.Warnings, warning =>
@@ -98,12 +98,12 @@ public sealed class EtcdRestoreTests : RunTests
     public async Task A_snapshot_of_another_cluster_is_refused_and_the_age_of_the_data_is_not_that_of_the_copy()
     {
         await UpAsync();
-        var path = Path.Combine(World.Folder.Path, "etcd.db");
+        var path = Path.Combine(Fake.Folder.Path, "etcd.db");
         await RealSnapshot.WriteAsync(path, Cancel);
 
         var refused = await Assert.ThrowsAsync<SlipwayException>(() => PrepareAsync(path));
         Assert.EndsWith("is a snapshot of another cluster", refused.Message, StringComparison.Ordinal);
-        World.Desired = World.Desired with { Kubernetes = World.Desired.Kubernetes with { Ca = RealSnapshot.Ca } };
+        Fake.Desired = Fake.Desired with { Kubernetes = Fake.Desired.Kubernetes with { Ca = RealSnapshot.Ca } };
         var plan = (await PrepareAsync(path)).Plan;
 
         Assert.Contains(plan.Actions, action => action.Summary.EndsWith("with the data of 2026-11-01 08:12Z", StringComparison.Ordinal));
@@ -118,32 +118,32 @@ public sealed class EtcdRestoreTests : RunTests
     {
         await UpAsync();
         var path = await SaveAsync();
-        World.Nodes["cp1"].Snapshot = [];
-        World.Nodes["cp2"].RepliesToLose = World.Nodes["w1"].RepliesToLose = 1;
+        Fake.Nodes["cp1"].Snapshot = [];
+        Fake.Nodes["cp2"].RepliesToLose = Fake.Nodes["w1"].RepliesToLose = 1;
 
         await RunAsync(await PrepareAsync(path));
 
-        Assert.All(World.Nodes.Values.Where(node => node.Spec.Name.StartsWith("cp", StringComparison.Ordinal)), node =>
+        Assert.All(Fake.Nodes.Values.Where(node => node.Spec.Name.StartsWith("cp", StringComparison.Ordinal)), node =>
             Assert.True(node.EtcdMember)
         );
-        Assert.Equal(3, World.Work.Log.Count(line => line.EndsWith(" reboots", StringComparison.Ordinal)));
-        Assert.Single(Directory.GetFiles(World.Folder.Path, "etcd-*.db", SearchOption.AllDirectories));
+        Assert.Equal(3, Fake.Work.Log.Count(line => line.EndsWith(" reboots", StringComparison.Ordinal)));
+        Assert.Single(Directory.GetFiles(Fake.Folder.Path, "etcd-*.db", SearchOption.AllDirectories));
     }
 
     private async Task<string> SaveAsync()
     {
-        var path = Path.Combine(World.Folder.Path, "saved.db");
-        await SnapshotFile.SaveAsync(World.Nodes["cp1"], path, replace: false, Cancel);
+        var path = Path.Combine(Fake.Folder.Path, "saved.db");
+        await SnapshotFile.SaveAsync(Fake.Nodes["cp1"], path, replace: false, Cancel);
         return path;
     }
 
     private async Task<EtcdRestore> PrepareAsync(string path, params string[] dead) =>
-        await EtcdRestore.PrepareAsync(World.Context(new ReadOnlyJournal("")), await SnapshotFile.CheckAsync(path, Cancel), dead, Cancel);
+        await EtcdRestore.PrepareAsync(Fake.Context(new ReadOnlyJournal("")), await SnapshotFile.CheckAsync(path, Cancel), dead, Cancel);
 
     private async Task RunAsync(EtcdRestore restore)
     {
-        World.Desired = restore.Desired;
-        using var journal = FileJournal.Start(World.Folder, World.Time);
-        await new Runner(World.Context(journal), restore.Phases).RunAsync(Cancel);
+        Fake.Desired = restore.Desired;
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        await new Runner(Fake.Context(journal), restore.Phases).RunAsync(Cancel);
     }
 }

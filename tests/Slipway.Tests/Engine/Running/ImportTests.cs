@@ -13,7 +13,7 @@ public sealed class ImportTests : IDisposable
 {
     private const string Base = "ghcr.io/siderolabs/installer:v1.13.9";
 
-    private readonly FakeWorld _world = new(controlPlanes: 3, workers: 2);
+    private readonly FakeCluster _world = new(controlPlanes: 3, workers: 2);
     private readonly ScratchFolder _folder = new();
 
     public ImportTests()

@@ -7,7 +7,7 @@ namespace Slipway.Tests.Engine.Running;
 /// <summary>A first run ended while the control plane was installing, and the operator changed a setting before the second one.</summary>
 public sealed class InterruptedDayZeroTests : IDisposable
 {
-    private readonly FakeWorld _world = new(controlPlanes: 1, workers: 1);
+    private readonly FakeCluster _world = new(controlPlanes: 1, workers: 1);
 
     public void Dispose() => _world.Dispose();
 

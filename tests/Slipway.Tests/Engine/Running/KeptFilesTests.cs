@@ -10,7 +10,7 @@ public sealed class KeptFilesTests
     [Fact]
     public async Task A_runs_folder_has_configs_and_values_without_their_secrets()
     {
-        using var world = new FakeWorld();
+        using var world = new FakeCluster();
         world.Desired = world.Desired with
         {
             Configs = world.Desired.Configs.ToDictionary(

@@ -9,7 +9,7 @@ namespace Slipway.Tests.Engine.Running;
 /// <summary>Kubernetes goes up as 'talosctl upgrade-k8s' takes it: images, API servers, managers, kubelets.</summary>
 public sealed class KubernetesUpgradeTests : IAsyncLifetime
 {
-    private readonly FakeWorld _world = new(controlPlanes: 3, workers: 2);
+    private readonly FakeCluster _world = new(controlPlanes: 3, workers: 2);
 
     private readonly List<string> _started = [];
 

@@ -8,7 +8,7 @@ public sealed class MachineProofTests : IDisposable
 {
     private const string Impostor = "DPEVy4oUQG3rjFBbH4lYGQFFXmUXJ4tXqXIKfWfZB2c=";
 
-    private readonly FakeWorld _world = new();
+    private readonly FakeCluster _world = new();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 

@@ -11,39 +11,38 @@ public sealed class NetworkChangeRunTests : RunTests
     public async Task A_network_change_that_cannot_be_tried_ends_the_run_before_its_first_change_unless_the_operator_accepts_the_loss()
     {
         await UpAsync();
-        var config = World.Desired.Configs["w2"].Reveal();
-        World.Nodes["w2"].Config = new Sensitive(config.Replace("machine:", "machine:\n    env: {A: b}", StringComparison.Ordinal));
+        var config = Fake.Desired.Configs["w2"].Reveal();
+        Fake.Nodes["w2"].Config = new Sensitive(config.Replace("machine:", "machine:\n    env: {A: b}", StringComparison.Ordinal));
         // A field that this Talos does not know: the new network cannot go first.
         var unfit = new Sensitive(config + "---\napiVersion: v1alpha1\nkind: ResolverConfig\nhostDNS: {enabled: true}\n");
-        World.Desired = World.Desired with { Configs = new Dictionary<string, Sensitive>(World.Desired.Configs) { ["w2"] = unfit } };
-        World.Nodes["w1"].Config = new Sensitive(
-            World.Desired.Configs["w1"].Reveal().Replace("machine:", "machine:\n    sysctls: {a.b: c}", StringComparison.Ordinal)
+        Fake.Desired = Fake.Desired with { Configs = new Dictionary<string, Sensitive>(Fake.Desired.Configs) { ["w2"] = unfit } };
+        Fake.Nodes["w1"].Config = new Sensitive(
+            Fake.Desired.Configs["w1"].Reveal().Replace("machine:", "machine:\n    sysctls: {a.b: c}", StringComparison.Ordinal)
         );
 
         var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
         Assert.Equal((FailureReason.Unsafe, "w2", PhaseIds.Preflight), (error.Reason, error.Node, error.Phase));
         Assert.Contains("machine.env", error.Message, StringComparison.Ordinal);
-        Assert.Equal((1, 1), (World.Nodes["w1"].Applies, World.Nodes["w2"].Applies));
+        Assert.Equal((1, 1), (Fake.Nodes["w1"].Applies, Fake.Nodes["w2"].Applies));
 
-        World.Options = World.Options with { MayLoseNodes = true };
-        World.OnApply = null;
+        Fake.Options = Fake.Options with { MayLoseNodes = true };
+        Fake.OnApply = null;
         await UpAsync();
-        Assert.Equal([ApplyMode.Auto, ApplyMode.Staged], World.Nodes["w2"].Modes);
+        Assert.Equal([ApplyMode.Auto, ApplyMode.Staged], Fake.Nodes["w2"].Modes);
     }
 
     [Fact]
     public async Task A_network_that_changes_together_with_what_needs_a_reboot_is_tried_and_kept_first()
     {
         await UpAsync();
-        var node = World.Nodes["w2"];
+        var node = Fake.Nodes["w2"];
         node.Config = new Sensitive(
-            World
-                .Desired.Configs["w2"]
+            Fake.Desired.Configs["w2"]
                 .Reveal()
                 .Replace("machine:", "machine:\n    env: {A: b}\n    network: {nameservers: [1.1.1.1]}", StringComparison.Ordinal)
         );
         var kept = "";
-        World.OnApply = applied =>
+        Fake.OnApply = applied =>
         {
             if (applied.Modes[^1] == ApplyMode.NoReboot)
             {
@@ -57,16 +56,15 @@ public sealed class NetworkChangeRunTests : RunTests
         Assert.DoesNotContain("nameservers", kept, StringComparison.Ordinal);
         Assert.Contains("env:", kept, StringComparison.Ordinal);
         Assert.DoesNotContain("env:", node.Config!.Reveal(), StringComparison.Ordinal);
-        Assert.Equal(["w2 cordoned", "w2 reboots", "w2 uncordoned"], World.Work.Log);
+        Assert.Equal(["w2 cordoned", "w2 reboots", "w2 uncordoned"], Fake.Work.Log);
     }
 
     [Fact]
     public async Task A_change_of_names_alone_is_not_tried()
     {
         await UpAsync();
-        World.Nodes["w1"].Config = new Sensitive(
-            World
-                .Desired.Configs["w1"]
+        Fake.Nodes["w1"].Config = new Sensitive(
+            Fake.Desired.Configs["w1"]
                 .Reveal()
                 .Replace(
                     "machine:",
@@ -77,6 +75,6 @@ public sealed class NetworkChangeRunTests : RunTests
 
         await UpAsync();
 
-        Assert.Equal([ApplyMode.Auto, ApplyMode.Auto], World.Nodes["w1"].Modes);
+        Assert.Equal([ApplyMode.Auto, ApplyMode.Auto], Fake.Nodes["w1"].Modes);
     }
 }

@@ -17,7 +17,7 @@ public sealed class PolicyRunTests : RunTests
             ["kind"] = "Namespace",
             ["metadata"] = new JsonObject { ["name"] = "solana" },
         };
-        World.Desired = World.Desired with { Policies = [new Manifest(id, content), .. World.Desired.Policies] };
+        Fake.Desired = Fake.Desired with { Policies = [new Manifest(id, content), .. Fake.Desired.Policies] };
         await UpAsync();
 
         var status = await JudgeAsync();
@@ -36,9 +36,9 @@ public sealed class PolicyRunTests : RunTests
             new ManifestId("cilium.io/v2", "CiliumNetworkPolicy", "jupiter", "p"),
             new JsonObject { ["metadata"] = new JsonObject { ["name"] = "p" } }
         );
-        World.Desired = World.Desired with { Policies = [home, policy] };
+        Fake.Desired = Fake.Desired with { Policies = [home, policy] };
         var (homes, refusals) = (0, 0);
-        World.OnManifest = manifest =>
+        Fake.OnManifest = manifest =>
         {
             homes += manifest == home ? 1 : 0;
             if (manifest == policy && homes < 2)
@@ -51,14 +51,14 @@ public sealed class PolicyRunTests : RunTests
         await UpAsync();
 
         Assert.Equal((2, 1), (homes, refusals));
-        Assert.NotNull(await World.GetAsync(policy.Id, TestContext.Current.CancellationToken));
+        Assert.NotNull(await Fake.GetAsync(policy.Id, TestContext.Current.CancellationToken));
     }
 
     [Fact]
     public async Task A_policy_that_was_taken_out_of_the_spec_is_deleted_and_nothing_else()
     {
         await UpAsync();
-        World.Desired = World.Desired with { Policies = [World.Desired.Policies[0]] };
+        Fake.Desired = Fake.Desired with { Policies = [Fake.Desired.Policies[0]] };
 
         var report = await UpAsync();
 
@@ -69,11 +69,11 @@ public sealed class PolicyRunTests : RunTests
     [Fact]
     public async Task A_run_for_one_node_does_not_wait_for_what_another_run_has_to_apply()
     {
-        World.Desired = World.Desired with { Policies = [HostPolicy("guard", "a")] };
+        Fake.Desired = Fake.Desired with { Policies = [HostPolicy("guard", "a")] };
         await UpAsync();
-        var values = (JsonObject)World.Desired.CiliumValues.DeepClone();
+        var values = (JsonObject)Fake.Desired.CiliumValues.DeepClone();
         values["policyAuditMode"] = true;
-        World.Desired = World.Desired with
+        Fake.Desired = Fake.Desired with
         {
             Scope = new HashSet<string> { "w2" },
             Policies = [HostPolicy("guard", "b"), HostPolicy("new", "b")],

@@ -7,18 +7,18 @@ namespace Slipway.Tests.Engine.Running;
 /// <summary>Tests of whole runs in a world of their own.</summary>
 public abstract class RunTests : IDisposable
 {
-    private protected FakeWorld World { get; } = new();
+    private protected FakeCluster Fake { get; } = new();
 
     protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     public void Dispose()
     {
-        World.Dispose();
+        Fake.Dispose();
         GC.SuppressFinalize(this);
     }
 
-    private protected Task<RunReport> UpAsync() => World.UpAsync(Cancel);
+    private protected Task<RunReport> UpAsync() => Fake.UpAsync(Cancel);
 
     private protected Task<ClusterStatus> JudgeAsync() =>
-        ClusterStatus.JudgeAsync(World.Context(new ReadOnlyJournal("")), checkups: true, Cancel);
+        ClusterStatus.JudgeAsync(Fake.Context(new ReadOnlyJournal("")), checkups: true, Cancel);
 }

@@ -14,16 +14,16 @@ public sealed class RunnerTests : RunTests
     public async Task Blank_nodes_become_a_cluster_and_a_second_run_does_nothing()
     {
         var first = await UpAsync();
-        var applies = World.Nodes.Values.Select(node => node.Applies).ToList();
+        var applies = Fake.Nodes.Values.Select(node => node.Applies).ToList();
         var second = await UpAsync();
 
         Assert.NotEmpty(first.Done);
         Assert.All(applies, count => Assert.Equal(1, count));
-        Assert.Equal(1, World.Nodes.Values.Sum(node => node.Bootstraps));
-        Assert.Equal(1, World.Upgrades);
+        Assert.Equal(1, Fake.Nodes.Values.Sum(node => node.Bootstraps));
+        Assert.Equal(1, Fake.Upgrades);
         Assert.Empty(second.Done);
-        Assert.All(World.Nodes.Values, node => Assert.Equal(1, node.Applies));
-        Assert.True(JournalReader.Last(World.Folder)!.Finished);
+        Assert.All(Fake.Nodes.Values, node => Assert.Equal(1, node.Applies));
+        Assert.True(JournalReader.Last(Fake.Folder)!.Finished);
     }
 
     [Theory]
@@ -31,7 +31,7 @@ public sealed class RunnerTests : RunTests
     [InlineData(2, false)]
     public async Task Hubbles_relay_is_waited_for_only_where_some_node_takes_it(int workers, bool converges)
     {
-        using var world = new FakeWorld(controlPlanes: 3, workers);
+        using var world = new FakeCluster(controlPlanes: 3, workers);
         world.Beside.Add(new Workload("Deployment", "hubble-relay", 1, 0, true));
 
         var run = world.UpAsync(TestContext.Current.CancellationToken);
@@ -49,35 +49,35 @@ public sealed class RunnerTests : RunTests
     [Fact]
     public async Task A_missing_install_disk_ends_the_run_before_its_first_change()
     {
-        World.Nodes["w2"].Disks = [new DiskObservation("/dev/sda", "OTHER", null, null, 500_000_000_000, false, false)];
+        Fake.Nodes["w2"].Disks = [new DiskObservation("/dev/sda", "OTHER", null, null, 500_000_000_000, false, false)];
 
         var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
 
         Assert.Equal((FailureReason.Preflight, "w2"), (error.Reason, error.Node));
-        Assert.All(World.Nodes.Values, node => Assert.Equal(0, node.Applies));
+        Assert.All(Fake.Nodes.Values, node => Assert.Equal(0, node.Applies));
     }
 
     [Fact]
     public async Task A_chart_that_helm_cannot_get_ends_the_run_before_its_first_change()
     {
-        World.ChartProblem = new SlipwayException(FailureReason.Helm, "no such host");
+        Fake.ChartProblem = new SlipwayException(FailureReason.Helm, "no such host");
 
         var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
 
         Assert.Equal((FailureReason.Preflight, PhaseIds.Preflight), (error.Reason, error.Phase));
-        Assert.All(World.Nodes.Values, node => Assert.Equal(0, node.Applies));
-        Assert.False(File.Exists(World.Desired.SecretsPath));
+        Assert.All(Fake.Nodes.Values, node => Assert.Equal(0, node.Applies));
+        Assert.False(File.Exists(Fake.Desired.SecretsPath));
     }
 
     [Fact]
     public async Task Ctrl_C_ends_the_run_between_effects_and_the_next_run_goes_on()
     {
         using var interrupt = new CancellationTokenSource();
-        World.OnApply = node => interrupt.Cancel();
+        Fake.OnApply = node => interrupt.Cancel();
 
-        var error = await Assert.ThrowsAsync<SlipwayException>(() => World.UpAsync(interrupt.Token));
-        var record = JournalReader.Last(World.Folder)!;
-        World.OnApply = null;
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => Fake.UpAsync(interrupt.Token));
+        var record = JournalReader.Last(Fake.Folder)!;
+        Fake.OnApply = null;
         await UpAsync();
 
         Assert.Equal(FailureReason.Interrupted, error.Reason);
@@ -85,18 +85,18 @@ public sealed class RunnerTests : RunTests
         Assert.Equal("interrupted after 2 changes; run the same command to continue", error.Message);
         Assert.Empty(record.Unfinished);
         Assert.True(record.Finished);
-        Assert.All(World.Nodes.Values, node => Assert.Equal(1, node.Applies));
+        Assert.All(Fake.Nodes.Values, node => Assert.Equal(1, node.Applies));
     }
 
     [Fact]
     public async Task A_release_that_a_killed_helm_left_pending_is_cleared_first()
     {
         await UpAsync();
-        World.Release = World.Release! with { Status = "pending-upgrade" };
+        Fake.Release = Fake.Release! with { Status = "pending-upgrade" };
 
         await UpAsync();
 
-        Assert.Equal((1, 2), (World.PendingCleared, World.Upgrades));
+        Assert.Equal((1, 2), (Fake.PendingCleared, Fake.Upgrades));
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class RunnerTests : RunTests
     {
         await UpAsync();
 
-        var targets = World
+        var targets = Fake
             .Reporter.Events.OfType<ActionFinished>()
             .Where(done => done.Action.Phase == PhaseIds.ControlPlanes)
             .Select(done => done.Action.Target);
@@ -114,8 +114,8 @@ public sealed class RunnerTests : RunTests
     [Fact]
     public async Task A_plan_changes_nothing_and_says_what_the_run_then_does()
     {
-        var status = await ClusterStatus.GatherAsync(World.Context(new ReadOnlyJournal("")), TestContext.Current.CancellationToken);
-        Assert.All(World.Nodes.Values, node => Assert.Equal(0, node.Applies));
+        var status = await ClusterStatus.GatherAsync(Fake.Context(new ReadOnlyJournal("")), TestContext.Current.CancellationToken);
+        Assert.All(Fake.Nodes.Values, node => Assert.Equal(0, node.Applies));
 
         var report = await UpAsync();
 
@@ -133,8 +133,8 @@ public sealed class RunnerTests : RunTests
         await UpAsync();
         Assert.True((await JudgeAsync()).Converged);
 
-        World.Beside.Add(new Workload("DaemonSet", "kube-proxy", 5, 5, true));
-        World.Nodes["w2"].Files["/proc/sys/kernel/osrelease"] = "5.10.1";
+        Fake.Beside.Add(new Workload("DaemonSet", "kube-proxy", 5, 5, true));
+        Fake.Nodes["w2"].Files["/proc/sys/kernel/osrelease"] = "5.10.1";
         var status = await JudgeAsync();
 
         Assert.False(status.Converged);

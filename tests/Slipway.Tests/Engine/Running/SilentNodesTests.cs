@@ -8,7 +8,7 @@ namespace Slipway.Tests.Engine.Running;
 /// <summary>One dead worker holds up no other node, and is not forgotten.</summary>
 public sealed class SilentNodesTests : IDisposable
 {
-    private readonly FakeWorld _world = new();
+    private readonly FakeCluster _world = new();
 
     public void Dispose() => _world.Dispose();
 

@@ -9,7 +9,7 @@ public sealed class StagedConfigTests : IDisposable
 {
     private const string File = "    files: [{path: /var/a, content: b, op: create, permissions: 0o600}]\n";
 
-    private readonly FakeWorld _world = new();
+    private readonly FakeCluster _world = new();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 

@@ -23,7 +23,7 @@ internal sealed class TrialBench : IAsyncDisposable
 {
     private const string Link = "enp1s0f0np0";
 
-    private readonly FakeWorld _others = new(1, 1);
+    private readonly FakeCluster _others = new(1, 1);
     private readonly TalosFleet _fleet;
     private readonly DesiredState _desired;
 

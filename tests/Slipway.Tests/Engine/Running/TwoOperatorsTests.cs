@@ -12,7 +12,7 @@ public sealed class TwoOperatorsTests : IAsyncLifetime
     private const string Image =
         "factory.talos.dev/metal-installer/376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba:v1.14.0";
 
-    private readonly FakeWorld _world = new(controlPlanes: 3, workers: 2);
+    private readonly FakeCluster _world = new(controlPlanes: 3, workers: 2);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 

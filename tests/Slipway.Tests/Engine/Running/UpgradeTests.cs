@@ -15,7 +15,7 @@ namespace Slipway.Tests.Engine.Running;
 
 public sealed class UpgradeTests : IAsyncLifetime
 {
-    private readonly FakeWorld _world = new(controlPlanes: 3, workers: 6);
+    private readonly FakeCluster _world = new(controlPlanes: 3, workers: 6);
 
     public async ValueTask InitializeAsync()
     {

@@ -12,7 +12,7 @@ namespace Slipway.Tests.Engine.Running;
 /// <summary>A node with a validator goes down only when the validator says that it is idle.</summary>
 public sealed class ValidatorGateTests : IAsyncLifetime
 {
-    private readonly FakeWorld _world = new(controlPlanes: 1, workers: 2);
+    private readonly FakeCluster _world = new(controlPlanes: 1, workers: 2);
 
     public async ValueTask InitializeAsync()
     {

@@ -11,7 +11,7 @@ public sealed class ReferenceFilterTests
         .Udp("ping", TestNetwork.Gossip, GossipMessages.Ping(Dice))
         .From(TestNetwork.Unknown, Framing.PlainIpv4);
     private static readonly byte[] BadTag = Parcel
-        .Udp("junk", TestNetwork.Gossip, GossipMessages.Tagged(Dice, 77, 132))
+        .Udp("malformed", TestNetwork.Gossip, GossipMessages.Tagged(Dice, 77, 132))
         .From(TestNetwork.Unknown, Framing.PlainIpv4);
     private static readonly byte[] Lying = Parcel
         .Udp("ping", TestNetwork.Gossip, [])

@@ -20,11 +20,11 @@ using Slipway.Tests.Planning;
 namespace Slipway.Tests.Engine;
 
 /// <summary>Nodes, a Kubernetes API and a helm that live in this object, and runs against them.</summary>
-internal sealed class FakeWorld : ITalosFleet, IClusterConnector, ICluster, IHelm, IDisposable
+internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IHelm, IDisposable
 {
     private readonly Dictionary<ManifestId, JsonObject> _objects = [];
 
-    public FakeWorld(int controlPlanes = 3, int workers = 2)
+    public FakeCluster(int controlPlanes = 3, int workers = 2)
     {
         Folder = new StateFolder(Path.Combine(Path.GetTempPath(), "slipway-world-" + Guid.NewGuid().ToString("N")));
         Desired = Sample.Desired(controlPlanes, workers) with { SecretsPath = Path.Combine(Folder.Path, "secrets.yaml") };
