@@ -11,7 +11,7 @@ namespace Slipway.Cli;
 
 /// <summary>Parses a command line, runs the command and returns the exit code.</summary>
 /// <param name="rehearse">Passed to <see cref="CommandTree.Build"/>.</param>
-internal sealed class CliApplication(CliEnvironment environment, SlipwayCommand? rehearse = null)
+public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? rehearse = null)
 {
     /// <summary>How long a command may take to stop cleanly after Ctrl-C or SIGTERM.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(20);

@@ -3,7 +3,7 @@ using Slipway.Core.Ports;
 namespace Slipway.Cli;
 
 /// <summary>Streams, terminal and variables of the process. A value, so that tests can run whole commands in memory.</summary>
-internal sealed record CliEnvironment
+public sealed record CliEnvironment
 {
     public required TextReader In { get; init; }
 

@@ -3,7 +3,7 @@ using Slipway.Core.Failures;
 namespace Slipway.Cli;
 
 /// <summary>Exit codes. Scripts rely on these numbers; never change their meaning.</summary>
-internal static class ExitCodes
+public static class ExitCodes
 {
     public const int Ok = 0;
 

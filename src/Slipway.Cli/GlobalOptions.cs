@@ -9,7 +9,7 @@ namespace Slipway.Cli;
 /// Options of every command. To add one: declare it here, add it to <see cref="All"/>, and give
 /// <see cref="GlobalSettings"/> the value.
 /// </summary>
-internal sealed class GlobalOptions
+public sealed class GlobalOptions
 {
     public const string DefaultFile = "cluster.yaml";
 

@@ -5,7 +5,7 @@ using Slipway.Cli.Reporting;
 namespace Slipway.Cli;
 
 /// <summary>Values of the global options, including those from environment variables.</summary>
-internal sealed record GlobalSettings
+public sealed record GlobalSettings
 {
     /// <summary>The path as the user wrote it, for messages; null when not given.</summary>
     public string? File { get; init; }

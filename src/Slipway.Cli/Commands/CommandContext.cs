@@ -4,7 +4,7 @@ using Slipway.Cli.Output;
 namespace Slipway.Cli.Commands;
 
 /// <summary>Parsed options, settings and output of one command invocation.</summary>
-internal sealed record CommandContext(ParseResult Parsed, GlobalSettings Settings, CliOutput Output, CliEnvironment Environment)
+public sealed record CommandContext(ParseResult Parsed, GlobalSettings Settings, CliOutput Output, CliEnvironment Environment)
 {
     public T? Get<T>(Option<T> option) => Parsed.GetValue(option);
 

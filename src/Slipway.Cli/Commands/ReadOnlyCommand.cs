@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Slipway.Cli.Composition;
-using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Refusals.Effects;
 

@@ -4,7 +4,7 @@ using Slipway.Core.Failures;
 namespace Slipway.Cli.Commands;
 
 /// <summary>Starts the rehearsal: a program of its own that lies beside this one and reads the same command line.</summary>
-internal sealed partial class RehearsalCommand : SlipwayCommand
+public sealed partial class RehearsalCommand : SlipwayCommand
 {
     public const string Summary =
         "Rehearse the installation of a cluster on simulated machines; needs no hardware and no " + "root, takes under a minute";

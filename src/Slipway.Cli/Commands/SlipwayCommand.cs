@@ -3,7 +3,7 @@ using System.CommandLine;
 namespace Slipway.Cli.Commands;
 
 /// <summary>Base class of all commands.</summary>
-internal abstract class SlipwayCommand(string name, string description) : Command(name, description)
+public abstract class SlipwayCommand(string name, string description) : Command(name, description)
 {
     /// <summary>Examples for --help.</summary>
     public abstract IReadOnlyList<Example> Examples { get; }
@@ -25,4 +25,4 @@ internal abstract class SlipwayCommand(string name, string description) : Comman
 }
 
 /// <param name="Line">A command line that works when copied.</param>
-internal sealed record Example(string Line, string Purpose);
+public sealed record Example(string Line, string Purpose);

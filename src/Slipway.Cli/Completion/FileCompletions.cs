@@ -3,7 +3,7 @@ using System.CommandLine.Completions;
 namespace Slipway.Cli.Completion;
 
 /// <summary>Completes names of files and folders relative to the working folder.</summary>
-internal static class FileCompletions
+public static class FileCompletions
 {
     private const int Most = 200;
 

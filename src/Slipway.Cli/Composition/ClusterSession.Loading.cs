@@ -16,7 +16,7 @@ using Slipway.Talos.Pki;
 namespace Slipway.Cli.Composition;
 
 /// <content>Reads the spec and its files, and creates the connections. Contacts nothing and writes nothing.</content>
-internal sealed partial record ClusterSession
+public sealed partial record ClusterSession
 {
     /// <summary>Validity of the certificate for the run's own calls; longer than any run.</summary>
     private static readonly TimeSpan RunIdentity = TimeSpan.FromDays(1);

@@ -13,7 +13,7 @@ using Slipway.Talos.Api;
 namespace Slipway.Cli.Composition;
 
 /// <summary>The cluster that a command works on: desired state, state folder and connections.</summary>
-internal sealed partial record ClusterSession : IAsyncDisposable
+public sealed partial record ClusterSession : IAsyncDisposable
 {
     public required DesiredState Desired { get; init; }
 

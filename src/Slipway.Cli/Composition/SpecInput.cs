@@ -8,7 +8,7 @@ using Slipway.Talos.Pki;
 namespace Slipway.Cli.Composition;
 
 /// <summary>The text of a spec, and how a <see cref="ClusterSession"/> uses it.</summary>
-internal sealed record SpecInput
+public sealed record SpecInput
 {
     /// <summary>Path of the spec as the user wrote it, for findings.</summary>
     public required string File { get; init; }

@@ -9,7 +9,7 @@ using Spectre.Console;
 namespace Slipway.Cli.Failures;
 
 /// <summary>The report of a failed command: lines for people, or a document for programs.</summary>
-internal sealed record FailureReport
+public sealed record FailureReport
 {
     /// <summary>ENOSPC and Linux' EDQUOT: the disk is full; not a defect in Slipway.</summary>
     private const int NoSpace = 28,

@@ -6,7 +6,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Cli.Input;
 
 /// <summary>Reads files named on the command line. Errors name the file as the user wrote it.</summary>
-internal static class TextFiles
+public static class TextFiles
 {
     public const string StandardInput = "-";
 

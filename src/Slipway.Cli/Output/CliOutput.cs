@@ -11,7 +11,7 @@ namespace Slipway.Cli.Output;
 /// All output of slipway. Results go to standard output in the requested format. Progress, notes and errors go to standard error, so
 /// that a pipe gets only data.
 /// </summary>
-internal sealed class CliOutput : IDisposable
+public sealed class CliOutput : IDisposable
 {
     // Very wide, because Spectre would break long lines at the width of its console.
     private const int Unbroken = 100_000;
@@ -127,7 +127,7 @@ internal sealed class CliOutput : IDisposable
     }
 }
 
-internal enum OutputFormat
+public enum OutputFormat
 {
     Table,
     Json,

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Slipway.Cli.Output;
 
-internal static class Durations
+public static class Durations
 {
     /// <summary><c>0.4s</c>, <c>12s</c>, <c>3m05s</c>, <c>1h02m</c>: rounded for reading.</summary>
-    public static string Short(TimeSpan time) =>
+    public static string Format(TimeSpan time) =>
         time switch
         {
             { TotalSeconds: < 9.95 } => string.Create(CultureInfo.InvariantCulture, $"{Math.Max(time.TotalSeconds, 0):0.0}s"),

@@ -11,7 +11,7 @@ namespace Slipway.Cli.Output;
 /// Removes secrets from output, as a second line of defence after the type <see cref="Sensitive"/>. Finds the secrets of the run, also
 /// in base64 and JSON-escaped, each line of PEM texts, and the keys and tokens inside configs. Thread-safe.
 /// </summary>
-internal sealed partial class Redactor
+public sealed partial class Redactor
 {
     /// <summary>Shorter texts are not secrets, and would match inside ordinary words.</summary>
     private const int Shortest = 8;

@@ -13,7 +13,7 @@ internal static class EventText
             RunStarted started => ($"{started.Cluster}: {started.Nodes} nodes; journal in {started.JournalFolder}", Bold),
             PhaseStarted phase => ($"==> [{phase.Number}/{phase.Of}] {phase.Title}", Bold),
             PhaseFinished phase => (
-                $"    {OutcomeLabel(phase.Outcome)} in {Durations.Short(phase.Elapsed)}{After(phase.Message)}",
+                $"    {OutcomeLabel(phase.Outcome)} in {Durations.Format(phase.Elapsed)}{After(phase.Message)}",
                 StyleOf(phase.Outcome)
             ),
             NodeProgress node => ($"    {node.Node}: {node.State}{InParentheses(node.Detail)}", Style.Plain),
@@ -22,7 +22,7 @@ internal static class EventText
                 new Style(Color.Blue)
             ),
             ActionFinished { Succeeded: true, Action: var action } finished => (
-                $"    ok {action.Target}: {action.Summary} ({Durations.Short(finished.Elapsed)}){After(finished.Message)}",
+                $"    ok {action.Target}: {action.Summary} ({Durations.Format(finished.Elapsed)}){After(finished.Message)}",
                 new Style(Color.Green)
             ),
             ActionFinished { Action: var action } finished => (

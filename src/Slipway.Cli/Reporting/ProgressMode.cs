@@ -1,6 +1,6 @@
 namespace Slipway.Cli.Reporting;
 
-internal enum ProgressMode
+public enum ProgressMode
 {
     /// <summary>Live view on a terminal, otherwise plain lines.</summary>
     Auto,

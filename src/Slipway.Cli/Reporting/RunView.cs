@@ -17,7 +17,7 @@ internal static class RunView
 
     public static IRenderable Draw(RunProgress state, DateTimeOffset now, int height)
     {
-        var total = state.Started is { } started ? Durations.Short((state.Finished ?? now) - started) : "";
+        var total = state.Started is { } started ? Durations.Format((state.Finished ?? now) - started) : "";
         List<IRenderable> rows = [new Markup($"[bold]{Markup.Escape(state.Cluster)}[/] [grey]{total}[/]"), Phases(state, now)];
         if (state.Finished is null)
         {
@@ -58,7 +58,7 @@ internal static class RunView
                 PhaseOutcome.Unchanged => ("✓", "grey"),
                 _ => ("✓", "green"),
             };
-            var elapsed = Durations.Short(phase.Outcome is null ? now - phase.Since : phase.Elapsed);
+            var elapsed = Durations.Format(phase.Outcome is null ? now - phase.Since : phase.Elapsed);
             var title = phase.Message is null ? phase.Title : $"{phase.Title}: {phase.Message}";
             grid.AddRow(new Markup($"[{color}]{mark}[/]"), new Text(title.ReplaceLineEndings(" ")), new Markup($"[grey]{elapsed}[/]"));
         }
@@ -82,7 +82,7 @@ internal static class RunView
                 new Text(node.Node),
                 new Text(node.State),
                 new Text(node.Detail?.ReplaceLineEndings(" ") ?? ""),
-                new Markup($"[grey]{Durations.Short(now - node.Since)}[/]")
+                new Markup($"[grey]{Durations.Format(now - node.Since)}[/]")
             );
         }
 

@@ -6,10 +6,8 @@ using Slipway.Cli.Failures;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
-using Slipway.Cli.Reporting;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
-using Slipway.Core.Journal;
 using Slipway.Core.Layouts;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Preparing;
@@ -175,7 +173,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         context.Output.Write("Rehearsal", result, console =>
         {
             ReportView.Write(console, report);
-            console.WriteLine($"  wall clock   {Durations.Short(result.Wall)}");
+            console.WriteLine($"  wall clock   {Durations.Format(result.Wall)}");
             console.WriteLine(
                 again.Converged
                     ? "A second run would change nothing."

@@ -1,3 +1,5 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
 namespace Slipway.Tests.Architecture;
@@ -31,6 +33,20 @@ public sealed class ArchitectureTests
         var references = new Dictionary<string, IReadOnlyList<string>> { [project] = [target] };
 
         Assert.Contains(project, Assert.Single(ProjectArrows.Violations(references)));
+    }
+
+    [Fact]
+    public void The_rehearsal_sees_only_public_parts_of_the_product()
+    {
+        var rehearsal = typeof(Slipway.Rehearsal.RehearsalHost).Assembly;
+        var product = rehearsal
+            .GetReferencedAssemblies()
+            .Where(name => name.Name!.StartsWith("slipway", StringComparison.OrdinalIgnoreCase));
+
+        var friends = product.SelectMany(name => Assembly.Load(name).GetCustomAttributes<InternalsVisibleToAttribute>()).ToList();
+
+        Assert.NotEmpty(friends);
+        Assert.DoesNotContain(friends, friend => friend.AssemblyName == rehearsal.GetName().Name);
     }
 
     [Fact]

@@ -6,7 +6,6 @@ using Slipway.Cli.Installers;
 using Slipway.Cli.Output.Pages;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Evidence.Effects;
-using Slipway.Core.Journal;
 using Slipway.Core.Probes.Effects;
 
 namespace Slipway.Cli.Commands.Checks;

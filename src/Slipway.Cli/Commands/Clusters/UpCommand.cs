@@ -17,7 +17,7 @@ using Slipway.Core.Running;
 
 namespace Slipway.Cli.Commands.Clusters;
 
-internal sealed class UpCommand : SlipwayCommand
+public sealed class UpCommand : SlipwayCommand
 {
     /// <summary>If the plan changes more often than this, somebody else is changing the cluster.</summary>
     private const int MaxPlans = 5;

@@ -19,7 +19,7 @@ internal static class FlowsView
         if (summary.WouldDrop.Count + summary.Dropped.Count == 0 && nodes > 0)
         {
             var places = $"{nodes} {(nodes == 1 ? "node" : "nodes")}";
-            console.Line($"Hubble remembers no refused packet of the last {Durations.Short(since)} on {places}.");
+            console.Line($"Hubble remembers no refused packet of the last {Durations.Format(since)} on {places}.");
             console.Line($"[grey]It keeps a few thousand flows, and forgets them when an agent restarts.[/]");
         }
 

@@ -5,7 +5,7 @@ using Spectre.Console;
 namespace Slipway.Cli.Output.Views;
 
 /// <summary>Prints the result of a run and the next steps.</summary>
-internal static class ReportView
+public static class ReportView
 {
     public static void Write(IAnsiConsole console, RunReport report)
     {
@@ -36,7 +36,7 @@ internal static class ReportView
         };
         // Only some runs look at the whole cluster in the end.
         var result = report.Phases.Any(phase => phase.Phase == PhaseIds.Verify) ? $"{report.Cluster} is up" : "done";
-        console.Line($"[green]{result}:[/] {effects} in {Durations.Short(report.Elapsed)}");
+        console.Line($"[green]{result}:[/] {effects} in {Durations.Format(report.Elapsed)}");
         console.WriteLine($"  journal      {report.JournalFolder}");
         console.WriteLine($"  talosconfig  {report.Talosconfig}");
         console.WriteLine($"  kubeconfig   {report.Kubeconfig}");
