@@ -93,7 +93,8 @@ public static class PolicyPlanner
         }
 
         var paths = ManifestComparison.FindDifferences(manifest.Content, live).ToList();
-        var added = ManifestComparison.FindAddedRules(manifest.Content, live).ToList();
+        // Inside a list, items that only moved look added too.
+        var added = ManifestComparison.FindAddedRules(manifest.Content, live).Where(path => !path.Contains('[')).ToList();
         return paths.Count == 0
             ? null
             : PlannedAction.Update($"{manifest.Id}", $"update: {ShortList.Names(paths, MostPaths)}") with
