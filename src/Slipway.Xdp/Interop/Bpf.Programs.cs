@@ -5,6 +5,28 @@ internal static unsafe partial class Bpf
     /// <summary>The program with this id, or null when it is gone.</summary>
     public static FileDescriptor? OpenProgram(uint id) => OpenById(BpfCommand.ProgramFdById, id, "program");
 
+    /// <summary>Whether the kernel refuses an XDP program that only calls <c>function(context, 0)</c>.</summary>
+    /// <param name="function">Its number in <c>enum bpf_func_id</c>.</param>
+    public static bool RefusesXdpCall(uint function)
+    {
+        const uint XdpType = 6; // BPF_PROG_TYPE_XDP
+        // r2 = 0; call function; r0 = 0; exit
+        var instructions = stackalloc ulong[] { 0x02b7, 0x85 | (ulong)function << 32, 0xb7, 0x95 };
+        fixed (byte* license = "GPL\0"u8)
+        {
+            var attributes = new BpfAttributes.ProgramLoad
+            {
+                Type = XdpType,
+                InstructionCount = 4,
+                Instructions = (ulong)instructions,
+                License = (ulong)license,
+            };
+            var errno = TryCall(BpfCommand.ProgramLoad, &attributes, sizeof(BpfAttributes.ProgramLoad), out var fd);
+            using var program = errno == 0 ? new FileDescriptor(fd) : null;
+            return errno == Errno.Invalid;
+        }
+    }
+
     public static ProgramFacts ProgramFactsOf(FileDescriptor program)
     {
         BpfAttributes.ProgramInfo info = default;

@@ -21,6 +21,15 @@ internal static class BpfAttributes
     }
 
     [StructLayout(LayoutKind.Sequential)]
+    public struct ProgramLoad
+    {
+        public uint Type;
+        public uint InstructionCount;
+        public ulong Instructions;
+        public ulong License;
+    }
+
+    [StructLayout(LayoutKind.Sequential)]
     public struct MapElement
     {
         public uint MapFd;

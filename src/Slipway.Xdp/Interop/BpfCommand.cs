@@ -8,6 +8,7 @@ internal enum BpfCommand
     MapUpdate = 2,
     MapDelete = 3,
     MapNextKey = 4,
+    ProgramLoad = 5,
     ObjectPin = 6,
     ObjectGet = 7,
     ProgramTestRun = 10,

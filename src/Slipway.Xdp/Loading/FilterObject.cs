@@ -11,7 +11,8 @@ public sealed class FilterObject
 {
     private const int LargestFile = 64 << 20;
 
-    /// <summary>A missing helper is found within some hundred instructions, so an attempt in vain costs little.</summary>
+    private const uint AdjustMeta = 54; // BPF_FUNC_xdp_adjust_meta
+
     private static readonly OptionalFeatures[] s_attempts =
     [
         OptionalFeatures.None,
@@ -23,7 +24,7 @@ public sealed class FilterObject
 
     private readonly string _path;
 
-    private OptionalFeatures _missing;
+    private OptionalFeatures? _missing;
 
     private FilterObject(string path)
     {
@@ -43,8 +44,10 @@ public sealed class FilterObject
         request.Sizes.Check();
         LibbpfMessages.Start();
         XdpException? refusal = null;
+        // Asked first, because the verifier can take five times as long to refuse the whole program as to accept it.
+        _missing ??= Bpf.RefusesXdpCall(AdjustMeta) ? OptionalFeatures.Metadata : OptionalFeatures.None;
         // Features missing for one variant are missing for the next too.
-        foreach (var without in s_attempts.Prepend(_missing).Select(attempt => attempt | request.Without).Distinct())
+        foreach (var without in s_attempts.Prepend(_missing.Value).Select(attempt => attempt | request.Without).Distinct())
         {
             try
             {

@@ -36,6 +36,16 @@ public sealed class LoadingTests
         Assert.InRange(Bpf.ProgramFactsOf(filter.Program(variant)).Verified, 1_000u, 80_000u);
     }
 
+    [Theory]
+    [InlineData(44u, false)] // bpf_xdp_adjust_head, which takes the arguments of bpf_xdp_adjust_meta
+    [InlineData(39u, true)] // bpf_skb_pull_data, which is not for XDP
+    public void The_kernel_tells_which_functions_the_filter_may_call(uint function, bool isRefused)
+    {
+        Root.Require();
+
+        Assert.Equal(isRefused, Bpf.RefusesXdpCall(function));
+    }
+
     /// <summary>As on a kernel that refuses them: the rest of the filter works.</summary>
     [Theory]
     [InlineData(OptionalFeatures.None)]
