@@ -9,9 +9,10 @@ namespace Slipway.EndToEnd.Tests.Faults;
 public abstract class PhaseFaultTests
 {
     /// <summary>
-    /// Whatever the engine's list says: a phase that is added is struck too, or its test fails for want of an expectation.
+    /// Whatever the engine's list says: a phase that is added is struck too, or its test fails for want of an expectation. A fault at
+    /// the start of an idle phase is the same run as one at the start of the next phase.
     /// </summary>
-    public static TheoryData<string> Phases { get; } = [.. Runner.PhaseIds];
+    public static TheoryData<string> Phases { get; } = [.. Runner.PhaseIds.Except(IdlePhaseTests.Idle)];
 
     private protected static async Task<RehearsedRun> StrikeAsync(string fault, string phase)
     {
@@ -108,8 +109,12 @@ public sealed class FullDiskTests : PhaseFaultTests
 
 public sealed class ApiAwayByPhaseTests : PhaseFaultTests
 {
+    /// <summary>This fault waits for the API to appear, so all phases up to the bootstrap give the same run, but for new secrets.</summary>
+    public static TheoryData<string> ApiPhases { get; } =
+    [.. Runner.PhaseIds.Where(phase => phase == PhaseIds.Secrets || !IsBefore(phase, PhaseIds.Bootstrap))];
+
     [Theory]
-    [MemberData(nameof(Phases))]
+    [MemberData(nameof(ApiPhases))]
     public async Task An_api_that_is_away_for_two_minutes_is_waited_for(string phase)
     {
         var run = await StrikeAsync("api-away:120s@0s", phase);
@@ -118,7 +123,7 @@ public sealed class ApiAwayByPhaseTests : PhaseFaultTests
     }
 
     [Theory]
-    [MemberData(nameof(Phases))]
+    [MemberData(nameof(ApiPhases))]
     public async Task An_api_that_stays_away_ends_the_run(string phase)
     {
         var run = await StrikeAsync("api-away:10h@0s", phase);

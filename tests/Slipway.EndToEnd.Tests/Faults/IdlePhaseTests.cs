@@ -1,0 +1,93 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Slipway.Core.Journal;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.MachineConfig.Versions;
+using Slipway.Rehearsal;
+using Slipway.Rehearsal.Commands;
+
+namespace Slipway.EndToEnd.Tests.Faults;
+
+/// <summary>Some phases only work on installed clusters. On day 0 no fault can meet them, so they need no runs of their own.</summary>
+public sealed class IdlePhaseTests
+{
+    internal static IReadOnlyList<string> Idle { get; } =
+    [PhaseIds.Registration, PhaseIds.Upgrade, PhaseIds.Kubernetes, PhaseIds.Firewalls, PhaseIds.UpgradeInstalled];
+
+    [Fact]
+    public async Task On_day_0_idle_phases_call_neither_a_node_nor_Kubernetes_nor_helm()
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
+        using var folder = new TemporaryFolder();
+        var options = new RehearsalOptions
+        {
+            ControlPlanes = 1,
+            Workers = 1,
+            Talos = new ReleaseVersion(1, 13, 9),
+            Kubernetes = new ReleaseVersion(1, 33, 5),
+            Time = VirtualClock.Leaping(),
+        };
+        await using var session = await RehearsalSession.StartAsync(options, folder.Path, null, null, cancellationToken);
+        var calls = new Calls();
+        var cluster = session.Cluster with
+        {
+            Fleet = WatchedPort.Create(session.Cluster.Fleet, calls),
+            Clusters = WatchedPort.Create(session.Cluster.Clusters, calls),
+            Helm = WatchedPort.Create(session.Cluster.Helm, calls),
+        };
+        using var journal = FileJournal.Start(cluster.Folder, options.Time);
+
+        await new Runner(cluster.Context(journal, calls)).RunAsync(cancellationToken);
+
+        Assert.Contains((PhaseIds.Workers, nameof(ITalosNode.ApplyConfigurationAsync)), calls.Made);
+        Assert.Contains((PhaseIds.Policies, nameof(ICluster.ApplyAsync)), calls.Made);
+        Assert.DoesNotContain(calls.Made, call => Idle.Contains(call.Phase));
+    }
+
+    internal sealed class Calls : IReporter
+    {
+        private volatile string _phase = "";
+
+        public ConcurrentBag<(string Phase, string Method)> Made { get; } = [];
+
+        public void Add(string method) => Made.Add((_phase, method));
+
+        public void Report(RunEvent runEvent)
+        {
+            if (runEvent is PhaseStarted started)
+            {
+                _phase = started.Phase;
+            }
+        }
+    }
+
+#pragma warning disable CA1852 // The runtime derives the port's class from this one.
+    internal class WatchedPort : DispatchProxy
+#pragma warning restore CA1852
+    {
+        private (object Port, Calls Calls) _watched;
+
+        public static T Create<T>(T port, Calls calls)
+            where T : class
+        {
+            var proxy = Create<T, WatchedPort>();
+            ((WatchedPort)(object)proxy)._watched = (port, calls);
+            return proxy;
+        }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+        {
+            var (port, calls) = _watched;
+            calls.Add(targetMethod!.Name);
+            return targetMethod.Invoke(port, BindingFlags.DoNotWrapExceptions, null, args, null) switch
+            {
+                ITalosNode node => Create(node, calls),
+                ICluster cluster => Create(cluster, calls),
+                var answer => answer,
+            };
+        }
+    }
+}
