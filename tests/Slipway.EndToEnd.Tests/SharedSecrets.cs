@@ -43,7 +43,8 @@ internal static class SharedSecrets
             );
             if (quick.ClusterId.IndexOfAny(['+', '/']) < 0)
             {
-                using var serviceAccount = RSA.Create(4096);
+                // All tests wait for this key, and 4096 bits can take ten seconds. The kill tests make keys of that size.
+                using var serviceAccount = RSA.Create(2048);
                 return quick with { KubernetesServiceAccountKey = new Sensitive(serviceAccount.ExportRSAPrivateKeyPem() + "\n") };
             }
         }
