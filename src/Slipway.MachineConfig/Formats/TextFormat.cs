@@ -14,8 +14,8 @@ internal sealed class TextFormat(string name, string expected, string pattern, s
 {
     private const int LongestText = 4096;
 
-    // No backtracking: the time is linear in the text, whatever somebody writes into it.
-    private readonly Regex _regex = new(pattern, RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
+    // No backtracking: the time is linear in the text, whatever somebody writes into it. Built at its first use, which is slow.
+    private Regex Matcher => field ??= new(Pattern, RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
 
     public string Name { get; } = name;
 
@@ -35,5 +35,5 @@ internal sealed class TextFormat(string name, string expected, string pattern, s
     public Func<string, string?> Hint { get; init; } = _ => null;
 
     /// <summary>A '$' would let a line break at the end pass, so control characters are refused first.</summary>
-    public bool IsValid(string text) => text.Length <= LongestText && !text.Any(char.IsControl) && _regex.IsMatch(text) && Accepts(text);
+    public bool IsValid(string text) => text.Length <= LongestText && !text.Any(char.IsControl) && Matcher.IsMatch(text) && Accepts(text);
 }

@@ -11,11 +11,16 @@ internal static class NodeTree
     private static readonly string[] EmptyFolders = ["/opt", "/sys/fs/bpf", "/sys/fs/cgroup", "/system", "/usr"];
 
     /// <summary>Content by absolute path.</summary>
-    public static SortedDictionary<string, string> Render(RehearsedNode node)
+    /// <param name="wanted">The file or folder that is asked for. The many files of /sys are left out where it lies in /proc.</param>
+    public static Dictionary<string, string> Render(RehearsedNode node, string wanted)
     {
-        var files = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var files = new Dictionary<string, string>(StringComparer.Ordinal);
         ProcFiles.Add(node, files);
-        SysFiles.Add(node, files);
+        if (!wanted.StartsWith("/proc/", StringComparison.Ordinal))
+        {
+            SysFiles.Add(node, files);
+        }
+
         EtcFiles.Add(node, files);
         FilterFiles.Add(node, files);
         PodLogs.Add(node, files);

@@ -54,11 +54,11 @@ internal static class NodeFiles
         );
 
     /// <summary>Null for what is not there.</summary>
-    public static string? Read(RehearsedNode node, string path) => NodeTree.Render(node).GetValueOrDefault(path);
+    public static string? Read(RehearsedNode node, string path) => NodeTree.Render(node, path).GetValueOrDefault(path);
 
     /// <summary>The names in a folder, each with whether it is a folder itself; null when there is no such folder.</summary>
     public static IReadOnlyList<(string Name, bool IsFolder)>? List(RehearsedNode node, string folder) =>
-        NodeTree.List(NodeTree.Render(node).Keys, folder);
+        NodeTree.List(NodeTree.Render(node, folder).Keys, folder);
 
     /// <summary>Talos takes <c>net/ipv4/conf/eth0.100/rp_filter</c> for names that hold dots.</summary>
     private static string Dotted(string key) => key.Contains('/', StringComparison.Ordinal) ? key.Replace('/', '.') : key;

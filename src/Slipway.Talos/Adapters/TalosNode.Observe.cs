@@ -12,6 +12,9 @@ namespace Slipway.Talos.Adapters;
 
 internal sealed partial class TalosNode
 {
+    /// <summary>The last config that passed the check. A node reports the same one at nearly every look.</summary>
+    private Sensitive? _readable;
+
     public async Task<NodeObservation> ObserveAsync(ObservationDepth depth, CancellationToken cancellationToken)
     {
         SlipwayException? first = null;
@@ -112,7 +115,7 @@ internal sealed partial class TalosNode
             Hint = fingerprint.Hint,
         };
 
-    private static async Task<NodeObservation> ObserveAsync(
+    private async Task<NodeObservation> ObserveAsync(
         TalosConnection connection,
         ObservationDepth depth,
         CancellationToken cancellationToken
@@ -135,7 +138,7 @@ internal sealed partial class TalosNode
         return depth == ObservationDepth.Full ? await CompleteAsync(seen, connection, facts, cancellationToken) : seen;
     }
 
-    private static async Task<NodeObservation> CompleteAsync(
+    private async Task<NodeObservation> CompleteAsync(
         NodeObservation seen,
         TalosConnection connection,
         NodeResources facts,
@@ -222,10 +225,11 @@ internal sealed partial class TalosNode
     }
 
     /// <summary>Treat a node with an unreadable config as unreachable, so that the other nodes are still checked.</summary>
-    private static Sensitive? Checked(TalosConnection connection, Sensitive? config)
+    private Sensitive? Checked(TalosConnection connection, Sensitive? config)
     {
-        if (config is null || ReportedConfig.Problem(config.Reveal()) is not { } problem)
+        if (config is null || config.Reveal() == _readable?.Reveal() || ReportedConfig.Problem(config.Reveal()) is not { } problem)
         {
+            _readable = config ?? _readable;
             return config;
         }
 
