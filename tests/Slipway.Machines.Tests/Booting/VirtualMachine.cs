@@ -124,6 +124,25 @@ internal sealed class VirtualMachine : IAsyncDisposable
 
     private async Task BootAsync(CancellationToken cancellationToken)
     {
+        var (started, answer) = (Stopwatch.GetTimestamp(), ConnectAsync(cancellationToken));
+        while (await Task.WhenAny(answer, Task.Delay(1000, CancellationToken.None)) != answer)
+        {
+            if (ReadConsole().Any(line => line.Contains(LostTimer, StringComparison.Ordinal)))
+            {
+                throw new InvalidOperationException($"a CPU lost its timer. {Report()}");
+            }
+
+            if (Stopwatch.GetElapsedTime(started) > s_boot)
+            {
+                throw new InvalidOperationException($"the machine did not boot within {s_boot.TotalSeconds} s. {Report()}");
+            }
+        }
+
+        await answer;
+    }
+
+    private async Task ConnectAsync(CancellationToken cancellationToken)
+    {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         _port = new CommandPort(socket);
         while (!socket.Connected)
@@ -144,16 +163,7 @@ internal sealed class VirtualMachine : IAsyncDisposable
             }
         }
 
-        var answer = RunAsync("true", s_boot, cancellationToken);
-        while (await Task.WhenAny(answer, Task.Delay(1000, cancellationToken)) != answer)
-        {
-            if (ReadConsole().Any(line => line.Contains(LostTimer, StringComparison.Ordinal)))
-            {
-                throw new InvalidOperationException($"a CPU lost its timer. {Report()}");
-            }
-        }
-
-        await answer;
+        await RunAsync("true", s_boot, cancellationToken);
     }
 
     private async Task<CommandResult> RunAsync(string command, TimeSpan patience, CancellationToken cancellationToken)
