@@ -24,7 +24,7 @@ public sealed class KilledReloadTests
             using var agent = home.StartUntil(status => AttachMatrixTests.Attached(status, "driver-frags"));
             using var killer = new AgentProcess(
                 wire.Node,
-                [.. Strace.KillAt(kills + 1), "-p", agent.Id.ToString(CultureInfo.InvariantCulture)]
+                [.. Strace.KillAt("bpf", kills + 1), "-p", agent.Id.ToString(CultureInfo.InvariantCulture)]
             );
             home.UntilSeen(() => killer.Said.Contains("attached", StringComparison.Ordinal));
             home.Configure(Wishes.Guard(more: Others(kills + 1)));

@@ -30,17 +30,28 @@ public abstract class KilledStarts : IDisposable
     /// <summary>Until an agent lives long enough to tell that it is attached. How often one was killed.</summary>
     internal int KillAtEveryStep(string attach, Action afterwards)
     {
-        var (first, last) = Record(attach);
-        afterwards();
+        var loading = Record(attach);
+        var kills = 0;
+        foreach (var name in Strace.Calls.Split(','))
+        {
+            afterwards();
+            kills += KillAtEveryCall(name, name == "bpf" ? loading : default, attach, afterwards);
+        }
+
+        return kills;
+    }
+
+    private int KillAtEveryCall(string name, (int First, int Last) skipped, string attach, Action afterwards)
+    {
         var kills = 0;
         for (var call = 1; ; call++)
         {
-            if (call > first && call < last)
+            if (call > skipped.First && call < skipped.Last)
             {
                 continue;
             }
 
-            using var agent = Home.Start(Strace.KillAt(call));
+            using var agent = Home.Start(Strace.KillAt(name, call));
             Home.UntilSeen(() => agent.HasEnded || Home.Status() is not null);
             if (!agent.HasEnded)
             {

@@ -8,21 +8,22 @@ namespace Slipway.Kernel.Tests.Agent;
 /// </summary>
 internal static class Strace
 {
-    private const string Calls = "bpf,mkdir,rmdir,unlink,rename";
+    public const string Calls = "bpf,mkdir,rmdir,unlink,rename";
 
-    public static IReadOnlyList<string> KillAt(int call) =>
+    /// <param name="name">One of <see cref="Calls"/>: strace counts each by itself.</param>
+    public static IReadOnlyList<string> KillAt(string name, int call) =>
         [
             "strace",
             "-f",
             "-o",
             "/dev/null",
             "-e",
-            $"trace={Calls}",
+            $"trace={name}",
             "-e",
-            string.Create(CultureInfo.InvariantCulture, $"inject={Calls}:signal=KILL:when={call}"),
+            string.Create(CultureInfo.InvariantCulture, $"inject={name}:signal=KILL:when={call}"),
         ];
 
-    public static IReadOnlyList<string> RecordTo(string file) => ["strace", "-f", "-o", file, "-e", $"trace={Calls}"];
+    public static IReadOnlyList<string> RecordTo(string file) => ["strace", "-f", "-o", file, "-e", "trace=bpf"];
 
     /// <summary>
     /// The calls that only load the program (nothing of it outlives the process), from the first such call on: first and last, counted from
