@@ -47,7 +47,7 @@ public static class CiliumPlanner
             PlannedAction.Update(Target, summary) with
             {
                 Changes = [.. changes, .. ListDeleted(drift)],
-                Consequences = [.. upgrades ? ConsequencesOf(live.Values, desired) : [], .. DescribeLostEdits(drift)],
+                Consequences = [.. upgrades ? ConsequencesOf(live.Values, desired) : [], .. DescribeLostEdits(live, drift)],
             },
         ];
     }
@@ -83,11 +83,21 @@ public static class CiliumPlanner
         return changes;
     }
 
-    private static IEnumerable<string> DescribeLostEdits(ReleaseDrift drift)
+    private static IEnumerable<string> DescribeLostEdits(ReleaseObservation live, ReleaseDrift drift)
     {
         foreach (var edited in drift.Edits.Select(edit => edit.Document).Distinct())
         {
-            yield return $"helm overwrites manual edits of {edited} in the fields that the chart sets";
+            yield return $"helm overwrites kubectl's edits of {edited} in fields that the chart sets, and may fail on those of other tools";
+        }
+
+        if (drift.Edits.Any(edit => edit.Document.EndsWith("/cilium-config", StringComparison.Ordinal)))
+        {
+            yield return "agents keep an overwritten setting until they restart: kubectl -n kube-system rollout restart ds/cilium";
+        }
+
+        if (drift.Gap is not null || live.LastDeployed is not null)
+        {
+            yield return "helm may overwrite manual edits, which could not be checked";
         }
 
         if (drift.TouchesEnforcement)

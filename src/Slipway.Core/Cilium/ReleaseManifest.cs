@@ -13,12 +13,12 @@ namespace Slipway.Core.Cilium;
 /// <param name="Gap">Why an object could not be compared; null when all were.</param>
 public sealed record ReleaseDrift(IReadOnlyList<ConfigChange> Edits, IReadOnlyList<ManifestId> Deleted, string? Gap)
 {
-    /// <summary>An annotation of a live object; "true" accepts all its edits.</summary>
+    /// <summary>An annotation of a live object; "true" accepts all its edits. Not for cilium-config, which switches policies.</summary>
     public const string IgnoreEdits = "slipway.dev/ignore-edits";
 
     public const string Remedy =
-        $"undo the edit ('helm -n kube-system get manifest cilium' has the original), move it into cilium.values, "
-        + $"or annotate the object with {IgnoreEdits}=true";
+        "move the edit into cilium.values, or undo it ('helm -n kube-system get manifest cilium' has the original) and restart the pods "
+        + $"that read it; to accept a controller's edits, annotate the object with {IgnoreEdits}=true";
 
     public static ReleaseDrift None { get; } = new([], [], null);
 
@@ -60,7 +60,7 @@ internal static partial class ReleaseManifest
 
     /// <summary>A chart ships an empty ConfigMap for a program to fill, such as SPIRE's trust bundle.</summary>
     public static bool IsIgnored(Manifest recorded, JsonObject live) =>
-        $"{Find(live, "metadata", "annotations", ReleaseDrift.IgnoreEdits)}" == "true"
+        (recorded.Id.Name != "cilium-config" && $"{Find(live, "metadata", "annotations", ReleaseDrift.IgnoreEdits)}" == "true")
         || (recorded.Id.Kind == "ConfigMap" && recorded.Content["data"] is null);
 
     /// <summary>Compares two answers of the API server, so that defaults and units are the same on both sides.</summary>

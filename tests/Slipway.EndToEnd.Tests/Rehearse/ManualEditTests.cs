@@ -13,6 +13,8 @@ public sealed class ManualEditTests
     public async Task A_run_restores_policies_and_deleted_objects_and_only_reports_edits_of_Cilium()
     {
         await using var cluster = await UpgradeLab.StartAsync(workers: 1, Cancel);
+        await cluster.Lab.ChangeSpecAsync(spec => spec + "policies: {audit: false}\n", Cancel);
+        await PlanAndRunAsync("policies.audit: true -> false");
         var policy = (await KubectlAsync("get", "ccnp", "-o", "name")).Split('\n')[0];
         await KubectlAsync("patch", "deploy/hubble-relay", "-p", "spec: {replicas: 0}");
 
@@ -20,14 +22,14 @@ public sealed class ManualEditTests
         Assert.Equal("0", await KubectlAsync("get", "deploy/hubble-relay", "-o", "jsonpath={.spec.replicas}"));
 
         await KubectlAsync("patch", policy, "--type=merge", "-p", "spec: {egressDeny: [{toEntities: [world]}]}");
-        await KubectlAsync("patch", "cm/cilium-config", "-p", "data: {policy-audit-mode: 'false'}");
+        await KubectlAsync("patch", "cm/cilium-config", "-p", "data: {policy-audit-mode: 'true'}");
         await KubectlAsync("delete", "ds/cilium");
 
         await PlanAndRunAsync(
-            "data.policy-audit-mode = true -> false",
+            "data.policy-audit-mode = false -> true",
             "removes spec.egressDeny",
             "+ DaemonSet/kube-system/cilium",
-            "helm overwrites manual edits of ConfigMap"
+            "helm overwrites kubectl's edits of ConfigMap"
         );
         Assert.Equal(0, (await cluster.Lab.PlanAsync()).ExitCode);
         Assert.DoesNotContain("egressDeny", await KubectlAsync("get", policy, "-o", "json"), StringComparison.Ordinal);

@@ -32,7 +32,7 @@ internal sealed class CiliumPhase(
         installer.WarnAboutBootTimeout();
         FormerFiles.KeepRelease(effects, state.Cluster.Release);
         effects.Keep("configs/cilium-values.yaml", ConfigRedactor.RedactOther(CiliumValues.ToYaml(state.Desired.CiliumValues)));
-        await mode.PrepareAsync(cancellationToken);
+        await mode.PrepareUpgradeAsync(cancellationToken);
 
         await effects.EffectAsync(actions[0], () => installer.UpgradeAsync(cancellationToken));
         await installer.ObserveAsync(cancellationToken);

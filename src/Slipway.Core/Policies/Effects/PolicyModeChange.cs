@@ -23,10 +23,16 @@ internal sealed class PolicyModeChange(PoliciesPhase policies, EnforcementTrial 
         {
             await policies.StopEnforcingAsync(cancellationToken);
         }
-        else if (state.Cluster.ReleaseDrift.TouchesEnforcement)
+    }
+
+    /// <summary>An upgrade may overwrite an edit that switched policies off, so corrected policies must be there first.</summary>
+    public async Task PrepareUpgradeAsync(CancellationToken cancellationToken)
+    {
+        if (state.Cluster.ReleaseDrift.TouchesEnforcement && !CiliumPlanner.IsAudit(state.Desired.CiliumValues) && !EndsAudit)
         {
-            // helm may overwrite the edit, so corrected policies must be there first.
             await policies.PrepareAsync(cancellationToken);
         }
+
+        await PrepareAsync(cancellationToken);
     }
 }
