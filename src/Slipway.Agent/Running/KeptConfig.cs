@@ -11,7 +11,7 @@ namespace Slipway.Agent.Running;
 internal sealed class KeptConfig(string path)
 {
     /// <summary>An RPC's path may hold a key.</summary>
-    private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
 
     /// <returns>The configuration, or null when none can be used, and a message about what is in force now.</returns>
     public (AgentConfig? Config, string Message) Read()
@@ -47,7 +47,7 @@ internal sealed class KeptConfig(string path)
         {
             if (!Holds(content))
             {
-                AtomicFile.Write(path, file => file.Write(content), Owner);
+                AtomicFile.Write(path, file => file.Write(content), DraftFile.OwnerOnly);
             }
 
             return null;

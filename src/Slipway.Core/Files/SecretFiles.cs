@@ -1,3 +1,4 @@
+using System.Text;
 using Slipway.Core.Failures;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
@@ -18,20 +19,14 @@ public static class SecretFiles
     public static void Create(string path, Sensitive content) => PrivateFiles.Guard(path, () =>
         {
             Prepare(path);
-            var temporary = PrivateFiles.WriteBeside(path, content.Reveal());
-            try
+            using var draft = new DraftFile(path);
+            draft.Stream.Write(Encoding.UTF8.GetBytes(content.Reveal()));
+            if (!ExclusiveRename.TryMove(draft.Close(), path))
             {
-                if (!ExclusiveRename.TryMove(temporary, path))
+                throw new SlipwayException(FailureReason.Unsafe, $"{path} already exists and may belong to a running cluster")
                 {
-                    throw new SlipwayException(FailureReason.Unsafe, $"{path} already exists and may belong to a running cluster")
-                    {
-                        Hint = "move it first, or choose another file",
-                    };
-                }
-            }
-            finally
-            {
-                File.Delete(temporary);
+                    Hint = "move it first, or choose another file",
+                };
             }
         });
 
@@ -109,7 +104,7 @@ public static class SecretFiles
         var lines = text.Split('\n').Select(line => line.Trim()).ToHashSet(StringComparer.Ordinal);
         string[] missing = lines.Contains("*")
             ? []
-            : [.. new[] { name, PrivateFiles.DraftsOf(name) }.Where(file => !lines.Contains(file) && !lines.Contains("/" + file))];
+            : [.. new[] { name, DraftFile.NameOf(name, "*") }.Where(file => !lines.Contains(file) && !lines.Contains("/" + file))];
         if (missing.Length > 0)
         {
             File.AppendAllText(

@@ -1,4 +1,5 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Files;
 
 namespace Slipway.Extension.Oci;
 
@@ -33,9 +34,9 @@ public static class LayoutWriter
 
         using var bytes = new MemoryStream();
         ReproducibleTar.Write(bytes, LayoutFiles.ReadAll(image).Select(file => new TarFile(file.Path, file.Content)));
-        var draft = path + ".partial";
-        await File.WriteAllBytesAsync(draft, bytes.GetBuffer().AsMemory(0, (int)bytes.Length), cancellationToken);
-        File.Move(draft, path, overwrite: true);
+        using var draft = new DraftFile(path, DraftFile.WorldReadable);
+        await draft.Stream.WriteAsync(bytes.GetBuffer().AsMemory(0, (int)bytes.Length), cancellationToken);
+        draft.Commit();
     }
 
     private static async Task WriteFolderAsync(OciImage image, string path, CancellationToken cancellationToken)

@@ -22,39 +22,31 @@ public static class SnapshotFile
     public static async Task<EtcdSnapshot> SaveAsync(ITalosNode node, string path, bool replace, CancellationToken cancellationToken)
     {
         PrivateFiles.EnsureFolder(PrivateFiles.FolderOf(path));
-        var draft = PrivateFiles.DraftBeside(path);
         try
         {
-            await using (var file = Create(draft))
+            using var draft = new DraftFile(path);
+            await node.EtcdSnapshotAsync(draft.Stream, cancellationToken);
+            var snapshot = await CheckAsync(draft.Close(), cancellationToken);
+            if (replace)
             {
-                await node.EtcdSnapshotAsync(file, cancellationToken);
-                file.Flush(flushToDisk: true);
+                draft.Commit();
+            }
+            else if (!ExclusiveRename.TryMove(draft.Close(), path))
+            {
+                throw new SlipwayException(FailureReason.Unsafe, $"{path} already exists")
+                {
+                    Hint = "choose another name, or add --force to replace it",
+                };
             }
 
-            var snapshot = await CheckAsync(draft, cancellationToken);
-            PrivateFiles.Guard(path, () =>
-            {
-                if (replace)
-                {
-                    File.Move(draft, path, overwrite: true);
-                }
-                else if (!ExclusiveRename.TryMove(draft, path))
-                {
-                    throw new SlipwayException(FailureReason.Unsafe, $"{path} already exists")
-                    {
-                        Hint = "choose another name, or add --force to replace it",
-                    };
-                }
-            });
             return snapshot with { Path = path };
         }
-        catch (IOException error)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new SlipwayException(FailureReason.LocalState, $"{path} cannot be written: {error.Message}", error);
-        }
-        finally
-        {
-            File.Delete(draft);
+            throw new SlipwayException(FailureReason.LocalState, $"{path} cannot be written: {error.Message}", error)
+            {
+                Hint = "check free space and permissions",
+            };
         }
     }
 
@@ -113,13 +105,6 @@ public static class SnapshotFile
         marks.Newest is { } newest
             ? newest.ToString("yyyy-MM-dd HH:mm'Z'", CultureInfo.InvariantCulture)
             : written.ToString("'a file written' yyyy-MM-dd HH:mm'Z, or copied then'", CultureInfo.InvariantCulture);
-
-    private static FileStream Create(string path)
-    {
-        FileStream? file = null;
-        PrivateFiles.Guard(path, () => file = PrivateFiles.CreateNew(path));
-        return file!;
-    }
 
     private static SlipwayException Damaged(string path, string found) =>
         new(FailureReason.Rejected, $"{path} is no complete etcd snapshot")

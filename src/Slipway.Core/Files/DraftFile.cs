@@ -1,0 +1,69 @@
+#if XDP_AGENT // The node agent compiles this file too, and tests see both.
+namespace Slipway.Agent.Files;
+
+#else
+namespace Slipway.Core.Files;
+
+#endif
+
+/// <summary>
+/// A file that is written under a hidden name and renamed when it is complete: a crash leaves the old content or the new. A draft that
+/// was not renamed is deleted at the end. All members throw the errors of the file system.
+/// </summary>
+public sealed class DraftFile : IDisposable
+{
+    public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    public const UnixFileMode WorldReadable = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    private readonly string _target;
+
+    /// <param name="target">The final path; its folder must exist.</param>
+    /// <param name="isOnlyWriter">Uses a fixed name, so that the next write replaces the draft of a killed process.</param>
+    public DraftFile(string target, UnixFileMode mode = OwnerOnly, bool isOnlyWriter = false)
+    {
+        _target = Path.GetFullPath(target);
+        var name = NameOf(Path.GetFileName(_target), isOnlyWriter ? "new" : $"{Guid.NewGuid():N}");
+        Stream = Open(Path.Combine(Path.GetDirectoryName(_target) ?? "/", name), isOnlyWriter ? FileMode.Create : FileMode.CreateNew, mode);
+    }
+
+    public FileStream Stream { get; }
+
+    /// <summary>Flushes to the disk first; without that, a power cut can leave the final name on an empty file.</summary>
+    /// <returns>The draft's path.</returns>
+    public string Close()
+    {
+        if (Stream.CanWrite)
+        {
+            Stream.Flush(flushToDisk: true);
+            Stream.Dispose();
+        }
+
+        return Stream.Name;
+    }
+
+    /// <summary>Gives the draft its final name, and replaces a file of that name.</summary>
+    public void Commit() => File.Move(Close(), _target, overwrite: true);
+
+    public void Dispose()
+    {
+        Stream.Dispose();
+        File.Delete(Stream.Name);
+    }
+
+    internal static string NameOf(string file, string suffix) => $".{file}.{suffix}";
+
+    internal static FileStream Open(string path, FileMode how, UnixFileMode mode = OwnerOnly, FileShare share = FileShare.Read) =>
+        new(
+            path,
+            new FileStreamOptions
+            {
+                Mode = how,
+                Access = FileAccess.Write,
+                Share = share,
+                // With a buffer, a full disk would fail again at the end and hide the first error.
+                BufferSize = 0,
+                // At creation, so that others can never open it.
+                UnixCreateMode = mode,
+            }
+        );
+}
