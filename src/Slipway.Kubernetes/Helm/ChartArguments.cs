@@ -6,7 +6,7 @@ namespace Slipway.Kubernetes.Helm;
 /// <summary>Builds the helm arguments for each kind of chart source.</summary>
 internal static class ChartArguments
 {
-    /// <param name="workFolder">Folder for the unpacked stand-in chart.</param>
+    /// <param name="workFolder">Folder for the copy of the stand-in chart.</param>
     public static IReadOnlyList<string> For(ChartSource chart, string version, string workFolder)
     {
         // Chart versions have no leading v.
@@ -15,7 +15,7 @@ internal static class ChartArguments
         {
             ChartSourceKind.Repository => ["cilium", "--repo", chart.Location, "--version", version],
             ChartSourceKind.Oci => [chart.Location, "--version", version],
-            ChartSourceKind.StandIn => [StandInChart.Unpack(Path.Combine(workFolder, "stand-in"), version)],
+            ChartSourceKind.StandIn => [StandInChart.Copy(Path.Combine(workFolder, "stand-in"), version)],
             ChartSourceKind.Folder when !File.Exists(Path.Combine(chart.Location, "Chart.yaml")) => throw Missing(
                 $"{chart.Location} has no Chart.yaml",
                 "the folder of a chart"

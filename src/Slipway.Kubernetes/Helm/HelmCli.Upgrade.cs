@@ -105,7 +105,7 @@ public sealed partial class HelmCli
 
     public async Task CheckChartAsync(ChartSource chart, string version, CancellationToken cancellationToken)
     {
-        // It is part of the program, and gets whichever version is asked for.
+        // It gets whichever version is asked for.
         if (chart.Kind == ChartSourceKind.StandIn)
         {
             return;

@@ -1,32 +1,32 @@
+using Slipway.Core.Failures;
 using Slipway.Core.Files;
 
 namespace Slipway.Kubernetes.Helm;
 
-/// <summary>
-/// A small replacement for Cilium's chart in rehearsals. Has the names and labels of the real agent, operator and relay, but no network
-/// functions.
-/// </summary>
+/// <summary>The rehearsal's replacement for Cilium's chart. It is installed beside the program, together with slipway-rehearsal.</summary>
 public static class StandInChart
 {
-    private const string Prefix = "stand-in/";
-
     private const string Version = "0.0.0-standin";
 
-    /// <summary>Writes the chart with the given version to <paramref name="folder"/> and returns the chart's folder.</summary>
-    public static string Unpack(string folder, string? version = null)
+    /// <summary>Copies the chart to <paramref name="folder"/>, with the given version, and returns the folder of the copy.</summary>
+    /// <exception cref="SlipwayException">BadInput: the rehearsal is not installed.</exception>
+    public static string Copy(string folder, string version = Version)
     {
-        var assembly = typeof(StandInChart).Assembly;
-        var root = Path.Combine(folder, "cilium");
-        foreach (var name in assembly.GetManifestResourceNames().Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)))
+        var (source, target) = (Path.Combine(AppContext.BaseDirectory, "StandInChart"), Path.Combine(folder, "cilium"));
+        if (!Directory.Exists(source))
         {
-            using var stream = assembly.GetManifestResourceStream(name)!;
-            using var reader = new StreamReader(stream);
-            var text = reader.ReadToEnd();
-            var path = Path.Combine(root, name[Prefix.Length..]);
-            var isNamed = name == $"{Prefix}Chart.yaml" && version is { Length: > 0 };
-            PrivateFiles.Write(path, isNamed ? text.Replace(Version, version!.TrimStart('v'), StringComparison.Ordinal) : text);
+            throw new SlipwayException(FailureReason.BadInput, $"cilium.chart.standIn: folder not found: {source}")
+            {
+                Hint = "it comes with slipway-rehearsal; install the whole published folder",
+            };
         }
 
-        return root;
+        foreach (var file in Directory.EnumerateFiles(source, "*", SearchOption.AllDirectories))
+        {
+            var text = RegularFile.ReadText(file).Replace(Version, version.TrimStart('v'), StringComparison.Ordinal);
+            PrivateFiles.Write(Path.Combine(target, Path.GetRelativePath(source, file)), text);
+        }
+
+        return target;
     }
 }

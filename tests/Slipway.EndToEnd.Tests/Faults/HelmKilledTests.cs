@@ -54,7 +54,7 @@ public sealed class HelmKilledTests
     /// </summary>
     private static string WriteChart(string folder)
     {
-        var chart = StandInChart.Unpack(folder, "1.16.19");
+        var chart = StandInChart.Copy(folder, "1.16.19");
         File.WriteAllText(
             Path.Combine(chart, "templates", "hook.yaml"),
             """

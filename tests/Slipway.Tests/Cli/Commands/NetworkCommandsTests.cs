@@ -45,7 +45,7 @@ public sealed class NetworkCommandsTests : IDisposable
     [Fact]
     public async Task Real_helm_renders_a_chart_from_a_folder_without_a_cluster()
     {
-        var chart = StandInChart.Unpack(_folder.At("chart"), "v1.16.19");
+        var chart = StandInChart.Copy(_folder.At("chart"), "v1.16.19");
 
         var run = await CliRun.StartAsync(
             _folder.Time,

@@ -64,7 +64,7 @@ public sealed class ChartRepositoryTests : IAsyncDisposable
     private async Task PublishAsync()
     {
         var packed = Directory.CreateDirectory(Path.Combine(_folder.FullName, "packed")).FullName;
-        var chart = StandInChart.Unpack(Path.Combine(_folder.FullName, "chart"), "1.16.19");
+        var chart = StandInChart.Copy(Path.Combine(_folder.FullName, "chart"), "1.16.19");
         await CliWrap.Cli.Wrap(StandIn.Program()).WithArguments(["package", chart, "--destination", packed]).ExecuteBufferedAsync(Token);
         await CliWrap
             .Cli.Wrap(StandIn.Program())

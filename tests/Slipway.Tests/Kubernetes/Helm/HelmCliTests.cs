@@ -164,7 +164,7 @@ public sealed class HelmCliTests
     {
         await using var cluster = await RehearsedCluster.StartAsync();
         await using var stand = StandIn.On(cluster);
-        var chart = new ChartSource(ChartSourceKind.Folder, StandInChart.Unpack(cluster.Folder.FullName, "1.17.0"));
+        var chart = new ChartSource(ChartSourceKind.Folder, StandInChart.Copy(cluster.Folder.FullName, "1.17.0"));
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() =>
             stand.Helm.UpgradeAsync(stand.Target, stand.Upgrade with { Chart = chart }, Token)
@@ -182,7 +182,7 @@ public sealed class HelmCliTests
                 "upgrade",
                 "--install",
                 "cilium",
-                StandInChart.Unpack(Path.Combine(cluster.Folder.FullName, "half"), "1.16.19"),
+                StandInChart.Copy(Path.Combine(cluster.Folder.FullName, "half"), "1.16.19"),
                 "-n",
                 "kube-system",
                 "-f",

@@ -27,7 +27,7 @@ public sealed class StandInChartTests : IDisposable
         var rendered = await HelmAsync(
             "template",
             "cilium",
-            StandInChart.Unpack(_folder.FullName, "v1.16.19"),
+            StandInChart.Copy(_folder.FullName, "v1.16.19"),
             "-n",
             "kube-system",
             "-f",
@@ -42,7 +42,7 @@ public sealed class StandInChartTests : IDisposable
 
     [Fact]
     public async Task Passes_helms_own_lint() =>
-        Assert.Contains("0 chart(s) failed", await HelmAsync("lint", StandInChart.Unpack(_folder.FullName)), StringComparison.Ordinal);
+        Assert.Contains("0 chart(s) failed", await HelmAsync("lint", StandInChart.Copy(_folder.FullName)), StringComparison.Ordinal);
 
     public void Dispose() => _folder.Delete(recursive: true);
 
