@@ -10,9 +10,6 @@ namespace Slipway.Agent.Running;
 /// </summary>
 internal sealed class KeptConfig(string path)
 {
-    /// <summary>An RPC's path may hold a key.</summary>
-
-
     /// <returns>The configuration, or null when none can be used, and a message about what is in force now.</returns>
     public (AgentConfig? Config, string Message) Read()
     {
@@ -47,6 +44,7 @@ internal sealed class KeptConfig(string path)
         {
             if (!Holds(content))
             {
+                // An RPC's path may hold a key.
                 AtomicFile.Write(path, file => file.Write(content), DraftFile.OwnerOnly);
             }
 

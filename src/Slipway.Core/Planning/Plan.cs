@@ -42,9 +42,12 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     /// <summary>True when all was looked at, and is what the spec says.</summary>
     public bool IsAsWanted => !ChangesCluster && Unknown.Count == 0 && Leftovers.Count == 0 && Edits.Count == 0 && Problems.Count == 0;
 
+    /// <summary>True when a part is unknown that a run must see to succeed. It only warns about Cilium's objects.</summary>
+    internal bool HasBlockingUnknown => Unknown.Any(part => part.Target != UnknownParts.CiliumObjects);
+
     /// <summary>True when <see cref="Problems"/> leaves a phase out: it has pending changes. The last phase waits for all others.</summary>
     public bool SkipsConditionsOf(string phase) =>
-        phase == PhaseIds.Verify ? ChangesCluster || Unknown.Count > 0 : Actions.Any(action => action.Phase == phase);
+        phase == PhaseIds.Verify ? ChangesCluster || HasBlockingUnknown : Actions.Any(action => action.Phase == phase);
 }
 
 /// <summary>A condition that a run verifies and that does not hold now.</summary>

@@ -20,6 +20,8 @@ public sealed class ManualEditTests
 
         await PlanAndRunAsync("spec.replicas = 1 -> 0", "are not undone");
         Assert.Equal("0", await KubectlAsync("get", "deploy/hubble-relay", "-o", "jsonpath={.spec.replicas}"));
+        Assert.Contains("cluster.edited", (await cluster.Lab.DoctorAsync("-o", "json")).Out, StringComparison.Ordinal);
+        Assert.Contains("edited outside helm", (await cluster.Lab.SlipwayAsync("verify", "-o", "json")).Out, StringComparison.Ordinal);
 
         await KubectlAsync("patch", policy, "--type=merge", "-p", "spec: {egressDeny: [{toEntities: [world]}]}");
         await KubectlAsync("patch", "cm/cilium-config", "-p", "data: {policy-audit-mode: 'true'}");

@@ -5,6 +5,7 @@ using Slipway.Cli.Serving;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.MachineConfig;
 
 namespace Slipway.Tests.Monitoring;
 
@@ -87,6 +88,18 @@ public sealed class DriftWatcherTests : IDisposable
         await CheckAsync(Unknown("w2"));
 
         Assert.Equal(["DriftBegan w1 problem", "DriftBegan w2 unknown"], _log.Lines);
+    }
+
+    [Fact]
+    public async Task Unknown_objects_of_Cilium_hide_their_edits_and_nothing_else()
+    {
+        var edit = new ConfigChange { Kind = ChangeKind.Changed, Document = "cilium-config", Path = "data.debug" };
+        await CheckAsync(s_none with { Edits = [edit], Problems = [new(PhaseIds.Verify, "filter active on w1", "w1", "silent")] });
+
+        var (_, metrics) = await CheckAsync(Unknown(UnknownParts.CiliumObjects));
+
+        Assert.Contains("\nslipway_drift{kind=\"edited\"} 1\n", metrics, StringComparison.Ordinal);
+        Assert.Contains("\nslipway_drift{kind=\"problem\"} 0\n", metrics, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -44,6 +44,7 @@ tests:
     input_series:
       - {series: 'slipway_node_ready{node="w1"}', values: "0x120"}
       - {series: 'slipway_drift{kind="problem"}', values: "2x120"}
+      - {series: 'slipway_drift{kind="edited"}', values: "1x120"}
       - {series: 'slipway_drift{kind="unknown"}', values: "1x120"}
       - {series: 'slipway_last_check_timestamp_seconds', values: "0x120"}
       - {series: 'slipway_last_run_success', values: "0x120"}
@@ -73,7 +74,7 @@ tests:
           - {labels: '{alertname="CiliumNodeUnreachable"}', value: 1}
           - {labels: '{alertname="CiliumPolicyRejected"}', value: 1}
           - {labels: '{alertname="CiliumRulesNotLoaded"}', value: 1}
-          - {labels: '{alertname="ClusterDrift"}', value: 1}
+          - {labels: '{alertname="ClusterDrift"}', value: 2}
           - {labels: '{alertname="ClusterNotWatched"}', value: 1}
           - {labels: '{alertname="ClusterUnknown"}', value: 1}
           - {labels: '{alertname="MetricsMissing"}', value: 1}

@@ -31,8 +31,7 @@ internal sealed class ConvergedCheck(FactGatherer facts, RunState state)
         }
 
         var plan = Planner.Plan(state.Desired, observed);
-        // A run does not undo edits of Cilium's objects, so it only warns when it cannot see them.
-        if (plan.Unknown.Any(part => part.Target != UnknownParts.CiliumObjects))
+        if (plan.HasBlockingUnknown)
         {
             var reason = $"unknown: {string.Join("; ", plan.Unknown.Take(3))}";
             var silent = plan
