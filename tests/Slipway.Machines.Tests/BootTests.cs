@@ -16,6 +16,8 @@ public sealed class BootTests
                 Kernel = "6.12",
                 Megabytes = 512,
                 KernelArguments = mark,
+                // The usual number beside the two that fail on purpose.
+                MostBoots = 5,
             },
             cancellationToken
         );

@@ -14,4 +14,7 @@ internal sealed record MachineRequest
 
     /// <summary>Added to the kernel's command line.</summary>
     public string KernelArguments { get; init; } = "";
+
+    /// <summary>Attempts to boot: under emulation, Linux sometimes crashes or loses a timer.</summary>
+    public int MostBoots { get; init; } = 3;
 }

@@ -11,8 +11,6 @@ namespace Slipway.Machines.Tests.Booting;
 /// </summary>
 internal sealed class VirtualMachine : IAsyncDisposable
 {
-    private const int MostBoots = 3;
-
     /// <summary>The kernel prints this after 21 s without the timer of a CPU (kernel/rcu/tree_stall.h).</summary>
     private const string LostTimer = "Possible timer handling issue";
 
@@ -79,7 +77,7 @@ internal sealed class VirtualMachine : IAsyncDisposable
                 await machine.BootAsync(cancellationToken);
                 return machine;
             }
-            catch (InvalidOperationException error) when (boot < MostBoots)
+            catch (InvalidOperationException error) when (boot < request.MostBoots)
             {
                 await machine.DisposeAsync();
                 await MachineParts.ReportAsync(
