@@ -96,7 +96,7 @@ internal sealed partial class ImportedNodes(LivingCluster cluster, SpecChoices c
     /// <summary>The image in the config, unless the node was upgraded to another one since.</summary>
     private static string? Installer(LivingNode node)
     {
-        var image = InstallImages.In(node.Config.Reveal());
+        var image = InstallImages.In(node.Config);
         return node.Seen.Boot?.SchematicId is { } id && (image is null || NodeImage.IdIn(image) is { } named && named != id)
                 ? $"factory.talos.dev/metal-installer/{id}:{node.Talos}"
             : image is null ? null

@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Slipway.Core.Configs.Rendering;
+using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Versions;
@@ -8,10 +10,15 @@ namespace Slipway.Core.Upgrades;
 /// <summary>The installer image that a machine config names.</summary>
 internal static class InstallImages
 {
+    /// <summary>One plan asks several times for each node, and parsing is most of its work.</summary>
+    private static readonly ConditionalWeakTable<Sensitive, string?> s_known = [];
+
     /// <summary>Null when it names none.</summary>
-    public static string? In(string config)
+    public static string? In(Sensitive config) => s_known.GetValue(config, Read);
+
+    private static string? Read(Sensitive config)
     {
-        var documents = MachineConfigText.Parse("config", config, new List<Diagnostic>());
+        var documents = MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>());
         var found = new BaseConfig(new ReleaseVersion(1, 14, 0), documents);
         return found.Text("UnattendedInstallConfig", "installer.image") ?? found.Text(ConfigDocument.LegacyKind, "machine.install.image");
     }

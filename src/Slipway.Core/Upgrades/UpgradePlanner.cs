@@ -185,7 +185,7 @@ public static class UpgradePlanner
     /// <returns>The image that the node runs; null when it is the wanted one, or not known.</returns>
     private static string? IsAnotherImage(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
-        var live = !image.IsStock && seen.Config is { } config ? InstallImages.In(config.Reveal()) : null;
+        var live = !image.IsStock && seen.Config is { } config ? InstallImages.In(config) : null;
         if (live is null || live == image.Reference)
         {
             return null;

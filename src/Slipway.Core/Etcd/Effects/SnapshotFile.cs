@@ -39,7 +39,10 @@ public static class SnapshotFile
                 };
             }
 
-            return snapshot with { Path = path };
+            return snapshot with
+            {
+                Path = path,
+            };
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
