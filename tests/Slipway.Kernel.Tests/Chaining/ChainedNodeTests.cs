@@ -33,6 +33,7 @@ public sealed class ChainedNodeTests : ChainedSlot
             Assert.True(Counted(node.Filter) > before);
         }
 
+        VethPair.AwaitFreeSlot(() => Veth.Nic);
         Assert.Equal((AttachPlace.Tcx, SlotOwnerKind.Nobody), (Follow(nic).Place, SlotOwner.Find(Veth.Nic).Kind));
     }
 

@@ -54,8 +54,7 @@ public sealed class ChainingTests : ChainedSlot
             follower.Check(Veth.Nic);
         }
 
-        // Whoever walks through the machine's links just then, as another test's follower does, holds this one for that moment.
-        Assert.True(SpinWait.SpinUntil(() => Veth.Nic.Program == 0, TimeSpan.FromSeconds(10)), "the filter outlived its owner's link");
+        VethPair.AwaitFreeSlot(() => Veth.Nic);
         Assert.Equal(FollowOutcome.Free, follower.Check(Veth.Nic).Outcome);
         Assert.Empty(Directory.EnumerateFiles(Pins));
         var dead = owner.Id;

@@ -33,6 +33,15 @@ internal sealed class VethPair : IDisposable
         return nics.Find(NodeLink) ?? throw new InvalidOperationException("the node's end is gone");
     }
 
+    /// <summary>A closed link lives on for a moment while another test forks, or lists the machine's links.</summary>
+    public static void AwaitFreeSlot(Func<Nic> nic)
+    {
+        if (!SpinWait.SpinUntil(() => nic().Program == 0, TimeSpan.FromSeconds(10)))
+        {
+            throw new TimeoutException("a program outlived its owner's link");
+        }
+    }
+
     public void Dispose()
     {
         Node.Dispose();

@@ -60,6 +60,7 @@ public sealed class OwnedSlotTests : NodeFilters
                 Assert.Equal(AttachPlace.Tcx, nic.Attach(SlotPolicy.Own).Place);
             }
 
+            VethPair.AwaitFreeSlot(VethPair.NicHere);
             Assert.False(nic.IsSettled(SlotPolicy.Own, VethPair.NicHere()));
             var report = nic.Attach(SlotPolicy.Own);
             Assert.Equal((AttachPlace.Tcx, SlotOwnerKind.Nobody), (report.Place, report.Owner.Kind));
