@@ -64,49 +64,59 @@ find_tool() {
   done
 }
 
-# install_package APT-PACKAGE: tries, when we may; whether it came is for the caller to see.
-install_package() {
+# install_packages APT-PACKAGE...: tries, when we may; the caller checks the result.
+install_packages() {
   [[ $(id -u) == 0 ]] && command -v apt-get >/dev/null || return 0
-  say "installing $1 ..."
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$1" >/dev/null 2>&1 || {
+  say "installing $* ..."
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null 2>&1 || {
     apt-get update -qq >/dev/null 2>&1 || true
-    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$1" >/dev/null 2>&1 || true
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null 2>&1 || true
   }
 }
 
-# need PROGRAM APT-PACKAGE WHAT-FOR [LINE...]: makes sure of a program, by apt when we may.
+# is_installed PROGRAM-OR-PATH
+is_installed() { [[ $1 == /* && -e $1 ]] || command -v "$1" >/dev/null; }
+
+# need PROGRAM-OR-PATH APT-PACKAGE WHAT-FOR [LINE...]: installs it by apt when we may, or fails.
 need() {
-  command -v "$1" >/dev/null && return
-  install_package "$2"
-  command -v "$1" >/dev/null || die "'$1' is needed $3, and could not be installed" "install it (Debian: apt-get install $2)" "${@:4}"
+  is_installed "$1" && return
+  install_packages "$2"
+  is_installed "$1" || die "'$1' is needed $3, and could not be installed" "install it (Debian: apt-get install $2)" "${@:4}"
 }
 
-# What the filter is built with and its tests run on the kernel with; ./run needs none of it.
+# Program or file, its package, and its use. ./run needs none of these.
+KERNEL_TEST_NEEDS=(
+  "clang clang to build the XDP filter"
+  "llvm-strip llvm to build the XDP filter"
+  "ip iproute2 by the tests of the XDP filter"
+  "nft nftables to track connections on the flooded node"
+  "dnsmasq dnsmasq-base to answer the DNS questions of probes"
+  "/usr/include/bpf/bpf_helpers.h libbpf-dev to build the XDP filter"
+  "strace strace to kill the node agent at every step"
+  "promtool prometheus to judge the node agent's metrics"
+  "ld.lld lld to link the node agent"
+  "/usr/include/libelf.h libelf-dev to link the node agent"
+  "/usr/include/zlib.h zlib1g-dev to link the node agent"
+  "/usr/include/openssl/ssl.h libssl-dev to link the node agent"
+  "cmake cmake to link the node agent"
+  "runc runc to run the extension's service as a node does"
+  "skopeo skopeo to read the extension's image as others do"
+  "umoci umoci to unpack the extension's image as others do"
+)
+
 prepare_kernel_tests() {
   [[ $(id -u) == 0 ]] || die "the filter's tests load programs into the kernel and make network namespaces: run ./test as root"
-  need clang clang "to build the XDP filter"
-  need llvm-strip llvm "to build the XDP filter"
-  need ip iproute2 "by the tests of the XDP filter"
-  need nft nftables "to track connections on the flooded node"
-  need dnsmasq dnsmasq-base "to answer the DNS questions of probes"
-  need_file /usr/include/bpf/bpf_helpers.h libbpf-dev "to build the XDP filter"
-  need strace strace "to kill the node agent at every step"
-  need promtool prometheus "to judge the node agent's metrics"
-  need ld.lld lld "to link the node agent"
-  need_file /usr/include/libelf.h libelf-dev "to link the node agent"
-  need_file /usr/include/zlib.h zlib1g-dev "to link the node agent"
-  need_file /usr/include/openssl/ssl.h libssl-dev "to link the node agent"
-  need cmake cmake "to link the node agent"
-  need runc runc "to run the extension's service as a node does"
-  need skopeo skopeo "to read the extension's image as others do"
-  need umoci umoci "to unpack the extension's image as others do"
-}
-
-# need_file PATH APT-PACKAGE WHAT-FOR: the same for what is no program.
-need_file() {
-  [[ -e $1 ]] && return
-  install_package "$2"
-  [[ -e $1 ]] || die "'$1' is needed $3, and could not be installed" "install it (Debian: apt-get install $2)"
+  local line name package use missing=()
+  # One run of apt is much faster than one for each package.
+  for line in "${KERNEL_TEST_NEEDS[@]}"; do
+    read -r name package use <<<"$line"
+    is_installed "$name" || missing+=("$package")
+  done
+  [[ ${#missing[@]} == 0 ]] || install_packages "${missing[@]}"
+  for line in "${KERNEL_TEST_NEEDS[@]}"; do
+    read -r name package use <<<"$line"
+    need "$name" "$package" "$use"
+  done
 }
 
 unpack_zip() {
