@@ -107,7 +107,9 @@ if [[ ${#devices[@]} == 0 ]]; then
   devices=(-smp 2 -m 1024)
   for nic in virtio-net-pci igb vmxnet3 e1000e; do devices+=(-netdev "user,id=$nic,restrict=on" -device "$nic,netdev=$nic"); done
 fi
-qemu=("${MACHINE_LOADER[@]}" "$usr/bin/qemu-system-x86_64" -machine q35 -accel "tcg,thread=multi" -cpu max -display none -vga none -nic none
+# Five levels of page tables and copying byte by byte ("fast strings") are slow to emulate.
+qemu=("${MACHINE_LOADER[@]}" "$usr/bin/qemu-system-x86_64" -machine q35 -accel "tcg,thread=multi" -display none -vga none -nic none
+  -cpu "max,-la57,-erms,-fsrm,-fsrs,-fzrm"
   -no-reboot -monitor none -kernel "$(find "$MACHINES/kernels/$kernel" -name 'vmlinuz*')" -initrd "$work/root.cpio"
   -device virtio-serial -device "virtserialport,chardev=port" "${devices[@]}")
 # On a busy computer the guest now and then misjudges how fast its TSC runs; its clock was 40 times too fast then.

@@ -15,8 +15,11 @@ public sealed class KillInUpgradeTests
 
     private const int Nodes = 2;
 
-    [Fact]
-    public async Task Killed_at_every_single_effect_of_an_upgrade_in_turn_the_next_run_converges()
+    /// <summary>Two clusters share the effects: with one, this test would outlast all others.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Killed_at_every_single_effect_of_an_upgrade_in_turn_the_next_run_converges(bool even)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var lab = await UpgradeLab.StartAsync(workers: Nodes - 1, cancellationToken);
@@ -27,8 +30,9 @@ public sealed class KillInUpgradeTests
         var effects = await CountEffectsAsync(lab, cancellationToken);
 
         var failures = new List<string>();
-        foreach (var death in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashStage.Effected, effect)))
+        foreach (var effect in Enumerable.Range(1, effects).Where(effect => int.IsEvenInteger(effect) == even))
         {
+            var death = new CrashPoint(CrashStage.Effected, effect);
             if (await DieAndGoOnAsync(lab, death, cancellationToken) is { } failure)
             {
                 failures.Add($"{death}: {failure}");

@@ -10,15 +10,10 @@ namespace Slipway.Kernel.Tests.Service;
 public sealed class ShippedExtension : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("slipway-ship-").FullName;
-    private AgentBuild? _built;
-    private AgentBuild? _again;
     private ServiceDefinition? _service;
 
     /// <summary>The image as one file, as <c>slipway extension build</c> writes it.</summary>
     public string Tar => Path.Combine(_folder, "image.tar");
-
-    /// <summary>The same of sources that lay in another folder.</summary>
-    public string TarOfElsewhere => Path.Combine(_folder, "elsewhere.tar");
 
     /// <summary>The container's root as it lies on a node.</summary>
     public string ContainerRoot => Path.Combine(_folder, "bundle/rootfs/rootfs/usr/local/lib/containers", Service.Name);
@@ -26,21 +21,14 @@ public sealed class ShippedExtension : IAsyncLifetime
     /// <summary>What lay there before the first service ran; one root serves all tests.</summary>
     internal IReadOnlyList<string> Unpacked { get; private set; } = [];
 
-    internal AgentBuild Built => _built!;
-
-    internal AgentBuild BuiltElsewhere => _again!;
-
     /// <summary>The definition that is in the image.</summary>
     internal ServiceDefinition Service => _service!;
 
     public async ValueTask InitializeAsync()
     {
         Root.Require();
-        _built = AgentBuild.Checkout;
-        _again = AgentBuild.InCopy(Path.Combine(_folder, "and-far/away-from-it"));
-        var image = ImageOf(_built);
+        var image = ImageOf(AgentBuild.Checkout);
         await LayoutWriter.WriteAsync(image, Tar, CancellationToken.None);
-        await LayoutWriter.WriteAsync(ImageOf(_again), TarOfElsewhere, CancellationToken.None);
         await LayoutWriter.WriteAsync(image, Path.Combine(_folder, "layout"), CancellationToken.None);
         Programs.Run(
             "umoci",
@@ -71,7 +59,7 @@ public sealed class ShippedExtension : IAsyncLifetime
         return ValueTask.CompletedTask;
     }
 
-    private static OciImage ImageOf(AgentBuild built) =>
+    internal static OciImage ImageOf(AgentBuild built) =>
         ExtensionBuilder.Build(
             new ExtensionContent
             {

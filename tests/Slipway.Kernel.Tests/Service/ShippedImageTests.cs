@@ -10,18 +10,10 @@ public sealed class ShippedImageTests(ShippedExtension shipped)
     private const int LargestImage = 7_000_000;
 
     [Fact]
-    public void Sources_in_another_folder_give_the_same_agent_the_same_filter_and_the_same_image()
-    {
-        Assert.True(Same(shipped.Built.XdpObject, shipped.BuiltElsewhere.XdpObject), "the filter's object depends on where it is compiled");
-        Assert.True(Same(shipped.Built.Agent, shipped.BuiltElsewhere.Agent), "the agent depends on where it is compiled");
-        Assert.True(Same(shipped.Tar, shipped.TarOfElsewhere), "the image is another");
-    }
-
-    [Fact]
     public void The_image_is_below_7_MB_and_the_agent_needs_no_loader()
     {
         Assert.InRange(new FileInfo(shipped.Tar).Length, 1, LargestImage);
-        Assert.True(ElfFile.TryRead(File.ReadAllBytes(shipped.Built.Agent), out var agent));
+        Assert.True(ElfFile.TryRead(File.ReadAllBytes(AgentBuild.Checkout.Agent), out var agent));
         Assert.False(agent.NeedsInterpreter);
     }
 
@@ -33,6 +25,4 @@ public sealed class ShippedImageTests(ShippedExtension shipped)
         Assert.Empty(report.Findings);
         Assert.Equal(["ext-slipway-xdp"], Assert.Single(report.Images).Services);
     }
-
-    private static bool Same(string left, string right) => File.ReadAllBytes(left).AsSpan().SequenceEqual(File.ReadAllBytes(right));
 }

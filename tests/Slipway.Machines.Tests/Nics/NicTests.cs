@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Slipway.Xdp;
 using Slipway.Xdp.Reference;
+using Slipway.Xdp.Status;
 
 namespace Slipway.Machines.Tests.Nics;
 
@@ -36,30 +37,25 @@ public abstract partial class NicTests(GuardedMachine machine)
     [InlineData(9000, "igb", "tcx", "the driver igb runs no XDP program at MTU 9000")]
     [InlineData(9000, "vmxnet3", "tcx", "the driver vmxnet3 runs no XDP program at MTU 9000")]
     [InlineData(9000, "e1000e", "tcx", "the driver e1000e runs no XDP program at MTU 9000")]
-    public async Task The_filter_stands_where_the_driver_lets_it(int mtu, string nic, string attach, string why)
+    public async Task The_filter_attaches_where_the_driver_allows_and_agrees_with_the_reference(
+        int mtu,
+        string nic,
+        string attach,
+        string why
+    )
     {
-        var status = await machine.GuardAsync(mtu, Cancellation);
+        await machine.GuardAsync(mtu, Cancellation);
+        var status = await machine.Agent.IdleStatusAsync(Cancellation);
 
         var found = status.Interfaces.Single(entry => entry.Name == nic);
         Assert.Equal((attach, mtu), (found.Attach, found.Mtu));
         Assert.StartsWith(why, found.Why, StringComparison.Ordinal);
+        await AssertVerdictsAsync(status, mtu, nic, attach == "tcx" ? Hook.Tcx : Hook.Xdp);
     }
 
-    /// <summary>That what is passed arrives, and what is dropped does not, is for the streams of the restarted agent to show.</summary>
-    [Theory]
-    [InlineData(1500, "virtio_net")]
-    [InlineData(1500, "igb")]
-    [InlineData(1500, "vmxnet3")]
-    [InlineData(1500, "e1000e")]
-    [InlineData(9000, "virtio_net")]
-    [InlineData(9000, "igb")]
-    [InlineData(9000, "vmxnet3")]
-    [InlineData(9000, "e1000e")]
-    public async Task Packets_from_outside_are_judged_as_the_reference_says(int mtu, string nic)
+    /// <summary>Compares counters. The restart test shows that passed packets arrive and dropped ones do not.</summary>
+    private async Task AssertVerdictsAsync(AgentStatus status, int mtu, string nic, Hook hook)
     {
-        await machine.GuardAsync(mtu, Cancellation);
-        var status = await machine.Agent.IdleStatusAsync(Cancellation);
-        var hook = status.Interfaces.Single(entry => entry.Name == nic).Attach == "tcx" ? Hook.Tcx : Hook.Xdp;
         var reference = new ReferenceFilter(await machine.Agent.TablesAsync(Cancellation), hook);
         var frames = CableFrames.For(mtu);
         using var cable = new TapSocket(machine.Machine.Network, nic);

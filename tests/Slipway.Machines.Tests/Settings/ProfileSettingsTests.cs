@@ -7,7 +7,8 @@ using Slipway.Machines.Tests.Booting;
 namespace Slipway.Machines.Tests.Settings;
 
 /// <summary>What a profile sets, on a real kernel that may be changed: it exists, it holds, and containers start with it.</summary>
-public sealed class ProfileSettingsTests(TunedMachine tuned) : IClassFixture<TunedMachine>
+[Collection(nameof(TunedMachine))]
+public sealed class ProfileSettingsTests(TunedMachine tuned)
 {
     /// <summary>Checks that read nothing but /proc, /sys and the containers' limits.</summary>
     private static readonly string[] s_checks =

@@ -30,3 +30,6 @@ public sealed class TunedMachine : IAsyncLifetime
 
     public ValueTask DisposeAsync() => Machine.DisposeAsync();
 }
+
+[CollectionDefinition(nameof(TunedMachine))]
+public sealed class OnTunedMachine : ICollectionFixture<TunedMachine>;

@@ -11,7 +11,8 @@ namespace Slipway.Machines.Tests.Validators;
 /// The containers of the printed manifest, started by runc on a node's kernel under the limits and the seccomp profile of the rendered
 /// machine config. In the validator's place runs a program that asks the kernel for what Agave asks for.
 /// </summary>
-public sealed class ValidatorContainerTests(TunedMachine tuned) : IClassFixture<TunedMachine>
+[Collection(nameof(TunedMachine))]
+public sealed class ValidatorContainerTests(TunedMachine tuned)
 {
     private readonly VirtualMachine _machine = tuned.Machine;
 

@@ -93,7 +93,12 @@ public sealed class DriftWatcherTests : IDisposable
     [Fact]
     public async Task Unknown_objects_of_Cilium_hide_their_edits_and_nothing_else()
     {
-        var edit = new ConfigChange { Kind = ChangeKind.Changed, Document = "cilium-config", Path = "data.debug" };
+        var edit = new ConfigChange
+        {
+            Kind = ChangeKind.Changed,
+            Document = "cilium-config",
+            Path = "data.debug",
+        };
         await CheckAsync(s_none with { Edits = [edit], Problems = [new(PhaseIds.Verify, "filter active on w1", "w1", "silent")] });
 
         var (_, metrics) = await CheckAsync(Unknown(UnknownParts.CiliumObjects));

@@ -1,0 +1,10 @@
+using Slipway.Kernel.Tests;
+using Xunit.v3;
+
+// Most tests wait for the kernel or for the next status of an agent.
+[assembly: Parallelization(MaxThreads = 5)]
+[assembly: TestCollectionOrderer(typeof(TestOrder))]
+
+namespace Slipway.Kernel.Tests;
+
+internal sealed class TestOrder() : LongTestsFirst(".ReproducibleBuild", ".Killed", "Shipped", ".StakeSource", ".Verdicts.");

@@ -1,0 +1,11 @@
+using Slipway.Tests;
+using Xunit.v3;
+
+// Many tests wait for a virtual clock or for helm.
+[assembly: Parallelization(MaxThreads = 8)]
+[assembly: TestCollectionOrderer(typeof(TestOrder))]
+
+namespace Slipway.Tests;
+
+internal sealed class TestOrder()
+    : LongTestsFirst(".NodeLife", ".NetworkTrial", ".UpgradeTests", ".ApplyMode", ".Lifecycle", ".EtcdRule", ".NodeDrain", ".Rehears");
