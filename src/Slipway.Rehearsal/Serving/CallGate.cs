@@ -58,6 +58,12 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
         var connection = http.Features.Get<NodeConnection>()
             ?? throw new RpcException(new Status(StatusCode.Internal, "no node behind this connection"));
         Hold(connection, context, http);
+        // The node's connections are closed by another thread, and a call can be faster.
+        if (connection.IsStale)
+        {
+            await CutAsync(connection);
+        }
+
         var (service, method) = Split(context.Method);
         try
         {
@@ -121,9 +127,15 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
                 LedgerKind.Fault,
                 $"{(kind == FaultKind.CutBefore ? "cut before" : "cut after")} {method}"
             );
-            await connection.CutAsync();
-            throw new RpcException(new Status(StatusCode.Unavailable, "connection cut"));
+            await CutAsync(connection);
         }
+    }
+
+    /// <summary>Always throws, so that the call ends with its connection.</summary>
+    private static async Task CutAsync(NodeConnection connection)
+    {
+        await connection.CutAsync();
+        throw new RpcException(new Status(StatusCode.Unavailable, "connection cut"));
     }
 
     private static (string Service, string Method) Split(string path)

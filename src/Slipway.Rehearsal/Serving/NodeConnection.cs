@@ -14,7 +14,8 @@ internal sealed class NodeConnection(
 {
     public RehearsedNode Node => node;
 
-    public int Generation => generation;
+    /// <summary>True when the node went down or restarted its API since the connection was made.</summary>
+    public bool IsStale => node.ApiGeneration != generation;
 
     /// <summary>The API that was active when the connection was made; a connection never outlives it.</summary>
     public ApiPresence Api => api;
