@@ -17,6 +17,8 @@ public sealed class ManualEditTests
         await PlanAndRunAsync("policies.audit: true -> false");
         var policy = (await KubectlAsync("get", "ccnp", "-o", "name")).Split('\n')[0];
         await KubectlAsync("patch", "deploy/hubble-relay", "-p", "spec: {replicas: 0}");
+        // Until its controller has seen the edit, the plan reports a rollout in progress as a problem.
+        await KubectlAsync("rollout", "status", "deploy/hubble-relay", "--timeout=60s");
 
         await PlanAndRunAsync("spec.replicas = 1 -> 0", "are not undone");
         Assert.Equal("0", await KubectlAsync("get", "deploy/hubble-relay", "-o", "jsonpath={.spec.replicas}"));
@@ -45,7 +47,7 @@ public sealed class ManualEditTests
         {
             var plan = await cluster.Lab.PlanAsync();
             Assert.True(plan.ExitCode == 2, plan.Error);
-            Assert.All(planned, text => Assert.Contains(text, plan.Out, StringComparison.Ordinal));
+            Assert.All(planned, text => Assert.True(plan.Out.Contains(text, StringComparison.Ordinal), plan.Out));
             var up = await cluster.Lab.UpAsync();
             Assert.True(up.ExitCode == 0, up.Error);
         }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
@@ -37,7 +36,7 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, R
                 );
         var waiting = workloads
             .Where(workload => !workload.Current || workload.Ready < workload.Desired - (workload.Kind == "DaemonSet" ? dead : 0))
-            .Select(workload => string.Create(CultureInfo.InvariantCulture, $"{workload.Name} {workload.Ready}/{workload.Desired}"))
+            .Select(workload => $"{workload.Name} {workload.Ready}/{workload.Desired}{(workload.Current ? "" : " (rolling out)")}")
             .ToList();
         if (workloads.All(workload => workload.Name != "cilium"))
         {
