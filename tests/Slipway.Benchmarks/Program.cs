@@ -4,6 +4,7 @@ using Slipway.Benchmarks.Connections;
 using Slipway.Benchmarks.Follow;
 using Slipway.Benchmarks.Rendering;
 using Slipway.Benchmarks.Scale;
+using Slipway.Benchmarks.Serve;
 using Slipway.Benchmarks.Xdp;
 using Slipway.Core.Failures;
 
@@ -17,6 +18,7 @@ var root = new RootCommand("What Slipway costs: time, memory and connections, by
     XdpBenchmark.Command(),
     AgentBenchmark.Command(),
     FollowBenchmark.Command(),
+    ServeBenchmark.Command(),
     ScaleRun.Command(),
     StandingNodes.Command(),
     HeldConnections.Command(),
