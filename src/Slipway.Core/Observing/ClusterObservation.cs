@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Slipway.Core.Cilium;
 using Slipway.Core.Etcd;
 using Slipway.Core.Policies;
@@ -68,9 +69,15 @@ public sealed record ClusterGaps
 
     public string? Kubernetes { get; init; }
 
-    public string? Release { get; init; }
+    /// <summary>Objects of phases that could not be read, although the API was ready.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<UnknownPart> Objects { get; init; } = [];
 
-    public string? Policies { get; init; }
+    public string? Release => ReasonFor(CiliumPlanner.Target);
+
+    public string? Policies => ReasonFor(UnknownParts.Policies);
+
+    private string? ReasonFor(string objects) => Kubernetes ?? Objects.FirstOrDefault(part => part.Target == objects)?.Reason;
 }
 
 /// <param name="Id">Hexadecimal, as etcdctl prints it.</param>

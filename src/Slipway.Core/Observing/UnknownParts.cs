@@ -1,4 +1,3 @@
-using Slipway.Core.Cilium;
 using Slipway.Core.Etcd;
 using Slipway.Core.Planning;
 using Slipway.Core.Secrets;
@@ -33,23 +32,14 @@ public static class UnknownParts
             var refused = observed.Local.HasSecrets
                 ? "the secrets belong to another cluster"
                 : $"{desired.Spec.SecretsFile} does not exist";
-            return new ClusterGaps
-            {
-                Etcd = refused,
-                Kubernetes = refused,
-                Release = refused,
-                Policies = refused,
-            };
+            return new ClusterGaps { Etcd = refused, Kubernetes = refused };
         }
 
         var (seen, gaps) = (observed.Cluster, observed.Cluster.Gaps);
-        var kubernetes = seen.ApiReady ? null : gaps.Kubernetes ?? NoAnswer;
-        return new ClusterGaps
+        return gaps with
         {
             Etcd = seen.Etcd is { Count: > 0 } ? null : gaps.Etcd ?? "no control plane lists its members",
-            Kubernetes = kubernetes,
-            Release = kubernetes ?? gaps.Release,
-            Policies = kubernetes ?? gaps.Policies,
+            Kubernetes = seen.ApiReady ? null : gaps.Kubernetes ?? NoAnswer,
         };
     }
 
@@ -100,19 +90,14 @@ public static class UnknownParts
             yield break;
         }
 
-        if (gaps.Release is { } release)
+        foreach (var unread in gaps.Objects)
         {
-            yield return new UnknownPart($"release/{CiliumPlanner.Release}", release);
+            yield return unread;
         }
 
         if (observed.Cluster.ReleaseDrift.Gap is { } objects)
         {
             yield return new UnknownPart(CiliumObjects, objects);
-        }
-
-        if (gaps.Policies is { } policies)
-        {
-            yield return new UnknownPart(Policies, policies);
         }
     }
 }

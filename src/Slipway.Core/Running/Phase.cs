@@ -1,3 +1,4 @@
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 
 namespace Slipway.Core.Running;
@@ -5,8 +6,14 @@ namespace Slipway.Core.Running;
 /// <summary>Executes one phase of <see cref="DayZero"/>. By default it observes, does and verifies nothing.</summary>
 internal abstract class Phase
 {
-    /// <summary>Looks at what the phase's planner judges by.</summary>
-    public virtual Task ObserveAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>Reads the phase's own objects in Kubernetes, for a run and for 'plan', 'status' and 'serve' alike.</summary>
+    public virtual ObjectFacts? Objects => null;
+
+    /// <summary>
+    /// Refreshes the facts that earlier phases may have changed, and waits for them. Only a run calls it: a plan has the facts of this
+    /// machine, of the nodes and of <see cref="Objects"/>, and no others.
+    /// </summary>
+    public virtual Task ObserveAsync(CancellationToken cancellationToken) => Objects?.AwaitAsync(cancellationToken) ?? Task.CompletedTask;
 
     /// <summary>Does what was planned. Safe to repeat: a run that was cut off anywhere in here is followed by another.</summary>
     public virtual Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) => Task.CompletedTask;

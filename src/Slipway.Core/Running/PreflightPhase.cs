@@ -14,10 +14,23 @@ internal sealed class PreflightPhase(LocalFacts local, IReadOnlyList<IPreflightC
             await check.RunAsync(cancellationToken);
         }
     }
+
+    /// <inheritdoc cref="IPreflightCheck.ThrowIfRefused"/>
+    public void ThrowIfRefused()
+    {
+        foreach (var check in checks)
+        {
+            check.ThrowIfRefused();
+        }
+    }
 }
 
 internal interface IPreflightCheck
 {
     /// <exception cref="Failures.SlipwayException">Unsafe or Preflight: a run must not begin.</exception>
     Task RunAsync(CancellationToken cancellationToken);
+
+    /// <summary>The part of the check that needs only the facts of a plan, so that 'plan' can show the refusal too.</summary>
+    /// <exception cref="Failures.SlipwayException">Unsafe: a run would be refused.</exception>
+    void ThrowIfRefused() { }
 }

@@ -60,7 +60,14 @@ internal sealed class RunParts(RunContext run)
 
     public KubernetesFacts KubernetesFacts => new(Kubernetes, State, Clock);
 
-    public FactGatherer Facts => new(LocalFacts, NodeFacts, KubernetesFacts, State);
+    private CiliumFacts CiliumFacts => new(Kubernetes, KubernetesFacts, State);
+
+    private PolicyFacts PolicyFacts => new(Kubernetes, KubernetesFacts, State, run.Ports.Time);
+
+    // Lazy, because the last phase has a gatherer itself.
+    private IEnumerable<ObjectFacts> Objects => DayZero.Phases.Select(phase => phase.Create(this).Objects).OfType<ObjectFacts>();
+
+    public FactGatherer Facts => new(LocalFacts, NodeFacts, KubernetesFacts, Objects, State);
 
     public FingerprintGate Gate => new(KubernetesFacts, State);
 
@@ -87,7 +94,7 @@ internal sealed class RunParts(RunContext run)
         new(
             new RegisteredName(DrainingApi, State, Clock),
             new KubernetesDrain(Kubernetes, DrainingApi, State, Log, Clock),
-            new ValidatorGate(new AgentPods(Kubernetes, State), KubernetesFacts, State, Log, Clock),
+            new ValidatorGate(new AgentPods(Kubernetes, State), CiliumFacts, State, Log, Clock),
             State,
             Effects,
             Options
@@ -113,7 +120,7 @@ internal sealed class RunParts(RunContext run)
 
     private EtcdStarter EtcdStarter => new(Fleet, BootstrapFile, State, Log, Clock);
 
-    private CiliumInstaller CiliumInstaller => new(run.Ports.Helm, KubernetesFacts, State, Log, Clock);
+    private CiliumInstaller CiliumInstaller => new(run.Ports.Helm, CiliumFacts, State, Log, Clock);
 
     private CiliumStatus CiliumStatus => new(Kubernetes, RegisteredNodes, State, Options);
 
@@ -141,7 +148,7 @@ internal sealed class RunParts(RunContext run)
         new(
             LocalFacts,
             [
-                new HarmfulChangesCheck(NodeFacts, KubernetesFacts, State, Log),
+                new HarmfulChangesCheck(NodeFacts, KubernetesFacts, CiliumFacts, PolicyFacts, State, Log),
                 Maintenance,
                 .. InstallChecks,
                 new ClockComparison(Fleet, State, Log, Clock),
@@ -207,7 +214,7 @@ internal sealed class RunParts(RunContext run)
 
     public AccessPhase Access => new(LocalFacts, State, run.Folder, Effects);
 
-    public ControlPlanePhase ControlPlane => new(Kubernetes, State, Options);
+    public ControlPlanePhase ControlPlane => new(KubernetesFacts, State, Options);
 
     public UncordonPhase Uncordon => new(KubernetesFacts, Kubernetes, State, Effects);
 
@@ -223,7 +230,7 @@ internal sealed class RunParts(RunContext run)
     public EnforcementStop EnforcementStop => new(Kubernetes, Effects);
 
     public PoliciesPhase Policies =>
-        new(KubernetesFacts, Applier, new PolicyStatus(Kubernetes, State, Options), EnforcementStop, State, Effects, Log);
+        new(PolicyFacts, Applier, new PolicyStatus(Kubernetes, State, Options), EnforcementStop, State, Effects, Log);
 
     public VerifyPhase Verify =>
         new(

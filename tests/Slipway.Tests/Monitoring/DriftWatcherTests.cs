@@ -149,7 +149,7 @@ public sealed class DriftWatcherTests : IDisposable
             Gaps = new ClusterGaps
             {
                 Kubernetes = isSilent ? "no answer" : null,
-                Policies = plan.Unknown.FirstOrDefault(part => part.Target == "policies")?.Reason,
+                Objects = [.. plan.Unknown.Where(part => part.Target == UnknownParts.Policies)],
             },
             Bootstrapped = true,
             Pending = plan,

@@ -84,7 +84,7 @@ public sealed class UnknownPartsTests
                 Cluster = converged.Cluster with
                 {
                     Release = null,
-                    Gaps = new ClusterGaps { Release = "there is no helm" },
+                    Gaps = new ClusterGaps { Objects = [new("release/cilium", "there is no helm")] },
                 },
             }
         );

@@ -9,12 +9,11 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>Installs and upgrades the release by helm.</summary>
-internal sealed class CiliumInstaller(IHelm helm, KubernetesFacts facts, RunState state, RunLog log, RunClock clock)
+internal sealed class CiliumInstaller(IHelm helm, CiliumFacts facts, RunState state, RunLog log, RunClock clock)
 {
     private HelmTarget Release => new(CiliumPlanner.Release, CiliumPlanner.ReleaseNamespace, state.Desired.Kubernetes);
 
-    public Task ObserveAsync(CancellationToken cancellationToken) =>
-        facts.AwaitAsync(facts.ObserveReleaseAndObjectsAsync, cancellationToken);
+    public CiliumFacts Facts => facts;
 
     public Task UpgradeAsync(CancellationToken cancellationToken) =>
         RepeatAsync(() => UpgradeAsync(Release, cancellationToken), cancellationToken);
@@ -37,7 +36,7 @@ internal sealed class CiliumInstaller(IHelm helm, KubernetesFacts facts, RunStat
                 when (error.Reason == FailureReason.Unreachable && clock.Time.GetElapsedTime(started) < clock.Options.CiliumTimeout)
             {
                 log.Notice("lost the Kubernetes API while helm was running; waiting for it");
-                await ObserveAsync(cancellationToken);
+                await facts.AwaitAsync(cancellationToken);
             }
         }
     }

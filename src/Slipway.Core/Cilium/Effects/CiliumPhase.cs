@@ -19,7 +19,7 @@ internal sealed class CiliumPhase(
     EffectRecorder effects
 ) : Phase
 {
-    public override Task ObserveAsync(CancellationToken cancellationToken) => installer.ObserveAsync(cancellationToken);
+    public override ObjectFacts Objects => installer.Facts;
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
@@ -35,7 +35,7 @@ internal sealed class CiliumPhase(
         await mode.PrepareUpgradeAsync(cancellationToken);
 
         await effects.EffectAsync(actions[0], () => installer.UpgradeAsync(cancellationToken));
-        await installer.ObserveAsync(cancellationToken);
+        await ObserveAsync(cancellationToken);
     }
 
     public override Verification Verify() => status.Verify();

@@ -19,9 +19,11 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, RunState state, RunLog log
     /// <exception cref="SlipwayException">Preflight: at least one node refuses its config.</exception>
     public Task RunAsync(CancellationToken cancellationToken)
     {
-        UntestedNetwork.ThrowIfAny(state, clock.Options);
+        ThrowIfRefused();
         return RunAsync(state.Spec.Nodes, cancellationToken);
     }
+
+    public void ThrowIfRefused() => UntestedNetwork.ThrowIfAny(state, clock.Options);
 
     /// <summary>Asks some nodes, whatever way the config will take to them.</summary>
     /// <inheritdoc cref="RunAsync(CancellationToken)"/>

@@ -1,11 +1,10 @@
 using Slipway.Core.Observing.Effects;
-using Slipway.Core.Ports;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.ControlPlane.Effects;
 
 /// <summary>The Kubernetes API answers at the cluster's endpoint.</summary>
-internal sealed class ControlPlanePhase(ICluster kubernetes, RunState state, RunOptions options) : Phase
+internal sealed class ControlPlanePhase(KubernetesFacts api, RunState state, RunOptions options) : Phase
 {
     public override Verification Verify() =>
         new(
@@ -15,8 +14,7 @@ internal sealed class ControlPlanePhase(ICluster kubernetes, RunState state, Run
 
     private async Task<Verdict> CheckReadyAsync(CancellationToken cancellationToken)
     {
-        var reason = await kubernetes.NotReadyReasonAsync(cancellationToken);
-        state.Cluster = state.Cluster with { ApiReady = reason is null, Gaps = state.Cluster.Gaps with { Kubernetes = reason } };
+        var reason = await api.ObserveReadinessAsync(cancellationToken);
         return Verdict.From(reason is null, reason ?? "");
     }
 }

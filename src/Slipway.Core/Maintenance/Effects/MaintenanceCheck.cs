@@ -9,11 +9,11 @@ internal sealed class MaintenanceCheck(MaintenanceGate gate, RunState state) : I
 {
     public Task RunAsync(CancellationToken cancellationToken)
     {
-        ThrowIfClosed();
+        ThrowIfRefused();
         return Task.CompletedTask;
     }
 
-    public void ThrowIfClosed() => ThrowIfClosed(Planner.Plan(state.Desired, state.Snapshot()));
+    public void ThrowIfRefused() => ThrowIfClosed(Planner.Plan(state.Desired, state.Snapshot()));
 
     public void ThrowIfClosed(Plan plan)
     {

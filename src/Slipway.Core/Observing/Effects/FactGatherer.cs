@@ -1,12 +1,18 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
-using Slipway.Core.Failures;
 using Slipway.Core.Ports;
 
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>Looks at this machine, the nodes and the cluster, and writes what it sees into the run's state. Changes nothing.</summary>
-internal sealed class FactGatherer(LocalFacts local, NodeFacts nodes, KubernetesFacts kubernetes, RunState state)
+/// <param name="objects">Those of each phase of a day-0 run.</param>
+internal sealed class FactGatherer(
+    LocalFacts local,
+    NodeFacts nodes,
+    KubernetesFacts kubernetes,
+    IEnumerable<ObjectFacts> objects,
+    RunState state
+)
 {
     /// <summary>Everything, once: what a plan and a status are made of.</summary>
     public async Task ObserveAllAsync(CancellationToken cancellationToken)
@@ -21,24 +27,9 @@ internal sealed class FactGatherer(LocalFacts local, NodeFacts nodes, Kubernetes
         }
 
         await kubernetes.ObserveAsync(cancellationToken);
-        await TryAsync(kubernetes.ObserveReleaseAndObjectsAsync, (gaps, reason) => gaps with { Release = reason }, cancellationToken);
-        await TryAsync(kubernetes.ObservePoliciesAsync, (gaps, reason) => gaps with { Policies = reason }, cancellationToken);
-    }
-
-    /// <summary>One part that does not tell keeps nobody from the others.</summary>
-    private async Task TryAsync(
-        Func<CancellationToken, Task> observe,
-        Func<ClusterGaps, string, ClusterGaps> because,
-        CancellationToken cancellationToken
-    )
-    {
-        try
+        foreach (var facts in objects)
         {
-            await observe(cancellationToken);
-        }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
-        {
-            state.Cluster = state.Cluster with { Gaps = because(state.Cluster.Gaps, error.Message) };
+            await facts.TryObserveAsync(cancellationToken);
         }
     }
 }

@@ -1,15 +1,10 @@
-using System.Text.Json.Nodes;
-using Slipway.Core.Cilium;
-using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Failures;
-using Slipway.Core.Policies;
 using Slipway.Core.Ports;
-using Slipway.Core.Probes;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>Reads nodes, Cilium's release and policies from the Kubernetes API. Changes nothing.</summary>
+/// <summary>Reads whether the Kubernetes API is ready, and its nodes. Changes nothing.</summary>
 internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunClock clock)
 {
     /// <summary>An API that does not answer, or refuses us, is an observation too.</summary>
@@ -46,76 +41,12 @@ internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunCl
             cancellationToken
         );
 
-    public async Task ObserveReleaseAsync(CancellationToken cancellationToken)
+    /// <returns>Why the API is not ready; null when it is.</returns>
+    public async Task<string?> ObserveReadinessAsync(CancellationToken cancellationToken)
     {
-        if (state.Cluster.ApiReady)
-        {
-            state.Cluster = state.Cluster with
-            {
-                Release = await kubernetes.FindReleaseAsync(CiliumPlanner.ReleaseNamespace, CiliumPlanner.Release, cancellationToken),
-                Gaps = state.Cluster.Gaps with { Release = null },
-            };
-        }
-    }
-
-    public async Task ObserveReleaseAndObjectsAsync(CancellationToken cancellationToken)
-    {
-        await ObserveReleaseAsync(cancellationToken);
-        if (state.Cluster.ApiReady)
-        {
-            var drift = await ReleaseComparison.FindDriftAsync(kubernetes, state.Cluster.Release, cancellationToken);
-            state.Cluster = state.Cluster with { ReleaseDrift = drift };
-        }
-    }
-
-    public async Task ObservePoliciesAsync(CancellationToken cancellationToken)
-    {
-        if (!state.Cluster.ApiReady)
-        {
-            return;
-        }
-
-        var objects = new Dictionary<ManifestId, JsonObject>();
-        foreach (var id in state.Desired.Policies.Select(manifest => manifest.Id))
-        {
-            if (await kubernetes.GetAsync(id, cancellationToken) is { } live)
-            {
-                objects[id] = live;
-            }
-        }
-
-        var owned = new Dictionary<ManifestId, JsonObject>();
-        var others = new List<Manifest>();
-        foreach (var (apiVersion, kind) in PolicySet.Kinds)
-        {
-            foreach (var (id, live) in await kubernetes.OwnedAsync(apiVersion, kind, cancellationToken))
-            {
-                owned[id] = live;
-            }
-
-            others.AddRange(
-                (await kubernetes.ObjectsAsync(apiVersion, kind, cancellationToken)).Where(policy =>
-                    !owned.ContainsKey(policy.Id) && !objects.ContainsKey(policy.Id)
-                )
-            );
-        }
-
-        // Leftovers of a killed 'verify' in other namespaces are removed together with its own namespace.
-        foreach (var (id, live) in await kubernetes.OwnedAsync("v1", "Namespace", cancellationToken))
-        {
-            if (ProbeManifests.IsLeftOver(live, clock.Time.GetUtcNow()))
-            {
-                owned[id] = live;
-            }
-        }
-
-        state.Cluster = state.Cluster with
-        {
-            Objects = objects,
-            OwnedPolicies = owned,
-            OtherPolicies = others,
-            Gaps = state.Cluster.Gaps with { Policies = null },
-        };
+        var reason = await kubernetes.NotReadyReasonAsync(cancellationToken);
+        SetKubernetes(state.Cluster.Nodes, reason);
+        return reason;
     }
 
     /// <exception cref="SlipwayException">The API refuses us, or went away after it had said that it is ready.</exception>

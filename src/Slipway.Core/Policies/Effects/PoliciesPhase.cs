@@ -8,7 +8,7 @@ namespace Slipway.Core.Policies.Effects;
 
 /// <summary>Applies namespaces and network policies server-side, and reads their status back.</summary>
 internal sealed class PoliciesPhase(
-    KubernetesFacts facts,
+    PolicyFacts facts,
     ManifestApplier applier,
     PolicyStatus status,
     EnforcementStop stop,
@@ -17,8 +17,7 @@ internal sealed class PoliciesPhase(
     RunLog log
 ) : Phase
 {
-    public override Task ObserveAsync(CancellationToken cancellationToken) =>
-        facts.AwaitAsync(facts.ObservePoliciesAsync, cancellationToken);
+    public override ObjectFacts Objects => facts;
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {

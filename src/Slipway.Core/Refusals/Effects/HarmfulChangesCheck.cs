@@ -1,12 +1,21 @@
+using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Policies.Effects;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Refusals.Effects;
 
 /// <summary>Refuses what the running cluster would not survive.</summary>
-internal sealed class HarmfulChangesCheck(NodeFacts nodeFacts, KubernetesFacts facts, RunState state, RunLog log) : IPreflightCheck
+internal sealed class HarmfulChangesCheck(
+    NodeFacts nodeFacts,
+    KubernetesFacts api,
+    CiliumFacts cilium,
+    PolicyFacts policies,
+    RunState state,
+    RunLog log
+) : IPreflightCheck
 {
     /// <summary>Queries etcd, Kubernetes and helm if they are reachable now; the phases that need them ask again.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -14,15 +23,17 @@ internal sealed class HarmfulChangesCheck(NodeFacts nodeFacts, KubernetesFacts f
         await nodeFacts.ObserveEtcdAsync(cancellationToken);
         try
         {
-            await facts.ObserveAsync(cancellationToken);
-            await facts.ObserveReleaseAsync(cancellationToken);
-            await facts.ObservePoliciesAsync(cancellationToken);
+            await api.ObserveAsync(cancellationToken);
+            await cilium.ObserveReleaseAsync(cancellationToken);
+            await policies.ObserveAsync(cancellationToken);
         }
         catch (SlipwayException error)
         {
             log.Notice($"could not check the Cilium release and policies: {error.Message}", warning: true);
         }
 
-        HarmfulChanges.ThrowIfAny(state);
+        ThrowIfRefused();
     }
+
+    public void ThrowIfRefused() => HarmfulChanges.ThrowIfAny(state);
 }

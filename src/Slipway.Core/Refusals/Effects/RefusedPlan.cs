@@ -1,4 +1,3 @@
-using Slipway.Core.Configs.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
@@ -12,9 +11,7 @@ public static class RefusedPlan
     /// <returns>The refusal that a run would end with; null when it would go on.</returns>
     public static SlipwayException? Find(RunContext run) =>
         Catch(PhaseIds.Connect, () => run.Parts.Gate.ThrowIfUnproven(run.Parts.State.Spec.Nodes))
-        ?? Catch(PhaseIds.Preflight, () => HarmfulChanges.ThrowIfAny(run.Parts.State))
-        ?? Catch(PhaseIds.Preflight, run.Parts.Maintenance.ThrowIfClosed)
-        ?? Catch(PhaseIds.Preflight, () => UntestedNetwork.ThrowIfAny(run.Parts.State, run.Options));
+        ?? Catch(PhaseIds.Preflight, run.Parts.Preflight.ThrowIfRefused);
 
     /// <returns>The refusal of a plan that has to wait for a maintenance window; null when it may begin now.</returns>
     public static SlipwayException? FindClosedWindow(RunContext run, Plan plan) =>

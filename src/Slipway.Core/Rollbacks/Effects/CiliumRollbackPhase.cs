@@ -18,7 +18,7 @@ internal sealed class CiliumRollbackPhase(
     EffectRecorder effects
 ) : Phase
 {
-    public override Task ObserveAsync(CancellationToken cancellationToken) => installer.ObserveAsync(cancellationToken);
+    public override ObjectFacts Objects => installer.Facts;
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
@@ -36,7 +36,7 @@ internal sealed class CiliumRollbackPhase(
         await mode.PrepareAsync(cancellationToken);
 
         await effects.EffectAsync(actions[0], () => installer.RollBackAsync(revision, cancellationToken));
-        await installer.ObserveAsync(cancellationToken);
+        await ObserveAsync(cancellationToken);
     }
 
     public override Verification Verify() => status.Verify();

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Etcd;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
@@ -14,7 +15,7 @@ namespace Slipway.Core.Validators.Effects;
 /// Holds a node back from going down until its validator has no leader slots for some time, by the validator's own word. A wrong word costs
 /// at most the time that the run waits, or the slots that were to be saved.
 /// </summary>
-internal sealed class ValidatorGate(AgentPods agents, KubernetesFacts facts, RunState state, RunLog log, RunClock clock)
+internal sealed class ValidatorGate(AgentPods agents, CiliumFacts facts, RunState state, RunLog log, RunClock clock)
 {
     private RestartWindowOptions Options => clock.Options.Drain.RestartWindow;
 

@@ -1,0 +1,48 @@
+using Slipway.Core.Failures;
+
+namespace Slipway.Core.Observing.Effects;
+
+/// <summary>Reads the Kubernetes objects of one phase into the run's state. Changes nothing.</summary>
+/// <param name="name">Shown in a plan when the objects cannot be read.</param>
+internal abstract class ObjectFacts(string name, KubernetesFacts api, RunState state)
+{
+    protected RunState State => state;
+
+    /// <summary>Reads once, if the API was ready when it was last asked.</summary>
+    /// <exception cref="SlipwayException">The API refuses or does not answer.</exception>
+    public async Task ObserveAsync(CancellationToken cancellationToken)
+    {
+        if (state.Cluster.ApiReady)
+        {
+            await ReadAsync(cancellationToken);
+            SetGap(null);
+        }
+    }
+
+    /// <summary>For a plan: a failure makes the objects unknown, and does not hide those of other phases.</summary>
+    public async Task TryObserveAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ObserveAsync(cancellationToken);
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            SetGap(error.Message);
+        }
+    }
+
+    /// <summary>For a run: waits until the API answers.</summary>
+    public Task AwaitAsync(CancellationToken cancellationToken) => api.AwaitAsync(ObserveAsync, cancellationToken);
+
+    protected abstract Task ReadAsync(CancellationToken cancellationToken);
+
+    private void SetGap(string? reason)
+    {
+        var others = state.Cluster.Gaps.Objects.Where(part => part.Target != name);
+        state.Cluster = state.Cluster with
+        {
+            Gaps = state.Cluster.Gaps with { Objects = reason is null ? [.. others] : [.. others, new(name, reason)] },
+        };
+    }
+}
