@@ -86,6 +86,19 @@ public sealed class ArchitectureTests
         Assert.Equal(wiring.Concat(entryPoints).Order(), found.Select(file => Path.GetFileNameWithoutExtension(file)).Order());
     }
 
+    /// <summary>A plan and a run must see a cluster by the same code, or they come to two opinions about it.</summary>
+    [Fact]
+    public void Only_fact_gatherers_write_the_facts_of_a_cluster()
+    {
+        var writers = SourceTree
+            .Files(Sources)
+            .Where(file => Regex.IsMatch(File.ReadAllText(Path.Combine(Sources, file)), @"[sS]tate\.(Cluster|Nodes\[.+\]) = "))
+            .ToList();
+
+        Assert.NotEmpty(writers);
+        Assert.All(writers, file => Assert.Matches(@"^Slipway\.Core/(Observing/|.*Facts\.cs$)", file));
+    }
+
     /// <summary>The formatter breaks code, but neither strings nor comments.</summary>
     [Theory]
     [InlineData("src")]
