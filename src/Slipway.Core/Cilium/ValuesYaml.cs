@@ -16,13 +16,10 @@ internal static partial class ValuesYaml
         ConfigWriter.WriteIndented((YamlMappingNode)YamlOutput.FromJson(values, Quotes, Quotes), 2);
 
     private static ScalarStyle Quotes(string text) =>
-        Plain().IsMatch(text) && !Reserved().IsMatch(text) ? ScalarStyle.Plain
+        Plain().IsMatch(text) && !YamlScalars.IsKeyword(text) ? ScalarStyle.Plain
         : text.AsSpan().ContainsAny('"', '\\') ? ScalarStyle.SingleQuoted
         : ScalarStyle.DoubleQuoted;
 
     [GeneratedRegex(@"\A[A-Za-z/][A-Za-z0-9_./-]*\z", RegexOptions.CultureInvariant)]
     private static partial Regex Plain();
-
-    [GeneratedRegex(@"\A(y|yes|n|no|on|off|true|false|null)\z", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
-    private static partial Regex Reserved();
 }

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Patching;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
@@ -9,9 +10,9 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Cilium;
 
 /// <summary>
-/// YAML nodes to JSON by the core schema of YAML 1.2 (section 10.3.2): a quoted "8000" stays text, a plain one is a number.
+/// Converts YAML to JSON as helm does, by go-yaml's rules: a quoted "8000" stays text, 0400 is 256, 1_000 is 1000, and yes is true.
 /// </summary>
-internal sealed partial class YamlValues(string file, int lineOffset, ICollection<Diagnostic> findings)
+internal sealed class YamlValues(string file, int lineOffset, ICollection<Diagnostic> findings)
 {
     /// <summary>Values after aliases are followed: a few lines of nested aliases can stand for billions.</summary>
     private const int Limit = 100_000;
@@ -131,55 +132,22 @@ internal sealed partial class YamlValues(string file, int lineOffset, ICollectio
             return null;
         }
 
-        if (Yaml11Boolean().IsMatch(text))
-        {
-            Add(
-                Severity.Warning,
-                node,
-                path,
-                $"helm reads an unquoted {text} as true or false, but YAML 1.2 and Slipway read it as text",
-                "true, false or a quoted text",
-                null
-            );
-        }
-
-        return YamlScalars.KindOf(text) switch
+        return Scalars.Resolve(text) switch
         {
             YamlScalarKind.Null => null,
             YamlScalarKind.Boolean => JsonValue.Create(bool.Parse(text)),
-            YamlScalarKind.Text => JsonValue.Create(text),
-            _ => Number(text) ?? JsonValue.Create(text),
+            YamlScalarKind.Text => Scalars.ParseBoolean(text) is { } flag ? JsonValue.Create(flag) : JsonValue.Create(text),
+            _ => Number(NodeComparer.Canonical(node).Text) ?? JsonValue.Create(text),
         };
     }
 
-    private static JsonValue? Number(string text)
-    {
-        // helm reads a leading zero as YAML 1.1 does: the file mode 0400 is 256.
-        if (Octal().Match(text) is { Success: true } octal)
-        {
-            return Json(Convert.ToInt64(octal.Groups[1].Value, 8));
-        }
-
-        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var integer))
-        {
-            return Json(integer);
-        }
-
-        if (
-            text.StartsWith("0x", StringComparison.Ordinal)
-            && long.TryParse(text.AsSpan(2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var hex)
-        )
-        {
-            return Json(hex);
-        }
-
-        return double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) && double.IsFinite(real)
+    /// <summary>Parsed from JSON, so that a reader may ask for any number type that it fits in.</summary>
+    private static JsonValue? Number(string text) =>
+        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var integer)
+            ? JsonNode.Parse(integer.ToString(CultureInfo.InvariantCulture))!.AsValue()
+        : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) && double.IsFinite(real)
             ? JsonNode.Parse(real.ToString("R", CultureInfo.InvariantCulture))!.AsValue()
-            : null;
-    }
-
-    /// <summary>As a parser would make it, so that a reader may ask for any number type that it fits in.</summary>
-    private static JsonValue Json(long number) => JsonNode.Parse(number.ToString(CultureInfo.InvariantCulture))!.AsValue();
+        : null;
 
     private void Add(Severity severity, YamlNode node, string path, string found, string? expected, string? hint) =>
         findings.Add(
@@ -203,10 +171,4 @@ internal sealed partial class YamlValues(string file, int lineOffset, ICollectio
             YamlSequenceNode => "list",
             _ => "scalar",
         };
-
-    [GeneratedRegex("^0o?([0-7]{1,20})$", RegexOptions.CultureInvariant)]
-    private static partial Regex Octal();
-
-    [GeneratedRegex("^(yes|Yes|YES|no|No|NO|on|On|ON|off|Off|OFF)$", RegexOptions.CultureInvariant)]
-    private static partial Regex Yaml11Boolean();
 }

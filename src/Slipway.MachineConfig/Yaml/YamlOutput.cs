@@ -45,13 +45,9 @@ public static partial class YamlOutput
     public static YamlScalarNode Text(string value) =>
         new(value)
         {
-            Style = PlainPattern().IsMatch(value) && !WordPattern().IsMatch(value) ? ScalarStyle.Plain : ScalarStyle.DoubleQuoted,
+            Style = PlainPattern().IsMatch(value) && !YamlScalars.IsKeyword(value) ? ScalarStyle.Plain : ScalarStyle.DoubleQuoted,
         };
 
     [GeneratedRegex(@"^(?:[A-Za-z/][A-Za-z0-9_./:@+=-]*(?<!:)|\d+\.\d+\.\d+\.\d+(?:/\d+)?)\z", RegexOptions.CultureInvariant)]
     private static partial Regex PlainPattern();
-
-    /// <summary>Words that some reader of YAML takes for a boolean, null or a number.</summary>
-    [GeneratedRegex("^(?:true|false|yes|no|on|off|y|n|null|nan|inf)$", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
-    private static partial Regex WordPattern();
 }

@@ -11,17 +11,14 @@ internal static partial class YamlScalars
     public static YamlScalarKind KindOf(YamlScalarNode scalar) =>
         scalar.Style is ScalarStyle.Plain or ScalarStyle.Any ? KindOf(scalar.Value ?? "") : YamlScalarKind.Text;
 
+    /// <summary>The type in YAML 1.2, in which specs are read: go-yaml's, without its further spellings of numbers.</summary>
     /// <param name="plain">Unquoted text.</param>
     public static YamlScalarKind KindOf(string plain) =>
-        plain switch
-        {
-            "" or "~" or "null" or "Null" or "NULL" => YamlScalarKind.Null,
-            "true" or "True" or "TRUE" or "false" or "False" or "FALSE" => YamlScalarKind.Boolean,
-            { Length: > 1000 } => YamlScalarKind.Text,
-            _ when Integer().IsMatch(plain) => YamlScalarKind.Integer,
-            _ when Float().IsMatch(plain) => YamlScalarKind.Float,
-            _ => YamlScalarKind.Text,
-        };
+        plain.Length > 1000 || NumberOfGoOnly().IsMatch(plain) ? YamlScalarKind.Text : Scalars.Resolve(plain);
+
+    /// <summary>True for a word that some reader of YAML takes for a boolean or for null, in any case.</summary>
+    public static bool IsKeyword(string text) =>
+        text.ToLowerInvariant() is var word && (word is "true" or "false" or "null" || Scalars.ParseBoolean(word) is not null);
 
     /// <summary>
     /// Text as a YAML scalar: as it is when every reader, of YAML 1.1 too, takes it for the same text; in double quotes
@@ -31,26 +28,21 @@ internal static partial class YamlScalars
 
     private static bool IsSafePlain(string text) =>
         SafePlain().IsMatch(text)
-        && KindOf(text) == YamlScalarKind.Text
+        && Scalars.Resolve(text) == YamlScalarKind.Text
+        && !IsKeyword(text)
         && !text.Contains(": ", StringComparison.Ordinal)
         && !text.EndsWith(':')
-        // YAML 1.1 reads these as booleans, 1:30 as a number in base 60 and 2026-01-01 as a date.
+        // YAML 1.1 reads 1:30 as a number in base 60 and 2026-01-01 as a date.
         && !Yaml11().IsMatch(text);
 
-    [GeneratedRegex(@"^(?:[-+]?[0-9]+|0o[0-7]+|0x[0-9a-fA-F]+)\z", RegexOptions.CultureInvariant)]
-    private static partial Regex Integer();
-
-    [GeneratedRegex(
-        @"^(?:[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?|[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN))\z",
-        RegexOptions.CultureInvariant
-    )]
-    private static partial Regex Float();
+    [GeneratedRegex("_|^[-+]?0b|^[-+]0[xo]", RegexOptions.CultureInvariant)]
+    private static partial Regex NumberOfGoOnly();
 
     [GeneratedRegex(@"^[A-Za-z0-9_./][A-Za-z0-9_./:+=@*~()-]*(?: [A-Za-z0-9_./:+=@*~()-]+)*\z", RegexOptions.CultureInvariant)]
     private static partial Regex SafePlain();
 
     [GeneratedRegex(
-        @"^(?:[yYnN]|yes|Yes|YES|no|No|NO|on|On|ON|off|Off|OFF|[-+]?[0-9][0-9_]*(?::[0-5]?[0-9])+"
+        @"^(?:[-+]?[0-9][0-9_]*(?::[0-5]?[0-9])+"
             + @"(?:\.[0-9_]*)?|[-+]?[0-9][0-9_]*\.[0-9_]*|[-+]?0b[01_]+|[-+]?[0-9][0-9_,]*|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}.*)\z",
         RegexOptions.CultureInvariant
     )]

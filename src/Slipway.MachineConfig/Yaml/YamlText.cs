@@ -82,8 +82,7 @@ public static class YamlText
     }
 
     /// <summary>True for what an empty document or an explicit null loads as.</summary>
-    public static bool IsEmpty(YamlNode node) =>
-        node is YamlScalarNode { Style: ScalarStyle.Plain or ScalarStyle.Any } scalar && scalar.Value is null or "" or "~" or "null";
+    public static bool IsEmpty(YamlNode node) => node is YamlScalarNode scalar && YamlScalars.KindOf(scalar) == YamlScalarKind.Null;
 
     private static Diagnostic Unreadable(string file, Mark at, string message, string hint) =>
         Diagnostic.AtLine(

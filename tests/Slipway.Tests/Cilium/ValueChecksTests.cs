@@ -215,10 +215,8 @@ public sealed class ValueChecksTests
     }
 
     [Fact]
-    public void A_word_that_only_YAML_1_1_takes_for_a_boolean_is_warned_of() =>
-        Assert.Contains(Check("extraConfig: {a: yes}"), finding =>
-            finding.Severity == Severity.Warning && finding.Message.Contains("yes", StringComparison.Ordinal)
-        );
+    public void Numbers_and_booleans_may_be_spelled_as_helm_reads_them() =>
+        Assert.DoesNotContain(Check("{bpf: {ctTcpMax: 1_000_000}, debug: {enabled: n}}"), finding => finding.Severity == Severity.Error);
 
     private static IReadOnlyList<Diagnostic> Check(string yaml) => CiliumValues.Check(Clusters.Usual.WithValues(yaml), "cluster.yaml");
 }

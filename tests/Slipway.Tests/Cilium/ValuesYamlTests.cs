@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
+using CliWrap.Buffered;
 using CsCheck;
 using Slipway.Core.Cilium;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.Tests.Kubernetes;
 
 namespace Slipway.Tests.Cilium;
 
@@ -83,6 +85,34 @@ public sealed class ValuesYamlTests
                 },
                 iter: 2000
             );
+
+    [Fact]
+    public async Task Scalars_mean_what_they_mean_to_the_real_helm()
+    {
+        const string Values = """
+            list: [y, n, Yes, NO, on, Off, yEs, "no", True, ~, NULL, 1_000, 0400, 0o17, 08, 0x1F, -0x1F, 0b101, +5, 1.5, 1_0.5, .5, 1e3,
+              1.2.3, 10.0.0.0/8, 1:30, 2026-01-31, 10m, "8000", _1, a_b]
+            """;
+        var chart = Directory.CreateTempSubdirectory("slipway-values-");
+        try
+        {
+            File.WriteAllText($"{chart}/Chart.yaml", "{apiVersion: v2, name: echo, version: 1.0.0}");
+            File.WriteAllText($"{chart}/values.yaml", Values);
+            File.WriteAllText($"{chart.CreateSubdirectory("templates")}/echo.yaml", "{{ toJson .Values }}");
+
+            var helm = await CliWrap
+                .Cli.Wrap(StandIn.Program())
+                .WithArguments(["template", chart.FullName])
+                .ExecuteBufferedAsync(TestContext.Current.CancellationToken);
+
+            var expected = JsonNode.Parse(helm.StandardOutput[helm.StandardOutput.IndexOf('{', StringComparison.Ordinal)..])!;
+            Assert.Equal(expected.ToJsonString(), YamlValues.Read("v", Values, 0, new List<Diagnostic>()).Values.ToJsonString());
+        }
+        finally
+        {
+            chart.Delete(recursive: true);
+        }
+    }
 
     [Fact]
     public void Nested_lists_and_maps_are_written_as_blocks()

@@ -1,4 +1,5 @@
 using Slipway.MachineConfig.Formats;
+using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Formats;
 
@@ -27,7 +28,7 @@ internal static class LayoutFormats
             "iommu.passthrough=1"
         )
         {
-            Accepts = text => !IsYamlKeyword(text),
+            Accepts = text => !YamlScalars.IsKeyword(text),
             Hint = text =>
                 text.StartsWith('-') ? "Talos' own arguments cannot be removed"
                 : text.Contains(' ', StringComparison.Ordinal) ? "use one list entry for each argument"
@@ -62,8 +63,4 @@ internal static class LayoutFormats
         {
             Hint = text => text.Contains("://", StringComparison.Ordinal) ? "without a scheme" : null,
         };
-
-    /// <summary>Words that YAML 1.1 takes for something else would be quoted in a schematic; no kernel argument is called so.</summary>
-    private static bool IsYamlKeyword(string text) =>
-        text.ToLowerInvariant() is "true" or "false" or "yes" or "no" or "on" or "off" or "y" or "n" or "null";
 }
