@@ -59,7 +59,7 @@ internal static class MonitoringFiles
         foreach (var (path, text) in files)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            File.WriteAllText(path, text);
+            UserFiles.Write(path, text);
         }
 
         return [.. files.Keys];

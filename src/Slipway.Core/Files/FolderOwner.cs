@@ -37,31 +37,12 @@ public static partial class FolderOwner
     {
         var mode = File.GetUnixFileMode(path);
         return (mode & OthersMayWrite) != 0 ? $"{path} has mode {Convert.ToString((int)mode, 8)}"
-            : OwnerOf(path) is { } owner && owner != 0 && owner != UserId() ? $"{path} belongs to the user with id {owner}"
+            : FileStatus.Read(path, followLinks: true)?.Owner is { } owner && owner != 0 && owner != UserId()
+                ? $"{path} belongs to the user with id {owner}"
             : null;
     }
 
     private static bool IsSticky(string folder) => Directory.Exists(folder) && (File.GetUnixFileMode(folder) & UnixFileMode.StickyBit) != 0;
-
-    /// <returns>Null where the system does not tell (only Linux does).</returns>
-    private static uint? OwnerOf(string path)
-    {
-        const int currentFolder = -100,
-            ownerOffset = 20; // AT_FDCWD; stx_uid of struct statx, the same on every architecture
-        const uint owner = 0x8; // STATX_UID
-        var answer = new byte[256];
-        try
-        {
-            return Statx(currentFolder, path, 0, owner, answer) == 0 ? BitConverter.ToUInt32(answer, ownerOffset) : null;
-        }
-        catch (EntryPointNotFoundException)
-        {
-            return null;
-        }
-    }
-
-    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Statx(int folder, string path, int flags, uint mask, [Out] byte[] answer);
 
     [LibraryImport("libc", EntryPoint = "geteuid")]
     private static partial uint UserId();

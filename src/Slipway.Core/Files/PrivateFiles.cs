@@ -31,20 +31,6 @@ public static class PrivateFiles
         });
     }
 
-    /// <summary>
-    /// Replaces the content of a file of the user's that is there already. It keeps its mode, and a link to it stays a link.
-    /// </summary>
-    /// <exception cref="IOException">It is as it was.</exception>
-    /// <exception cref="UnauthorizedAccessException">It is as it was.</exception>
-    public static void Rewrite(string path, string content)
-    {
-        var file = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
-        using var draft = new DraftFile(file);
-        draft.Stream.Write(Encoding.UTF8.GetBytes(content));
-        File.SetUnixFileMode(draft.Stream.SafeFileHandle, File.GetUnixFileMode(file));
-        draft.Commit();
-    }
-
     /// <summary>Opens a file for appending whole lines.</summary>
     public static FileStream Append(string path)
     {

@@ -235,7 +235,7 @@ internal sealed partial class RehearsedNode
 
     private void StartWorkloads()
     {
-        if (UserFiles.Problem(_active!) is { } problem)
+        if (MachineFiles.Problem(_active!) is { } problem)
         {
             PublishSequence("boot", SequenceEvent.Types.Action.Stop, error: problem);
             BeginReboot("reboot", problem, "");

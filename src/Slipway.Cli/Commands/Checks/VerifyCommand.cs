@@ -6,6 +6,7 @@ using Slipway.Cli.Installers;
 using Slipway.Cli.Output.Pages;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Evidence.Effects;
+using Slipway.Core.Files;
 using Slipway.Core.Probes.Effects;
 
 namespace Slipway.Cli.Commands.Checks;
@@ -73,7 +74,7 @@ internal sealed class VerifyCommand : SlipwayCommand
         context.Output.Write("EvidenceReport", report, console => EvidenceView.Write(console, report));
         if (file is not null)
         {
-            Write(context, file, path => File.WriteAllText(path, context.Output.Redactor.Redact(EvidencePage.Render(report))));
+            Write(context, file, path => UserFiles.Write(path, context.Output.Redactor.Redact(EvidencePage.Render(report))));
             context.Output.Note($"Report written to {file}");
         }
 
@@ -90,7 +91,7 @@ internal sealed class VerifyCommand : SlipwayCommand
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw TextFiles.Bad("--html", $"cannot write {file}: {error.Message}", "a file in a folder that you may write to");
+            throw TextFiles.Bad("--html", $"cannot write {file}: {error.Message}", null, "check free space and permissions");
         }
     }
 }

@@ -68,12 +68,7 @@ internal sealed class XdpModeCommand : SlipwayCommand
 
         if (
             mode == FilterMode.Observe
-            && await ObserveAtOnceAsync(
-                context,
-                session,
-                () => PrivateFiles.Rewrite(context.FullPath(request.File), text),
-                cancellationToken
-            )
+            && await ObserveAtOnceAsync(context, session, () => UserFiles.Rewrite(context.FullPath(request.File), text), cancellationToken)
                 is { } code
         )
         {
@@ -182,7 +177,7 @@ internal sealed class XdpModeCommand : SlipwayCommand
     {
         try
         {
-            PrivateFiles.Rewrite(path, text);
+            UserFiles.Rewrite(path, text);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

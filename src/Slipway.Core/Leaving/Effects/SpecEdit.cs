@@ -27,7 +27,7 @@ public sealed record SpecEdit(string Path, string Before, string After, string S
                 throw Problem("somebody changed it meanwhile", null);
             }
 
-            PrivateFiles.Rewrite(Path, After);
+            UserFiles.Rewrite(Path, After);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

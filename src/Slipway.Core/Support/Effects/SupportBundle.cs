@@ -18,8 +18,8 @@ public static class SupportBundle
     {
         try
         {
-            using var file = PrivateFiles.CreateNew(path);
-            using (var zip = new GZipStream(file, CompressionLevel.Optimal, leaveOpen: true))
+            using var draft = new DraftFile(path);
+            using (var zip = new GZipStream(draft.Stream, CompressionLevel.Optimal, leaveOpen: true))
             using (var tar = new TarWriter(zip))
             {
                 var missing = string.Concat(items.Where(item => item.Problem is not null).Select(item => $"{item.Path}: {item.Problem}\n"));
@@ -39,7 +39,8 @@ public static class SupportBundle
                 }
             }
 
-            return file.Length;
+            var length = draft.Stream.Length;
+            return ExclusiveRename.TryMove(draft.Close(), path) ? length : throw new IOException("the file already exists");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

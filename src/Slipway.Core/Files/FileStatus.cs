@@ -1,0 +1,42 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Slipway.Core.Files;
+
+/// <summary>Owner, group and type of a file, which .NET does not report. Source: statx(2).</summary>
+/// <param name="IsRegular">False for a folder, device, pipe or socket, and for a link that was not followed.</param>
+public sealed partial record FileStatus(uint Owner, uint Group, bool IsRegular)
+{
+    /// <returns>Null when the file does not exist, and on systems other than Linux.</returns>
+    public static FileStatus? Read(string path, bool followLinks)
+    {
+        const int CurrentFolder = -100; // AT_FDCWD
+        const int NoFollow = 0x100; // AT_SYMLINK_NOFOLLOW
+        const uint Wanted = 0x1 | 0x8 | 0x10; // STATX_TYPE | STATX_UID | STATX_GID
+        var answer = new byte[256];
+        if (!OperatingSystem.IsLinux() || Statx(CurrentFolder, path, followLinks ? 0 : NoFollow, Wanted, answer) != 0)
+        {
+            return null;
+        }
+
+        // stx_uid, stx_gid and stx_mode have the same offsets on every architecture; S_IFMT and S_IFREG.
+        return new(BitConverter.ToUInt32(answer, 20), BitConverter.ToUInt32(answer, 24), (answer[29] & 0xF0) == 0x80);
+    }
+
+    /// <summary>True for a link, folder, device, pipe or socket: a rename would put a regular file in its place.</summary>
+    public static bool IsSpecial(string path) => Read(path, followLinks: false) is { IsRegular: false };
+
+    /// <summary>Gives an open file this group and this owner, as far as the user may.</summary>
+    internal void CopyOwnersTo(SafeFileHandle file)
+    {
+        const uint Unchanged = uint.MaxValue;
+        _ = ChangeOwners(file, Unchanged, Group);
+        _ = ChangeOwners(file, Owner, Unchanged);
+    }
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Statx(int folder, string path, int flags, uint mask, [Out] byte[] answer);
+
+    [LibraryImport("libc", EntryPoint = "fchown")]
+    private static partial int ChangeOwners(SafeFileHandle file, uint owner, uint group);
+}
