@@ -70,6 +70,8 @@ internal sealed class KubernetesApiClient : IDisposable
             BaseAddress = Server,
             Timeout = Timeout.InfiniteTimeSpan,
             MaxResponseContentBufferSize = 64 * 1024 * 1024,
+            // Tells Slipway's requests from those of a person in the audit log.
+            DefaultRequestHeaders = { { "User-Agent", "slipway" } },
         };
     }
 

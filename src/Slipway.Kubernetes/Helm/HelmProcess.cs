@@ -50,6 +50,8 @@ internal sealed class HelmProcess(string program, string workFolder, TimeProvide
         using var forceful = new CancellationTokenSource();
         var command = Cli.Wrap(program)
             .WithArguments(arguments)
+            // After 'sudo -u' the user's folder may be closed to us, and helm would prefer a folder "cilium" there to the repository.
+            .WithWorkingDirectory("/")
             .WithValidation(CommandResultValidation.None)
             .WithEnvironmentVariables(Environment())
             .WithStandardInputPipe(PipeSource.FromString(input?.Reveal() ?? ""))
