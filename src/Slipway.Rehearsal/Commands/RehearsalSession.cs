@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Slipway.Cli;
 using Slipway.Cli.Composition;
 using Slipway.Core.Spec;
@@ -45,11 +46,11 @@ internal sealed class RehearsalSession : IAsyncDisposable
                 cancellationToken
             );
             var (machines, time) = (host, options.Time);
-            var request = own ?? await WriteSpecAsync(host, folder, cancellationToken);
+            var request = own ?? await WriteSpecAsync(host, folder, chart, cancellationToken);
             var cluster = ClusterSession.Load(
                 request with
                 {
-                    Place = spec => WithChart(own is null ? spec : SpecPlacement.Place(spec, machines, folder), chart),
+                    Place = spec => own is null ? spec : WithChart(SpecPlacement.Place(spec, machines, folder), chart),
                     StateFolder = Path.Combine(folder, ".slipway"),
                     Time = time,
                     NewSecrets = SecretsOptions.ThrowAway,
@@ -79,9 +80,21 @@ internal sealed class RehearsalSession : IAsyncDisposable
         }
     }
 
-    private static async Task<SpecInput> WriteSpecAsync(RehearsalHost host, string folder, CancellationToken cancellationToken)
+    private static async Task<SpecInput> WriteSpecAsync(
+        RehearsalHost host,
+        string folder,
+        ChartSource? chart,
+        CancellationToken cancellationToken
+    )
     {
         var (path, text) = (Path.Combine(folder, GlobalOptions.DefaultFile), host.ClusterYaml());
+        if (chart is not null)
+        {
+            // Later commands in this folder must not go back to the stand-in.
+            var key = chart.Kind == ChartSourceKind.Folder ? "folder" : "archive";
+            text = text.Replace("standIn: true", $"{key}: {JsonSerializer.Serialize(chart.Location)}", StringComparison.Ordinal);
+        }
+
         await File.WriteAllTextAsync(path, text, cancellationToken);
         return new SpecInput
         {

@@ -77,6 +77,11 @@ internal sealed class RehearseCommand : SlipwayCommand
             return await RehearsalSession.StartAsync(options, folder, null, _options.Chart(context), cancellationToken);
         }
 
+        if (context.Get(_options.Blank))
+        {
+            throw TextFiles.Bad("--blank", "cannot be combined with -f: the spec names other machines", null, "remove one of them");
+        }
+
         var own = await SpecInput.ReadAsync(context, cancellationToken);
         var spec = SpecReader.Read(own.File, own.Text);
         SpecFolder.ThrowIfErrors(spec.Findings);
@@ -134,7 +139,9 @@ internal sealed class RehearseCommand : SlipwayCommand
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested)
         {
             exitCode = FailureReport.Create(error, context, cancellationToken).Write(context.Output);
-            context.Output.Note($"The machines stay as the run left them; next: slipway doctor -f {SpecOf(session)}");
+            // A spec of the user's names other machines, and is not copied into the folder.
+            var next = context.Settings.File is null ? $"; next: slipway doctor -f {SpecOf(session)}" : "";
+            context.Output.Note($"The machines stay as the run left them{next}");
         }
 
         await StandAsync(context, session, cancellationToken);
