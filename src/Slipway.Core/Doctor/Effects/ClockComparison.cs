@@ -31,7 +31,7 @@ internal sealed class ClockComparison(ITalosFleet fleet, RunState state, RunLog 
                 return;
             }
 
-            if (seen.IsRehearsed && clock.Time == TimeProvider.System)
+            if (seen.IsRehearsed && state.Spec.Endpoint.IsLoopback && clock.Time == TimeProvider.System)
             {
                 // Rehearsed machines of another process live in a time of their own.
                 return;
