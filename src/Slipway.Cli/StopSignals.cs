@@ -43,6 +43,12 @@ internal sealed class StopSignals : IDisposable
 
     private void Stop(PosixSignalContext signal)
     {
+        // A daemon takes SIGHUP as an order to reload. Its handler is newer, so it ran first.
+        if (signal is { Signal: PosixSignal.SIGHUP, Cancel: true })
+        {
+            return;
+        }
+
         signal.Cancel = true;
         if (Interlocked.Increment(ref _count) > 1)
         {

@@ -52,7 +52,8 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
             _ when isBlind || seen.Pending.Unknown.Any(part => part.Target == Target) => true,
             Problem => !seen.ApiReady || seen.Pending.SkipsConditionsOf(Phase),
             Leftover => seen.Gaps.Etcd is not null,
-            Edited => seen.Pending.Unknown.Any(part => part.Target is CiliumPlanner.Target or UnknownParts.CiliumObjects),
+            Edited => seen.IsReleaseUnfinished
+                || seen.Pending.Unknown.Any(part => part.Target is CiliumPlanner.Target or UnknownParts.CiliumObjects),
             _ when Phase == PhaseIds.Cilium => false,
             _ when Phase == PhaseIds.Policies => seen.Gaps.Policies is not null,
             // A change of the whole cluster may depend on any part.

@@ -23,7 +23,11 @@ internal sealed class DriftMetrics
     {
         var factory = Metrics.WithCustomRegistry(Registry);
         _drift = factory.CreateGauge("slipway_drift", "Differences between the cluster and its spec.", "kind");
-        _nodeReady = factory.CreateGauge("slipway_node_ready", "1 when Talos reports the node as ready.", "node");
+        _nodeReady = factory.CreateGauge(
+            "slipway_node_ready",
+            "1 when Talos reports the node as ready; 0 when not, or without an answer.",
+            "node"
+        );
         _lastCheck = factory.CreateGauge("slipway_last_check_timestamp_seconds", "Time of the last successful check.");
         _checkSeconds = factory.CreateGauge("slipway_check_duration_seconds", "Duration of the last check.");
         // Unpublished until there was a run: no run is no failed one.
@@ -70,13 +74,27 @@ internal sealed class DriftMetrics
         }
     }
 
-    /// <param name="run">Null when there was none yet.</param>
+    /// <summary>After a check without a result. A node that was not ready stays so, or a typo in the spec would end its alert.</summary>
+    public void ForgetReadyNodes()
+    {
+        foreach (var labels in _nodeReady.GetAllLabelValues().Where(labels => _nodeReady.WithLabels(labels).Value > 0).ToList())
+        {
+            _nodeReady.RemoveLabelled(labels);
+        }
+    }
+
+    /// <param name="run">Null when there was none yet, or its journal cannot be read.</param>
     public void Set(RunRecord? run, DateTimeOffset now)
     {
         if (run?.Times is { } times)
         {
             _lastRun.Set(times.First.ToUnixTimeSeconds());
             _lastRunSuccess.Set(run.Succeeded || (!run.Finished && now - times.Last < s_silence) ? 1 : 0);
+        }
+        else
+        {
+            _lastRun.Unpublish();
+            _lastRunSuccess.Unpublish();
         }
     }
 }

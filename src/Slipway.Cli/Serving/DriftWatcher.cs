@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Slipway.Cli.Output;
@@ -9,7 +10,7 @@ namespace Slipway.Cli.Serving;
 /// <summary>Checks a cluster periodically, logs new and resolved differences from the spec, and updates the metrics.</summary>
 /// <param name="gather">Gathers the state of the cluster. Reads the spec each time, so that edits take effect at the next check.</param>
 internal sealed partial class DriftWatcher(
-    Func<CancellationToken, Task<(ClusterStatus Seen, RunRecord? LastRun)>> gather,
+    Func<CancellationToken, Task<(ClusterStatus Seen, Func<RunRecord?> ReadLastRun)>> gather,
     TimeSpan interval,
     Redactor redactor,
     TimeProvider time,
@@ -19,6 +20,7 @@ internal sealed partial class DriftWatcher(
     private const int MostReasons = 3;
     private const int TimeoutMinutes = 5;
 
+    private readonly Channel<bool> _due = Channel.CreateBounded<bool>(1);
     private List<Drift> _known = [];
 
     public DriftMetrics Metrics { get; } = new();
@@ -26,13 +28,16 @@ internal sealed partial class DriftWatcher(
     /// <summary>Why the state of the cluster is unknown; null when the last check succeeded.</summary>
     public string? Problem { get; private set; } = "the first check has not finished yet";
 
+    /// <summary>Starts a check now, or right after the one that is running.</summary>
+    public void CheckSoon() => _due.Writer.TryWrite(true);
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(interval, time);
-        do
+        await using var timer = time.CreateTimer(_ => CheckSoon(), null, TimeSpan.Zero, interval);
+        await foreach (var _ in _due.Reader.ReadAllAsync(stoppingToken))
         {
             await CheckAsync(stoppingToken);
-        } while (await timer.WaitForNextTickAsync(stoppingToken));
+        }
     }
 
     internal async Task CheckAsync(CancellationToken cancellationToken)
@@ -44,7 +49,7 @@ internal sealed partial class DriftWatcher(
         try
         {
             // On another thread, because reading a file can block and ignores the token.
-            var (seen, lastRun) = await Task.Run(() => gather(token), token).WaitAsync(token);
+            var (seen, lastRun) = await Task.Run(() => GatherAsync(token), token).WaitAsync(token);
             var matchedBefore = Problem is null && _known.Count == 0;
             var isBlind = IsBlind(seen);
             Report(seen, isBlind);
@@ -68,8 +73,23 @@ internal sealed partial class DriftWatcher(
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
-            Metrics.SetNodes([]);
+            Metrics.ForgetReadyNodes();
             Fail(timeout.IsCancellationRequested ? $"the check timed out after {TimeoutMinutes} min" : error.Message);
+        }
+    }
+
+    /// <summary>A journal that cannot be read costs only the metrics of the last run.</summary>
+    private async Task<(ClusterStatus Seen, RunRecord? LastRun)> GatherAsync(CancellationToken cancellationToken)
+    {
+        var (seen, readLastRun) = await gather(cancellationToken);
+        try
+        {
+            return (seen, readLastRun());
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            LogJournalUnread(error.Message);
+            return (seen, null);
         }
     }
 
@@ -122,6 +142,9 @@ internal sealed partial class DriftWatcher(
 
     [LoggerMessage(Level = LogLevel.Information, Message = "cluster {Cluster} matches the spec")]
     private partial void LogMatches(string cluster);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "could not read the journal of the last run: {Problem}")]
+    private partial void LogJournalUnread(string problem);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "could not check the cluster: {Problem}")]
     private partial void LogCheckFailed(string problem);

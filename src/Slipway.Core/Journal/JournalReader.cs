@@ -24,6 +24,11 @@ public static class JournalReader
     public static RunRecord? Last(StateFolder folder, DateTimeOffset? now = null) =>
         Runs(folder, now) is [.., var newest] ? Read(newest) : null;
 
+    /// <summary>The record of the newest run of 'up', or null when there was none.</summary>
+    /// <param name="now">As for <see cref="Runs"/>.</param>
+    public static RunRecord? LastUp(StateFolder folder, DateTimeOffset now) =>
+        Runs(folder, now).Reverse().Select(Read).FirstOrDefault(run => run.IsUp);
+
     /// <summary>The runs' folders, the oldest first. Foreign entries are ignored.</summary>
     internal static IReadOnlyList<(string Path, DateTimeOffset Started)> RunFolders(StateFolder folder) =>
         Directory.Exists(folder.Runs)
@@ -42,7 +47,7 @@ public static class JournalReader
     {
         var path = Path.Combine(runFolder, FileJournal.FileName);
         var open = new Dictionary<int, JournalLine>();
-        var (damaged, effects, finished, succeeded) = (0, 0, false, false);
+        var (damaged, effects, finished, succeeded, isUp) = (0, 0, false, false, false);
         (DateTimeOffset First, DateTimeOffset Last)? times = null;
         foreach (var text in File.Exists(path) ? File.ReadLines(path) : [])
         {
@@ -63,6 +68,7 @@ public static class JournalReader
                     open.Remove(line.Effect);
                     break;
                 default:
+                    isUp |= line.Text == Reporting.JournalReporter.Up;
                     if (line.Text == Reporting.JournalReporter.Finished)
                     {
                         finished = true;
@@ -76,7 +82,12 @@ public static class JournalReader
             }
         }
 
-        return new RunRecord(runFolder, effects, [.. open.Values], finished, damaged) { Succeeded = succeeded, Times = times };
+        return new RunRecord(runFolder, effects, [.. open.Values], finished, damaged)
+        {
+            Succeeded = succeeded,
+            IsUp = isUp,
+            Times = times,
+        };
     }
 
     /// <summary>Whether the run had, or was about to have, an effect in this phase.</summary>

@@ -9,6 +9,9 @@ public sealed record RunRecord(string Folder, int Effects, IReadOnlyList<Journal
     /// <summary>False also for a run that goes on.</summary>
     public bool Succeeded { get; init; }
 
+    /// <summary>True when it ran the phases of 'up'.</summary>
+    public bool IsUp { get; init; }
+
     /// <summary>Time of the first and of the last line; null when no line could be read.</summary>
     public (DateTimeOffset First, DateTimeOffset Last)? Times { get; init; }
 }

@@ -66,7 +66,7 @@ public sealed class ServeTests(StandingCluster cluster)
     }
 
     [Fact]
-    public async Task Changes_behind_its_back_show_in_the_metrics_and_it_needs_no_helm()
+    public async Task Changes_behind_its_back_show_in_the_metrics_at_a_SIGHUP_and_it_needs_no_helm()
     {
         await using var lab = await Lab.StartAsync(1, 1, Cancel);
         Assert.Equal(0, (await lab.UpAsync()).ExitCode);
@@ -78,13 +78,14 @@ public sealed class ServeTests(StandingCluster cluster)
             Folder = lab.Folder,
             Variables = new Dictionary<string, string> { ["SLIPWAY_HELM"] = "/nowhere" },
         };
-        using var daemon = SlipwayProcess.Launch(start, "serve", "-f", "watched.yaml", "--interval", "3s", "--listen", listen);
+        using var daemon = SlipwayProcess.Launch(start, "serve", "-f", "watched.yaml", "--interval", "1h", "--listen", listen);
         var log = daemon.StandardOutput.ReadToEndAsync(Cancel);
         try
         {
             await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
 
             await new UpgradeLab(lab).KubectlAsync("-n", "kube-system", "patch", "cm/cilium-config", "-p", "data: {enable-policy: never}");
+            await SignalAsync("HUP");
             await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"edited\"} 1", StringComparison.Ordinal));
 
             // A colleague with another spec changes a worker's config and a value of the chart.
@@ -99,17 +100,24 @@ public sealed class ServeTests(StandingCluster cluster)
             var up = await lab.UpAsync();
             Assert.True(up.ExitCode == 0, up.Error);
 
+            await SignalAsync("HUP");
             await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 2", StringComparison.Ordinal));
         }
         finally
         {
             // SIGTERM lets it write the rest of its log.
-            using var stop = Process.Start("kill", $"{daemon.Id}");
+            await SignalAsync("TERM");
         }
 
         Assert.Contains("cilium-config: data.enable-policy", await log, StringComparison.Ordinal);
         Assert.Contains("nodeLabels", await log, StringComparison.Ordinal);
         Assert.Contains("debug", await log, StringComparison.Ordinal);
+
+        async Task SignalAsync(string signal)
+        {
+            using var kill = Process.Start("kill", [$"-{signal}", $"{daemon.Id}"]);
+            await kill.WaitForExitAsync(CancellationToken.None);
+        }
     }
 
     private static async Task UntilAsync(HttpClient http, string path, Func<string, bool> holds)

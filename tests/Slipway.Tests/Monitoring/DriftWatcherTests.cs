@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Slipway.Cli.Output;
 using Slipway.Cli.Serving;
+using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
@@ -17,9 +18,10 @@ public sealed class DriftWatcherTests : IDisposable
     private readonly RecordedLog _log = new();
     private readonly DriftWatcher _watcher;
     private TaskCompletionSource<ClusterStatus> _answer = new();
+    private Func<RunRecord?> _readLastRun = () => null;
 
     public DriftWatcherTests() =>
-        _watcher = new(async _ => (await _answer.Task, null), TimeSpan.FromMinutes(1), new Redactor(), _time, _log);
+        _watcher = new(async _ => (await _answer.Task, _readLastRun), TimeSpan.FromMinutes(1), new Redactor(), _time, _log);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -127,6 +129,57 @@ public sealed class DriftWatcherTests : IDisposable
         Assert.Equal(["DriftBegan API unknown", "LogCheckFailed", "LogCheckFailed", "DriftEnded API unknown", "LogMatches"], _log.Lines);
     }
 
+    [Fact]
+    public async Task An_edit_is_not_solved_by_a_helm_upgrade_that_fails_on_it()
+    {
+        await CheckAsync(
+            s_none with
+            {
+                Edits =
+                [
+                    new()
+                    {
+                        Kind = ChangeKind.Changed,
+                        Document = "cilium-config",
+                        Path = "data.debug",
+                    },
+                ],
+            }
+        );
+
+        var (_, metrics) = await CheckAsync(s_none, isReleaseUnfinished: true);
+
+        Assert.Contains("\nslipway_drift{kind=\"edited\"} 1\n", metrics, StringComparison.Ordinal);
+        Assert.Equal(["DriftBegan cilium-config edited"], _log.Lines);
+    }
+
+    [Fact]
+    public async Task A_broken_spec_does_not_end_the_alert_of_a_node()
+    {
+        await CheckAsync(s_none);
+        _answer = new();
+        _answer.SetException(new IOException("cluster.yaml is not valid YAML"));
+
+        var (problem, metrics) = await CheckAsync();
+
+        Assert.NotNull(problem);
+        Assert.Contains("\nslipway_node_ready{node=\"w1\"} 0\n", metrics, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_journal_that_cannot_be_read_costs_only_its_own_metrics()
+    {
+        _readLastRun = () => new RunRecord("run", 0, [], true, 0) { Succeeded = true, Times = (_time.GetUtcNow(), _time.GetUtcNow()) };
+        Assert.Contains("\nslipway_last_run_success 1\n", (await CheckAsync(s_none)).Metrics, StringComparison.Ordinal);
+        _readLastRun = () => throw new UnauthorizedAccessException();
+
+        var (problem, metrics) = await CheckAsync(s_none);
+
+        Assert.Null(problem);
+        Assert.DoesNotContain("\nslipway_last_run_success ", metrics, StringComparison.Ordinal);
+        Assert.Contains("LogJournalUnread", _log.Lines);
+    }
+
     public void Dispose() => _watcher.Dispose();
 
     private static Plan Unknown(params string[] parts) =>
@@ -135,7 +188,7 @@ public sealed class DriftWatcherTests : IDisposable
             Unknown = [.. parts.Select(part => new UnknownPart(part, "no answer"))],
         };
 
-    private async Task<(string? Problem, string Metrics)> CheckAsync(Plan plan, bool isSilent = false)
+    private async Task<(string? Problem, string Metrics)> CheckAsync(Plan plan, bool isSilent = false, bool isReleaseUnfinished = false)
     {
         var seen = new ClusterStatus
         {
@@ -144,6 +197,7 @@ public sealed class DriftWatcherTests : IDisposable
             Etcd = null,
             ApiReady = !isSilent,
             Release = null,
+            IsReleaseUnfinished = isReleaseUnfinished,
             PoliciesPresent = 0,
             PoliciesWanted = 0,
             Gaps = new ClusterGaps
@@ -156,6 +210,11 @@ public sealed class DriftWatcherTests : IDisposable
         };
         _answer = new();
         _answer.SetResult(seen);
+        return await CheckAsync();
+    }
+
+    private async Task<(string? Problem, string Metrics)> CheckAsync()
+    {
         await _watcher.CheckAsync(Cancel);
         using var stream = new MemoryStream();
         await _watcher.Metrics.Registry.CollectAndExportAsTextAsync(stream, Cancel);

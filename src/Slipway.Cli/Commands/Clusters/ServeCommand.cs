@@ -1,12 +1,13 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
-using System.Text.Encodings.Web;
+using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Hosting.Systemd;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 using Prometheus;
@@ -78,9 +79,11 @@ internal sealed class ServeCommand : SlipwayCommand
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(listen));
         builder.Services.AddRoutingCore().AddSystemd();
+        var forJournal = SystemdHelpers.IsSystemdService() && context.Environment.Variable("JOURNAL_STREAM") is not null;
+        builder.Services.AddSingleton<ConsoleFormatter>(new LogLines(forJournal));
         // After systemd's part, which would choose its own format.
         builder
-            .Logging.AddJsonConsole(ConfigureLog)
+            .Logging.AddConsole(console => console.FormatterName = LogLines.FormatName)
             .AddFilter("Microsoft", LogLevel.Warning)
             .AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Information);
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromSeconds(10));
@@ -95,6 +98,11 @@ internal sealed class ServeCommand : SlipwayCommand
 
         await using var host = builder.Build();
         var watcher = host.Services.GetRequiredService<DriftWatcher>();
+        using var reload = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
+        {
+            signal.Cancel = true;
+            watcher.CheckSoon();
+        });
         host.MapGet("/healthz", () => Results.Text("ok"));
         host.MapGet("/readyz", () =>
             watcher.Problem is { } problem ? Results.Text(problem, statusCode: StatusCodes.Status503ServiceUnavailable) : Results.Text("ok")
@@ -102,13 +110,6 @@ internal sealed class ServeCommand : SlipwayCommand
         host.MapMetrics(registry: watcher.Metrics.Registry);
         await host.RunAsync(cancellationToken);
         return ExitCodes.Ok;
-    }
-
-    internal static void ConfigureLog(JsonConsoleFormatterOptions json)
-    {
-        (json.TimestampFormat, json.UseUtcTimestamp) = ("O", true);
-        // The default escapes the apostrophes around commands, as for a web page.
-        json.JsonWriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     }
 
     private static IPEndPoint? ParseListen(string text)
@@ -143,7 +144,7 @@ internal sealed class ServeCommand : SlipwayCommand
         }
     }
 
-    private static async Task<(ClusterStatus Seen, RunRecord? LastRun)> GatherStatusAsync(
+    private static async Task<(ClusterStatus Seen, Func<RunRecord?> ReadLastRun)> GatherStatusAsync(
         CommandContext context,
         CancellationToken cancellationToken
     )
@@ -154,6 +155,6 @@ internal sealed class ServeCommand : SlipwayCommand
         // Nodes that refuse other secrets than their own tell nothing about themselves.
         return seen.Pending.Unknown.FirstOrDefault(part => part.Target == session.Spec.SecretsFile) is { } refused
             ? throw new SlipwayException(FailureReason.BadInput, refused.ToString())
-            : (seen, JournalReader.Last(session.Folder, session.Time.GetUtcNow()));
+            : (seen, () => JournalReader.LastUp(session.Folder, session.Time.GetUtcNow()));
     }
 }

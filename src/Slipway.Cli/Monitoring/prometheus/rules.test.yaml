@@ -110,4 +110,4 @@ tests:
           - exp_labels: {severity: warning, node: w1, job: cilium-agent}
             exp_annotations:
               summary: "no metrics from cilium-agent on w1"
-              description: "The agent is down, or a policy blocks its port. Run: slipway doctor network"
+              description: "It is down, or a policy blocks its port. Run: slipway doctor network. For 'slipway serve': systemctl status slipway"

@@ -9,7 +9,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.node }} is not ready"
-          description: "Talos reports that the node is not ready for 5 minutes. Run: slipway doctor --node {{ $labels.node }} --brief"
+          description: "For 5 minutes the node was not ready or did not answer. Run: slipway doctor --node {{ $labels.node }} --brief"
       - alert: ClusterDrift
         expr: sum by (kind) (slipway_drift{kind=~"pending|problem|edited"}) > 0
         for: 30m
@@ -29,7 +29,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "'slipway serve' has not checked the cluster for {{ $value | humanizeDuration }}"
+          summary: "'slipway serve' has not checked the cluster in the last 15 minutes"
           description: "Alerts about nodes and drift are blind. The log of 'slipway serve' names the error."
       - alert: RunFailed
         expr: slipway_last_run_success == 0
@@ -44,7 +44,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "no metrics from {{ $labels.job }} on {{ or $labels.node $labels.instance }}"
-          description: "The agent is down, or a policy blocks its port. Run: slipway doctor network"
+          description: "It is down, or a policy blocks its port. Run: slipway doctor network. For 'slipway serve': systemctl status slipway"
 
   - name: slipway-cilium
     rules:

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Etcd;
 using Slipway.Core.Identity;
@@ -21,6 +22,10 @@ public sealed record ClusterStatus
 
     /// <summary>Such as <c>cilium-1.16.19, deployed, revision 1</c>; null when there is none.</summary>
     public required string? Release { get; init; }
+
+    /// <summary>True while helm's release is failed or pending: manual edits of its objects cannot be seen then.</summary>
+    [JsonIgnore]
+    public bool IsReleaseUnfinished { get; init; }
 
     /// <summary>Policies that are there, of those that are wanted.</summary>
     public required int PoliciesPresent { get; init; }
@@ -107,6 +112,7 @@ public sealed record ClusterStatus
                 .ToList(),
             ApiReady = observed.Cluster.ApiReady,
             Release = observed.Cluster.Release is { } release ? $"{release.Chart}, {release.Status}, revision {release.Revision}" : null,
+            IsReleaseUnfinished = observed.Cluster.Release is { Status: not "deployed" },
             Gaps = UnknownParts.Gaps(state.Desired, observed),
             Bootstrapped = EtcdBootstrap.HasHappened(state.Spec, observed) != false,
             PoliciesPresent = observed.Cluster.Objects.Keys.Count(PolicySet.IsPolicy),

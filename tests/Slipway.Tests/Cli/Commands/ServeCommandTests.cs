@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using Microsoft.Extensions.Logging.Console;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Slipway.Cli;
-using Slipway.Cli.Commands.Clusters;
+using Slipway.Cli.Serving;
 
 namespace Slipway.Tests.Cli.Commands;
 
@@ -47,14 +48,23 @@ public sealed class ServeCommandTests
         Assert.Contains($"'{listen}' is not an address with a port", run.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void The_log_keeps_apostrophes_and_escapes_control_characters()
+    [Theory]
+    [InlineData(false, LogLevel.Error, "{")]
+    [InlineData(true, LogLevel.Error, "<3>{")]
+    [InlineData(true, LogLevel.Warning, "<4>{")]
+    [InlineData(true, LogLevel.Information, "<6>{")]
+    public void A_log_line_keeps_apostrophes_escapes_control_characters_and_gives_the_journal_its_priority(
+        bool forJournal,
+        LogLevel level,
+        string start
+    )
     {
-        var json = new JsonConsoleFormatterOptions();
+        using var line = new StringWriter();
 
-        ServeCommand.ConfigureLog(json);
+        new LogLines(forJournal).Write(new LogEntry<string>(level, "serve", 0, "'slipway up'\n\e", null, (text, _) => text), null, line);
 
-        Assert.Equal(@"'slipway up'\n\u001B", json.JsonWriterOptions.Encoder?.Encode("'slipway up'\n\e"));
+        Assert.StartsWith(start, line.ToString(), StringComparison.Ordinal);
+        Assert.Contains(@"'slipway up'\n\u001B", line.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -65,5 +75,7 @@ public sealed class ServeCommandTests
         Assert.Contains("\nProtectSystem=strict", unit, StringComparison.Ordinal);
         Assert.Contains("\nMemoryMax=", unit, StringComparison.Ordinal);
         Assert.DoesNotContain("ReadWritePaths", unit, StringComparison.Ordinal);
+        // With it, systemd 252 ended the service after 90 seconds, because it never reported that it was ready.
+        Assert.DoesNotContain("\nProtectProc=", unit, StringComparison.Ordinal);
     }
 }

@@ -26,6 +26,16 @@ public sealed class RunnerTests : RunTests
         Assert.True(JournalReader.Last(Fake.Folder)!.Finished);
     }
 
+    [Fact]
+    public async Task A_later_run_of_another_command_does_not_count_as_the_last_up()
+    {
+        var up = await UpAsync();
+        using var emergency = FileJournal.Start(Fake.Folder, Fake.Time);
+
+        Assert.Equal(emergency.Folder, JournalReader.Last(Fake.Folder)!.Folder);
+        Assert.Equal(up.JournalFolder, JournalReader.LastUp(Fake.Folder, Fake.Time.GetUtcNow())!.Folder);
+    }
+
     [Theory]
     [InlineData(0, true)]
     [InlineData(2, false)]

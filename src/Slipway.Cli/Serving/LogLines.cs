@@ -1,0 +1,45 @@
+using System.Text.Encodings.Web;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging.Console;
+
+namespace Slipway.Cli.Serving;
+
+/// <summary>Formats log entries as lines of JSON.</summary>
+/// <param name="forJournal">Starts each line with its priority, which systemd's journal reads and removes: sd-daemon(3).</param>
+internal sealed class LogLines(bool forJournal) : ConsoleFormatter(FormatName)
+{
+    public const string FormatName = "slipway";
+
+    // The framework's JSON formatter is not public; only its container creates it.
+    private static readonly ConsoleFormatter s_json = new ServiceCollection()
+        .AddLogging(logging => logging.AddJsonConsole(Configure))
+        .BuildServiceProvider()
+        .GetServices<ConsoleFormatter>()
+        .Single(formatter => formatter.Name == ConsoleFormatterNames.Json);
+
+    public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
+    {
+        if (forJournal)
+        {
+            textWriter.Write(
+                logEntry.LogLevel switch
+                {
+                    >= LogLevel.Error => "<3>",
+                    LogLevel.Warning => "<4>",
+                    _ => "<6>",
+                }
+            );
+        }
+
+        s_json.Write(logEntry, scopeProvider, textWriter);
+    }
+
+    private static void Configure(JsonConsoleFormatterOptions json)
+    {
+        (json.TimestampFormat, json.UseUtcTimestamp) = ("O", true);
+        // The default escapes the apostrophes around commands, as for a web page.
+        json.JsonWriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    }
+}
