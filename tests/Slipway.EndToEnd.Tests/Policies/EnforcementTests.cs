@@ -22,7 +22,7 @@ public sealed class EnforcementTests
         Assert.Contains("w2", up.Error, StringComparison.Ordinal);
         Assert.Contains("policies were not enforced", up.Error, StringComparison.Ordinal);
         var drops = lab.Host.Ledger.Where(entry => entry.Kind == LedgerKind.Fault).Select(entry => (entry.Node, entry.Detail));
-        Assert.Equal([("w2", "policies drop packets to the Talos API"), ("w2", "policies only count again")], drops);
+        Assert.Equal([("w2", "policies drop packets to the Talos API"), ("w2", "policies are in audit mode again")], drops);
         Assert.Contains("could not be reached with them", up.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("has not enforced", up.Error, StringComparison.Ordinal);
         // The way back: w1, which was tried before, is not left enforced.
@@ -46,6 +46,9 @@ public sealed class EnforcementTests
 
         // Nobody has run 'up' with the new mode yet.
         Assert.Equal(0, (await lab.SlipwayAsync("policy", "audit", "-f", "cluster.yaml", "--yes")).ExitCode);
+        var open = (await lab.PlanAsync()).Out;
+        Assert.Contains("1 object will be updated", open, StringComparison.Ordinal);
+        Assert.Matches("problem: .* in force on w1; .* not dropped; .* rollout restart ds/cilium", open);
         await lab.ChangeSpecAsync(spec => spec.Replace("audit: false", "audit: true", StringComparison.Ordinal), Cancel);
         Assert.Equal("not-applicable", await JudgeNamesAsync(lab));
         var audited = await lab.UpAsync();

@@ -29,14 +29,17 @@ internal sealed class PolicyAuditCommand()
 
         context.Output.Write("PolicyAudit", stopped, console =>
         {
-            console.WriteLine($"policies only count on: {(stopped.Nodes.Count > 0 ? string.Join(", ", stopped.Nodes) : "no node")}");
+            console.WriteLine(
+                $"in audit mode, dropping nothing: {(stopped.Nodes.Count > 0 ? string.Join(", ", stopped.Nodes) : "no node")}"
+            );
             foreach (var problem in stopped.Problems)
             {
                 console.WriteLine($"failed: {problem}");
             }
         });
         context.Output.Hint(
-            "this lasts until a node's Cilium agent restarts; to keep it, set policies.audit: true in the spec and run 'slipway up'"
+            "this lasts until a node's Cilium agent restarts; to keep it, set policies.audit: true in the spec and run 'slipway up'; "
+                + "to enforce again, run 'kubectl -n kube-system rollout restart ds/cilium', then 'slipway up'"
         );
         return stopped.Problems.Count == 0 ? ExitCodes.Ok : ExitCodes.Failure;
     }

@@ -13,12 +13,14 @@ internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool chec
     public async Task<IReadOnlyList<UnmetVerification>> FindUnmetAsync(Plan pending, CancellationToken cancellationToken)
     {
         var unmet = new List<UnmetVerification>();
-        foreach (var phase in DayZero.Phases.Where(phase => !pending.SkipsConditionsOf(phase.Id)))
+        foreach (var phase in DayZero.Phases)
         {
             var verification = create(phase) switch
             {
+                // A pending change must not hide that validators are open.
+                VerifyPhase last when pending.SkipsConditionsOf(phase.Id) => pending.HasBlockingUnknown ? null : last.VerifyLive(),
                 VerifyPhase last => last.VerifyObserved(checkups),
-                var other => other.Verify(),
+                var other => pending.SkipsConditionsOf(phase.Id) ? null : other.Verify(),
             };
             for (; verification is not null; verification = verification.Then)
             {

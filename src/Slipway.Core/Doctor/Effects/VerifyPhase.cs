@@ -6,7 +6,7 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>
-/// Looks at everything once more, as a stranger would: the plan from here must be empty and every node ready by its own word;
+/// Observes everything once more: the plan must be empty and every node must report that it is ready;
 /// then the doctor's list must find nothing that fails. Findings of 'slipway verify' that need no probe pods become warnings.
 /// </summary>
 internal sealed class VerifyPhase(
@@ -32,6 +32,9 @@ internal sealed class VerifyPhase(
         {
             Then = examine ? checkups.CreateForAll() : null,
         };
+
+    /// <summary>Conditions that hold also while changes are pending.</summary>
+    public Verification VerifyLive() => new([.. policies.CreateForLive()], options.VerifyTimeout);
 
     private Verification Verify(Func<CancellationToken, Task<Verdict>> judge) =>
         new(

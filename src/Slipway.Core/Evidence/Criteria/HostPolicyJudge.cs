@@ -9,7 +9,12 @@ namespace Slipway.Core.Evidence.Criteria;
 /// </summary>
 internal static class HostPolicyJudge
 {
-    private const string Wait = "wait a minute and repeat; if it stays, 'kubectl -n kube-system logs ds/cilium -c cilium-agent' tells why";
+    private const string EnforceAgain = "kubectl -n kube-system rollout restart ds/cilium";
+
+    private const string Wait = "wait a minute and repeat; if it stays, 'kubectl -n kube-system logs ds/cilium -c cilium-agent' shows why";
+
+    private const string Unselected =
+        "wait a minute and repeat; if it stays, no policy selects the node: check its labels with 'kubectl get nodes --show-labels'";
 
     /// <param name="audit">True when violations shall only be counted.</param>
     /// <param name="wanted">Names of policies that the agent's rules have to come from.</param>
@@ -22,15 +27,16 @@ internal static class HostPolicyJudge
 
         var value = string.Create(
             CultureInfo.InvariantCulture,
-            $"policy-enabled: {host.Enabled ?? "not told"}, revision {host.Revision} of {host.WantedRevision}, {host.State}"
+            $"policy-enabled: {host.Enabled ?? "not reported"}, revision {host.Revision} of {host.WantedRevision}, {host.State}"
         );
         var missing = host.Policies.Count > 0 ? wanted.Except(host.Policies).ToList() : [];
-        return !host.IsSettled || !host.JudgesIngress ? Finding.Failed(value, Wait)
+        return !host.IsSettled ? Finding.Failed(value, Wait)
+            : !host.JudgesIngress ? Finding.Failed(value, Unselected)
             : missing.Count > 0 ? Finding.Failed($"{value}; without {string.Join(", ", missing)}", "run 'slipway up'")
             : host.IsAudit && !audit
                 ? Finding.Failed(
-                    $"{value}: violations are counted, not dropped",
-                    "run 'slipway up': the agent still runs with policyAuditMode"
+                    $"{value}: violations are counted, not dropped; 'slipway policy audit' lasts until '{EnforceAgain}'",
+                    $"run 'slipway up'; after 'slipway policy audit', run '{EnforceAgain}' first"
                 )
             : !host.IsAudit && audit ? Finding.Failed($"{value}: violations are dropped, the spec asks for audit mode", "run 'slipway up'")
             : Finding.Proven(audit ? $"{value}: violations are counted, not dropped" : value) with

@@ -16,13 +16,33 @@ internal sealed class PoliciesInForce(ICluster kubernetes, RunState state)
     private const int Named = 3;
 
     /// <summary>Empty when there is no node to guard.</summary>
-    public IEnumerable<Condition> Create()
+    public IEnumerable<Condition> Create() => Create(Expected);
+
+    /// <summary>For a cluster with pending changes: the policies and the mode that it has now must hold on its ready nodes.</summary>
+    public IEnumerable<Condition> CreateForLive()
     {
-        var guarded = GuardedNodes.Find(Expected());
+        if (state.Cluster.DeployedRelease is not { } release)
+        {
+            return [];
+        }
+
+        var ready = state.Spec.Nodes.Where(node => state.Cluster.NodeFor(node) is { Ready: true });
+        var live = state.Desired with
+        {
+            Spec = state.Spec with { Nodes = [.. ready] },
+            Policies = [.. state.Desired.Policies.Where(policy => state.Cluster.Objects.ContainsKey(policy.Id))],
+            CiliumValues = release.Values,
+        };
+        return Create(() => live);
+    }
+
+    private IEnumerable<Condition> Create(Func<DesiredState> expected)
+    {
+        var guarded = GuardedNodes.Find(expected());
         if (guarded.Count > 0)
         {
             var nodes = guarded.Count > Named ? $"{guarded.Count} nodes" : string.Join(", ", guarded.Select(node => node.Name));
-            yield return new Condition($"network policies are in force on {nodes}", null, CheckAsync);
+            yield return new Condition($"network policies are in force on {nodes}", null, token => CheckAsync(expected(), token));
         }
     }
 
@@ -43,7 +63,7 @@ internal sealed class PoliciesInForce(ICluster kubernetes, RunState state)
                 : state.Cluster.Release?.Values ?? state.Desired.CiliumValues,
         };
 
-    private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
+    private async Task<Verdict> CheckAsync(DesiredState expected, CancellationToken cancellationToken)
     {
         if (await kubernetes.NotReadyReasonAsync(cancellationToken) is { } away)
         {
@@ -51,7 +71,6 @@ internal sealed class PoliciesInForce(ICluster kubernetes, RunState state)
             return Verdict.Waiting(away);
         }
 
-        var expected = Expected();
         var audit = expected.IsAudit;
         var agents = await new AgentPods(kubernetes, state).FindAsync(GuardedNodes.Find(expected), cancellationToken);
         var open = await InParallel.SelectAsync(
