@@ -24,7 +24,7 @@ internal sealed class FileStakeSource(StakeConfig config) : IStakeSource
                 Source = config.Source,
                 Stakes = StakeTable.Parse(lamports ?? []),
             };
-            return Task.FromResult(table.Staked > 0 ? table : throw new StakeException("nobody in the file has stake"));
+            return Task.FromResult(table.Staked > 0 ? table : throw new StakeException("no node in the file has stake"));
         }
         catch (JsonException problem)
         {

@@ -82,7 +82,7 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
             IsCurrent = true,
             Odd = _odd,
         };
-        return table.Staked == 0 ? throw new StakeException("nobody in the answer has both stake and an address: has that RPC caught up?")
+        return table.Staked == 0 ? throw new StakeException("no node in the answer has both stake and an address: has that RPC caught up?")
             : _located * 100 < _all * LeastLocated
                 ? throw new StakeException(
                     $"only {(int)(_located * 100 / _all)} % of the stake has an address in its gossip: has that RPC caught up?"

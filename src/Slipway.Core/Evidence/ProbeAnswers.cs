@@ -39,7 +39,7 @@ public sealed record ProbeAnswers
     /// <summary>Hubble's flow for that connection.</summary>
     public Answer<Flow> StrangerFlow { get; init; } = Answer.NotAsked<Flow>();
 
-    /// <summary>When no probe could be placed: the first question tells why.</summary>
+    /// <summary>When no probe could be placed: the first question shows why.</summary>
     public static ProbeAnswers Failed(string problem)
     {
         var other = new Answer<AnswerReport>("slipway-probe", null, "no probe pod could be placed, see above");

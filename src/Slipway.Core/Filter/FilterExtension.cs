@@ -16,7 +16,7 @@ public static class FilterExtension
     /// </summary>
     public const int MetricsPort = 9967;
 
-    /// <summary>The agent's word on itself, anew every few seconds; Read needs os:admin.</summary>
+    /// <summary>The agent's status, rewritten every few seconds; Read needs os:admin.</summary>
     public const string StatusFile = "/run/slipway/xdp/status.json";
 
     /// <param name="version">As the extension's manifest has it, with or without a 'v'.</param>

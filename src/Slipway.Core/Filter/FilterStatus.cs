@@ -48,7 +48,7 @@ public sealed record FilterStatus
     /// <summary>Null where the configuration names no stake source.</summary>
     public FilterStake? Stake { get; init; }
 
-    /// <summary>In the agent's words.</summary>
+    /// <summary>As the agent reports them.</summary>
     public IReadOnlyList<string>? Problems { get; init; }
 
     /// <summary>The interfaces that the filter is to be in front of. The loopback is none of them, whoever names it.</summary>

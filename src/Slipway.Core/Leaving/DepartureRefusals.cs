@@ -102,7 +102,7 @@ public static class DepartureRefusals
         {
             return new ChangeRefusal(
                 [node.Name],
-                "no control plane lists the members of etcd, so nobody knows whether it can do without this one",
+                "no control plane lists the members of etcd, so it is unknown whether it can do without this one",
                 "etcd with a quorum",
                 observed.Cluster.Gaps.Etcd ?? "no members",
                 "start the other control planes; 'slipway status' shows them"

@@ -16,7 +16,7 @@ public sealed record ClusterObservation
     /// <summary>Null while no control-plane node serves etcd.</summary>
     public IReadOnlyList<EtcdMember>? Etcd { get; init; }
 
-    /// <summary>The etcd of each control plane by its own word; null while none was asked.</summary>
+    /// <summary>The etcd status that each control plane reports; null while none was asked.</summary>
     public IReadOnlyList<EtcdNode>? EtcdNodes { get; init; }
 
     /// <summary>True when the Kubernetes API says /readyz.</summary>

@@ -75,7 +75,7 @@ internal static class HostPolicy
     private static PortRange[] Observed() => [new(10250, 10250), new(4240, 4240), new(4244, 4244), Metrics];
 
     /// <summary>
-    /// Operators, or everybody when the spec does not say where operators sit: the Talos API knows its friends by certificate,
+    /// Operators, or everybody when the spec names no operator networks: the Talos API authenticates clients by certificate,
     /// and a policy must not lock out the hand that wrote it.
     /// </summary>
     private static JsonObject Operators(ClusterSpec spec)

@@ -89,7 +89,7 @@ public static class PolicyPlanner
     {
         if (live is null)
         {
-            return PlannedAction.Create(manifest.Id.ToString(), "apply");
+            return PlannedAction.Create(manifest.Id.ToString(), "create");
         }
 
         var paths = ManifestComparison.FindDifferences(manifest.Content, live).ToList();

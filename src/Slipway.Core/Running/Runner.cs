@@ -163,7 +163,7 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
     }
 
     private Exception Explain(Exception error, CancellationToken cancellationToken) =>
-        // A call that is cut off may fail by its own words.
+        // A call that is cut off may throw an error of its own.
         cancellationToken.IsCancellationRequested && error is (OperationCanceledException or SlipwayException)
             ? new SlipwayException(
                 FailureReason.Interrupted,

@@ -4,7 +4,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Secrets;
 
-/// <summary>Loads YAML that holds secrets: a parser's own words may quote the text, so they are kept back.</summary>
+/// <summary>Loads YAML that holds secrets: a parser's messages may quote the text, so they are kept back.</summary>
 internal static class SecretsYamlText
 {
     public static IReadOnlyList<YamlNode> Load(string file, string text, ICollection<Diagnostic> findings)

@@ -151,6 +151,6 @@ internal sealed class AliasExpander(string file, ICollection<Diagnostic> finding
     private void Fail(YamlNode node, string what)
     {
         _failed = true;
-        findings.Add(Diagnostic.At(file, node, "", $"{what} cannot stand in a machine config"));
+        findings.Add(Diagnostic.At(file, node, "", $"{what} is not allowed in a machine config"));
     }
 }

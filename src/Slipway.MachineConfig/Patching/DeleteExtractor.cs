@@ -116,7 +116,7 @@ internal sealed class DeleteExtractor(PatchFindings findings)
                 findings.Error(
                     at,
                     path,
-                    "the element to delete is not told",
+                    "the element to delete is not named",
                     "one simple key beside $patch: delete, such as interface: eth0"
                 );
                 return;

@@ -41,7 +41,7 @@ internal sealed class KnownFieldsRule : IDocumentRule
 
         if (FormCheck.Expected(type, node, context.Talos) is { } expected)
         {
-            context.Error(node, path, $"{Shown(type, node)} cannot stand here", expected);
+            context.Error(node, path, $"{Shown(type, node)} is not allowed here", expected);
             return;
         }
 
@@ -57,7 +57,7 @@ internal sealed class KnownFieldsRule : IDocumentRule
             case YamlMappingNode map when type.Form is MergeForm.Arguments:
                 foreach (var (key, value) in map.Children.Where(pair => !IsArgument(pair.Value, context.Talos)))
                 {
-                    context.Error(value, $"{path}.{key.KeyText()}", $"{value.FormName()} cannot stand here", "text, or a list of texts");
+                    context.Error(value, $"{path}.{key.KeyText()}", $"{value.FormName()} is not allowed here", "text, or a list of texts");
                 }
 
                 break;

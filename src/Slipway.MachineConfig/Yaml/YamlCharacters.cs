@@ -43,7 +43,7 @@ internal static class YamlCharacters
             file,
             before.Count('\n') + 1,
             at - before.LastIndexOf('\n'),
-            $"character U+{(int)text[at]:X4} cannot stand in YAML",
+            $"character U+{(int)text[at]:X4} is not allowed in YAML",
             "text in UTF-8",
             "is this a binary file, or one in another encoding?"
         );

@@ -209,7 +209,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         findings.Add(
             Finding(
                 scalar,
-                $"key {Excerpt.Quote(scalar.Value)} is given twice; it stands on line {keys[scalar.Value].Line} already",
+                $"key {Excerpt.Quote(scalar.Value)} is given twice; first on line {keys[scalar.Value].Line}",
                 "each key once",
                 "keep one of the two"
             )

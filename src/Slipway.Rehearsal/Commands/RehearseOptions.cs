@@ -68,6 +68,7 @@ internal sealed class RehearseOptions
     private readonly Option<string> _object = new("--object")
     {
         Description = "compiled filter for the agent",
+        HelpName = "path",
         DefaultValueFactory = _ => "artifacts/bpf/solana_xdp.bpf.o",
         CompletionSources = { FileCompletions.Source(".o") },
     };
@@ -161,7 +162,7 @@ internal sealed class RehearseOptions
     private static ReleaseVersion Version(CommandContext context, Option<string> option) =>
         ReleaseVersion.TryParse(context.Get(option), out var version)
             ? version
-            : throw TextFiles.Bad(option.Name, $"'{context.Get(option)}' is not a version", "one such as v1.13.9", null);
+            : throw TextFiles.Bad(option.Name, $"'{context.Get(option)}' is not a version", "one such as v1.34.1", null);
 
     private List<Fault> Faults(CommandContext context)
     {

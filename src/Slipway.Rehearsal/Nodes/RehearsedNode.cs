@@ -131,7 +131,7 @@ internal sealed partial class RehearsedNode
     {
         if (_world.FaultOn(FaultKind.PoliciesCutOff, Info.Name) is not null)
         {
-            Write(LedgerKind.Fault, enforced ? "policies drop packets to the Talos API" : "policies only count again");
+            Write(LedgerKind.Fault, enforced ? "policies drop packets to the Talos API" : "policies are in audit mode again");
             SetApi(enforced ? ApiPresence.Away : ApiPresence.Cluster);
         }
     }

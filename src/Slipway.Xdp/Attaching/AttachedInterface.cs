@@ -208,7 +208,7 @@ public sealed class AttachedInterface : IDisposable
             {
                 throw new XdpException(
                     XdpFailureReason.ChangedMeanwhile,
-                    $"{Nic.Name}: the program in our own link was swapped by somebody while it was looked at",
+                    $"{Nic.Name}: the program in our own link was replaced while it was being read",
                     refusal
                 );
             }

@@ -108,8 +108,7 @@ internal sealed class NodePins : IDisposable
                 {
                     throw new XdpException(
                         XdpFailureReason.ChangedMeanwhile,
-                        $"the owner of the link that the filter of {pins.Path} stands in changed it each time when the filter was "
-                            + "to be taken out of it; try again"
+                        $"could not remove the filter of {pins.Path} from another owner's link, which kept changing; try again"
                     );
                 }
             }

@@ -10,7 +10,7 @@ public sealed record FollowReport(FollowOutcome Outcome, string Program, uint Pr
     public string Why =>
         Outcome switch
         {
-            FollowOutcome.Free => "nobody has the XDP slot, and it is left free for an owner to follow",
+            FollowOutcome.Free => "the XDP slot is free, and is left for its later owner",
             FollowOutcome.NoLink => $"{Name} was attached by netlink, without a link that could be joined",
             FollowOutcome.Unfit => $"no variant of the filter fits {Name}",
             FollowOutcome.Contested => $"another filter, {Name}, is in the slot, and two that follow would fight",

@@ -6,7 +6,7 @@ using Slipway.Xdp.Layout;
 
 namespace Slipway.Xdp.Maps;
 
-/// <summary>A policy in the program's own words. Refuses what does not fit before anything is written.</summary>
+/// <summary>Writes a policy in the program's own layout. Refuses what does not fit before anything is written.</summary>
 internal static unsafe class PolicyWriter
 {
     private const ulong MarkMetadata = 1;

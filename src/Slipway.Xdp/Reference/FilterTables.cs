@@ -37,7 +37,7 @@ public sealed record FilterTables
     /// <summary>CPUs that take what unknown sources send beyond their limits; empty when it is dropped.</summary>
     public IReadOnlyList<uint> QuarantineCpus { get; init; } = [];
 
-    /// <summary>The agent's last sign of life is older than allowed: drops that rest on its word are suspended.</summary>
+    /// <summary>The agent's last sign of life is older than allowed: drops that depend on its tables are suspended.</summary>
     public bool AgentIsSilent { get; init; }
 
     /// <summary>By which sources share buckets; of no matter when no buckets are given.</summary>

@@ -12,7 +12,7 @@ public sealed class NodeFaultTests
     {
         var run = await RehearsedRun.RunAsync("--control-planes", "1", "--workers", workers, "--fault", $"never-back:{node}");
 
-        run.AssertFailed(6, node, "install", Booted, "away");
+        run.AssertFailed(6, node, "install", Booted, "not answering");
     }
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class NodeFaultTests
             "never-back:w1"
         );
 
-        run.AssertFailed(6, "w1", "install", Booted, "away");
+        run.AssertFailed(6, "w1", "install", Booted, "not answering");
         Assert.Contains("failed on w2", run.Result.GetProperty("message").GetString(), StringComparison.Ordinal);
     }
 
@@ -150,6 +150,6 @@ public sealed class NodeFaultTests
     {
         var run = await RehearsedRun.RunAsync("--control-planes", "3", "--workers", "0", "--fault", "never-back:cp3");
 
-        run.AssertFailed(6, "cp3", "install", Booted, "away");
+        run.AssertFailed(6, "cp3", "install", Booted, "not answering");
     }
 }

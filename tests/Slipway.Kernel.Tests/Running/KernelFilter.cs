@@ -45,7 +45,7 @@ internal sealed unsafe class KernelFilter : IDisposable
         new KernelTables(this, tables, sets).Write(_config);
     }
 
-    /// <summary>What the program made of a frame: its own word, which its return value must agree with.</summary>
+    /// <summary>What the program made of a frame: its recorded verdict, which its return value must agree with.</summary>
     /// <param name="variant">Which entry.</param>
     /// <param name="frame">At least 14 bytes.</param>
     /// <param name="linear">Bytes that the program can read; the rest goes to fragments. 0 is all of it.</param>

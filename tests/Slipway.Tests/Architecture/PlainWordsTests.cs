@@ -12,11 +12,17 @@ public sealed partial class PlainWordsTests
     [Fact]
     public void No_type_or_method_has_a_vague_name() => Assert.Empty(FindLines(VagueName()));
 
+    [Fact]
+    public void No_phrase_that_readers_stumbled_over_comes_back() => Assert.Empty(FindLines(Dialect()));
+
     private static IEnumerable<string> FindLines(Regex pattern) =>
         from file in SourceTree.Files(s_sources)
         from line in File.ReadLines(Path.Combine(s_sources, file)).Index()
         where pattern.IsMatch(line.Item)
         select $"{file}:{line.Index + 1}";
+
+    [GeneratedRegex(@"by (its|Talos'|the [\w']+) (own )?word\b|cannot stand (in|here)|operators sit|not told""|between two looks""")]
+    private static partial Regex Dialect();
 
     [GeneratedRegex("/// (<[^>]*>)?(What|Who|Whom|Whoever|That) ")]
     private static partial Regex LeadingClause();

@@ -141,6 +141,6 @@ public sealed class CpuChecksTests
         var line = subject.Line("cpu.governor");
 
         Assert.Equal(asked, files.Count);
-        Assert.Equal((CheckOutcome.Pass, $"performance on all {asked} looked at, of {cpus}"), (line.Outcome, line.Got));
+        Assert.Equal((CheckOutcome.Pass, $"performance on all {asked} checked (of {cpus} CPUs)"), (line.Outcome, line.Got));
     }
 }

@@ -76,7 +76,7 @@ public sealed class ConfigValidatorTests
         "machine: {network: {interfaces: {interface: a}}}",
         "1.14",
         "machine.network.interfaces",
-        "a map cannot stand here; expected a list"
+        "a map is not allowed here; expected a list"
     )]
     [InlineData("machine: {install: {wipe: maybe}}", "1.14", "machine.install.wipe", "expected true or false")]
     [InlineData("{apiVersion: v1alpha1, kind: BondConfig, name: a, primary: b}", "1.14", "primary", "unknown field primary")]
@@ -90,7 +90,7 @@ public sealed class ConfigValidatorTests
         "{apiVersion: v1alpha1, kind: LinkConfig, name: a, mtu: '9000'}",
         "1.14",
         "mtu",
-        "text '9000' cannot stand here; expected a whole number from 0 to 4294967295, without quotes"
+        "text '9000' is not allowed here; expected a whole number from 0 to 4294967295, without quotes"
     )]
     [InlineData(
         "machine: {type: worker}\n---\n{apiVersion: v1alpha1, kind: KubeProxyConfig, enabled: false}",

@@ -453,7 +453,7 @@ public sealed class SpecRulesTests
     [InlineData(
         "secrets: ./keep/secrets.yaml",
         "secrets: a\nsecrets: b",
-        "error: key 'secrets' is given twice; it stands on line 20 already; expected each key once"
+        "error: key 'secrets' is given twice; first on line 20; expected each key once"
     )]
     [InlineData("hubble: {relay", "<<: {relay", "error: cilium.values: merge keys (<<) are not supported")]
     [InlineData(

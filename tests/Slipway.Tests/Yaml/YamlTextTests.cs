@@ -35,10 +35,10 @@ public sealed class YamlTextTests
         Assert.Empty(roots);
         Assert.Equal(
             [
-                "2:11 key 'c' is given twice; it stands on line 2 already",
-                "2:25 key 'd' is given twice; it stands on line 2 already",
-                "3:1 key 'a' is given twice; it stands on line 1 already",
-                "3:11 key 'b' is given twice; it stands on line 3 already",
+                "2:11 key 'c' is given twice; first on line 2",
+                "2:25 key 'd' is given twice; first on line 2",
+                "3:1 key 'a' is given twice; first on line 1",
+                "3:11 key 'b' is given twice; first on line 3",
             ],
             findings.Select(finding => $"{finding.Line}:{finding.Column} {finding.Message}")
         );
@@ -60,7 +60,7 @@ public sealed class YamlTextTests
     [InlineData("a: &x 1\n---\nb: *x\n", "3:4 an alias that names nothing")]
     [InlineData("a: &x [1]\n? *x\n: 1\n", "2:3 alias *x as a key")]
     [InlineData("[a]: 1\n", "1:1 a list or mapping as a key")]
-    [InlineData("a: b\n\u0001\n", "2:1 character U+0001 cannot stand in YAML")]
+    [InlineData("a: b\n\u0001\n", "2:1 character U+0001 is not allowed in YAML")]
     public void What_would_hurt_a_reader_of_the_nodes_is_refused(string text, string expected)
     {
         Assert.Empty(Load(text, out var findings));

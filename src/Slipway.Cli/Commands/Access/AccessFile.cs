@@ -18,11 +18,7 @@ internal sealed class AccessFile
     public AccessFile(string name, Command command)
     {
         _name = name;
-        _path = new Argument<string>("path")
-        {
-            Description = $"output file, or - for standard output (default {name})",
-            DefaultValueFactory = _ => name,
-        };
+        _path = new Argument<string>("path") { Description = "output file, or - for standard output", DefaultValueFactory = _ => name };
         command.Arguments.Add(_path);
         command.Options.Add(_force);
     }

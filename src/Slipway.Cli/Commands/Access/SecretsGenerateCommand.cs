@@ -16,7 +16,7 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
 {
     private readonly Option<string> _path = new("--output-file")
     {
-        Description = "output file, or - for standard output; an existing file is never replaced (default secrets.yaml)",
+        Description = "output file, or - for standard output; an existing file is never replaced",
         HelpName = "file",
         DefaultValueFactory = _ => "secrets.yaml",
     };

@@ -12,7 +12,7 @@ internal sealed class SecretsShowCommand : SlipwayCommand
 {
     private readonly Argument<string> _file = new("file")
     {
-        Description = "secrets file (default secrets.yaml)",
+        Description = "secrets file",
         DefaultValueFactory = _ => "secrets.yaml",
         CompletionSources = { FileCompletions.Source(".yaml", ".yml") },
     };

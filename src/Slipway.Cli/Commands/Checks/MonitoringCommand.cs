@@ -10,7 +10,7 @@ internal sealed class MonitoringCommand : SlipwayCommand
 {
     private readonly Argument<string> _folder = new("folder")
     {
-        Description = "output folder (default monitoring)",
+        Description = "output folder",
         DefaultValueFactory = _ => "monitoring",
         CompletionSources = { FileCompletions.Folders },
     };

@@ -77,7 +77,7 @@ internal sealed class SupportCommand : SlipwayCommand
             new Bundle(path, size, items.Count - missing.Count, [.. missing.Select(item => new MissingPart(item.Path, item.Problem!))]),
             console =>
             {
-                console.Line($"{path}: {items.Count(item => item.Text is not null)} files, {size / 1024.0 / 1024.0:N1} MB, mode 0600");
+                console.Line($"{path}: {items.Count(item => item.Text is not null)} files, {size / 1024.0:N0} KiB, mode 0600");
                 console.Line($"keys and tokens are masked; it has names, addresses and policies of the cluster");
             }
         );

@@ -7,7 +7,7 @@ namespace Slipway.Cli.Commands.Clusters;
 /// <summary>Options of <c>up</c> for draining nodes before a reboot; named as in kubectl drain and talosctl upgrade.</summary>
 internal sealed class DrainFlags
 {
-    private readonly Option<bool> _skip = new("--no-drain") { Description = "reboot nodes without cordoning them or evicting their pods" };
+    private readonly Option<bool> _skip = new("--no-drain") { Description = "do not cordon nodes or evict their pods before they go down" };
 
     private readonly Option<TimeSpan?> _timeout = DurationOption.Named(
         "--drain-timeout",

@@ -26,7 +26,7 @@ internal sealed class InitCommand : SlipwayCommand
 
     private readonly Option<string> _name = new("--name")
     {
-        Description = "cluster name (default solana)",
+        Description = "cluster name",
         HelpName = "name",
         DefaultValueFactory = _ => "solana",
     };

@@ -88,7 +88,7 @@ internal sealed class NodeAddCommand : SlipwayCommand
         context.Output.Write("NodesAdded", new Added(names, isWritten ? input.File : null, stanza), _ => context.Output.Text(stanza));
         context.Output.Note(
             isWritten
-                ? (FormattableString)$"{input.File} names {string.Join(", ", names)} now; next: slipway plan"
+                ? (FormattableString)$"added {string.Join(", ", names)} to {input.File}; next: slipway plan"
                 : $"{input.File} was not changed; these lines belong under nodes"
         );
         return ExitCodes.Ok;

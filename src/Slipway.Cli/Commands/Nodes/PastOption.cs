@@ -18,7 +18,7 @@ internal sealed class PastOption
     {
         _tail = new Option<int>("--tail")
         {
-            Description = $"the last {what} of each node, at most (default {Default})",
+            Description = $"the last {what} of each node, at most",
             HelpName = "number",
             DefaultValueFactory = _ => Default,
         };

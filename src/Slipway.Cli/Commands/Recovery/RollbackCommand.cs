@@ -27,7 +27,7 @@ internal sealed class RollbackCommand : SlipwayCommand
 
     private readonly Option<string?> _boot = new("--boot")
     {
-        Description = "instead boot the system that this node ran before its last upgrade; again, and it is back",
+        Description = "instead boot the system that this node ran before its last upgrade; repeat it to return",
         HelpName = "node",
     };
 
@@ -44,7 +44,7 @@ internal sealed class RollbackCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway rollback", "shows what would change and what cannot be undone, asks, and undoes the last run; again, and it is back"),
+        new("slipway rollback", "shows what would change and what cannot be undone, asks, and undoes the last run; repeat it to redo"),
         new("slipway rollback --list", "when each run began, how it ended and what it changed"),
         new("slipway rollback --boot w1", "drains w1 and boots the Talos that it ran before its upgrade"),
     ];
@@ -86,12 +86,12 @@ internal sealed class RollbackCommand : SlipwayCommand
             former,
             rollback.Plan,
             rollback.Phases,
-            "Nothing to undo: all is as it was before that run.",
+            rollback.Plan.Warnings.Count > 0
+                ? "Nothing was undone: the changes above stay."
+                : "Nothing to undo: the cluster is as it was before that run.",
             cancellationToken
         );
-        context.Output.Hint(
-            $"{session.Spec.Name}'s spec is as it was: correct it before the next 'slipway up', which would do the same again"
-        );
+        context.Output.Hint($"the spec was not changed: correct it before the next 'slipway up', which would do the same again");
         return ExitCodes.Ok;
     }
 

@@ -30,7 +30,7 @@ internal static class FlowsView
 
         if (summary.Noise > 0)
         {
-            console.Line($"[grey]not shown: {summary.Noise} router solicitations; nobody misses them while IPv6 is off[/]");
+            console.Line($"[grey]not shown: {summary.Noise} router solicitations, which are not needed while IPv6 is off[/]");
         }
     }
 

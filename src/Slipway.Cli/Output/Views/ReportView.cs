@@ -21,8 +21,12 @@ public static class ReportView
             );
         }
 
-        console.Write(table);
-        console.WriteLine();
+        if (report.Nodes.Count > 0)
+        {
+            console.Write(table);
+            console.WriteLine();
+        }
+
         foreach (var warning in report.Warnings)
         {
             console.Line($"[yellow]warning:[/] {warning}");

@@ -8,7 +8,7 @@ using Slipway.Core.Upgrades;
 
 namespace Slipway.Core.Doctor.Effects;
 
-/// <summary>Whether the plan from here is empty and every node ready by its own word.</summary>
+/// <summary>Whether the plan from here is empty and every node reports that it is ready.</summary>
 internal sealed class ConvergedCheck(FactGatherer facts, RunState state)
 {
     public async Task<Verdict> ObserveAsync(CancellationToken cancellationToken)

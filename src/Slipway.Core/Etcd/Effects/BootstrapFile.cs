@@ -33,7 +33,7 @@ public sealed class BootstrapFile(StateFolder folder)
         }
     }
 
-    /// <summary>At the operator's own word. Where etcd was or may have been bootstrapped, the record stays as it is.</summary>
+    /// <summary>On the operator's explicit order. Where etcd was or may have been bootstrapped, the record stays as it is.</summary>
     public void AllowBootstrap()
     {
         if (Read() is null)

@@ -63,7 +63,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         [
             .. health.HasQuorum ? ["etcd is well: a restore is for a cluster that lost it, or its data"] : (string[])[],
             .. snapshot.IsOf(run.Desired.Kubernetes.Ca) is null
-                ? [$"{snapshot.Path} does not tell which cluster it is from: make sure that it is {state.Spec.Name}"]
+                ? [$"{snapshot.Path} does not name its cluster: make sure that it is {state.Spec.Name}"]
                 : (string[])[],
             .. gone.Where(node => node.Role == NodeRole.ControlPlane)
                 .Select(node =>

@@ -23,7 +23,7 @@ internal static class AgentHealthJudge
         [
             .. status
                 .Components.Where(part => part.State != "Ok" && !(part.State is null or "Disabled" && off.Contains(part.Name)))
-                .Select(part => $"{part.Name}: {part.State ?? "not told"} {part.Message}".TrimEnd()),
+                .Select(part => $"{part.Name}: {part.State ?? "not reported"} {part.Message}".TrimEnd()),
             .. status.FailingControllers.Take(MostNamed).Select(name => $"controller {name} fails"),
             .. status.Stale.Take(MostNamed).Select(name => $"{name}: not updated any more"),
         ];

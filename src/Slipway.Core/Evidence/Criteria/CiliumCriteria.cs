@@ -34,7 +34,7 @@ internal static class CiliumCriteria
                 status =>
                     Finding.From(
                         status.Routing == "Native",
-                        $"routing: {status.Routing ?? "not told"}",
+                        $"routing: {status.Routing ?? "not reported"}",
                         "set routingMode to native in cilium.values"
                     )
             )
@@ -79,7 +79,7 @@ internal static class CiliumCriteria
             problems.Count == 0
                 ? $"{string.Join(", ", status.Components.Where(part => part.State == "Ok").Select(part => part.Name))}: Ok"
                 : string.Join("; ", problems),
-            "'kubectl -n kube-system logs ds/cilium -c cilium-agent' tells more"
+            "'kubectl -n kube-system logs ds/cilium -c cilium-agent' shows more"
         );
     }
 
@@ -102,7 +102,7 @@ internal static class CiliumCriteria
         var packets = metrics.Where(sample => sample.Name == AgentQuestions.Forwarded).Sum(sample => sample.Value);
         return packets > 0
             ? Finding.Counted(packets, "packets forwarded")
-            : Finding.Failed("no packet was forwarded", "'cilium-dbg status' in the agent tells why its programs are not attached");
+            : Finding.Failed("no packet was forwarded", "'cilium-dbg status' in the agent shows why its programs are not attached");
     }
 
     private static IEnumerable<Proof> JudgeReplacement(ClusterAnswers answers)
@@ -124,7 +124,7 @@ internal static class CiliumCriteria
         static Finding Judge(AgentStatus status) =>
             Finding.From(
                 status is { KubeProxyReplacement: "True" or "Strict", Devices.Count: > 0 },
-                $"kube-proxy-replacement: {status.KubeProxyReplacement ?? "not told"}, "
+                $"kube-proxy-replacement: {status.KubeProxyReplacement ?? "not reported"}, "
                     + (status.Devices.Count > 0 ? $"on {string.Join(", ", status.Devices)}" : "on no device"),
                 "set kubeProxyReplacement to true in cilium.values, and check cilium.devices"
             );

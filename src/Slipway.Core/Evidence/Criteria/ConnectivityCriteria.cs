@@ -48,7 +48,7 @@ internal static class ConnectivityCriteria
         answer.Outcome switch
         {
             ProbeOutcome.Answered => string.Create(CultureInfo.InvariantCulture, $"answered after {answer.Milliseconds:0.0} ms"),
-            ProbeOutcome.Refused => "refused: nobody listens there",
+            ProbeOutcome.Refused => "refused: nothing listens there",
             ProbeOutcome.TimedOut => "no answer",
             ProbeOutcome.TooBig => $"too large for the path{(answer.PathMtu is { } mtu ? $", which takes {mtu} bytes" : "")}",
             ProbeOutcome.NoSuchName => "no such name",

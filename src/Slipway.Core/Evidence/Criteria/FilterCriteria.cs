@@ -63,19 +63,19 @@ internal static class FilterCriteria
     {
         var (before, after) = (Sum(words[0], _ => true), Sum(words[^1], _ => true));
         return after > before
-            ? Finding.Counted(after - before, "packets more between two looks")
-            : Finding.Unknown("no packet came between two looks", "repeat it while the validator runs");
+            ? Finding.Counted(after - before, "packets more between two samples")
+            : Finding.Unknown("no packet came between two samples", "repeat it while the validator runs");
     }
 
     private static IEnumerable<Proof> JudgePriorities(ClusterAnswers answers) =>
         answers.Desired.Spec.Xdp is { Mode: not FilterMode.Off, Stake: null }
-            ? [Proof.From(null, Finding.NotApplicable("xdp.stake is not set, so nobody's stake is known"))]
+            ? [Proof.From(null, Finding.NotApplicable("xdp.stake is not set, so no stakes are known"))]
             : Judge(answers, words => words[^1].Stake switch
                 {
                     { HasNode: true, AgeSeconds: not null } => Finding.Proven("stakes are known, this node's among them"),
                     { AgeSeconds: null } => Finding.Failed("the stake source has not answered yet", Status),
                     { } => Finding.Failed("this node is not in the stake table", "start the validator, or add the node to the stake list"),
-                    null => Finding.Unknown("the agent does not tell", Status),
+                    null => Finding.Unknown("the agent does not report it", Status),
                 });
 
     private static Finding JudgeLimits(IReadOnlyList<FilterStatus> words)
@@ -89,7 +89,7 @@ internal static class FilterCriteria
                         : "the filter observes, and found nothing to drop yet"
                 )
             : dropped > 0 ? Finding.Counted(dropped, "packets dropped")
-            : Finding.Unknown("nobody went beyond a limit yet", "repeat it after some hours of gossip");
+            : Finding.Unknown("no source has exceeded a limit yet", "repeat it after some hours of gossip");
     }
 
     private static ulong Sum(FilterStatus status, Func<FilterCounter, bool> which) =>

@@ -37,7 +37,7 @@ internal static class ObservabilityCriteria
                     : Finding.Failed(
                         string.Create(CultureInfo.InvariantCulture, $"{connected} of {answers.Nodes.Count} nodes connected")
                             + string.Concat(away.Take(5).Select(node => $"; {node.Name}: {node.State}")),
-                        "check port 4244/TCP from the relay to the node; 'kubectl -n kube-system logs deploy/hubble-relay' tells why"
+                        "check port 4244/TCP from the relay to the node; 'kubectl -n kube-system logs deploy/hubble-relay' shows why"
                     );
             });
     }
@@ -49,7 +49,7 @@ internal static class ObservabilityCriteria
                 Finding.From(
                     page.Contains("<html", StringComparison.OrdinalIgnoreCase),
                     page.Contains("<html", StringComparison.OrdinalIgnoreCase) ? "a web page" : "no web page",
-                    "'kubectl -n kube-system logs deploy/hubble-ui' tells more"
+                    "'kubectl -n kube-system logs deploy/hubble-ui' shows more"
                 )
             );
     }

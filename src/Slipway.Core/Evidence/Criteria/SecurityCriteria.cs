@@ -15,7 +15,7 @@ internal static class SecurityCriteria
 
     public static IReadOnlyList<Criterion> All { get; } =
     [
-        new("policies.in-force", "Network policies judge the traffic of all nodes that they select", JudgeInForce),
+        new("policies.in-force", "Network policies are applied to all nodes that they select", JudgeInForce),
         new("policies.blocking", "Validators' nodes drop traffic that no policy allows", JudgeBlocking),
         new("policies.boot", "Validators' nodes are guarded from boot until Cilium's agent has its rules", JudgeBoot),
         new("policies.rpc", "Only Jupiter's pods reach the validators' RPC", JudgeRpc),
@@ -121,7 +121,7 @@ internal static class SecurityCriteria
                 refused
                     ? Proof.From(jupiter, _ =>
                         Finding.Failed(
-                            $"{name} is refused to Jupiter's pods, although policies should only count",
+                            $"{name} is refused to Jupiter's pods, although policies are in audit mode",
                             "run 'slipway up'; if it stays, another policy refuses the name"
                         )
                     )
@@ -157,7 +157,7 @@ internal static class SecurityCriteria
             : Proof.PerNode(
                 guarded,
                 node => node.Refused,
-                _ => Finding.Unknown("no refused flow: nobody tried yet", "connect to a validator's RPC port from outside, and repeat")
+                _ => Finding.Unknown("no connection has been refused yet", "connect to a validator's RPC port from outside, and repeat")
             );
     }
 

@@ -124,7 +124,7 @@ public sealed record ClusterStatus
 
 /// <param name="State">In words.</param>
 /// <param name="KubernetesReady">Null when Kubernetes does not know the node or does not answer.</param>
-/// <param name="Ready">By Talos' own word.</param>
+/// <param name="Ready">As Talos reports it.</param>
 public sealed record NodeStatus(string Name, string Address, string Role, string? Talos, string State, bool? KubernetesReady, bool Ready)
 {
     /// <summary>The kubelet's version; null when Kubernetes does not know the node or does not answer.</summary>

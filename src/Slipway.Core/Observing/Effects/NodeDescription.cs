@@ -8,7 +8,8 @@ public static class NodeDescription
     public static string Describe(NodeObservation seen) =>
         seen.Mode switch
         {
-            NodeMode.Unreachable when seen.Failure is null or { Reason: FailureReason.Unreachable or FailureReason.TimedOut } => "away",
+            NodeMode.Unreachable when seen.Failure is null or { Reason: FailureReason.Unreachable or FailureReason.TimedOut } =>
+                "not answering",
             NodeMode.Unreachable => $"unreachable: {seen.Failure.Message}",
             NodeMode.Maintenance when seen.Stage is NodeStage.Unknown or NodeStage.Maintenance => "in maintenance mode",
             _ when seen.InstallFailure is { } failure => $"installation failed, Talos retries: {failure}",

@@ -22,7 +22,7 @@ public sealed record NodeOverview
     /// <summary>In words.</summary>
     public required string State { get; init; }
 
-    /// <summary>By Talos' own word.</summary>
+    /// <summary>As Talos reports it.</summary>
     public required bool Ready { get; init; }
 
     public string? Talos { get; init; }

@@ -74,14 +74,14 @@ internal sealed class EnforcementTrial(
 
         if (problem is var (cause, found))
         {
-            log.Report(node, "waiting until the node's policies only count again", found);
+            log.Report(node, "waiting until the node is in audit mode again", found);
             await AwaitAuditAsync(node, agent, cancellationToken);
             throw Failed(
                 node,
                 cause,
                 "an answer from the node while its policies are enforced",
                 found,
-                "the policies of all nodes only count, as before; 'slipway flows' shows what was dropped"
+                "all nodes are in audit mode, as before; 'slipway flows' shows what was dropped"
             );
         }
     }

@@ -16,7 +16,7 @@ public sealed record SpecDraft
 
     public required ReleaseVersion Kubernetes { get; init; }
 
-    /// <summary>Where operators sit; empty leaves the key for them to fill in.</summary>
+    /// <summary>Networks of the operators; empty leaves the key for them to fill in.</summary>
     public IReadOnlyList<string> OperatorCidrs { get; init; } = [];
 
     public required IReadOnlyList<DraftNode> Nodes { get; init; }

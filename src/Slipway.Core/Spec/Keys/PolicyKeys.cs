@@ -34,7 +34,7 @@ internal static class PolicyKeys
             .Key(
                 "gossip",
                 Ports(),
-                "UDP ports of gossip and related protocols.",
+                "UDP ports of gossip and related protocols. Agave needs at least 27.",
                 policies => policies.Gossip,
                 (policies, ports) => policies with { Gossip = ports }
             )

@@ -51,7 +51,7 @@ public static partial class AgentLogs
     private static List<string> LastStarts(string folder, IReadOnlyList<string> names) =>
         [.. names.Where(name => NumberOf(name) >= 0).OrderByDescending(NumberOf).Take(2).Select(name => $"{folder}/{name}")];
 
-    /// <summary>The newest file is the last start. While that goes on, the one before tells why there was another.</summary>
+    /// <summary>The newest file is the last start. While that goes on, the one before shows why there was another.</summary>
     private static async Task<IReadOnlyList<CheckLine>> ExamineAsync(
         ITalosNode node,
         IReadOnlyList<string> starts,
@@ -115,7 +115,7 @@ public static partial class AgentLogs
 
     private static CheckLine Unknown(string reason) => CheckLine.Unknown("cilium.log", reason, Why);
 
-    private const string Why = "the agent tells there why it does not start, and which policies it refuses";
+    private const string Why = "the agent logs why it does not start, and which policies it refuses";
 
     /// <summary>Not those of the operator or of Envoy.</summary>
     [GeneratedRegex("^kube-system_cilium-[a-z0-9]{5}_")]

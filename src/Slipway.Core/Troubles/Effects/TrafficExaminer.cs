@@ -44,7 +44,7 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
                 {
                     Check = "cilium.agent",
                     Outcome = CheckOutcome.Unknown,
-                    Reason = $"Kubernetes does not tell: {error.Message}",
+                    Reason = $"could not ask Kubernetes: {error.Message}",
                     Why = "without Kubernetes only the nodes themselves can be examined",
                     Fix = "start with the control planes: slipway doctor --brief",
                 },

@@ -12,7 +12,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Holds a node back from going down until its validator has no leader slots for some time, by the validator's own word. A wrong word costs
+/// Holds a node back from going down until its validator has no leader slots for some time, as its RPC reports. A wrong answer costs
 /// at most the time that the run waits, or the slots that were to be saved.
 /// </summary>
 internal sealed class ValidatorGate(AgentPods agents, CiliumFacts facts, RunState state, RunLog log, RunClock clock)

@@ -126,7 +126,7 @@ internal static class LinkRules
             if (address.IsEmpty || IsUnspecified(address))
             {
                 address.Error(
-                    address.IsEmpty ? "address is missing" : $"{address.Text} is the address of nobody",
+                    address.IsEmpty ? "address is missing" : $"{address.Text} is an unspecified address",
                     "an address with the length of its network, such as 10.0.0.11/24"
                 );
             }
@@ -146,7 +146,7 @@ internal static class LinkRules
 
             foreach (var address in new[] { route["gateway"], route["source"] }.Where(IsUnspecified))
             {
-                address.Error($"{address.Text} is the address of nobody", "an IP address");
+                address.Error($"{address.Text} is an unspecified address", "an IP address");
             }
         }
     }

@@ -54,7 +54,7 @@ internal static class RegistryRules
                 keyless.Require("issuer");
                 if (keyless["subject"].IsEmpty && keyless["subjectRegex"].IsEmpty)
                 {
-                    keyless.Error("nobody is named who may sign", "subject or subjectRegex");
+                    keyless.Error("no signer is named", "subject or subjectRegex");
                 }
             }
 

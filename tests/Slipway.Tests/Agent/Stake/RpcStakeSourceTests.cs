@@ -301,7 +301,7 @@ public sealed class RpcStakeSourceTests
 
         await using var none = FakeRpc.Create(Answers.Votes(), Answers.Nodes((1, "192.0.2.1:8001")));
         Assert.Contains(
-            "nobody in the answer has both stake and an address",
+            "no node in the answer has both stake and an address",
             (await Assert.ThrowsAsync<StakeException>(() => ReadAsync(none))).Message,
             StringComparison.Ordinal
         );

@@ -301,7 +301,7 @@ public sealed class StakeKeeperTests : IDisposable
 
     [Theory]
     [InlineData("{\"192.0.2.1\": 9000000000, \"192.0.2.2\": 0}", null)]
-    [InlineData("{}", ": nobody in the file has stake")]
+    [InlineData("{}", ": no node in the file has stake")]
     [InlineData("[1]", ":1:2: expected one object with the stake in lamports by address")]
     [InlineData("{\"192.0.2.1\": 1.5}", ":1:18: expected one object with the stake in lamports by address")]
     [InlineData(

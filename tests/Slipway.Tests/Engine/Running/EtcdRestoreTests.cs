@@ -109,7 +109,7 @@ public sealed class EtcdRestoreTests : RunTests
         Assert.Contains(plan.Actions, action => action.Summary.EndsWith("with the data of 2026-11-01 08:12Z", StringComparison.Ordinal));
         Assert.DoesNotContain(plan.Warnings, warning => warning.Contains("which cluster", StringComparison.Ordinal));
         Assert.Contains((await PrepareAsync(await SaveAsync())).Plan.Warnings, warning =>
-            warning.Contains("does not tell which cluster it is from", StringComparison.Ordinal)
+            warning.Contains("does not name its cluster", StringComparison.Ordinal)
         );
     }
 

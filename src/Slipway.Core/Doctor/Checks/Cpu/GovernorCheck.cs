@@ -53,11 +53,11 @@ internal sealed class GovernorCheck : NodeCheck
             wrong.Count == 0,
             Count(governors.Select(governor => governor.Wanted), governors.Count),
             Count((wrong.Count == 0 ? governors : wrong).Select(governor => governor.Found.Text), governors.Count)
-                + (governors.Count < all ? $" looked at, of {all}" : ""),
+                + (governors.Count < all ? $" checked (of {all} CPUs)" : ""),
             wrong.Any(governor => governor.IsSysfs)
                 ? "Talos writes machine.sysfs only at boot: reboot the node"
-                : $"add the kernel argument cpufreq.default_governor={wrong.FirstOrDefault()?.Wanted} to the image, or set it "
-                    + $"with machine.sysfs",
+                : $"set cpus.governor: {wrong.FirstOrDefault()?.Wanted} in the node's profile; "
+                    + $"it adds the kernel argument cpufreq.default_governor={wrong.FirstOrDefault()?.Wanted}",
             otherwise: wrong.Any(governor => governor.IsSysfs) || Argument(subject) is not null ? CheckOutcome.Fail : CheckOutcome.Warn
         );
     }

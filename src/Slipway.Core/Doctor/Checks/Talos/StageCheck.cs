@@ -2,7 +2,7 @@ using Slipway.Core.Observing;
 
 namespace Slipway.Core.Doctor.Checks.Talos;
 
-/// <summary>Talos' own word on the node.</summary>
+/// <summary>The stage and readiness that Talos reports.</summary>
 internal sealed class StageCheck : NodeCheck
 {
     public override string Id => "node.ready";

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Slipway.Core.Doctor.Checks.Talos;
 
-/// <summary>The node's clock, by its own word and by its time server.</summary>
+/// <summary>The node's clock: its sync status, and its offset from its time server.</summary>
 internal sealed class TimeCheck : NodeCheck
 {
     private static readonly TimeSpan Tolerable = TimeSpan.FromMilliseconds(100);
