@@ -30,6 +30,11 @@ internal static class ListDuplicates
         "seccompProfiles",
         "rlimits",
         "extraKernelArgs",
+        // Exemptions of PodSecurity: the API server does not start when one is listed twice, and Talos lists kube-system already
+        // (Kubernetes: pod-security-admission/admission/api/validation).
+        "namespaces",
+        "runtimeClasses",
+        "usernames",
     ];
 
     public static void Remove(IEnumerable<ConfigDocument> documents)
