@@ -24,6 +24,7 @@ internal static class AgentRules
         OneOf("ipam/mode", "kubernetes", "cluster-pool", "multi-pool", "crd", "eni", "azure", "alibabacloud", "delegated-plugin"),
         OneOf("hubble/tls/auto/method", "helm", "cronJob", "certmanager"),
         RoutingRules.NativeNeedsCidr,
+        RoutingRules.NativeCidrHoldsPods,
         RoutingRules.DirectRoutesNeedNativeRouting,
         RoutingRules.DsrTransport,
         RoutingRules.MasqueradeInEbpf,

@@ -1,3 +1,4 @@
+using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Cilium;
@@ -22,6 +23,34 @@ internal static class RoutingRules
                 "native routing with masquerading needs the range that is not masqueraded",
                 "the pod CIDR"
             );
+        }
+    }
+
+    public static void NativeCidrHoldsPods(ValueReader values, ClusterSpec spec, ValueFindings findings)
+    {
+        // With another IPAM mode the pods' addresses are not those of the spec.
+        if (!Native(values) || values.Text("ipam/mode") != "kubernetes")
+        {
+            return;
+        }
+
+        foreach (var pods in Cidrs.ParseAll(spec.Network.PodCidrs))
+        {
+            var family = pods.BaseAddress.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork ? 4 : 6;
+            var path = $"ipv{family}NativeRoutingCIDR";
+            if (
+                values.Flag($"enableIPv{family}Masquerade", true)
+                && Cidrs.TryParse(values.Text(path) ?? "", out var native)
+                && !Cidrs.Contains(native, pods)
+            )
+            {
+                findings.Warning(
+                    path,
+                    $"{native} does not contain the pod range {pods}: traffic between pods on different nodes may be masqueraded",
+                    $"a range that contains {pods}",
+                    "remove this value; Slipway sets it from network.podCIDRs"
+                );
+            }
         }
     }
 
@@ -56,7 +85,7 @@ internal static class RoutingRules
         }
         else if (dispatch == "ipip")
         {
-            findings.Error("loadBalancer/dsrDispatch", "ipip works only when Cilium is a stand-alone load balancer", "opt or geneve");
+            IpipDispatch(values, spec, findings);
         }
     }
 
@@ -234,6 +263,28 @@ internal static class RoutingRules
                     "ranges that do not overlap"
                 );
             }
+        }
+    }
+
+    /// <summary>Cilium delivers IPIP packets to pods from 1.20 on (cilium/cilium#46103), with native routing only (#46427).</summary>
+    private static void IpipDispatch(ValueReader values, ClusterSpec spec, ValueFindings findings)
+    {
+        const string path = "loadBalancer/dsrDispatch";
+        if (!spec.Cilium.Version.IsAtLeast(1, 17))
+        {
+            findings.Error(path, "in Cilium 1.16 ipip works only for a stand-alone load balancer", "opt or geneve");
+        }
+        else if (!Native(values))
+        {
+            findings.Error(path, "DSR with ipip needs native routing", "routingMode: native");
+        }
+        else if (values.Flag("enableIPv4BIGTCP") || values.Flag("enableIPv6BIGTCP"))
+        {
+            findings.Error(path, "ipip cannot be combined with BIG TCP", "opt, or no BIG TCP");
+        }
+        else if (!spec.Cilium.Version.IsAtLeast(1, 20))
+        {
+            findings.Warning(path, "before Cilium 1.20 ipip packets may not reach pods", "opt or geneve", "cilium/cilium#43730");
         }
     }
 

@@ -218,5 +218,29 @@ public sealed class ValueChecksTests
     public void Numbers_and_booleans_may_be_spelled_as_helm_reads_them() =>
         Assert.DoesNotContain(Check("{bpf: {ctTcpMax: 1_000_000}, debug: {enabled: n}}"), finding => finding.Severity == Severity.Error);
 
+    [Theory]
+    [InlineData("enableIPv4Masquerade: true\nipv4NativeRoutingCIDR: 172.20.0.0/16", Severity.Warning)]
+    [InlineData("enableIPv4Masquerade: true\nipv4NativeRoutingCIDR: 10.0.0.0/8", null)]
+    [InlineData("enableIPv4Masquerade: false\nipv4NativeRoutingCIDR: 172.20.0.0/16", null)]
+    public void Masquerading_between_pods_is_warned_of(string yaml, Severity? expected) =>
+        Assert.Equal(expected, Check(yaml).SingleOrDefault(finding => finding.Path == "cilium.values.ipv4NativeRoutingCIDR")?.Severity);
+
+    [Theory]
+    [InlineData(16, "", Severity.Error)]
+    [InlineData(19, "", Severity.Warning)]
+    [InlineData(20, "", null)]
+    [InlineData(20, "routingMode: tunnel", Severity.Error)]
+    [InlineData(20, "enableIPv4BIGTCP: true", Severity.Error)]
+    public void Ipip_dispatch_is_judged_by_the_version_of_Cilium(int minor, string more, Severity? expected)
+    {
+        var spec = Clusters
+            .Usual.With(cilium => cilium with { Version = new ReleaseVersion(1, minor, 0) })
+            .WithValues($"loadBalancer: {{mode: dsr, dsrDispatch: ipip}}\n{more}");
+
+        var found = CiliumValues.Check(spec, "c").SingleOrDefault(finding => finding.Path == "cilium.values.loadBalancer.dsrDispatch");
+
+        Assert.Equal(expected, found?.Severity);
+    }
+
     private static IReadOnlyList<Diagnostic> Check(string yaml) => CiliumValues.Check(Clusters.Usual.WithValues(yaml), "cluster.yaml");
 }
