@@ -86,6 +86,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
             var request = new RenderRequest
             {
                 Spec = spec.For(node),
+                SpecFile = folder.File,
                 Node = node,
                 Secrets = secrets,
                 CiliumValues = values,

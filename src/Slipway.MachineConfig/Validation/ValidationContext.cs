@@ -117,6 +117,9 @@ internal sealed class ValidationContext(
     public void Unknown(YamlNode at, string path, string message, string? hint) =>
         Add(Talos > FieldCatalog.Talos.Newest ? Severity.Warning : Severity.Error, at, path, message, null, hint);
 
+    /// <summary>Adds a finding whose cause is in another file than the config and its patches.</summary>
+    public void Add(Diagnostic finding) => findings.Add(finding);
+
     private void Add(Severity severity, YamlNode? at, string path, string message, string? expected, string? hint)
     {
         // Rules quote what they refuse, and findings go to terminals and logs: they show of a value what a diff shows.

@@ -1,5 +1,7 @@
+using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Doctor;
+using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
 
@@ -11,6 +13,8 @@ namespace Slipway.Core.Configs.Final;
 /// </summary>
 internal sealed class KubePrismRule : IFinalConfigRule
 {
+    private const string PortKey = "k8sServicePort";
+
     public void Check(ValidationContext config, RenderRequest request)
     {
         if (LocalPort(request) is not { } expected)
@@ -26,21 +30,41 @@ internal sealed class KubePrismRule : IFinalConfigRule
 
         const string Feature = "machine.features.kubePrism";
         var document = config.Documents.LastOrDefault(document => document.Kind == "KubePrismConfig")?.Root;
-        config.Error(
-            document is not null
-                ? document.Find("port") ?? document
-                : config.Written(config.Find(port is null ? $"{Feature}.enabled" : $"{Feature}.port"), config.Find(Feature)),
-            document is null ? Feature : "KubePrismConfig.port",
+        var at = document is not null
+            ? document.Find("port") ?? document
+            : config.Written(config.Find(port is null ? $"{Feature}.enabled" : $"{Feature}.port"), config.Find(Feature));
+        var message =
             $"KubePrism is {(port is null ? "off" : $"on port {port}")}, but Cilium's agents use localhost:{expected} for "
-                + $"the Kubernetes API (k8sServicePort)",
+            + $"the Kubernetes API ({PortKey})";
+        if (
+            port is not null
+            && (at is null || config.IsGenerated(at))
+            && UserValues.Read(request.Spec.Cilium, request.SpecFile, []).Places.TryGetValue(PortKey, out var place)
+        )
+        {
+            // No patch chose the port, so the mistake is in the values.
+            var hint = $"remove {PortKey}, or move KubePrism to port {expected} with a patch";
+            config.Add(
+                Diagnostic.AtLine(request.SpecFile, place.Line, place.Column, message, $"{port}", hint) with
+                {
+                    Path = CiliumValues.Dotted(PortKey),
+                }
+            );
+            return;
+        }
+
+        config.Error(
+            at,
+            document is null ? Feature : "KubePrismConfig.port",
+            message,
             $"on port {expected}",
-            port is null ? "enable KubePrism" : $"remove the port, or set k8sServicePort: {port} in cilium.values"
+            port is null ? "enable KubePrism" : $"remove the port, or set {PortKey}: {port} in cilium.values"
         );
     }
 
     /// <summary>Port on the node itself at which agents look for the API; null when their values name another host.</summary>
     private static string? LocalPort(RenderRequest request) =>
         request.CiliumValues?["k8sServiceHost"]?.ToString() is "localhost" or "127.0.0.1" or "::1"
-            ? request.CiliumValues["k8sServicePort"]?.ToString()
+            ? request.CiliumValues[PortKey]?.ToString()
             : null;
 }

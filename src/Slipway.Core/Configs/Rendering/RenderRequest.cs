@@ -11,6 +11,9 @@ public sealed record RenderRequest
 {
     public required ClusterSpec Spec { get; init; }
 
+    /// <summary>The name of the spec's file, for findings.</summary>
+    public string SpecFile { get; init; } = "cluster.yaml";
+
     /// <summary>One of the spec's nodes.</summary>
     public required NodeSpec Node { get; init; }
 

@@ -280,6 +280,23 @@ public sealed class FinalConfigTests
     }
 
     [Theory]
+    [InlineData("1.13.9")]
+    [InlineData("1.14.0")]
+    public void A_wrong_port_in_ciliums_values_is_the_same_error_at_its_line_for_each_node(string talos)
+    {
+        var error = Find(NodeRole.Worker);
+        Assert.Equal((Severity.Error, "lab.yaml", 41), (error.Severity, error.File, error.Line));
+        Assert.Equal(error, Find(NodeRole.ControlPlane));
+
+        Diagnostic Find(NodeRole role)
+        {
+            var request = Request(talos, role, "machine: {}", "MTU: 1500\nk8sServicePort: 6443");
+            var spec = request.Spec with { Cilium = request.Spec.Cilium with { ValuesOverrideLine = 40 } };
+            return Assert.Single(NodeRenderer.Check(request with { Spec = spec, SpecFile = "lab.yaml" }));
+        }
+    }
+
+    [Theory]
     [InlineData("1.13.9", "registry.local:5000/talos/installer:v1.12.1", "registry.local:5000/talos/installer:v1.13.9")]
     [InlineData("1.13.9", "registry.local/installer:v1.13.9@sha256:00", "registry.local/installer:v1.13.9@sha256:00")]
     [InlineData("1.13.9", "registry.local/installer:v1.13.8@sha256:00", "registry.local/installer:v1.13.9")]
