@@ -24,7 +24,7 @@ public sealed class RehearsalHost : IAsyncDisposable
     private readonly LedgerState _ledger;
     private readonly IReadOnlyList<(RehearsedNode Node, NodeCertificates Certificates)> _nodes;
     private readonly ServedKubernetes _kubernetes;
-    private readonly SimulationState _world;
+    private readonly SimulationState _simulation;
     private readonly FaultsState _faults;
     private TalosHost? _host;
 
@@ -40,13 +40,13 @@ public sealed class RehearsalHost : IAsyncDisposable
             store => new CiliumAgents(
                 store,
                 options.Time,
-                (fault, node) => _world!.Has(fault, node),
+                (fault, node) => _simulation!.Has(fault, node),
                 new PolicyTrials(options.Time, EnforcePolicies)
             )
         );
         Endpoint = new Uri($"https://{block.VirtualAddress}:6443");
         _faults = new FaultsState(options.Faults);
-        _world = new SimulationState(options.Time, _ledger, _faults, () => _kubernetes, options.Factory, options.Installers)
+        _simulation = new SimulationState(options.Time, _ledger, _faults, () => _kubernetes, options.Factory, options.Installers)
         {
             Agents = options.Agent is { } agent ? new NodeAgents(agent) : null,
         };
@@ -54,7 +54,7 @@ public sealed class RehearsalHost : IAsyncDisposable
         [
             .. Enumerable
                 .Range(0, options.ControlPlanes + options.Workers)
-                .Select(index => new RehearsedNode(_world, PlateOf(options, block, index)))
+                .Select(index => new RehearsedNode(_simulation, PlateOf(options, block, index)))
                 .Select(node => (node, new NodeCertificates(node))),
         ];
         Machines = [.. _nodes.Select(pair => pair.Node)];
@@ -70,7 +70,7 @@ public sealed class RehearsalHost : IAsyncDisposable
     public IReadOnlyList<LedgerEntry> Ledger => _ledger.Entries;
 
     /// <summary>Whether real agents of the filter run on the machines, not a stand-in.</summary>
-    public bool RunsAgents => _world.Agents is not null;
+    public bool RunsAgents => _simulation.Agents is not null;
 
     public VirtualClock Time => _options.Time;
 
@@ -112,9 +112,9 @@ public sealed class RehearsalHost : IAsyncDisposable
     /// <param name="phase">Its id, such as <c>etcd</c>.</param>
     public void BeginPhase(string phase)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
-            _world.BeginPhase(phase, Machines);
+            _simulation.BeginPhase(phase, Machines);
         }
     }
 
@@ -123,7 +123,7 @@ public sealed class RehearsalHost : IAsyncDisposable
 
     private void EnforcePolicies(string name, bool enforced)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             Machines.FirstOrDefault(machine => machine.Info.Name == name)?.EnforcePolicies(enforced);
         }
@@ -137,7 +137,7 @@ public sealed class RehearsalHost : IAsyncDisposable
         }
 
         await _kubernetes.DisposeAsync();
-        _world.Agents?.Dispose();
+        _simulation.Agents?.Dispose();
         _ledger.Dispose();
         _block.Dispose();
     }

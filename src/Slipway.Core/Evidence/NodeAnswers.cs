@@ -11,7 +11,7 @@ public sealed record NodeAnswers
     /// <summary>Its name in the spec.</summary>
     public required string Node { get; init; }
 
-    public Answer<AgentStatus> Status { get; init; } = Answer.NotAsked<AgentStatus>();
+    public Answer<CiliumAgentStatus> Status { get; init; } = Answer.NotAsked<CiliumAgentStatus>();
 
     /// <summary>Endpoint policy of the node itself, as far as Cilium judges its packets.</summary>
     public Answer<IReadOnlyList<EndpointPolicy>> Host { get; init; } = Answer.NotAsked<IReadOnlyList<EndpointPolicy>>();

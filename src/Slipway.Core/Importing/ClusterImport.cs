@@ -17,7 +17,7 @@ public static class ClusterImport
 
     private static readonly string[] s_clients = ["agave", "agave-xdp", "firedancer", "rpc"];
 
-    public static ImportedSpec Create(LivingCluster cluster)
+    public static ImportedSpec Create(LiveCluster cluster)
     {
         var (tree, notes) = (new SpecTree(cluster), new List<string>());
         var choices = new SpecChoices();
@@ -59,7 +59,7 @@ public static class ClusterImport
     }
 
     /// <summary>A profile without a layout is the name of a client. Which one it is shows in the settings that the node has.</summary>
-    private static Dictionary<string, string> Profiles(LivingCluster cluster, SpecTree tree, SpecChoices choices)
+    private static Dictionary<string, string> Profiles(LiveCluster cluster, SpecTree tree, SpecChoices choices)
     {
         var validators = cluster.Nodes.Where(ImportedNodes.IsValidator).ToList();
         // No node's config depends on the clients of others, so one spec for each client is enough for all nodes.
@@ -87,7 +87,7 @@ public static class ClusterImport
         return found;
     }
 
-    private static JsonObject Values(LivingCluster cluster, ClusterSpec spec, List<string> notes)
+    private static JsonObject Values(LiveCluster cluster, ClusterSpec spec, List<string> notes)
     {
         if (cluster.Cluster.Release is not { } release)
         {
@@ -126,7 +126,7 @@ public static class ClusterImport
     }
 
     private static Dictionary<string, IReadOnlyList<string>> Patches(
-        LivingCluster cluster,
+        LiveCluster cluster,
         SpecTree tree,
         ClusterSpec spec,
         Dictionary<string, Sensitive> files
@@ -182,12 +182,7 @@ public static class ClusterImport
     }
 
     /// <summary>Changes that a run would still make. Compares the final config, since patches cannot express everything.</summary>
-    private static IEnumerable<string> Leftovers(
-        LivingCluster cluster,
-        SpecTree tree,
-        ClusterSpec spec,
-        Dictionary<string, Sensitive> files
-    )
+    private static IEnumerable<string> Leftovers(LiveCluster cluster, SpecTree tree, ClusterSpec spec, Dictionary<string, Sensitive> files)
     {
         var configs = new ImportedConfigs(cluster, tree, spec);
         foreach (var node in cluster.Nodes)

@@ -7,7 +7,7 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Importing;
 
 /// <summary>The configs that one spec gives the nodes of a living cluster. Shared parts are built once.</summary>
-internal sealed class ImportedConfigs(LivingCluster cluster, SpecTree tree, ClusterSpec spec)
+internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, ClusterSpec spec)
 {
     private readonly JsonObject _values = CiliumValues.For(spec);
 
@@ -16,7 +16,7 @@ internal sealed class ImportedConfigs(LivingCluster cluster, SpecTree tree, Clus
     private readonly FirewallPatches _firewall = new();
 
     /// <summary>Null when the config has errors.</summary>
-    public Sensitive? Render(LivingNode node, IReadOnlyList<PatchSource> patches)
+    public Sensitive? Render(LiveNode node, IReadOnlyList<PatchSource> patches)
     {
         var stanza = spec.Nodes.First(other => other.Name == node.Name);
         return NodeRenderer

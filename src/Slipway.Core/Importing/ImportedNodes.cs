@@ -15,7 +15,7 @@ namespace Slipway.Core.Importing;
 /// <summary>The stanza of each node in an imported spec.</summary>
 /// <param name="talos">The cluster's.</param>
 /// <param name="mtu">The cluster's.</param>
-internal sealed partial class ImportedNodes(LivingCluster cluster, SpecChoices choices, ReleaseVersion talos, int mtu)
+internal sealed partial class ImportedNodes(LiveCluster cluster, SpecChoices choices, ReleaseVersion talos, int mtu)
 {
     private const string Old = ConfigDocument.LegacyKind;
 
@@ -25,10 +25,10 @@ internal sealed partial class ImportedNodes(LivingCluster cluster, SpecChoices c
     private readonly IdentityMarks _marks = new(cluster.Nodes.Select(node => new[] { node.Seen.Uuid }));
 
     /// <summary>Whether the node's config says that it is for a validator.</summary>
-    public static bool IsValidator(LivingNode node) =>
+    public static bool IsValidator(LiveNode node) =>
         node.Role == NodeRole.Worker && LabelsOf(node).GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue;
 
-    public YamlNode Write(LivingNode node)
+    public YamlNode Write(LiveNode node)
     {
         var profile = choices.Profiles.GetValueOrDefault(node.Name);
         return Tree.Map(
@@ -39,27 +39,27 @@ internal sealed partial class ImportedNodes(LivingCluster cluster, SpecChoices c
             ("install", Install(node)),
             ("talos", Talos(node)),
             ("interface", Interface(node)),
-            ("labels", LivingPolicies.NotEmpty(Tree.Map(LabelsOf(node).Where(label => !IsImplied(node, label))))),
-            ("taints", LivingPolicies.NotEmpty(Tree.Map(Texts(node, "taints", "machine.nodeTaints")))),
+            ("labels", LivePolicies.NotEmpty(Tree.Map(LabelsOf(node).Where(label => !IsImplied(node, label))))),
+            ("taints", LivePolicies.NotEmpty(Tree.Map(Texts(node, "taints", "machine.nodeTaints")))),
             ("profile", profile is null ? null : Tree.Text(profile)),
             ("patches", choices.Patches.GetValueOrDefault(node.Name) is { } patches ? Tree.Texts(patches) : null)
         );
     }
 
     /// <summary>Labels that follow from the node's role and profile.</summary>
-    private bool IsImplied(LivingNode node, KeyValuePair<string, string> label) =>
+    private bool IsImplied(LiveNode node, KeyValuePair<string, string> label) =>
         (choices.Profiles.ContainsKey(node.Name) && label is { Key: ValidatorNodes.LabelKey, Value: ValidatorNodes.LabelValue })
         || (node.Role == NodeRole.ControlPlane && label is { Key: ExcludeFromLoadBalancers, Value: "" });
 
-    private static Dictionary<string, string> LabelsOf(LivingNode node) => Texts(node, "labels", "machine.nodeLabels");
+    private static Dictionary<string, string> LabelsOf(LiveNode node) => Texts(node, "labels", "machine.nodeLabels");
 
-    private static Dictionary<string, string> Texts(LivingNode node, string field, string oldField) =>
+    private static Dictionary<string, string> Texts(LiveNode node, string field, string oldField) =>
         (node.Read.Find("KubeNodeConfig", field) ?? node.Read.Find(Old, oldField)) is YamlMappingNode map
             ? map.Children.ToDictionary(pair => pair.Key.KeyText(), pair => pair.Value.Text() ?? "")
             : [];
 
     /// <summary>As the node's config chooses the disk, so that nothing changes; else by the disk that it is on.</summary>
-    private static YamlMappingNode Install(LivingNode node)
+    private static YamlMappingNode Install(LiveNode node)
     {
         var wipe =
             (node.Read.Text("UnattendedInstallConfig", "provisioning.wipe") ?? node.Read.Text(Old, "machine.install.wipe")) == "true";
@@ -80,7 +80,7 @@ internal sealed partial class ImportedNodes(LivingCluster cluster, SpecChoices c
     }
 
     /// <summary>The node's Talos settings, where they differ from the cluster's.</summary>
-    private YamlMappingNode? Talos(LivingNode node)
+    private YamlMappingNode? Talos(LiveNode node)
     {
         var installer = Installer(node);
         if (installer == Images.Installer(node.Talos) || (installer is not null && NodeImage.IdIn(installer) == Schematic.Empty.Id))
@@ -94,7 +94,7 @@ internal sealed partial class ImportedNodes(LivingCluster cluster, SpecChoices c
     }
 
     /// <summary>The image in the config, unless the node was upgraded to another one since.</summary>
-    private static string? Installer(LivingNode node)
+    private static string? Installer(LiveNode node)
     {
         var image = InstallImages.In(node.Config);
         return node.Seen.Boot?.SchematicId is { } id && (image is null || NodeImage.IdIn(image) is { } named && named != id)
@@ -104,7 +104,7 @@ internal sealed partial class ImportedNodes(LivingCluster cluster, SpecChoices c
     }
 
     /// <summary>Only a link that the config speaks of: else the node has its network from somewhere else.</summary>
-    private YamlMappingNode? Interface(LivingNode node)
+    private YamlMappingNode? Interface(LiveNode node)
     {
         if (MainLink.Choose(node.Seen.Links, node.Address) is not { Kind: "" } link || !NameFormats.LinkName.IsValid(link.Name))
         {

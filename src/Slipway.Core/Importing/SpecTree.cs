@@ -10,16 +10,16 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Importing;
 
 /// <summary>Writes the cluster.yaml of a living cluster from its facts and the choices that were made.</summary>
-internal sealed class SpecTree(LivingCluster cluster)
+internal sealed class SpecTree(LiveCluster cluster)
 {
     /// <summary>A list of stake that travels in the machine config.</summary>
     public const string StakeFile = "stake.json";
 
     private static readonly string[] s_groups = ["all", "controlPlane", "worker"];
 
-    private readonly LivingNode _lead = cluster.Nodes[0];
+    private readonly LiveNode _lead = cluster.Nodes[0];
 
-    private readonly LivingPolicies _policies = new(cluster.Cluster);
+    private readonly LivePolicies _policies = new(cluster.Cluster);
 
     private JsonObject Values => cluster.Cluster.Release?.Values ?? [];
 
@@ -53,7 +53,7 @@ internal sealed class SpecTree(LivingCluster cluster)
                 ("secrets", Tree.Text("secrets.yaml")),
                 (
                     "patches",
-                    LivingPolicies.NotEmpty(
+                    LivePolicies.NotEmpty(
                         Tree.Map(
                             s_groups.Select(key =>
                                 (key, (YamlNode?)(choices.Patches.GetValueOrDefault(key) is { } patches ? Tree.Texts(patches) : null))
@@ -62,7 +62,7 @@ internal sealed class SpecTree(LivingCluster cluster)
                     )
                 ),
                 ("cilium", Cilium(choices)),
-                ("policies", LivingPolicies.NotEmpty(_policies.Section(audit: $"{Values["policyAuditMode"]}" != "false", HasFirewall))),
+                ("policies", LivePolicies.NotEmpty(_policies.Section(audit: $"{Values["policyAuditMode"]}" != "false", HasFirewall))),
                 ("xdp", Xdp()),
                 ("nodes", Tree.List(cluster.Nodes.Select(node => stanzas.Write(node))))
             )

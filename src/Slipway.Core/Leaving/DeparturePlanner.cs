@@ -55,7 +55,9 @@ public static class DeparturePlanner
                 Act(departure, ActionKind.Execute, "wipe the machine's config and data, and reboot it into maintenance mode") with
                 {
                     Cost = ActionCost.Reboot,
-                    Disks = observed.Nodes.GetValueOrDefault(departure.Node.Name) is { } seen ? DiskFate.Find(departure.Node, seen) : null,
+                    Disks = observed.Nodes.GetValueOrDefault(departure.Node.Name) is { } seen
+                        ? PlannedDisk.Find(departure.Node, seen)
+                        : null,
                 },
             ]
             : [];

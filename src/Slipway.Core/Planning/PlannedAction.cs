@@ -50,7 +50,7 @@ public sealed record PlannedAction
     public IReadOnlyList<string> Consequences { get; init; } = [];
 
     /// <summary>Set when a machine is wiped: what becomes of each of its disks.</summary>
-    public IReadOnlyList<DiskFate>? Disks { get; init; }
+    public IReadOnlyList<PlannedDisk>? Disks { get; init; }
 
     /// <summary>Set when a running node's network is changed.</summary>
     public NetworkTrial? Trial { get; init; }

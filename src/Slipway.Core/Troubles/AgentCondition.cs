@@ -16,7 +16,7 @@ internal static partial class AgentCondition
     /// <param name="status">As <c>cilium-dbg status</c> tells it.</param>
     /// <param name="values">Values of Cilium's chart: they may switch parts off.</param>
     /// <param name="used">Addresses that pods have, as Cilium writes it: <c>IPv4: 5/254 allocated from 10.244.1.0/24</c>.</param>
-    public static IEnumerable<CheckLine> Judge(string node, AgentStatus status, JsonObject values, string? used)
+    public static IEnumerable<CheckLine> Judge(string node, CiliumAgentStatus status, JsonObject values, string? used)
     {
         var sick = AgentHealthJudge.FindProblems(status, values);
         yield return Line(

@@ -16,7 +16,7 @@ internal sealed partial class RehearsedNode
     /// <param name="admin">Whether the caller may do this outside maintenance.</param>
     public ApplyAnswer Apply(string text, ApplyMode mode, bool dryRun, TimeSpan? trial, bool admin)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             if (Api == ApiPresence.Maintenance)
             {
@@ -214,7 +214,7 @@ internal sealed partial class RehearsedNode
     /// </summary>
     private void CutOffBy(NodeConfig config)
     {
-        var ordered = _world.FaultOn(FaultKind.NetworkCutsOff, Info.Name) is not null;
+        var ordered = _simulation.FaultOn(FaultKind.NetworkCutsOff, Info.Name) is not null;
         if (NetworkPart.Differs(_active!, config) && (ordered || NetworkReach.IsCutOff(config, Traits.Version, Info.Hardware)))
         {
             Write(LedgerKind.Fault, "the new network cuts the node off");
@@ -231,7 +231,7 @@ internal sealed partial class RehearsedNode
 
     private void RefuseWhenFull()
     {
-        if (_disk.IsInstalled && _world.FaultOn(FaultKind.DiskFull, Info.Name) is not null)
+        if (_disk.IsInstalled && _simulation.FaultOn(FaultKind.DiskFull, Info.Name) is not null)
         {
             Write(LedgerKind.Fault, "disk full");
             throw new Refusal(RefusalCode.Internal, "failed to write config: no space left on device");

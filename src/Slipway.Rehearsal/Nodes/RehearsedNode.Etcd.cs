@@ -25,7 +25,7 @@ internal sealed partial class RehearsedNode
     /// <param name="recovers">From the snapshot of <see cref="ReceiveEtcdSnapshot"/>.</param>
     public void Bootstrap(bool recovers = false, bool skipsHash = false)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             var criUp = _services.TryGetValue("cri", out var cri) && cri.IsUp;
             var installing = Traits.AppliesWithoutReboot && Install is not (InstallPhase.None or InstallPhase.Installed);
@@ -69,7 +69,7 @@ internal sealed partial class RehearsedNode
     /// <exception cref="Refusal">No member runs here, or there is no quorum.</exception>
     public IReadOnlyList<EtcdMembership> EtcdMembers()
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             var etcd = RunningEtcd();
             return etcd.HasQuorum ? [.. etcd.Members] : throw new Refusal(RefusalCode.Unavailable, "etcdserver: no leader");
@@ -84,7 +84,7 @@ internal sealed partial class RehearsedNode
     /// <exception cref="Refusal">No member runs here.</exception>
     public byte[] TakeEtcdSnapshot()
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             RunningEtcd();
             return Cluster!.TakeSnapshot();
@@ -94,7 +94,7 @@ internal sealed partial class RehearsedNode
     /// <summary>EtcdRecover, with its preconditions in Talos' order (v1alpha1_server.go).</summary>
     public void CheckEtcdRecovery()
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             if (!_services.ContainsKey("cri"))
             {
@@ -111,7 +111,7 @@ internal sealed partial class RehearsedNode
     /// <summary>Keeps it for a bootstrap that recovers; nobody looks at it before.</summary>
     public void ReceiveEtcdSnapshot(byte[] snapshot)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             _disk = _disk with { EtcdSnapshot = snapshot };
         }
@@ -119,7 +119,7 @@ internal sealed partial class RehearsedNode
 
     public void LeaveEtcd()
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             var etcd = RunningEtcd();
             if (etcd.Members.Find(member => member.Node == this) is { } self)
@@ -136,7 +136,7 @@ internal sealed partial class RehearsedNode
 
     public void RemoveEtcdMember(ulong id)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             var etcd = RunningEtcd();
             var member = etcd.Members.Find(member => member.Id == id)

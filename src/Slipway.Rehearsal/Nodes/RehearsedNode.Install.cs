@@ -106,8 +106,8 @@ internal sealed partial class RehearsedNode
     }
 
     private string? InstallProblem() =>
-        _world.FaultOn(FaultKind.DiskFull, Info.Name) is not null ? "failed to copy installer assets: no space left on device"
-        : _world.FaultOn(FaultKind.InstallFails, Info.Name) is { } fault && _failedInstalls++ < fault.Times
+        _simulation.FaultOn(FaultKind.DiskFull, Info.Name) is not null ? "failed to copy installer assets: no space left on device"
+        : _simulation.FaultOn(FaultKind.InstallFails, Info.Name) is { } fault && _failedInstalls++ < fault.Times
             ? "failed to pull the installer: 503 Service Unavailable"
         : null;
 
@@ -165,7 +165,7 @@ internal sealed partial class RehearsedNode
             : SchematicOf(image)?.KernelArguments ?? [];
 
     /// <summary>Null for an image from elsewhere than the image factory.</summary>
-    private Schematic? SchematicOf(string image) => NodeImage.IdIn(image) is { } id ? _world.SchematicOf(id) : null;
+    private Schematic? SchematicOf(string image) => NodeImage.IdIn(image) is { } id ? _simulation.SchematicOf(id) : null;
 
     /// <summary>A factory makes an image when it is asked for one, of what it was told under that id.</summary>
     private bool CanBeHad(string image) => NodeImage.IdIn(image) is null || SchematicOf(image) is not null;
@@ -180,7 +180,7 @@ internal sealed partial class RehearsedNode
     private IReadOnlyList<string>? ExtensionsIn(string image) =>
         SchematicOf(image) is { } schematic
             ? [.. schematic.Extensions.Select(extension => extension[(extension.IndexOf('/', StringComparison.Ordinal) + 1)..])]
-            : _world.ExtensionsOf(_imported.GetValueOrDefault(image, image));
+            : _simulation.ExtensionsOf(_imported.GetValueOrDefault(image, image));
 
     private void StartExtensionServices()
     {
@@ -191,7 +191,7 @@ internal sealed partial class RehearsedNode
 
         if (ExtensionNames.Contains(FilterExtension.Name))
         {
-            _world.Agents?.Start(
+            _simulation.Agents?.Start(
                 Info.Name,
                 [.. Info.Hardware.Links.Select(link => link.Name)],
                 _active is { } config ? FilterFiles.ConfigText(config) : null
@@ -204,7 +204,7 @@ internal sealed partial class RehearsedNode
     /// one of which nobody said anything those that the config speaks of.
     /// </summary>
     public IReadOnlyList<string> ExtensionNames =>
-        _world.Has(Misconfiguration.NoExtension, Info.Name) ? []
+        _simulation.Has(Misconfiguration.NoExtension, Info.Name) ? []
         : Booted.Extensions is { } extensions ? extensions
         : HasOwnImage && _active is { } config
             ?

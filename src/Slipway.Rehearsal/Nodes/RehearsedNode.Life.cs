@@ -19,7 +19,7 @@ internal sealed partial class RehearsedNode
     /// <summary>Switches the machine on. It is in maintenance at once when its disk holds no config.</summary>
     public void PowerOn()
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             Boot();
         }
@@ -28,7 +28,7 @@ internal sealed partial class RehearsedNode
     /// <summary>As if the plug was pulled, and put in again after a while.</summary>
     public void PowerCut(TimeSpan off)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             GoDown("power cut", off);
         }
@@ -57,7 +57,7 @@ internal sealed partial class RehearsedNode
     /// <returns>The actor id that the events of the reboot carry.</returns>
     public string Reboot()
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             var actor = NewActor("reboot");
             BeginReboot("reboot", "asked for", actor);
@@ -67,7 +67,7 @@ internal sealed partial class RehearsedNode
 
     public string Shutdown()
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             var actor = NewActor("shutdown");
             PublishSequence("shutdown", SequenceEvent.Types.Action.Start, actor);
@@ -98,14 +98,14 @@ internal sealed partial class RehearsedNode
         CancelTrial();
         _services.Clear();
         _staticPods.Clear();
-        _world.Agents?.Stop(Info.Name);
+        _simulation.Agents?.Stop(Info.Name);
         Write(LedgerKind.Rebooted, reason);
         Cluster?.Down(this);
         Stage = MachineStage.Unknown;
         SetApi(ApiPresence.Away);
         _events.Clear();
         CloseWatches();
-        if (_world.FaultOn(FaultKind.NeverBack, Info.Name) is not null)
+        if (_simulation.FaultOn(FaultKind.NeverBack, Info.Name) is not null)
         {
             Write(LedgerKind.Fault, "never comes back");
         }
@@ -124,7 +124,7 @@ internal sealed partial class RehearsedNode
         _wasReady = false;
         (TimeSynced, KubernetesReady, _bootstrapIntent, Install) = (false, false, false, InstallPhase.None);
         (_etcd, WaitsForEtcd, _active, Persistent) = (null, false, null, null);
-        BootedAt = _world.Clock.GetUtcNow();
+        BootedAt = _simulation.Clock.GetUtcNow();
         BootId = new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{Info.Hardware.Uuid}/{_boots}")).AsSpan(0, 16)).ToString();
         BootDisk();
         Booted = _disk;
@@ -150,7 +150,7 @@ internal sealed partial class RehearsedNode
     /// </summary>
     private void BootDisk()
     {
-        if (_disk is { IsNew: true, Previous: { } former } && _world.Has(Misconfiguration.NewImageDoesNotBoot, Info.Name))
+        if (_disk is { IsNew: true, Previous: { } former } && _simulation.Has(Misconfiguration.NewImageDoesNotBoot, Info.Name))
         {
             Write(LedgerKind.Fault, $"{_disk.Entry} does not boot; {former.Entry} does");
             _disk = _disk with
@@ -188,7 +188,7 @@ internal sealed partial class RehearsedNode
             Install = InstallPhase.Installed;
         }
 
-        Cluster = _world.ClusterOf(config.ClusterKey);
+        Cluster = _simulation.ClusterOf(config.ClusterKey);
         Cluster.Discovered[Info.Name] = this;
         ConfigChanged();
         _bootLimit = AfterLimit(BootTimeout, BootTookTooLong);
@@ -285,7 +285,7 @@ internal sealed partial class RehearsedNode
         StaticPodsMayChange();
         KubeletMayChange();
         FormatDataDisks();
-        _world.Agents?.Configure(Info.Name, _active is { } config ? FilterFiles.ConfigText(config) : null);
+        _simulation.Agents?.Configure(Info.Name, _active is { } config ? FilterFiles.ConfigText(config) : null);
         Changed(ResourceTypes.MachineConfig);
         Changed(ResourceTypes.MachineType);
         Changed(ResourceTypes.KernelParamStatus);

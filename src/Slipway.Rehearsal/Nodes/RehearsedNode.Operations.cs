@@ -17,7 +17,7 @@ internal sealed partial class RehearsedNode
     /// <summary>Images in the system's containerd.</summary>
     public IReadOnlyList<string> ImageNames()
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             return [.. _images.Order(StringComparer.Ordinal)];
         }
@@ -26,7 +26,7 @@ internal sealed partial class RehearsedNode
     /// <summary>How long each part of an installer's run takes.</summary>
     public TimeSpan LifecycleStep()
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             return Takes(8, 20, "installer");
         }
@@ -37,7 +37,7 @@ internal sealed partial class RehearsedNode
     /// <param name="disks">Other disks to wipe, by their paths. The ledger of events names them: nothing else is on them here.</param>
     public string Reset(bool graceful, bool reboot, IReadOnlyList<string> labels, IReadOnlyCollection<string>? disks = null)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             if (labels.Except(SystemPartitions).FirstOrDefault() is { } missing)
             {
@@ -71,7 +71,7 @@ internal sealed partial class RehearsedNode
 
     public void Rollback()
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             if (!_disk.IsInstalled)
             {
@@ -106,7 +106,7 @@ internal sealed partial class RehearsedNode
     /// <summary>The upgrade that does everything by itself; refuses with exactly two etcd members unless forced.</summary>
     public string UpgradeLegacy(string image, bool stage, bool force)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             if (!_disk.IsInstalled)
             {
@@ -139,7 +139,7 @@ internal sealed partial class RehearsedNode
     /// <param name="disk">Path of the disk to install to; null upgrades what is installed.</param>
     public IDisposable BeginLifecycle(string image, string? disk)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             if (_lifecycleBusy)
             {
@@ -177,9 +177,9 @@ internal sealed partial class RehearsedNode
     /// <returns>The installer's exit code; the call itself is fine either way.</returns>
     public int FinishLifecycle(string image, string? disk)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
-            if (_world.FaultOn(FaultKind.DiskFull, Info.Name) is not null || VersionOf(image) is null)
+            if (_simulation.FaultOn(FaultKind.DiskFull, Info.Name) is not null || VersionOf(image) is null)
             {
                 Write(LedgerKind.Fault, "installer failed");
                 return 1;
@@ -200,7 +200,7 @@ internal sealed partial class RehearsedNode
 
     public void AddImage(string reference)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             if (!CanBeHad(reference))
             {
@@ -213,7 +213,7 @@ internal sealed partial class RehearsedNode
 
     public bool HasImage(string reference, bool isForPods)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             return (isForPods ? _podImages : _images).Contains(reference);
         }
@@ -222,9 +222,9 @@ internal sealed partial class RehearsedNode
     /// <summary>Talos' containers do not see the images of pods, nor the other way round.</summary>
     public void Prefetch(string reference, bool isForPods)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
-            if (!CanBeHad(reference) || _world.Has(Misconfiguration.NoKubernetesImage, Info.Name))
+            if (!CanBeHad(reference) || _simulation.Has(Misconfiguration.NoKubernetesImage, Info.Name))
             {
                 throw new Refusal(RefusalCode.NotFound, $"error pulling image: failed to resolve reference \"{reference}\": not found");
             }
@@ -238,7 +238,7 @@ internal sealed partial class RehearsedNode
     /// <param name="digest">Digest of the archive that it came in.</param>
     public void ImportImage(string name, string digest)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             _images.Add(name);
             _imported[name] = digest;
@@ -248,7 +248,7 @@ internal sealed partial class RehearsedNode
 
     public bool RemoveImage(string reference)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             return _images.Remove(reference);
         }
@@ -256,7 +256,7 @@ internal sealed partial class RehearsedNode
 
     public void WriteMeta(uint key, ReadOnlySpan<byte> value)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             if (key > byte.MaxValue)
             {
@@ -271,7 +271,7 @@ internal sealed partial class RehearsedNode
 
     public void DeleteMeta(uint key)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             var meta = new Dictionary<uint, string>(_disk.Meta);
             if (!meta.Remove(key))
@@ -293,7 +293,7 @@ internal sealed partial class RehearsedNode
             IsNew = true,
             Talos = VersionOf(image),
             Arguments = ArgumentsOf(image, config),
-            Extensions = _world.Has(Misconfiguration.ExtensionsDropped, Info.Name) ? [] : ExtensionsIn(image),
+            Extensions = _simulation.Has(Misconfiguration.ExtensionsDropped, Info.Name) ? [] : ExtensionsIn(image),
             Previous = _disk with { Previous = null },
         };
         Write(LedgerKind.Upgraded, image);
@@ -336,7 +336,7 @@ internal sealed partial class RehearsedNode
     {
         public void Dispose()
         {
-            lock (node._world.Gate)
+            lock (node._simulation.Gate)
             {
                 node._lifecycleBusy = false;
             }

@@ -8,11 +8,11 @@ internal sealed partial class RehearsedNode
     private NodeResourcesState? _resources;
 
     private NodeResourcesState Resources =>
-        _resources ??= new NodeResourcesState(_world.Clock, type => ResourceRendering.Render(this, type));
+        _resources ??= new NodeResourcesState(_simulation.Clock, type => ResourceRendering.Render(this, type));
 
     public ResourceInstance Get(string @namespace, string type, string id, bool admin)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             var found = Allowed(@namespace, type, admin);
             return (found.Namespace == @namespace ? Resources.Find(found, id) : null)
@@ -22,7 +22,7 @@ internal sealed partial class RehearsedNode
 
     public IReadOnlyList<ResourceInstance> List(string @namespace, string type, bool admin)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             var found = Allowed(@namespace, type, admin);
             return found.Namespace == @namespace ? [.. Resources.Now(found)] : [];
@@ -37,12 +37,12 @@ internal sealed partial class RehearsedNode
         out Action stop
     )
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             var listener = Resources.Watch(Allowed(@namespace, type, admin), out now, out var unlocked);
             stop = () =>
             {
-                lock (_world.Gate)
+                lock (_simulation.Gate)
                 {
                     unlocked();
                 }

@@ -19,7 +19,7 @@ internal sealed partial class RehearsedNode
     /// <summary>Stops a service and starts it again some seconds later.</summary>
     public string RestartService(string id)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             if (!_services.TryGetValue(id, out var service))
             {
@@ -86,7 +86,7 @@ internal sealed partial class RehearsedNode
 
     private string ForExtension(string id, string state, string answer)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             if (!_services.ContainsKey(id))
             {
@@ -110,7 +110,7 @@ internal sealed partial class RehearsedNode
             _services[id] = service = new ServiceState(id);
         }
 
-        service.Set(state, message, healthy, _world.Clock.GetUtcNow());
+        service.Set(state, message, healthy, _simulation.Clock.GetUtcNow());
         Publish(
             new ServiceStateEvent
             {

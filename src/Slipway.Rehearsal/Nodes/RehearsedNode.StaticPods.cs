@@ -53,7 +53,7 @@ internal sealed partial class RehearsedNode
             if (former?.Settings != settings)
             {
                 changed.Add(
-                    _staticPods[name] = new StaticPod(name, settings, (former?.Revision ?? 0) + 1, _world.Clock.GetUtcNow())
+                    _staticPods[name] = new StaticPod(name, settings, (former?.Revision ?? 0) + 1, _simulation.Clock.GetUtcNow())
                     {
                         Started = former?.Started,
                     }
@@ -95,7 +95,7 @@ internal sealed partial class RehearsedNode
         var problem = ContainerLimits.Problem(_active!)
             ?? StaticPodSettings.Problem(name, _active!)
             ?? (
-                name == ApiServer && revision > 1 && _world.Has(Misconfiguration.ApiServerRefusesChanges, Info.Name)
+                name == ApiServer && revision > 1 && _simulation.Has(Misconfiguration.ApiServerRefusesChanges, Info.Name)
                     ? "the server refuses its new settings"
                     : null
             );
@@ -106,7 +106,7 @@ internal sealed partial class RehearsedNode
             return;
         }
 
-        SetPod(pod with { Started = _world.Clock.GetUtcNow(), Problem = null });
+        SetPod(pod with { Started = _simulation.Clock.GetUtcNow(), Problem = null });
         Write(LedgerKind.KubernetesPartStarted, $"{name} {StaticPodSettings.VersionOf(StaticPodSettings.Image(name, _active!))}");
         // Kubelet and Talos go on looking at it. Virtual time leaps from event to event, and somebody may wait for the pod to grow old.
         After(TimeSpan.FromSeconds(90), () => Changed(ResourceTypes.StaticPodStatus));

@@ -9,8 +9,8 @@ internal sealed partial class RehearsedNode
 {
     /// <summary>How far the node's clock is ahead.</summary>
     public TimeSpan ClockError =>
-        _world.Has(Misconfiguration.ClockHoursOff, Info.Name) ? TimeSpan.FromHours(-2)
-        : _world.Has(Misconfiguration.ClockOff, Info.Name) ? TimeSpan.FromSeconds(5)
+        _simulation.Has(Misconfiguration.ClockHoursOff, Info.Name) ? TimeSpan.FromHours(-2)
+        : _simulation.Has(Misconfiguration.ClockOff, Info.Name) ? TimeSpan.FromSeconds(5)
         : TimeSpan.Zero;
 
     private bool _wasReady;
@@ -121,7 +121,7 @@ internal sealed partial class RehearsedNode
         Changed(ResourceTypes.MachineStatus);
     }
 
-    private void Publish(IMessage payload, string actorId = "") => _events.Publish(_world.Clock.GetUtcNow(), actorId, payload);
+    private void Publish(IMessage payload, string actorId = "") => _events.Publish(_simulation.Clock.GetUtcNow(), actorId, payload);
 
     private void PublishSequence(string sequence, SequenceEvent.Types.Action action, string actorId = "", string? error = null) =>
         Publish(

@@ -11,7 +11,7 @@ namespace Slipway.Rehearsal.Nodes;
 /// </summary>
 internal sealed partial class RehearsedNode
 {
-    private readonly SimulationState _world;
+    private readonly SimulationState _simulation;
     private readonly NodeEventsState _events;
     private NodeDisk _disk = new();
     private NodeConfig? _active;
@@ -20,7 +20,7 @@ internal sealed partial class RehearsedNode
 
     public RehearsedNode(SimulationState world, MachineInfo info)
     {
-        _world = world;
+        _simulation = world;
         Info = info;
         _events = new NodeEventsState(world.Clock);
         Traits = new TalosTraits(info.Talos);
@@ -29,7 +29,7 @@ internal sealed partial class RehearsedNode
     /// <summary>Raised under the world's lock when connections to the node must die: handlers return at once.</summary>
     public event Action<RehearsedNode>? ApiChanged;
 
-    public SimulationState Simulation => _world;
+    public SimulationState Simulation => _simulation;
 
     public MachineInfo Info { get; private set; }
 
@@ -79,26 +79,26 @@ internal sealed partial class RehearsedNode
     {
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{Info.Index}/{occasion}/{_draws++}"));
         var seconds = least + (BitConverter.ToUInt32(hash) % (uint)(most - least + 1));
-        return TimeSpan.FromSeconds(Math.Ceiling(seconds * (_world.FaultOn(FaultKind.Slow, Info.Name)?.Factor ?? 1)));
+        return TimeSpan.FromSeconds(Math.Ceiling(seconds * (_simulation.FaultOn(FaultKind.Slow, Info.Name)?.Factor ?? 1)));
     }
 
     /// <summary>Does something later, unless the node has gone down by then.</summary>
     private void After(TimeSpan delay, Action then)
     {
         var boot = _boots;
-        _world.Clock.CreateTimer(_ => RunIf(boot, then), null, delay, Timeout.InfiniteTimeSpan);
+        _simulation.Clock.CreateTimer(_ => RunIf(boot, then), null, delay, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The same for a limit, which time does not leap for.</summary>
     private ITimer AfterLimit(TimeSpan delay, Action then)
     {
         var boot = _boots;
-        return _world.Clock.CreatePassiveTimer(() => RunIf(boot, then), delay);
+        return _simulation.Clock.CreatePassiveTimer(() => RunIf(boot, then), delay);
     }
 
     private void RunIf(int boot, Action then)
     {
-        lock (_world.Gate)
+        lock (_simulation.Gate)
         {
             if (boot == _boots)
             {
@@ -107,7 +107,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    private void Write(LedgerKind kind, string detail = "") => _world.Ledger.Write(Info.Name, kind, detail);
+    private void Write(LedgerKind kind, string detail = "") => _simulation.Ledger.Write(Info.Name, kind, detail);
 
     private void SetApi(ApiPresence api)
     {
@@ -129,7 +129,7 @@ internal sealed partial class RehearsedNode
     /// <summary>Policies in Kubernetes begin to drop packets, or cease to. Call with the gate held.</summary>
     public void EnforcePolicies(bool enforced)
     {
-        if (_world.FaultOn(FaultKind.PoliciesCutOff, Info.Name) is not null)
+        if (_simulation.FaultOn(FaultKind.PoliciesCutOff, Info.Name) is not null)
         {
             Write(LedgerKind.Fault, enforced ? "policies drop packets to the Talos API" : "policies are in audit mode again");
             SetApi(enforced ? ApiPresence.Away : ApiPresence.Cluster);

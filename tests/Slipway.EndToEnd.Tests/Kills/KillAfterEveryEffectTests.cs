@@ -30,20 +30,20 @@ public sealed class KillAfterEveryEffectTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var effects = await CountEffectsAsync(cancellationToken);
-        var deaths =
+        var crashes =
             from effect in Enumerable.Range(1, effects)
             from moment in Enum.GetValues<CrashStage>()
             select new CrashPoint(moment, effect);
 
         var failures = new ConcurrentBag<string>();
         await Parallel.ForEachAsync(
-            deaths,
+            crashes,
             new ParallelOptions { MaxDegreeOfParallelism = 2, CancellationToken = cancellationToken },
-            async (death, token) =>
+            async (crash, token) =>
             {
-                if (await DieAndGoOnAsync(death, token) is { } failure)
+                if (await DieAndGoOnAsync(crash, token) is { } failure)
                 {
-                    failures.Add($"{death}: {failure}");
+                    failures.Add($"{crash}: {failure}");
                 }
             }
         );
@@ -51,7 +51,7 @@ public sealed class KillAfterEveryEffectTests
         Assert.True(failures.IsEmpty, string.Join("\n\n", failures.Order(StringComparer.Ordinal)));
     }
 
-    /// <summary>How many effects an undisturbed run has: as many as there are deaths to die.</summary>
+    /// <summary>How many effects an undisturbed run has: as many as there are crashes to die.</summary>
     private static async Task<int> CountEffectsAsync(CancellationToken cancellationToken)
     {
         await using var lab = await StartAsync(cancellationToken);
@@ -87,16 +87,16 @@ public sealed class KillAfterEveryEffectTests
     }
 
     /// <summary>Null when all went as promised.</summary>
-    private static async Task<string?> DieAndGoOnAsync(CrashPoint death, CancellationToken cancellationToken)
+    private static async Task<string?> DieAndGoOnAsync(CrashPoint crash, CancellationToken cancellationToken)
     {
         await using var lab = await StartAsync(cancellationToken);
-        var makesSecrets = death.Effect <= EffectsWithNewSecrets;
+        var makesSecrets = crash.Effect <= EffectsWithNewSecrets;
         if (makesSecrets)
         {
             lab.ForgetSecrets();
         }
 
-        var killed = await lab.UpAsync(makesSecrets ? death : death with { Effect = death.Effect - 1 });
+        var killed = await lab.UpAsync(makesSecrets ? crash : crash with { Effect = crash.Effect - 1 });
         if (killed.ExitCode != Killed)
         {
             return $"the first run ended with {killed.ExitCode} instead of being killed\n{killed.Error}";

@@ -26,16 +26,16 @@ public sealed class KillInKubernetesUpgradeTests
         // API server, managers, and the kubelets of both nodes.
         Assert.True(effects >= 4, $"only {effects} effects");
 
-        foreach (var death in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashStage.Effected, effect)))
+        foreach (var crash in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashStage.Effected, effect)))
         {
             await WantAnotherAsync(lab, cancellationToken);
-            var killed = await lab.UpAsync(death);
+            var killed = await lab.UpAsync(crash);
             var next = await lab.UpAsync();
             var plan = await lab.PlanAsync();
 
-            Assert.True(killed.ExitCode == Killed, $"{death}: ended with {killed.ExitCode}\n{killed.Error}");
-            Assert.True(next.ExitCode == 0, $"{death}: {next.Error}");
-            Assert.True(plan.ExitCode == 0, $"{death}: {plan.Out}");
+            Assert.True(killed.ExitCode == Killed, $"{crash}: ended with {killed.ExitCode}\n{killed.Error}");
+            Assert.True(next.ExitCode == 0, $"{crash}: {next.Error}");
+            Assert.True(plan.ExitCode == 0, $"{crash}: {plan.Out}");
         }
     }
 

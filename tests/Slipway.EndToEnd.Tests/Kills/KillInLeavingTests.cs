@@ -113,18 +113,18 @@ public sealed class KillInLeavingTests
         Assert.True(whole.ExitCode == 0, whole.Error);
         var effects = JournalReader.Last(new StateFolder(Path.Combine(lab.Folder, ".slipway", "rehearsal")))!.Effects;
         Assert.True(effects >= least, $"only {effects} effects");
-        foreach (var death in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashStage.Effected, effect)))
+        foreach (var crash in Enumerable.Range(1, effects).Select(effect => new CrashPoint(CrashStage.Effected, effect)))
         {
             await restore();
-            var (wiped, line) = (lab.Count(LedgerKind.Reset), Complete(command(death.Effect)));
-            var killed = await lab.RunAsync(death, line);
-            Assert.True(killed.ExitCode == Killed, $"{death}: ended with {killed.ExitCode} instead of being killed\n{killed.Error}");
+            var (wiped, line) = (lab.Count(LedgerKind.Reset), Complete(command(crash.Effect)));
+            var killed = await lab.RunAsync(crash, line);
+            Assert.True(killed.ExitCode == Killed, $"{crash}: ended with {killed.ExitCode} instead of being killed\n{killed.Error}");
             await lab.PassAsync(pause, Cancel);
             var next = await lab.SlipwayAsync(again is null ? line : Complete(again()));
-            Assert.True(next.ExitCode == 0, $"{death}: the next run ended with {next.ExitCode}\n{next.Error}");
+            Assert.True(next.ExitCode == 0, $"{crash}: the next run ended with {next.ExitCode}\n{next.Error}");
             var plan = await lab.PlanAsync();
-            Assert.True(plan.ExitCode == 0, $"{death}: something is left to do\n{plan.Out}\n{next.Error}");
-            Assert.True(lab.Count(LedgerKind.Reset) - wiped == wipes, $"{death}: {lab.Count(LedgerKind.Reset) - wiped} wipes");
+            Assert.True(plan.ExitCode == 0, $"{crash}: something is left to do\n{plan.Out}\n{next.Error}");
+            Assert.True(lab.Count(LedgerKind.Reset) - wiped == wipes, $"{crash}: {lab.Count(LedgerKind.Reset) - wiped} wipes");
         }
 
         Assert.Equal(1, lab.Count(LedgerKind.EtcdBootstrapped));

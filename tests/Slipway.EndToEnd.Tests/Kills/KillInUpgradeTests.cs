@@ -32,10 +32,10 @@ public sealed class KillInUpgradeTests
         var failures = new List<string>();
         foreach (var effect in Enumerable.Range(1, effects).Where(effect => int.IsEvenInteger(effect) == even))
         {
-            var death = new CrashPoint(CrashStage.Effected, effect);
-            if (await DieAndGoOnAsync(lab, death, cancellationToken) is { } failure)
+            var crash = new CrashPoint(CrashStage.Effected, effect);
+            if (await DieAndGoOnAsync(lab, crash, cancellationToken) is { } failure)
             {
-                failures.Add($"{death}: {failure}");
+                failures.Add($"{crash}: {failure}");
                 break;
             }
         }
@@ -55,11 +55,11 @@ public sealed class KillInUpgradeTests
     }
 
     /// <summary>Null when all went as promised.</summary>
-    private static async Task<string?> DieAndGoOnAsync(UpgradeLab lab, CrashPoint death, CancellationToken cancellationToken)
+    private static async Task<string?> DieAndGoOnAsync(UpgradeLab lab, CrashPoint crash, CancellationToken cancellationToken)
     {
         var (upgraded, rebooted) = (lab.Lab.Count(LedgerKind.Upgraded), lab.Lab.Count(LedgerKind.Rebooted));
         await lab.WantAnotherArgumentAsync(cancellationToken);
-        var killed = await lab.Lab.UpAsync(death);
+        var killed = await lab.Lab.UpAsync(crash);
         if (killed.ExitCode != Killed)
         {
             return $"the first run ended with {killed.ExitCode} instead of being killed\n{killed.Error}";

@@ -61,8 +61,8 @@ internal sealed class Lab : IAsyncDisposable
     public void ForgetSecrets() => File.Delete(Path.Combine(Folder, "secrets.yaml"));
 
     /// <summary>One more run of the program against the same machines.</summary>
-    public Task<SlipwayProcess> UpAsync(CrashPoint? death = null) =>
-        RunAsync(death, "up", "-f", "cluster.yaml", "--yes", "--progress", "plain");
+    public Task<SlipwayProcess> UpAsync(CrashPoint? crash = null) =>
+        RunAsync(crash, "up", "-f", "cluster.yaml", "--yes", "--progress", "plain");
 
     /// <summary>The same with further options.</summary>
     public Task<SlipwayProcess> UpWithAsync(params string[] more) =>
@@ -127,9 +127,9 @@ internal sealed class Lab : IAsyncDisposable
         Directory.Delete(Folder, recursive: true);
     }
 
-    /// <param name="death">Null for a command that lives to its end; else a process of its own dies there.</param>
-    public Task<SlipwayProcess> RunAsync(CrashPoint? death, params string[] args) =>
-        death is null
+    /// <param name="crash">Null for a command that lives to its end; else a process of its own dies there.</param>
+    public Task<SlipwayProcess> RunAsync(CrashPoint? crash, params string[] args) =>
+        crash is null
             ? SlipwayProcess.InMemoryAsync(Folder, args)
             : SlipwayProcess.RunAsync(
                 new SlipwayProcess.Start
@@ -137,7 +137,7 @@ internal sealed class Lab : IAsyncDisposable
                     // It has slipway's commands, and dies on demand.
                     Program = $"{SlipwayProcess.Program}-rehearsal",
                     Folder = Folder,
-                    Variables = new Dictionary<string, string> { [CrashPoint.Variable] = death.ToString() },
+                    Variables = new Dictionary<string, string> { [CrashPoint.Variable] = crash.ToString() },
                 },
                 args
             );

@@ -45,7 +45,7 @@ internal static class BadFrames
             yield return new Sample(
                 $"IPv6 of payload length {length} from {sender.Name}",
                 ping.Parcel.From(sender, framing),
-                sender.Fate(PortRole.None, Reason.IpHeader)
+                sender.Expect(PortRole.None, Reason.IpHeader)
             );
         }
 
@@ -53,7 +53,7 @@ internal static class BadFrames
             new(
                 $"{name} from {sender.Name}",
                 ping.Parcel.From(sender, Framing.WithShape(name, shape)),
-                sender.Fate(PortRole.None, Reason.IpHeader)
+                sender.Expect(PortRole.None, Reason.IpHeader)
             );
     }
 
@@ -80,14 +80,14 @@ internal static class BadFrames
             new(
                 $"ping behind {name} from {sender.Name}",
                 ping.Parcel.From(sender, Framing.WithExtensions(name, extensions)),
-                sender.Fate(role, reason)
+                sender.Expect(role, reason)
             );
 
         Sample Cut(string name, byte protocol, int rest) =>
             new(
                 $"{name} from {sender.Name}",
                 Framing.PlainIpv6.Frame(sender.To(TestNetwork.Gossip, true), protocol, new byte[rest]),
-                sender.Fate(PortRole.None, Reason.Ipv6Chain)
+                sender.Expect(PortRole.None, Reason.Ipv6Chain)
             );
     }
 
@@ -104,7 +104,7 @@ internal static class BadFrames
             yield return new Sample(
                 $"tiny {framing} from {sender.Name}",
                 framing.Frame(flow, Headers.Udp, Headers.UdpTo(flow, dice.Bytes(1203))[..8]),
-                sender.Fate(PortRole.Tvu, Reason.Fragment)
+                sender.Expect(PortRole.Tvu, Reason.Fragment)
             );
             yield return Letter.Tcp("SYN", TestNetwork.Rpc, TcpFlags.Syn, [], Reason.Accepted).From(sender, framing);
         }

@@ -14,7 +14,7 @@ internal sealed record Sender(string Name, IPAddress Ipv4, IPAddress Ipv6, PeerM
         isIpv6 ? new Flow(Ipv6, Port, TestNetwork.NodeIpv6, port) : new Flow(Ipv4, Port, TestNetwork.NodeIpv4, port);
 
     /// <summary>What becomes of a packet that its content alone would give <paramref name="reason"/>.</summary>
-    public Judgement Fate(PortRole role, Reason reason) =>
+    public Judgement Expect(PortRole role, Reason reason) =>
         Meta.Class switch
         {
             PeerClass.Operator => new Judgement(Verdict.Pass, role, Meta.Class, Reason.FromOperator),

@@ -13,7 +13,7 @@ internal static class Truncations
         for (var length = 0; length < frame.Length; length++)
         {
             var expected =
-                length < header ? TestNetwork.Unknown.Fate(PortRole.None, Reason.NotIp) : sender.Fate(PortRole.None, Reason.IpHeader);
+                length < header ? TestNetwork.Unknown.Expect(PortRole.None, Reason.NotIp) : sender.Expect(PortRole.None, Reason.IpHeader);
             yield return new Sample($"{letter.Parcel.Name} from {sender.Name}, {framing}, cut to {length}", frame[..length], expected);
         }
     }

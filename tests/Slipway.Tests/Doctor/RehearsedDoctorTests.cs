@@ -3,7 +3,7 @@ using Slipway.Core.Doctor;
 namespace Slipway.Tests.Doctor;
 
 /// <summary>Every check against a machine that is well and against one with just that fault, over the true protocol.</summary>
-public sealed class RehearsedDoctorTests(SickWard ward) : IClassFixture<SickWard>
+public sealed class RehearsedDoctorTests(MisconfiguredMachines ward) : IClassFixture<MisconfiguredMachines>
 {
     /// <summary>Without etcd and a CNI no node is ready; the bench has neither.</summary>
     private const string NotReady = "node.ready";

@@ -229,7 +229,7 @@ public sealed class NodeDrainTests : IAsyncLifetime
     public async Task Killed_after_any_step_the_next_run_goes_on_and_leaves_nothing_cordoned(string step)
     {
         Work.Put("cp1", "web");
-        await Assert.ThrowsAsync<DyingJournal.KilledException>(() => DieAsync(step));
+        await Assert.ThrowsAsync<InterruptingJournal.KilledException>(() => DieAsync(step));
 
         await UpAsync();
 
@@ -254,7 +254,7 @@ public sealed class NodeDrainTests : IAsyncLifetime
     private async Task DieAsync(string step)
     {
         using var journal = FileJournal.Start(_world.Folder, _world.Time);
-        await new Runner(_world.Context(new DyingJournal(journal, step))).RunAsync(TestContext.Current.CancellationToken);
+        await new Runner(_world.Context(new InterruptingJournal(journal, step))).RunAsync(TestContext.Current.CancellationToken);
     }
 
     private IEnumerable<string> PodNames(params string[] names) => Work.Log.Where(line => names.Contains(line.Split(' ')[0]));

@@ -39,12 +39,12 @@ public sealed class AnswersTests
     [InlineData("Error: cannot connect to /var/run/cilium/cilium.sock")]
     [InlineData("""{"cilium": {"state": "\ud800"}}""")]
     [InlineData("""{"cilium": "Ok"}""")]
-    public void What_is_no_status_is_none(string text) => Assert.Null(AgentStatus.Read(text));
+    public void What_is_no_status_is_none(string text) => Assert.Null(CiliumAgentStatus.Read(text));
 
     [Fact]
     public void Fields_of_other_kinds_are_missing_fields()
     {
-        var status = AgentStatus.Read(
+        var status = CiliumAgentStatus.Read(
             """
             {"cilium": {"state": "Ok"}, "controllers": {"a": 1}, "kube-proxy-replacement": ["x"], "masquerading": 5,
               "stale": {"kvstore": "x"}}

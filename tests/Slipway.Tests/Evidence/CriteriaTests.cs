@@ -322,7 +322,7 @@ public sealed class CriteriaTests
     private static Func<ClusterAnswers, ClusterAnswers> OnNode(Func<NodeAnswers, NodeAnswers> change) =>
         all => all with { Nodes = [.. all.Nodes.SkipLast(1), change(all.Nodes[^1])] };
 
-    private static Func<ClusterAnswers, ClusterAnswers> OnStatus(Func<AgentStatus, AgentStatus> change) =>
+    private static Func<ClusterAnswers, ClusterAnswers> OnStatus(Func<CiliumAgentStatus, CiliumAgentStatus> change) =>
         OnNode(node => node with { Status = Change(node.Status, change) });
 
     private static Func<ClusterAnswers, ClusterAnswers> OnRule(IptablesRule rule) =>

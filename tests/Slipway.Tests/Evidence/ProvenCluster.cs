@@ -92,13 +92,13 @@ internal static class ProvenCluster
         {
             Node = name,
             Status = Told(
-                new AgentStatus
+                new CiliumAgentStatus
                 {
                     Components =
                     [
                         new("cilium", "Ok", null),
-                        new(AgentStatus.Hubble, "Ok", null),
-                        new(AgentStatus.HealthChecks, "Ok", null),
+                        new(CiliumAgentStatus.Hubble, "Ok", null),
+                        new(CiliumAgentStatus.HealthChecks, "Ok", null),
                     ],
                     KubeProxyReplacement = "True",
                     Devices = ["eth0"],

@@ -37,7 +37,7 @@ public sealed class RecordedAnswersTests
     [InlineData("3-enforced")]
     public void A_status_tells_how_services_and_routes_work(string moment)
     {
-        var status = AgentStatus.Read(CiliumRecordings.Read($"{moment}/status.json"))!;
+        var status = CiliumAgentStatus.Read(CiliumRecordings.Read($"{moment}/status.json"))!;
         Assert.All(status.Components, component => Assert.Equal("Ok", component.State));
         Assert.Equal(
             ("True", "DSR", "Native", true),

@@ -107,7 +107,7 @@ public sealed class ClusterImportTests
         }
     }
 
-    private static (ClusterSpec Spec, LivingCluster Living) Create(string talos, string nodes = "", bool hasFirewall = true)
+    private static (ClusterSpec Spec, LiveCluster Living) Create(string talos, string nodes = "", bool hasFirewall = true)
     {
         var text = Spec.Replace("TALOS", talos, StringComparison.Ordinal) + nodes;
         text = hasFirewall ? text : text.Replace("audit: false", "audit: true", StringComparison.Ordinal);
@@ -126,9 +126,9 @@ public sealed class ClusterImportTests
             .ToDictionary(policy => policy.Id, policy => policy.Content);
         return (
             desired.Spec,
-            new LivingCluster(
+            new LiveCluster(
                 [
-                    .. desired.Spec.Nodes.Select(node => new LivingNode(
+                    .. desired.Spec.Nodes.Select(node => new LiveNode(
                         new NodeObservation
                         {
                             Name = node.Address,

@@ -13,7 +13,7 @@ public sealed class AgentConditionTests
     {
         foreach (var state in (string[])["1-no-policies", "2-audit", "3-enforced"])
         {
-            var status = AgentStatus.Read(CiliumRecordings.Read(state, "status.json"))!;
+            var status = CiliumAgentStatus.Read(CiliumRecordings.Read(state, "status.json"))!;
 
             Assert.All(AgentCondition.Judge("w1", status, [], "IPv4: 5/254 allocated from 10.244.1.0/24, "), line =>
                 Assert.Equal(CheckOutcome.Pass, line.Outcome)
@@ -39,7 +39,9 @@ public sealed class AgentConditionTests
     [InlineData("""{"hubble": {"enabled": false}, "healthChecking": false}""", null)]
     public void A_part_may_be_off_when_the_spec_switches_it_off(string values, string? problem)
     {
-        var status = AgentStatus.Read("""{"cilium": {"state": "Ok"}, "kubernetes": {"state": "Ok"}, "hubble": {"state": "Disabled"}}""")!;
+        var status = CiliumAgentStatus.Read(
+            """{"cilium": {"state": "Ok"}, "kubernetes": {"state": "Ok"}, "hubble": {"state": "Disabled"}}"""
+        )!;
 
         var line = AgentCondition.Judge("w1", status, JsonNode.Parse(values)!.AsObject(), null).Single();
 
@@ -54,7 +56,7 @@ public sealed class AgentConditionTests
     [InlineData(null, null)]
     public void A_node_without_addresses_is_told_before_pods_fail(string? used, CheckOutcome? outcome)
     {
-        var status = new AgentStatus { Components = [new ComponentState("cilium", "Failure", "no route")] };
+        var status = new CiliumAgentStatus { Components = [new ComponentState("cilium", "Failure", "no route")] };
         var lines = AgentCondition.Judge("w1", status, [], used).ToList();
 
         Assert.Equal((CheckOutcome.Fail, "cilium: Failure no route"), (lines[0].Outcome, lines[0].Got));

@@ -80,7 +80,7 @@ internal sealed class ImportCommand : SlipwayCommand
         var given = context.Get(_talosconfig);
         await using var known = TalosconfigNodes.Find(context, given, context.Get(_context), context.Get(_nodes) ?? [])
             ?? throw TextFiles.Bad("--talosconfig", "no talosconfig was found", "a file with access to the cluster");
-        var cluster = await new LivingClusterReader(context, known).ReadAsync(cancellationToken);
+        var cluster = await new LiveClusterReader(context, known).ReadAsync(cancellationToken);
         var imported = ClusterImport.Create(cluster);
         return Write(context, context.FullPath(context.Get(_folder) ?? "."), imported, new Sensitive(SecretsYaml.Write(cluster.Secrets)));
     }

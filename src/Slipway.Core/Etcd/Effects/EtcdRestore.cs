@@ -47,7 +47,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         }
 
         var health = await EtcdSurvey.AskAsync(run.Ports.Fleet, [.. state.Spec.ControlPlanes], cancellationToken);
-        var picture = new EtcdPicture(state.Snapshot().Nodes, health.HasQuorum);
+        var picture = new EtcdMembership(state.Snapshot().Nodes, health.HasQuorum);
         var phases = new RunPhases(
             new PhaseDefinition(
                 RestorePlanner.Phase,

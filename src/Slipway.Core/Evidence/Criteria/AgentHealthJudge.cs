@@ -11,13 +11,13 @@ internal static class AgentHealthJudge
 
     /// <param name="values">Values of Cilium's chart.</param>
     /// <returns>Empty when the agent is well.</returns>
-    public static IReadOnlyList<string> FindProblems(AgentStatus status, JsonObject values)
+    public static IReadOnlyList<string> FindProblems(CiliumAgentStatus status, JsonObject values)
     {
         var reader = new ValueReader(values);
         string[] off =
         [
-            .. reader.Flag("hubble/enabled", true) ? (string[])[] : [AgentStatus.Hubble],
-            .. reader.Flag("healthChecking", true) ? (string[])[] : [AgentStatus.HealthChecks],
+            .. reader.Flag("hubble/enabled", true) ? (string[])[] : [CiliumAgentStatus.Hubble],
+            .. reader.Flag("healthChecking", true) ? (string[])[] : [CiliumAgentStatus.HealthChecks],
         ];
         return
         [

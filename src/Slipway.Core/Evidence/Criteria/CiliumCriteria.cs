@@ -71,7 +71,7 @@ internal static class CiliumCriteria
     private static string Describe(Component workload) =>
         string.Create(CultureInfo.InvariantCulture, $"{workload.Name} {workload.Ready}/{workload.Desired}");
 
-    private static Finding JudgeHealth(AgentStatus status, JsonObject values)
+    private static Finding JudgeHealth(CiliumAgentStatus status, JsonObject values)
     {
         var problems = AgentHealthJudge.FindProblems(status, values);
         return Finding.From(
@@ -121,7 +121,7 @@ internal static class CiliumCriteria
             yield return proof;
         }
 
-        static Finding Judge(AgentStatus status) =>
+        static Finding Judge(CiliumAgentStatus status) =>
             Finding.From(
                 status is { KubeProxyReplacement: "True" or "Strict", Devices.Count: > 0 },
                 $"kube-proxy-replacement: {status.KubeProxyReplacement ?? "not reported"}, "

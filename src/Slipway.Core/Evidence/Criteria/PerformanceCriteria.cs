@@ -68,7 +68,7 @@ internal static class PerformanceCriteria
             : [Proof.From(null, Finding.NotApplicable("bandwidthManager.enabled is false in cilium.values"))];
 
     /// <summary>The agent's status proves nothing here: it only repeats its settings.</summary>
-    private static Finding Judge(AgentStatus status, IReadOnlyList<QueueDiscipline> queues)
+    private static Finding Judge(CiliumAgentStatus status, IReadOnlyList<QueueDiscipline> queues)
     {
         if (status.BandwidthDevices.Count == 0)
         {

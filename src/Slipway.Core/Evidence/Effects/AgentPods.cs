@@ -20,7 +20,7 @@ internal sealed class AgentPods(IPods kubernetes, RunState state)
             .ToDictionary(agents => agents.Key, agents => agents.OrderByDescending(pod => pod.Ready).First(), StringComparer.Ordinal);
 
     /// <summary>One interview for each node, also for those whose agent cannot be asked.</summary>
-    public async Task<IReadOnlyList<(NodeSpec Node, AgentInterview Agent)>> FindAsync(
+    public async Task<IReadOnlyList<(NodeSpec Node, AgentQueries Agent)>> FindAsync(
         IReadOnlyList<NodeSpec> nodes,
         CancellationToken cancellationToken
     )
@@ -41,7 +41,7 @@ internal sealed class AgentPods(IPods kubernetes, RunState state)
             .. nodes.Select(node =>
             {
                 var name = state.Cluster.NodeFor(node)?.Name ?? node.Name;
-                return (node, new AgentInterview(kubernetes, pods.GetValueOrDefault(name), silent ?? Missing));
+                return (node, new AgentQueries(kubernetes, pods.GetValueOrDefault(name), silent ?? Missing));
             }),
         ];
     }

@@ -75,7 +75,7 @@ public static class EvidenceGatherer
     internal static async Task<ClusterAnswers> AskAsync(
         ICluster kubernetes,
         RunState state,
-        IReadOnlyList<(NodeSpec Node, AgentInterview Agent)> agents,
+        IReadOnlyList<(NodeSpec Node, AgentQueries Agent)> agents,
         CancellationToken cancellationToken
     )
     {
@@ -110,7 +110,7 @@ public static class EvidenceGatherer
     /// <summary>The relay has no command of its own: an agent's hubble asks it by the address of its Service.</summary>
     private static async Task<Answer<IReadOnlyList<HubbleNode>>> AskRelayAsync(
         ICluster kubernetes,
-        IReadOnlyList<AgentInterview> agents,
+        IReadOnlyList<AgentQueries> agents,
         CancellationToken cancellationToken
     )
     {

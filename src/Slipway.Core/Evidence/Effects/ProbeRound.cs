@@ -28,7 +28,7 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
     /// <param name="agents">To ask Hubble on the validator's node.</param>
     public async Task<ProbeAnswers> RunAsync(
         Func<CancellationToken, Task<byte[]>> readProgram,
-        IReadOnlyList<(NodeSpec Node, AgentInterview Agent)> agents,
+        IReadOnlyList<(NodeSpec Node, AgentQueries Agent)> agents,
         CancellationToken cancellationToken
     )
     {
@@ -106,7 +106,7 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
         ProbePods probes,
         ProbeAnswers answers,
         IPAddress validator,
-        AgentInterview agent,
+        AgentQueries agent,
         CancellationToken cancellationToken
     )
     {

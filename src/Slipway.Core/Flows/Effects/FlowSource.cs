@@ -26,7 +26,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
             nodes,
             async (node, token) =>
             {
-                var agent = new AgentInterview(pods, agents.GetValueOrDefault(node), AgentPods.Missing);
+                var agent = new AgentQueries(pods, agents.GetValueOrDefault(node), AgentPods.Missing);
                 var answer = await ReadAsync(node, agent, token);
                 return (Node: node, Log: answer.Value, answer.Problem);
             },
@@ -53,7 +53,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
         return new GatheredFlows([.. fresh.OrderBy(flow => flow.Time)], answers.Count(answer => answer.Problem is not null), notes);
     }
 
-    private Task<Answer<FlowLog>> ReadAsync(string node, AgentInterview agent, CancellationToken cancellationToken)
+    private Task<Answer<FlowLog>> ReadAsync(string node, AgentQueries agent, CancellationToken cancellationToken)
     {
         var since = _newest.TryGetValue(node, out var newest)
             ? newest.ToString("yyyy-MM-dd'T'HH:mm:ss.fffffff'Z'", CultureInfo.InvariantCulture)

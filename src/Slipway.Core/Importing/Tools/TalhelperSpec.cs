@@ -67,13 +67,11 @@ internal static class TalhelperSpec
             ("talos", Tree.Map(("version", Tree.Text(talos)), ("factory", factory == DefaultFactory ? null : Tree.Text(factory)))),
             (
                 "kubernetes",
-                LivingPolicies.NotEmpty(
-                    Tree.Map(("version", draft.Required("kubernetes.version", Version(root.Text("kubernetesVersion")))))
-                )
+                LivePolicies.NotEmpty(Tree.Map(("version", draft.Required("kubernetes.version", Version(root.Text("kubernetesVersion"))))))
             ),
             (
                 "network",
-                LivingPolicies.NotEmpty(
+                LivePolicies.NotEmpty(
                     Tree.Map(
                         ("podCIDRs", root.TakeOver("clusterPodNets")),
                         ("serviceCIDRs", root.TakeOver("clusterSvcNets")),

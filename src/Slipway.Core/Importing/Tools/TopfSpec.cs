@@ -81,7 +81,7 @@ internal static class TopfSpec
             ("talos", Tree.Map(("version", Tree.Text(talos)))),
             (
                 "kubernetes",
-                LivingPolicies.NotEmpty(
+                LivePolicies.NotEmpty(
                     Tree.Map(("version", draft.Required("kubernetes.version", TalhelperSpec.Version(root.Text("kubernetesVersion")))))
                 )
             ),

@@ -90,7 +90,7 @@ public sealed class EnforcementStop
     private Task StopAsync(string node, ClusterPod agent, CancellationToken cancellationToken) =>
         _effects.StepAsync(node, "stop enforcing policies", async () =>
         {
-            var interview = new AgentInterview(_kubernetes, agent, null);
+            var interview = new AgentQueries(_kubernetes, agent, null);
             if (await interview.RunAsync(EnforcementSwitch.EndAll, text => text, cancellationToken) is { Value: null } answer)
             {
                 throw new SlipwayException(FailureReason.Unreachable, answer.Problem ?? "no answer");

@@ -46,7 +46,7 @@ internal sealed class EnforcementTrial(
         }
     }
 
-    private async Task TryAsync(NodeSpec node, AgentInterview agent, CancellationToken cancellationToken)
+    private async Task TryAsync(NodeSpec node, AgentQueries agent, CancellationToken cancellationToken)
     {
         // A trial of a killed run may still go on there.
         var host = await AwaitAuditAsync(node, agent, cancellationToken);
@@ -54,7 +54,7 @@ internal sealed class EnforcementTrial(
         log.Report(node, "reachable with enforced policies");
     }
 
-    private async Task TryAsync(NodeSpec node, AgentInterview agent, long host, CancellationToken cancellationToken)
+    private async Task TryAsync(NodeSpec node, AgentQueries agent, long host, CancellationToken cancellationToken)
     {
         log.Report(node, "testing enforced policies for some seconds");
         var started = clock.Time.GetTimestamp();
@@ -89,7 +89,7 @@ internal sealed class EnforcementTrial(
     /// <returns>Null once the node has answered for long enough with its policies in force; else what happened instead.</returns>
     private async Task<(string Cause, string Found)?> WatchAsync(
         NodeSpec node,
-        AgentInterview agent,
+        AgentQueries agent,
         long started,
         CancellationToken cancellationToken
     )
@@ -149,7 +149,7 @@ internal sealed class EnforcementTrial(
 
     /// <summary>Waits until the node's policies are known to its programs and only count.</summary>
     /// <returns>The number of the node's own endpoint.</returns>
-    private async Task<long> AwaitAuditAsync(NodeSpec node, AgentInterview agent, CancellationToken cancellationToken)
+    private async Task<long> AwaitAuditAsync(NodeSpec node, AgentQueries agent, CancellationToken cancellationToken)
     {
         var host = 0L;
         await clock.RetryUntilAsync(

@@ -74,11 +74,13 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
             ];
         }
 
-        var interview = new AgentInterview(pods, agent, null);
+        var interview = new AgentQueries(pods, agent, null);
         var status = await interview.RunAsync(
             AgentQuestions.Status,
             text =>
-                AgentStatus.Read(text) is { } read ? Tuple.Create(read, JsonAnswer.Read(text, all => all["ipam"]["status"].Text)) : null,
+                CiliumAgentStatus.Read(text) is { } read
+                    ? Tuple.Create(read, JsonAnswer.Read(text, all => all["ipam"]["status"].Text))
+                    : null,
             cancellationToken
         );
         var health = await interview.RunAsync(AgentQuestions.Health, HealthProbe.Read, cancellationToken);

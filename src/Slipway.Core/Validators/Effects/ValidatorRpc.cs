@@ -8,7 +8,7 @@ namespace Slipway.Core.Validators.Effects;
 /// Asks the RPC of a validator that runs in its node's own network. With --private-rpc it listens on the loopback address alone, so the
 /// question is asked there: in the node's Cilium agent, which shares that network.
 /// </summary>
-internal sealed class ValidatorRpc(AgentInterview agent, int port)
+internal sealed class ValidatorRpc(AgentQueries agent, int port)
 {
     /// <summary>Some 2 MB list all vote accounts of the main cluster.</summary>
     private const int MostBytes = 16 * 1024 * 1024;

@@ -94,7 +94,9 @@ public sealed class NetworkTrialRunnerTests
     public async Task Whoever_is_killed_in_the_middle_of_a_trial_loses_nothing(string phrase, bool late)
     {
         await using var bench = await TrialBench.StartAsync("v1.13.2", workers: 1, mtu: 9000);
-        await Assert.ThrowsAsync<DyingJournal.KilledException>(() => bench.RunAsync(journal => new DyingJournal(journal, phrase)));
+        await Assert.ThrowsAsync<InterruptingJournal.KilledException>(() =>
+            bench.RunAsync(journal => new InterruptingJournal(journal, phrase))
+        );
         var confirmed = bench.Applied("w1").Contains("NoReboot");
 
         if (late)

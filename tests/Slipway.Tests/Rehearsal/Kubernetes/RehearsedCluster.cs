@@ -52,7 +52,7 @@ internal sealed class RehearsedCluster : IAsyncDisposable
                 Listen = new IPEndPoint(IPAddress.Loopback, 0),
                 ServerCertificate = pki.Server,
                 ClientCa = pki.Ca,
-                Time = time ?? new HurriedTime(20),
+                Time = time ?? new ScaledTime(20),
                 Version = ReleaseVersion.Parse("v1.35.2"),
                 Store = store,
                 Containers = containers ?? new EmptyContainers(),

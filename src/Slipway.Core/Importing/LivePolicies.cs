@@ -8,13 +8,13 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Importing;
 
 /// <summary>Reads the spec's words out of the policies that Slipway once made of them.</summary>
-internal sealed class LivingPolicies
+internal sealed class LivePolicies
 {
     private const string RpcOperators = "operators";
 
     private readonly Dictionary<string, JsonObject> _specs;
 
-    public LivingPolicies(ClusterObservation cluster) =>
+    public LivePolicies(ClusterObservation cluster) =>
         _specs = cluster
             .OwnedPolicies.Where(policy => policy.Value["spec"] is JsonObject)
             .ToDictionary(policy => policy.Key.Name, policy => (JsonObject)policy.Value["spec"]!);

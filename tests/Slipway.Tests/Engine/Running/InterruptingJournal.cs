@@ -5,7 +5,7 @@ namespace Slipway.Tests.Engine.Running;
 /// <summary>
 /// Ends the run where its process would be killed: once the first effect whose text holds a phrase was had, and before it is written down.
 /// </summary>
-internal sealed class DyingJournal(IJournal journal, string phrase) : IJournal
+internal sealed class InterruptingJournal(IJournal journal, string phrase) : IJournal
 {
     private readonly HashSet<EffectId> _deadly = [];
 

@@ -1,7 +1,7 @@
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>An agent's own status: <c>cilium-dbg status -o json</c>.</summary>
-public sealed record AgentStatus
+public sealed record CiliumAgentStatus
 {
     /// <summary>Name of a component.</summary>
     public const string Hubble = "hubble";
@@ -38,17 +38,17 @@ public sealed record AgentStatus
     public IReadOnlyList<string> Stale { get; init; } = [];
 
     /// <summary>Null for what is no status.</summary>
-    public static AgentStatus? Read(string text) =>
+    public static CiliumAgentStatus? Read(string text) =>
         JsonAnswer.Read(text, status => status["cilium"]["state"].Text is null ? null : Read(status));
 
-    private static AgentStatus Read(JsonAnswer status)
+    private static CiliumAgentStatus Read(JsonAnswer status)
     {
         var (services, masquerading) = (status["kube-proxy-replacement"], status["masquerading"]);
         var isMasquerading =
             masquerading["enabled"].Flag == true
             || masquerading["enabledProtocols"]["ipv4"].Flag == true
             || masquerading["enabledProtocols"]["ipv6"].Flag == true;
-        return new AgentStatus
+        return new CiliumAgentStatus
         {
             Components =
             [

@@ -8,7 +8,7 @@ namespace Slipway.Core.Evidence.Effects;
 
 /// <summary>Asks the Cilium agent of one node. A failed query gives an answer with a problem, never an exception.</summary>
 /// <param name="agent">Null when the node has none; <paramref name="problem"/> says why.</param>
-internal sealed class AgentInterview(IPods pods, ClusterPod? agent, string? problem)
+internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? problem)
 {
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(20);
 
@@ -22,7 +22,7 @@ internal sealed class AgentInterview(IPods pods, ClusterPod? agent, string? prob
     public async Task<NodeAnswers> AskAllAsync(NodeAnswers node, string? exportFile, CancellationToken cancellationToken) =>
         node with
         {
-            Status = await RunAsync(AgentQuestions.Status, AgentStatus.Read, cancellationToken),
+            Status = await RunAsync(AgentQuestions.Status, CiliumAgentStatus.Read, cancellationToken),
             Host = await AskHostAsync(cancellationToken),
             Health = await RunAsync(AgentQuestions.Health, HealthProbe.Read, cancellationToken),
             Iptables = await AskIptablesAsync(cancellationToken),

@@ -17,7 +17,7 @@ namespace Slipway.Tests.Doctor;
 /// A control plane, a worker that is well, and one worker with each fault, all with the same config and all examined once over the
 /// true protocol. Shared by the tests of a class: twenty machines are installed in the time of one.
 /// </summary>
-public sealed class SickWard : IAsyncLifetime
+public sealed class MisconfiguredMachines : IAsyncLifetime
 {
     private const string Link = "enp1s0f0np0";
 

@@ -16,10 +16,10 @@ using Slipway.Talos.Pki;
 namespace Slipway.Cli.Commands.Importing;
 
 /// <summary>Reads a running cluster through an operator's talosconfig; changes nothing.</summary>
-internal sealed class LivingClusterReader(CommandContext context, TalosconfigNodes known)
+internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes known)
 {
     /// <exception cref="SlipwayException">No control plane shows its config.</exception>
-    public async Task<LivingCluster> ReadAsync(CancellationToken cancellationToken)
+    public async Task<LiveCluster> ReadAsync(CancellationToken cancellationToken)
     {
         var first = await ObserveAsync(known.Nodes, cancellationToken);
         var controlPlanes = first.Where(node => node.Seen is { MachineType: not "worker", Config: not null }).ToList();
@@ -54,10 +54,10 @@ internal sealed class LivingClusterReader(CommandContext context, TalosconfigNod
             context.Output.Warn($"{silent.Address} is left out: {silent.Seen.Failure?.Message ?? "it showed no machine config"}");
         }
 
-        return new LivingCluster(
+        return new LiveCluster(
             [
                 .. all.Where(node => node.Seen is { Config: not null, Talos: not null })
-                    .Select(node => new LivingNode(node.Seen, node.Address, RegisteredName(cluster, node)))
+                    .Select(node => new LiveNode(node.Seen, node.Address, RegisteredName(cluster, node)))
                     .DistinctBy(node => node.Seen.Uuid ?? node.Address)
                     .OrderBy(node => node.Role)
                     .ThenBy(node => node.Name, StringComparer.Ordinal),
@@ -80,7 +80,7 @@ internal sealed class LivingClusterReader(CommandContext context, TalosconfigNod
     private KubernetesAccess Access((string Address, NodeObservation Seen) lead, SecretsBundle secrets)
     {
         var identity = ClientIdentity.MintKubernetesAdmin(secrets.Kubernetes, TimeSpan.FromDays(1), context.Environment.Time.GetUtcNow());
-        var endpoint = new LivingNode(lead.Seen, lead.Address, null).Endpoint ?? $"https://{lead.Address}:6443";
+        var endpoint = new LiveNode(lead.Seen, lead.Address, null).Endpoint ?? $"https://{lead.Address}:6443";
         return new KubernetesAccess("imported", endpoint, secrets.Kubernetes.Certificate, identity.Pair);
     }
 

@@ -7,7 +7,7 @@ namespace Slipway.Rehearsal;
 /// A journal that kills its own process, as <c>kill -9</c> would, at one point of a run. No handler runs and nothing is
 /// flushed: what the next run finds is what a power cut leaves.
 /// </summary>
-public sealed class CrashingJournal(IJournal journal, CrashPoint death) : IJournal
+public sealed class CrashingJournal(IJournal journal, CrashPoint crash) : IJournal
 {
     public string Folder => journal.Folder;
 
@@ -32,7 +32,7 @@ public sealed class CrashingJournal(IJournal journal, CrashPoint death) : IJourn
 
     private void DieAt(CrashStage stage, EffectId effect)
     {
-        if (death.Stage == stage && death.Effect == effect.Number)
+        if (crash.Stage == stage && crash.Effect == effect.Number)
         {
             using var self = Process.GetCurrentProcess();
             self.Kill();

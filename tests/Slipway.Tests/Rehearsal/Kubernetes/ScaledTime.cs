@@ -1,7 +1,7 @@
 namespace Slipway.Tests.Rehearsal.Kubernetes;
 
 /// <summary>The system's time, some times faster: real tools wait real seconds for what takes the cluster minutes.</summary>
-internal sealed class HurriedTime(double factor) : TimeProvider
+internal sealed class ScaledTime(double factor) : TimeProvider
 {
     private readonly DateTimeOffset _start = System.GetUtcNow();
 

@@ -14,12 +14,12 @@ namespace Slipway.Core.Importing;
 /// <param name="Nodes">Those that answered, control planes first.</param>
 /// <param name="Secrets">From the config of a control plane.</param>
 /// <param name="Cluster">Facts from Kubernetes and helm; nothing when the API does not answer.</param>
-public sealed record LivingCluster(IReadOnlyList<LivingNode> Nodes, SecretsBundle Secrets, ClusterObservation Cluster);
+public sealed record LiveCluster(IReadOnlyList<LiveNode> Nodes, SecretsBundle Secrets, ClusterObservation Cluster);
 
 /// <summary>A node that has its config.</summary>
 /// <param name="Address">Where its Talos API answered.</param>
 /// <param name="Registered">Its name in Kubernetes; null when Kubernetes did not tell.</param>
-public sealed record LivingNode(NodeObservation Seen, string Address, string? Registered)
+public sealed record LiveNode(NodeObservation Seen, string Address, string? Registered)
 {
     internal ReleaseVersion Talos { get; } = Seen.Talos ?? throw new ArgumentException("a node without a version", nameof(Seen));
 

@@ -4,13 +4,13 @@ using Slipway.Core.Ports;
 
 namespace Slipway.Tests.Evidence;
 
-public sealed class AgentInterviewTests
+public sealed class AgentQueriesTests
 {
     /// <summary>As iptables-nft-save tells of rules in the older tables: on standard error alone.</summary>
     [Fact]
     public async Task Rules_in_the_older_tables_are_asked_for_when_a_warning_names_them()
     {
-        var agent = new AgentInterview(new LegacyTables(), new ClusterPod("kube-system", "cilium-1", "w1", "", true), null);
+        var agent = new AgentQueries(new LegacyTables(), new ClusterPod("kube-system", "cilium-1", "w1", "", true), null);
 
         var answers = await agent.AskAllAsync(new NodeAnswers { Node = "w1" }, null, TestContext.Current.CancellationToken);
 

@@ -8,13 +8,13 @@ namespace Slipway.Core.Leaving;
 /// <param name="Size">Bytes.</param>
 /// <param name="Lost">The data that is deleted; null for a disk that is kept as it is.</param>
 /// <param name="Volume">The volume that the spec puts on the disk; null for none.</param>
-public sealed record DiskFate(string Device, string? Serial, ulong Size, string? Lost, string? Volume)
+public sealed record PlannedDisk(string Device, string? Serial, ulong Size, string? Lost, string? Volume)
 {
     /// <summary>Partitions that a config may put on another disk than Talos' own.</summary>
     private static readonly string[] s_data = ["EPHEMERAL", "ETCD", "CRI", "KUBELET", "LOG"];
 
     /// <summary>Every disk of a node. Talos' own disk loses its config and data; ledgers, accounts and snapshots lie on others.</summary>
-    public static IReadOnlyList<DiskFate> Find(NodeSpec node, NodeObservation seen)
+    public static IReadOnlyList<PlannedDisk> Find(NodeSpec node, NodeObservation seen)
     {
         var system = seen.Disks.FirstOrDefault(disk => disk.IsSystemDisk) ?? InstallDisk.Find(node.Install, seen.Disks);
         var volumes = node.Disks.ToLookup(volume => InstallDisk.Find(volume.Value, seen.Disks), volume => volume.Key);
@@ -22,7 +22,7 @@ public sealed record DiskFate(string Device, string? Serial, ulong Size, string?
         [
             .. seen
                 .Disks.Where(disk => !disk.ReadOnly)
-                .Select(disk => new DiskFate(
+                .Select(disk => new PlannedDisk(
                     disk.Device,
                     disk.Serial is { Length: > 0 } serial ? serial : null,
                     disk.Size,
