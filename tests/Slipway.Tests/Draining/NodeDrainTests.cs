@@ -5,8 +5,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.MachineConfig.Versions;
-using Slipway.Tests.Engine;
-using Slipway.Tests.Engine.Running;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Draining;
 

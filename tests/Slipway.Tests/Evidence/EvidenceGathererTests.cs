@@ -4,7 +4,7 @@ using Slipway.Core.Filter;
 using Slipway.Core.Journal;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
-using Slipway.Tests.Engine;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Evidence;
 

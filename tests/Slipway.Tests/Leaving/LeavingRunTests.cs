@@ -4,8 +4,7 @@ using Slipway.Core.Leaving;
 using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
-using Slipway.Tests.Engine;
-using Slipway.Tests.Engine.Running;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Leaving;
 

@@ -3,7 +3,7 @@ using Slipway.Core.Journal;
 using Slipway.Core.Reboots.Effects;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
-using Slipway.Tests.Engine.Running;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Reboots;
 

@@ -9,8 +9,8 @@ using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
-using Slipway.Tests.Engine.Running;
 using Slipway.Tests.Planning;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Rollbacks;
 

@@ -5,7 +5,7 @@ using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Support;
 using Slipway.Core.Support.Effects;
-using Slipway.Tests.Engine;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Support;
 

@@ -5,8 +5,8 @@ using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
-using Slipway.Tests.Engine;
 using Slipway.Tests.MachineConfig.Rendering;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Traps;
 

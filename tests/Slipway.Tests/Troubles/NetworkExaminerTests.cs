@@ -1,6 +1,6 @@
 using Slipway.Core.Doctor;
 using Slipway.Core.Troubles.Effects;
-using Slipway.Tests.Engine;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Troubles;
 

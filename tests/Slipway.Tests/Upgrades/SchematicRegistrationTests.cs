@@ -5,7 +5,7 @@ using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Talos.Api;
-using Slipway.Tests.Engine;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Upgrades;
 

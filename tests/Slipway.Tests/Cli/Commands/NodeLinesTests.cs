@@ -4,7 +4,7 @@ using Slipway.Cli.Commands.Nodes;
 using Slipway.Cli.Output;
 using Slipway.Core.Failures;
 using Slipway.Core.Spec;
-using Slipway.Tests.Engine;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Cli.Commands;
 

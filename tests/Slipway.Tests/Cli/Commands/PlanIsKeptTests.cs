@@ -5,7 +5,7 @@ using Slipway.Cli.Composition;
 using Slipway.Cli.Output;
 using Slipway.Cli.Reporting;
 using Slipway.MachineConfig;
-using Slipway.Tests.Engine;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Cli.Commands;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Slipway.Cli.Filter;
 using Slipway.Core.Filter;
-using Slipway.Tests.Engine;
+using Slipway.Tests.Running;
 using Slipway.Xdp;
 using Slipway.Xdp.Status;
 

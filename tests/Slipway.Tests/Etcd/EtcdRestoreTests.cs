@@ -1,0 +1,150 @@
+using Slipway.Core.Etcd.Effects;
+using Slipway.Core.Failures;
+using Slipway.Core.Journal;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+using Slipway.Tests.Running;
+
+namespace Slipway.Tests.Etcd;
+
+public sealed class EtcdRestoreTests : RunTests
+{
+    [Fact]
+    public async Task Blank_nodes_do_not_keep_etcd_from_its_snapshot()
+    {
+        await UpAsync();
+        var path = Path.Combine(Fake.Folder.Path, "etcd.db");
+        await SnapshotFile.SaveAsync(Fake.Nodes["cp1"], path, replace: false, Cancel);
+        foreach (var node in Fake.Nodes.Values)
+        {
+            // As an interrupted restore leaves them.
+            node.EtcdMember = false;
+        }
+
+        Fake.Desired = Fake.Desired with
+        {
+            Spec = Fake.Desired.Spec with
+            {
+                Nodes =
+                [
+                    .. Fake.Desired.Spec.Nodes.Select(node =>
+                        node.Name is "w2" or "cp3" ? node with { MaintenanceFingerprint = null } : node
+                    ),
+                ],
+            },
+        };
+        Fake.Nodes["w2"].Config = null;
+        Fake.Nodes["cp3"].Config = null;
+
+        var restore = await PrepareAsync(path);
+        Fake.Desired = restore.Desired;
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        var report = await new Runner(Fake.Context(journal), restore.Phases).RunAsync(Cancel);
+
+        Assert.Contains(restore.Plan.Warnings, warning => warning.StartsWith("w2 is in maintenance mode", StringComparison.Ordinal));
+        Assert.Equal(["cp1", "cp2", "etcd", "w1"], report.Done.Select(action => action.Target).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task Two_restores_of_the_same_time_do_not_delete_each_others_etcd()
+    {
+        await UpAsync();
+        var path = await SaveAsync();
+        Fake.OnLeaseRead = () => throw new SlipwayException(FailureReason.Unreachable, "connection refused");
+        var (first, second) = (await PrepareAsync(path), await PrepareAsync(path));
+        await RunAsync(first);
+        Fake.Work.Log.Clear();
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => RunAsync(second));
+
+        Assert.Equal(FailureReason.Unsafe, error.Reason);
+        Assert.Contains("etcd has changed since the plan was made", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(Fake.Work.Log, line => line.EndsWith(" reboots", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_restore_goes_on_when_its_data_have_another_holder_of_the_lease()
+    {
+        await UpAsync();
+        var restore = await PrepareAsync(await SaveAsync());
+        Fake.OnReboot = _ => Fake.Lease = new SharedLease("bob@laptop", "1");
+        Fake.OnLeaseRead = () =>
+            _ = Fake.Nodes["cp1"].EtcdMember ? Fake.Lease : throw new SlipwayException(FailureReason.Unreachable, "connection refused");
+
+        await RunAsync(restore);
+
+        Assert.Null(Fake.Lease.Holder);
+    }
+
+    [Fact]
+    public async Task Control_planes_that_are_lost_for_good_are_done_without_and_only_those()
+    {
+        await UpAsync();
+        var path = await SaveAsync();
+        Fake.Nodes["cp2"].IsDead = Fake.Nodes["cp3"].IsDead = true;
+
+        var warned = await PrepareAsync(path);
+        Assert.Contains(warned.Plan.Warnings, warning =>
+            warning.EndsWith("if it is gone for good, add --dead cp2", StringComparison.Ordinal)
+        );
+        var refused = await Assert.ThrowsAsync<SlipwayException>(() => PrepareAsync(path, "cp1", "cp2"));
+        Assert.Equal("cp1", refused.Node);
+        var restore = await PrepareAsync(path, "cp2", "cp3");
+        await RunAsync(restore);
+
+        Assert.Contains(restore.Plan.Warnings, warning => warning.StartsWith("keep cp2 switched off", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_snapshot_of_another_cluster_is_refused_and_the_age_of_the_data_is_not_that_of_the_copy()
+    {
+        await UpAsync();
+        var path = Path.Combine(Fake.Folder.Path, "etcd.db");
+        await RealSnapshot.WriteAsync(path, Cancel);
+
+        var refused = await Assert.ThrowsAsync<SlipwayException>(() => PrepareAsync(path));
+        Assert.EndsWith("is a snapshot of another cluster", refused.Message, StringComparison.Ordinal);
+        Fake.Desired = Fake.Desired with { Kubernetes = Fake.Desired.Kubernetes with { Ca = RealSnapshot.Ca } };
+        var plan = (await PrepareAsync(path)).Plan;
+
+        Assert.Contains(plan.Actions, action => action.Summary.EndsWith("with the data of 2026-11-01 08:12Z", StringComparison.Ordinal));
+        Assert.DoesNotContain(plan.Warnings, warning => warning.Contains("which cluster", StringComparison.Ordinal));
+        Assert.Contains((await PrepareAsync(await SaveAsync())).Plan.Warnings, warning =>
+            warning.Contains("does not name its cluster", StringComparison.Ordinal)
+        );
+    }
+
+    [Fact]
+    public async Task A_member_without_a_snapshot_and_lost_answers_do_not_keep_etcd_from_its_snapshot()
+    {
+        await UpAsync();
+        var path = await SaveAsync();
+        Fake.Nodes["cp1"].Snapshot = [];
+        Fake.Nodes["cp2"].RepliesToLose = Fake.Nodes["w1"].RepliesToLose = 1;
+
+        await RunAsync(await PrepareAsync(path));
+
+        Assert.All(Fake.Nodes.Values.Where(node => node.Spec.Name.StartsWith("cp", StringComparison.Ordinal)), node =>
+            Assert.True(node.EtcdMember)
+        );
+        Assert.Equal(3, Fake.Work.Log.Count(line => line.EndsWith(" reboots", StringComparison.Ordinal)));
+        Assert.Single(Directory.GetFiles(Fake.Folder.Path, "etcd-*.db", SearchOption.AllDirectories));
+    }
+
+    private async Task<string> SaveAsync()
+    {
+        var path = Path.Combine(Fake.Folder.Path, "saved.db");
+        await SnapshotFile.SaveAsync(Fake.Nodes["cp1"], path, replace: false, Cancel);
+        return path;
+    }
+
+    private async Task<EtcdRestore> PrepareAsync(string path, params string[] dead) =>
+        await EtcdRestore.PrepareAsync(Fake.Context(new ReadOnlyJournal("")), await SnapshotFile.CheckAsync(path, Cancel), dead, Cancel);
+
+    private async Task RunAsync(EtcdRestore restore)
+    {
+        Fake.Desired = restore.Desired;
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        await new Runner(Fake.Context(journal), restore.Phases).RunAsync(Cancel);
+    }
+}

@@ -1,0 +1,323 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Access;
+using Slipway.Core.Draining;
+using Slipway.Core.Evidence;
+using Slipway.Core.Failures;
+using Slipway.Core.Journal;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Rehearsal;
+using Slipway.Rehearsal.Kubernetes.Containers;
+using Slipway.Rehearsal.Kubernetes.Patching;
+using Slipway.Tests.Evidence;
+using Slipway.Tests.Planning;
+
+namespace Slipway.Tests.Running;
+
+/// <summary>Nodes, a Kubernetes API and a helm that live in this object, and runs against them.</summary>
+internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IHelm, IDisposable
+{
+    private readonly Dictionary<ManifestId, JsonObject> _objects = [];
+
+    public FakeCluster(int controlPlanes = 3, int workers = 2)
+    {
+        Folder = new StateFolder(Path.Combine(Path.GetTempPath(), "slipway-world-" + Guid.NewGuid().ToString("N")));
+        Desired = Sample.Desired(controlPlanes, workers) with { SecretsPath = Path.Combine(Folder.Path, "secrets.yaml") };
+        Nodes = Desired.Spec.Nodes.ToDictionary(node => node.Name, node => new FakeNode(node, this));
+    }
+
+    public VirtualClock Time { get; } = VirtualClock.Leaping();
+
+    public StateFolder Folder { get; }
+
+    public DesiredState Desired { get; set; }
+
+    public Dictionary<string, FakeNode> Nodes { get; }
+
+    /// <summary>Before that etcd has members and no quorum.</summary>
+    public DateTimeOffset EtcdLeaderFrom { get; set; }
+
+    public FakeNodeWork Work { get; } = new();
+
+    /// <summary>What Kubernetes calls nodes that it does not call as the spec does; null for one that it does not know.</summary>
+    public Dictionary<string, string?> RegisteredAs { get; } = [];
+
+    public RunOptions Options { get; set; } = new();
+
+    /// <summary>The plan to which runs are held; null for none.</summary>
+    public Plan? Approved { get; set; }
+
+    public RecordingReporter Reporter { get; } = new();
+
+    public ReleaseObservation? Release { get; set; }
+
+    public int Upgrades { get; private set; }
+
+    public int PendingCleared { get; private set; }
+
+    public Action<FakeNode>? OnApply { get; set; }
+
+    public Action? OnUpgrade { get; set; }
+
+    /// <summary>May refuse to take an object.</summary>
+    public Action<Manifest>? OnManifest { get; set; }
+
+    public Action<FakeNode>? OnNodeUpgrade { get; set; }
+
+    public Action<FakeNode>? OnReboot { get; set; }
+
+    /// <summary>What the agent of a node answers beside what every agent knows.</summary>
+    public Func<string, IReadOnlyList<string>, CommandAnswer?>? OnExec { get; set; }
+
+    /// <summary>What a node that was installed by an image boots with.</summary>
+    public Func<string, string> CmdlineOf { get; set; } = _ => "pti=on slab_nomerge";
+
+    /// <summary>What the release brings beside its agents.</summary>
+    public List<Workload> Beside { get; } = [];
+
+    public bool CiliumRuns => Release?.Status == "deployed";
+
+    public async Task<RunReport> UpAsync(CancellationToken cancellationToken)
+    {
+        using var journal = FileJournal.Start(Folder, Time);
+        return await new Runner(Context(journal)).RunAsync(cancellationToken);
+    }
+
+    public RunContext Context(IJournal journal) =>
+        new()
+        {
+            Approved = Approved,
+            Desired = Desired,
+            Ports = new RunPorts
+            {
+                Fleet = this,
+                Clusters = this,
+                Helm = this,
+                Factory = Factory,
+                Reporter = Reporter,
+                Time = Time,
+            },
+            Options = Options,
+            Folder = Folder,
+            Journal = journal,
+        };
+
+    public void EtcdStarted(FakeNode first)
+    {
+        first.EtcdMember = true;
+        foreach (var other in Nodes.Values.Where(node => node.Spec.Role == NodeRole.ControlPlane))
+        {
+            other.EtcdMember = !other.IsDead;
+        }
+    }
+
+    public ITalosNode Node(NodeSpec node) => Nodes[node.Name];
+
+    public ICluster Connect(KubernetesAccess access) => this;
+
+    /// <summary>As every API server, it is not ready without etcd.</summary>
+    public Task<string?> NotReadyReasonAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(Nodes.Values.Any(node => node.EtcdMember) ? null : "connection refused");
+
+    public Task<IReadOnlyList<KubernetesNode>> NodesAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<KubernetesNode>>([
+            .. Nodes
+                .Values.Select(node =>
+                    (
+                        node.Spec.Address,
+                        node.IsDead,
+                        Kubelet: node.KubeletVersion,
+                        Name: RegisteredAs.GetValueOrDefault(node.Spec.Name, node.Spec.Name)
+                    )
+                )
+                .Where(node => node.Name is not null)
+                .Select(node => new KubernetesNode(
+                    node.Name!,
+                    CiliumRuns && !node.IsDead,
+                    "cni plugin not initialized",
+                    node.Kubelet,
+                    [node.Address]
+                )
+                {
+                    IsCordoned = Work.Cordons.ContainsKey(node.Name!),
+                    IsCordonedByUs = Work.IsOurs(node.Name!),
+                }),
+        ]);
+
+    public Task<CordonOutcome> CordonAsync(string node, CancellationToken cancellationToken) => Task.FromResult(Work.Cordon(node));
+
+    public Task UncordonAsync(string node, CancellationToken cancellationToken)
+    {
+        Work.Uncordon(node);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Who holds the lease of runs.</summary>
+    public SharedLease Lease { get; set; } = new(null, null);
+
+    public Action? OnLeaseRead { get; set; }
+
+    public Task<SharedLease> LeaseAsync(CancellationToken cancellationToken)
+    {
+        OnLeaseRead?.Invoke();
+        return Task.FromResult(Lease);
+    }
+
+    public Task<bool> TryHoldAsync(SharedLease seen, string? holder, TimeSpan duration, CancellationToken cancellationToken)
+    {
+        var isSame = seen == Lease;
+        Lease = isSame ? new SharedLease(holder, Guid.NewGuid().ToString()) : Lease;
+        return Task.FromResult(isSame);
+    }
+
+    public Task<IReadOnlyList<NodePod>> PodsAsync(string node, CancellationToken cancellationToken) => Task.FromResult(Work.PodsOn(node));
+
+    public Task<string?> EvictAsync(NodePod pod, CancellationToken cancellationToken) => Task.FromResult(Work.Evict(pod));
+
+    /// <summary>An agent on each node, as soon as Cilium is installed.</summary>
+    public async Task<IReadOnlyList<ClusterPod>> FindPodsAsync(string ns, string labels, CancellationToken cancellationToken) =>
+        CiliumRuns && labels == AgentQuestions.Labels
+            ?
+            [
+                .. (await NodesAsync(cancellationToken)).Select(node => new ClusterPod(
+                    ns,
+                    $"cilium-{node.Name}",
+                    node.Name,
+                    "",
+                    node.Ready
+                )),
+            ]
+            : [];
+
+    public Task<string> GetFromPodAsync(ClusterPod pod, int port, string path, CancellationToken cancellationToken) =>
+        throw new SlipwayException(FailureReason.NotFound, "pods of this world have no ports");
+
+    public Task<string> LogAsync(ClusterPod pod, string container, int lines, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("this world has no pods");
+
+    /// <summary>Agents follow the release at once.</summary>
+    private string Enforcement => (bool?)Release?.Values["policyAuditMode"] == true ? "audit-ingress" : "ingress";
+
+    /// <summary>Agents only tell how their node is guarded.</summary>
+    public Task<CommandResult> ExecAsync(
+        ClusterPod pod,
+        string container,
+        IReadOnlyList<string> command,
+        ReadOnlyMemory<byte> input,
+        TimeSpan deadline,
+        CancellationToken cancellationToken
+    ) =>
+        command.SequenceEqual(AgentQuestions.Host) ? Task.FromResult(new CommandResult(0, EndpointText.Host(Enforcement, 2, 2), ""))
+        : command.SequenceEqual(EnforcementSwitch.EndAll) ? Task.FromResult(new CommandResult(0, "", ""))
+        : OnExec?.Invoke(pod.Node, command) is { } answer ? Task.FromResult(new CommandResult(answer.ExitCode, answer.Output, answer.Error))
+        : Task.FromResult(new CommandResult(127, "", $"agents of this world do not know '{string.Join(' ', command)}'"));
+
+    public Task<JsonObject?> GetAsync(ManifestId id, CancellationToken cancellationToken) =>
+        Task.FromResult(_objects.GetValueOrDefault(id));
+
+    public Task<IReadOnlyList<(ManifestId Id, JsonObject Live)>> OwnedAsync(
+        string apiVersion,
+        string kind,
+        CancellationToken cancellationToken
+    ) =>
+        Task.FromResult<IReadOnlyList<(ManifestId, JsonObject)>>([
+            .. _objects.Where(pair => pair.Key.ApiVersion == apiVersion && pair.Key.Kind == kind).Select(pair => (pair.Key, pair.Value)),
+        ]);
+
+    public Task<IReadOnlyList<Manifest>> ObjectsAsync(string apiVersion, string kind, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<Manifest>>([
+            .. _objects
+                .Where(pair => pair.Key.ApiVersion == apiVersion && pair.Key.Kind == kind)
+                .Select(pair => new Manifest(pair.Key, pair.Value)),
+        ]);
+
+    public Task<bool> DeleteAsync(ManifestId id, CancellationToken cancellationToken) => Task.FromResult(_objects.Remove(id));
+
+    public Task<JsonObject> ApplyAsync(Manifest manifest, CancellationToken cancellationToken)
+    {
+        OnManifest?.Invoke(manifest);
+        var live = (JsonObject)manifest.Content.DeepClone();
+        live["status"] = JsonNode.Parse("""{"conditions":[{"type":"Valid","status":"True"}]}""");
+        return Task.FromResult(_objects[manifest.Id] = live);
+    }
+
+    public Task<JsonObject> PatchAsync(ManifestId id, JsonObject patch, bool dryRun, CancellationToken cancellationToken)
+    {
+        var patched = MergePatch.Apply(_objects[id].DeepClone(), patch)!.AsObject();
+        return Task.FromResult(dryRun ? patched : _objects[id] = patched);
+    }
+
+    public Task<IReadOnlyList<Workload>> WorkloadsAsync(string ns, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<Workload>>(
+            CiliumRuns
+                ?
+                [
+                    new Workload("DaemonSet", "cilium", Nodes.Count, Nodes.Count, true),
+                    new Workload("Deployment", "cilium-operator", 1, 1, true),
+                    .. Beside,
+                ]
+                : []
+        );
+
+    public Task<string> VersionAsync(CancellationToken cancellationToken) => Task.FromResult("v4.1.4");
+
+    public IImageFactory? Factory { get; set; }
+
+    public SlipwayException? ChartProblem { get; set; }
+
+    public Task CheckChartAsync(ChartSource chart, string version, CancellationToken cancellationToken) =>
+        ChartProblem is null ? Task.CompletedTask : Task.FromException(ChartProblem);
+
+    public Task<ReleaseObservation?> FindReleaseAsync(string ns, string name, CancellationToken cancellationToken) =>
+        Task.FromResult(Release);
+
+    public Task UpgradeAsync(HelmTarget target, HelmUpgrade upgrade, CancellationToken cancellationToken)
+    {
+        Upgrades++;
+        OnUpgrade?.Invoke();
+        Release = new ReleaseObservation(
+            "cilium",
+            "kube-system",
+            Upgrades,
+            "deployed",
+            $"cilium-{upgrade.ChartVersion}",
+            (JsonObject)Desired.CiliumValues.DeepClone()
+        );
+        Revisions.Add(Release);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Every revision that the release had.</summary>
+    public List<ReleaseObservation> Revisions { get; } = [];
+
+    public Task RollbackAsync(HelmTarget target, int revision, CancellationToken cancellationToken)
+    {
+        Release = Revisions.First(former => former.Revision == revision) with { Revision = ++Upgrades };
+        Revisions.Add(Release);
+        return Task.CompletedTask;
+    }
+
+    public Task<string> RenderAsync(HelmRendering rendering, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    public Task ClearPendingAsync(HelmTarget target, ReleaseObservation pending, CancellationToken cancellationToken)
+    {
+        PendingCleared++;
+        Release = null;
+        return Task.CompletedTask;
+    }
+
+    public void Dispose()
+    {
+        Time.Dispose();
+        if (Directory.Exists(Folder.Path))
+        {
+            Directory.Delete(Folder.Path, recursive: true);
+        }
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}

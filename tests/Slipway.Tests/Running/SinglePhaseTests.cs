@@ -1,0 +1,58 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Installers.Effects;
+using Slipway.Core.Journal;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Secrets;
+using Slipway.Core.Secrets.Effects;
+using Slipway.Tests.Planning;
+
+namespace Slipway.Tests.Running;
+
+/// <summary>Phases by themselves: each is built from the two or three things that it uses.</summary>
+public sealed class SinglePhaseTests : IDisposable
+{
+    private readonly StateFolder _folder = new(Directory.CreateTempSubdirectory("slipway-phase-").FullName);
+
+    [Fact]
+    public async Task Secrets_are_written_once_and_recorded_before()
+    {
+        var state = new RunState(Sample.Desired() with { SecretsPath = Path.Combine(_folder.Path, "secrets.yaml") });
+        using var journal = FileJournal.Start(_folder, TimeProvider.System);
+        var effects = new EffectRecorder(journal, new RunLog(new JournalReporter(journal), TimeProvider.System), TimeProvider.System);
+        var phase = new SecretsPhase(new LocalFacts(_folder, state, TimeProvider.System), state, effects);
+
+        await phase.ObserveAsync(TestContext.Current.CancellationToken);
+        await phase.ApplyAsync(SecretsPlanner.Plan(state.Desired, state.Snapshot()), TestContext.Current.CancellationToken);
+        await phase.ObserveAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(
+            state.Desired.SecretsYaml.Reveal(),
+            await File.ReadAllTextAsync(state.Desired.SecretsPath, TestContext.Current.CancellationToken)
+        );
+        Assert.Single(effects.Done);
+        Assert.Empty(SecretsPlanner.Plan(state.Desired, state.Snapshot()));
+    }
+
+    [Fact]
+    public async Task An_installer_archive_that_cannot_be_used_ends_a_run_before_its_first_change()
+    {
+        var state = new RunState(Sample.Desired())
+        {
+            Local = new LocalObservation
+            {
+                Archives = new Dictionary<string, ArchiveObservation> { ["installer.tar"] = new(null, 0, "it is empty") },
+            },
+        };
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() =>
+            new ArchiveCheck(state).RunAsync(TestContext.Current.CancellationToken)
+        );
+
+        Assert.Equal((FailureReason.Preflight, "it is empty"), (error.Reason, error.Found));
+    }
+
+    public void Dispose() => Directory.Delete(_folder.Path, recursive: true);
+}
