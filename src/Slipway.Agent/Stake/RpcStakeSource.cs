@@ -156,7 +156,7 @@ internal sealed class RpcStakeSource(StakeConfig config, TimeProvider time) : IS
     /// The text goes to logs and terminals, where line ends and escape sequences would pass for the agent's own. .NET's messages quote what
     /// the server sent.
     /// </summary>
-    private static string OneLine(string text) =>
+    public static string OneLine(string text) =>
         string.Concat(
             text.Take(LongestMessage)
                 .Select(letter =>

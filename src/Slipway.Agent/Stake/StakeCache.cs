@@ -37,7 +37,9 @@ internal sealed class StakeCache(string path)
     {
         try
         {
-            return JsonSerializer.Deserialize(BoundedFile.Read(Path, LargestFile), AgentJson.Default.KeptStake) is { } kept
+            var kept = JsonSerializer.Deserialize(BoundedFile.Read(Path, LargestFile), AgentJson.Default.KeptStake);
+            // The serializer accepts null for a required property.
+            return kept is { Source: not null, Lamports: not null }
                 ? new StakeTable
                 {
                     TakenAt = kept.TakenAt,

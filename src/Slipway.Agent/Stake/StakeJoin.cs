@@ -107,7 +107,7 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
         ];
         var ports =
             from socket in sockets
-            let place = socket.Socket is not null && IPEndPoint.TryParse(socket.Socket, out var endPoint) ? endPoint : null
+            let place = ParseSocket(socket.Socket)
             where place?.Port > 0
             select new LearntPort(Addresses.Plain(place.Address), socket.Protocol, (ushort)place.Port, socket.Role);
         return new OwnContact(
@@ -125,9 +125,15 @@ internal sealed class StakeJoin(string? identity, long minimumSol)
 
     private static bool IsKey(string text) => text.Length is >= 32 and <= 44 && text.All(char.IsAsciiLetterOrDigit);
 
+    /// <summary>Refuses a scope ("%1"): packets carry none, so one address would count as several.</summary>
+    private static IPEndPoint? ParseSocket(string? socket) =>
+        socket is not null && !socket.Contains('%', StringComparison.Ordinal) && IPEndPoint.TryParse(socket, out var endPoint)
+            ? endPoint
+            : null;
+
     private static IPAddress? AddressOf(string? socket)
     {
-        var address = socket is not null && IPEndPoint.TryParse(socket, out var endPoint) ? Addresses.Plain(endPoint.Address) : null;
+        var address = ParseSocket(socket) is { } endPoint ? Addresses.Plain(endPoint.Address) : null;
         return address is not null && Addresses.IsSource(address) ? address : null;
     }
 

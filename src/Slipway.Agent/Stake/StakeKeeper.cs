@@ -59,13 +59,25 @@ internal sealed class StakeKeeper
     /// <summary>By the node's clock; a clock that was ahead makes no negative age.</summary>
     public TimeSpan? Age => Table.Stakes.Count == 0 ? null : TimeSpan.FromTicks(Math.Max((_time.GetUtcNow() - Table.TakenAt).Ticks, 0));
 
-    /// <summary>True when the table changed or was confirmed.</summary>
+    /// <summary>True when the table changed or was confirmed. Every failure is counted and becomes <see cref="LastError"/>.</summary>
     public async Task<bool> RefreshAsync(CancellationToken cancellationToken)
     {
+        var before = Table;
         try
         {
             var table = await _source.ReadAsync(cancellationToken);
             (LastError, ValidatorIsDown) = (Consider(table), false);
+            if (LastError is null)
+            {
+                Keep();
+                Refreshes++;
+            }
+            else
+            {
+                Failures++;
+            }
+
+            return true;
         }
         catch (StakeException problem)
         {
@@ -73,18 +85,14 @@ internal sealed class StakeKeeper
             (LastError, ValidatorIsDown) = (problem.Message, problem.ValidatorIsDown);
             return problem.ValidatorIsDown && Forget();
         }
-
-        if (LastError is null)
+        catch (Exception problem) when (!cancellationToken.IsCancellationRequested)
         {
-            Refreshes++;
-            Keep();
-        }
-        else
-        {
+            // Nobody awaits a refresh, so a bug would otherwise freeze the table silently.
             Failures++;
+            var message = RpcStakeSource.OneLine($"{problem.GetType().Name}: {problem.Message}");
+            (LastError, ValidatorIsDown) = ($"{_config.Source}: unexpected error in the agent: {message}", false);
+            return !ReferenceEquals(before, Table);
         }
-
-        return true;
     }
 
     /// <summary>True when the source has just been silent for too long, and the table is less than it was.</summary>

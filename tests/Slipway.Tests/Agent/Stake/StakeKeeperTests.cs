@@ -45,6 +45,20 @@ public sealed class StakeKeeperTests : IDisposable
     }
 
     [Fact]
+    public async Task An_unexpected_error_is_counted_and_reported()
+    {
+        var keeper = Keeper();
+        source.Next = Table(4);
+        await RefreshAsync(keeper);
+        source.Next = Table(4) with { Stakes = null! };
+
+        Assert.False(await RefreshAsync(keeper));
+
+        Assert.Contains("unexpected error in the agent: ArgumentNullException", keeper.LastError, StringComparison.Ordinal);
+        Assert.Equal((4, 1L, 1L), (keeper.Table.Staked, keeper.Refreshes, keeper.Failures));
+    }
+
+    [Fact]
     public async Task What_a_silent_source_taught_counts_for_five_refreshes_whatever_the_clock_says()
     {
         var clock = new WrongClock(time);
@@ -279,6 +293,10 @@ public sealed class StakeKeeperTests : IDisposable
     [InlineData("{\"takenAt\":\"2026-11-22T00:00:00Z\",\"source\":\"x\",\"lamports\":{\"192.0.2.1\":-1}}")]
     [InlineData("{\"takenAt\":\"2026-11-22T00:00:00Z\",\"source\":\"x\",\"lamports\":{\"192.0.2.1\":1,\"::ffff:192.0.2.1\":1}}")]
     [InlineData("{\"takenAt\":\"yesterday\",\"source\":\"x\",\"lamports\":{}}")]
+    [InlineData("{\"takenAt\":\"2026-11-22T00:00:00Z\",\"source\":\"x\",\"lamports\":null}")]
+    [InlineData("{\"takenAt\":\"2026-11-22T00:00:00Z\",\"source\":null,\"lamports\":{\"192.0.2.1\":1}}")]
+    [InlineData("{\"takenAt\":\"2026-11-22T00:00:00Z\",\"source\":\"x\",\"lamports\":{\"192.0.2.1\":null}}")]
+    [InlineData("{\"takenAt\":\"2026-11-22T00:00:00Z\",\"source\":\"x\",\"lamports\":{\"2a00::1%1\":1}}")]
     public void A_spoilt_file_is_no_table(string content)
     {
         File.WriteAllText(Path.Combine(folder, "stake.json"), content);
@@ -308,6 +326,7 @@ public sealed class StakeKeeperTests : IDisposable
         "{\"192.0.2.1\": 1, \"192.0.2.1\": 1}",
         ":1:32: expected one object with the stake in lamports by address, each address once"
     )]
+    [InlineData("{\"2a00::1%1\": 1}", ": \"2a00::1%1\" is no address of a node")]
     [InlineData("{\"somebody\": 1}", ": \"somebody\" is no address of a node")]
     public async Task A_file_tells_who_has_stake_and_what_is_wrong_with_it_is_said(string content, string? problem)
     {
