@@ -102,7 +102,11 @@ internal sealed class AffinityKeeper(string originalsFile)
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(originalsFile), AgentJson.Default.DictionaryStringString) ?? [];
+            var originals = JsonSerializer.Deserialize(File.ReadAllBytes(originalsFile), AgentJson.Default.DictionaryStringString) ?? [];
+            var isDamaged = originals.Any(entry =>
+                entry.Value is null || entry.Key.Length == 0 || entry.Key.Contains('\0', StringComparison.Ordinal)
+            );
+            return isDamaged ? [] : originals;
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or JsonException)
         {

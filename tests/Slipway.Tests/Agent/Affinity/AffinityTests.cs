@@ -108,6 +108,19 @@ public sealed class AffinityTests : IDisposable
         Assert.Contains("nowhere", outcome.Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("{\"ROOT/setting\": null}")]
+    [InlineData("{\"\": \"1\"}")]
+    [InlineData("{\"ROOT/\\u0000\": \"1\"}")]
+    public void A_damaged_file_of_originals_counts_as_none(string content)
+    {
+        File.WriteAllText(Path.Combine(root, "setting"), "1");
+        Directory.CreateDirectory(Path.Combine(root, "state"));
+        File.WriteAllText(Path.Combine(root, "state", "affinity.json"), content.Replace("ROOT", root, StringComparison.Ordinal));
+
+        Assert.Empty(keeper.Undo());
+    }
+
     private IEnumerable<(string, string)> Plan(AffinityConfig wishes) =>
         AffinityPlan.Create(wishes, ["eth0"], folders).Select(setting => (Path.GetRelativePath(root, setting.Path), setting.Value));
 
