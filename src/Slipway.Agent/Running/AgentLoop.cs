@@ -83,9 +83,9 @@ internal sealed partial class AgentLoop(
         // The rest can wait: until now nothing was guarded since the boot.
         Try(() => _interfaces = _files.WithBandwidth(dataplane.Attach(_watch.Config.Interfaces, _problems.Add)));
         Try(Beat);
+        _watch.Keep();
         if (reconfigured)
         {
-            _watch.Keep();
             await ListenAsync(_watch.Config.Metrics);
         }
 

@@ -73,13 +73,14 @@ internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider tim
 
     /// <summary>
     /// Keeps a new configuration for later starts. Waits for the disk, so it runs after everything that the configuration asked for.
+    /// After a failure, such as a full disk, the next call retries.
     /// </summary>
     public void Keep()
     {
         if (_unkept is { } content)
         {
-            _unkept = null;
             KeepProblem = kept.Write(content);
+            _unkept = KeepProblem is null ? null : content;
         }
     }
 

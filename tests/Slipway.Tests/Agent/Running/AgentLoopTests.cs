@@ -132,6 +132,22 @@ public sealed class AgentLoopTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_configuration_is_kept_as_soon_as_the_disk_accepts_it()
+    {
+        await File.WriteAllTextAsync(Path.GetDirectoryName(Kept)!, "in the way", TestContext.Current.CancellationToken);
+        Configure("\"mode\": \"enforce\"");
+        await RoundAsync();
+        await RoundAsync();
+        Assert.Single(log, line => line.StartsWith("the configuration cannot be kept", StringComparison.Ordinal));
+
+        File.Delete(Path.GetDirectoryName(Kept)!);
+        await RoundAsync();
+
+        Assert.True(File.Exists(Kept));
+        Assert.Empty(loop.Status!.Problems);
+    }
+
+    [Fact]
     public async Task A_file_that_goes_keeps_what_it_said()
     {
         Configure("\"mode\": \"enforce\"");
