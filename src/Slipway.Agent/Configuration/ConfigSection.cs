@@ -10,6 +10,9 @@ namespace Slipway.Agent.Configuration;
 /// </summary>
 internal sealed class ConfigSection(ConfigValue place)
 {
+    /// <summary>Far more than any object knows. Each finding costs a pass over the file, so their number needs a bound.</summary>
+    private const int MostKeys = 64;
+
     private readonly HashSet<string> _known = new(StringComparer.Ordinal);
     private string? _formerKey;
 
@@ -18,6 +21,12 @@ internal sealed class ConfigSection(ConfigValue place)
         if (value.Json.ValueKind != JsonValueKind.Object)
         {
             value.Refuse("an object");
+            return fallback;
+        }
+
+        if (value.Json.GetPropertyCount() is var count && count > MostKeys)
+        {
+            value.Report($"the object has {count} keys", $"at most {MostKeys}");
             return fallback;
         }
 

@@ -218,6 +218,14 @@ public sealed class ConfigReaderTests
     }
 
     [Fact]
+    public void A_flood_of_unknown_keys_is_one_finding()
+    {
+        var keys = string.Join(',', Enumerable.Range(0, 100_000).Select(number => $"\"{number}\":0"));
+
+        Assert.Equal("the object has 100000 keys", Assert.Single(Read($"{{{keys}}}").Findings).Message);
+    }
+
+    [Fact]
     public void No_damage_to_a_file_ends_in_an_exception()
     {
         var full = Encoding.UTF8.GetBytes(Full);
