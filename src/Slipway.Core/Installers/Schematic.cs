@@ -14,7 +14,7 @@ public sealed record Schematic
     /// <summary>In the order in which they stand on the command line. Words without quotes, spaces and '#'.</summary>
     public IReadOnlyList<string> KernelArguments { get; init; } = [];
 
-    /// <summary>As <c>vendor/name</c>, in ordinal order: another order would be another id for the same image.</summary>
+    /// <summary>As <c>vendor/name</c>. Another order is another id for the same image, so Slipway sorts its own.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
     public bool IsEmpty => KernelArguments.Count + Extensions.Count == 0;

@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Tests.Importing;
 
-public sealed class ToolImportTests
+public sealed partial class ToolImportTests
 {
     private const string Talconfig = """
         clusterName: home
@@ -56,10 +56,10 @@ public sealed class ToolImportTests
         var spec = Read(imported.Text);
 
         Assert.Equal(("home", "v1.12.6", "v1.34.1"), (spec.Name, $"{spec.Talos}", $"{spec.Kubernetes}"));
-        Assert.Equal(["patches/all-1.yaml", "./volume.yaml"], spec.Patches.Select(patch => patch.Path));
         var (first, second) = (spec.Nodes[0], spec.Nodes[1]);
+        Assert.Equal(["patches/all-1.yaml", "./volume.yaml"], second.Patches.Select(patch => patch.Path));
         Assert.Equal(("192.168.200.11", "S1", "r1"), (first.Address, first.Install.Serial, first.Labels["rack"]));
-        Assert.StartsWith("factory.talos.dev/metal-installer/", first.InstallerImage, StringComparison.Ordinal);
+        Assert.StartsWith("factory.talos.dev/metal-installer-secureboot/", first.InstallerImage, StringComparison.Ordinal);
         Assert.Null(second.InstallerImage);
         var own = imported.Files["patches/k1-config.yaml"].Reveal();
         Assert.Contains("interface: eth0", own, StringComparison.Ordinal);
@@ -70,7 +70,9 @@ public sealed class ToolImportTests
             StringComparison.Ordinal
         );
         Assert.Contains(imported.Notes, note => note.StartsWith("k2: write the serial number", StringComparison.Ordinal));
-        Assert.Contains(imported.Notes, note => note.StartsWith("nodes[0].machineSpec", StringComparison.Ordinal));
+        Assert.Contains(imported.Notes, note =>
+            note.StartsWith("k1: only 192.168.200.11 is used; if other machines have 10.0.0.1", StringComparison.Ordinal)
+        );
         Assert.Contains(imported.Notes, note => note.StartsWith("cniConfig", StringComparison.Ordinal));
     }
 

@@ -76,8 +76,16 @@ internal sealed class ToolDraft(IToolFolder folder)
     /// <returns>Its path.</returns>
     public string Keep(string name, string text)
     {
-        Files[$"patches/{name}.yaml"] = new Sensitive(text.EndsWith('\n') ? text : text + "\n");
-        return $"patches/{name}.yaml";
+        var content = text.EndsWith('\n') ? text : text + "\n";
+        var path = $"patches/{name}.yaml";
+        // A node may have the name of a group, such as worker.
+        for (var number = 2; Files.TryGetValue(path, out var other) && other.Reveal() != content; number++)
+        {
+            path = $"patches/{name}.{number}.yaml";
+        }
+
+        Files[path] = new Sensitive(content);
+        return path;
     }
 
     public string Keep(string name, IEnumerable<YamlMappingNode> documents) =>

@@ -1,0 +1,85 @@
+using Slipway.Core.Configs.Generation;
+using Slipway.MachineConfig.Documents;
+using YamlDotNet.RepresentationModel;
+
+namespace Slipway.Core.Importing.Tools;
+
+/// <summary>Turns the settings of a node in talconfig.yaml into documents of a machine config.</summary>
+internal static class TalhelperConfig
+{
+    /// <summary>Settings of a node that stand in its machine config under the same form.</summary>
+    private static readonly (string Key, string[] Place)[] s_config =
+    [
+        ("nodeAnnotations", ["machine", "nodeAnnotations"]),
+        ("machineDisks", ["machine", "disks"]),
+        ("machineFiles", ["machine", "files"]),
+        ("kernelModules", ["machine", "kernel", "modules"]),
+        ("nameservers", ["machine", "network", "nameservers"]),
+        ("disableSearchDomain", ["machine", "network", "disableSearchDomain"]),
+        ("networkInterfaces", ["machine", "network", "interfaces"]),
+        ("certSANs", ["machine", "certSANs"]),
+    ];
+
+    /// <summary>Lists of documents, each with its kind.</summary>
+    private static readonly (string Key, string Kind)[] s_documents =
+    [
+        ("extensionServices", "ExtensionServiceConfig"),
+        ("userVolumes", "UserVolumeConfig"),
+        ("volumes", "VolumeConfig"),
+    ];
+
+    /// <param name="setting">Gives the node's value of a key, or null.</param>
+    public static List<YamlMappingNode> Documents(Func<string, YamlNode?> setting)
+    {
+        var config = new YamlMappingNode();
+        foreach (var (key, place) in s_config)
+        {
+            if (setting(key) is { } value)
+            {
+                Merge(config, Nested(place, value));
+            }
+        }
+
+        return
+        [
+            .. config.Children.Count > 0 ? [config] : (YamlMappingNode[])[],
+            .. s_documents.SelectMany(kind => setting(kind.Key).Maps().Select(item => Document(kind.Kind, item))),
+            .. Firewall(setting("ingressFirewall") as YamlMappingNode),
+        ];
+    }
+
+    private static IEnumerable<YamlMappingNode> Firewall(YamlMappingNode? firewall)
+    {
+        if (firewall is null)
+        {
+            yield break;
+        }
+
+        yield return Tree.Document("NetworkDefaultActionConfig", ("ingress", Tree.Text(firewall.Find("defaultAction").Text() ?? "block")));
+        foreach (var rule in firewall.Find("rules").Maps())
+        {
+            yield return Document("NetworkRuleConfig", rule);
+        }
+    }
+
+    private static YamlMappingNode Document(string kind, YamlMappingNode content) =>
+        Tree.Document(kind, content.Children.Select(pair => (pair.Key.KeyText(), (YamlNode?)pair.Value)));
+
+    private static YamlMappingNode Nested(ReadOnlySpan<string> place, YamlNode value) =>
+        Tree.Map((place[0], place.Length == 1 ? value : Nested(place[1..], value)));
+
+    private static void Merge(YamlMappingNode into, YamlMappingNode more)
+    {
+        foreach (var (key, value) in more.Children)
+        {
+            if (into.Find(key.KeyText()) is YamlMappingNode there && value is YamlMappingNode map)
+            {
+                Merge(there, map);
+            }
+            else
+            {
+                into.Put(key, value);
+            }
+        }
+    }
+}
