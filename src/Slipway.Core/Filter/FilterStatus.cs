@@ -7,7 +7,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Filter;
 
 /// <summary>
-/// The part of an agent's status file that a run judges. The file is the agent's (Slipway.Xdp, CiliumAgentStatus), of which this
+/// The part of an agent's status file that a run judges. The file is the agent's (Slipway.Xdp, AgentStatus), of which this
 /// project knows nothing but the text.
 /// </summary>
 public sealed record FilterStatus

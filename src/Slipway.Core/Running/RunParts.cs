@@ -248,7 +248,7 @@ internal sealed class RunParts(RunContext run)
 
     /// <param name="snapshot">Path of the file.</param>
     /// <param name="planned">etcd as the plan showed it.</param>
-    public EtcdRestorePhase RestoreEtcd(string snapshot, EtcdMembership planned) =>
+    public EtcdRestorePhase RestoreEtcd(string snapshot, PlannedEtcd planned) =>
         new(
             LocalFacts,
             Connector,

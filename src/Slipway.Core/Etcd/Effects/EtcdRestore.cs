@@ -47,13 +47,13 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         }
 
         var health = await EtcdSurvey.AskAsync(run.Ports.Fleet, [.. state.Spec.ControlPlanes], cancellationToken);
-        var picture = new EtcdMembership(state.Snapshot().Nodes, health.HasQuorum);
+        var planned = new PlannedEtcd(state.Snapshot().Nodes, health.HasQuorum);
         var phases = new RunPhases(
             new PhaseDefinition(
                 RestorePlanner.Phase,
                 "Start etcd from the snapshot",
                 (desired, observed) => RestorePlanner.Plan(snapshot.Age, desired, observed),
-                run => run.RestoreEtcd(snapshot.Path, picture)
+                run => run.RestoreEtcd(snapshot.Path, planned)
             ),
             new PhaseDefinition(PhaseIds.Etcd, "etcd members", null, run => run.Etcd),
             new PhaseDefinition(PhaseIds.ControlPlane, "Kubernetes control plane", null, run => run.ControlPlane),

@@ -10,7 +10,7 @@ namespace Slipway.Core.Etcd.Effects;
 /// run: that one may have restored etcd since.
 /// </summary>
 /// <param name="planned">etcd as the plan showed it.</param>
-internal sealed class RestoreGuard(EtcdMembership planned, NodeFacts nodes, ITalosFleet fleet, EtcdBackup backup, RunState state)
+internal sealed class RestoreGuard(PlannedEtcd planned, NodeFacts nodes, ITalosFleet fleet, EtcdBackup backup, RunState state)
 {
     public async Task BackUpAsync(CancellationToken cancellationToken)
     {
@@ -46,4 +46,4 @@ internal sealed class RestoreGuard(EtcdMembership planned, NodeFacts nodes, ITal
 }
 
 /// <summary>Control planes and their etcd at one moment.</summary>
-internal sealed record EtcdMembership(IReadOnlyDictionary<string, NodeObservation> Nodes, bool HasQuorum);
+internal sealed record PlannedEtcd(IReadOnlyDictionary<string, NodeObservation> Nodes, bool HasQuorum);
