@@ -39,11 +39,12 @@ internal static class ServeBenchmark
     private static async Task<string[]> MeasureAsync(WatchedCluster cluster, CancellationToken cancellationToken)
     {
         const int Checks = 5;
-        var status = cluster.MeasureStatus().TotalSeconds;
+        var status = 0.0;
         var first = await cluster.WaitForCheckAsync(cancellationToken);
         var last = first;
         for (var check = 0; check < Checks; check++)
         {
+            status += cluster.MeasureStatus().TotalSeconds / Checks;
             last = await cluster.WaitForCheckAsync(cancellationToken);
         }
 
