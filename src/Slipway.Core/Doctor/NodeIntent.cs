@@ -41,7 +41,7 @@ public sealed record NodeIntent
     /// <summary>Whether Talos' firewall drops what no rule of it lets in.</summary>
     public bool BlocksIngress { get; init; }
 
-    /// <summary>Extensions that the image carries by the spec's word, as nodes tell their names.</summary>
+    /// <summary>Extensions that the spec lists for the image, by the names that nodes report.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
     /// <summary>The value that an argument <c>name=value</c> gives; null when it is not among the arguments.</summary>

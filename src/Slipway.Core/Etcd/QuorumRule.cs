@@ -5,7 +5,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Etcd;
 
 /// <summary>
-/// Whether etcd can do without a control plane: the one rule of all that reboots, wipes or removes one. Members are judged by the word of
+/// Whether etcd can do without a control plane: the one rule of all that reboots, wipes or removes one. Members are judged by the status of
 /// their own etcd: one that has no leader, takes no writes or is far behind shows as a running service too.
 /// </summary>
 internal static class QuorumRule

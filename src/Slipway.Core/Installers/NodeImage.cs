@@ -40,7 +40,7 @@ public sealed partial record NodeImage
     /// </summary>
     public string? SchematicId { get; init; }
 
-    /// <summary>Names, as nodes tell them, of the extensions that it carries by the spec's word.</summary>
+    /// <summary>Extensions that the spec lists for it, by the names that nodes report.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
     /// <summary>Version that its extension with the filter must have; null for any, and where it carries none.</summary>

@@ -39,7 +39,7 @@ internal sealed class RehearseOptions
 
     private readonly Option<string?> _chart = new("--chart")
     {
-        Description = "Cilium chart as a folder or .tgz (default: a small replacement)",
+        Description = "Cilium chart as a folder or .tgz, in the spec's version; without -f that is 1.16.19 (default: a small replacement)",
         HelpName = "path",
         CompletionSources = { FileCompletions.Source(".tgz") },
     };

@@ -1,4 +1,5 @@
 using Slipway.Core.Planning;
+using Slipway.Kubernetes.Helm;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 
@@ -6,13 +7,15 @@ namespace Slipway.EndToEnd.Tests.Rehearse;
 public sealed class GivenSecretsTests
 {
     [Fact]
-    public async Task The_machines_get_the_secrets_that_are_named_and_the_run_makes_none()
+    public async Task The_machines_get_the_secrets_and_the_chart_that_are_named()
     {
         using var folder = new TemporaryFolder();
+        var chart = StandInChart.Copy(folder.At("my chart"), "v1.16.19");
 
-        var run = await RehearsedRun.SmallAsync("--dir", folder.At("lab"));
+        var run = await RehearsedRun.SmallAsync("--dir", folder.At("lab"), "--chart", chart);
 
         run.AssertConverged();
+        Assert.Contains($"chart: {{folder: \"{chart}\"}}", await ReadAsync(folder.At("lab/cluster.yaml")), StringComparison.Ordinal);
         Assert.Equal(await ReadAsync(SharedSecrets.File), await ReadAsync(folder.At("lab/secrets.yaml")));
         var outcome = Assert.Single(run.Events, one =>
             one.GetProperty("event").GetString() == "phase-finished" && one.GetProperty("phase").GetString() == PhaseIds.Secrets

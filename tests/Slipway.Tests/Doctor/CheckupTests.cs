@@ -5,8 +5,8 @@ using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
-using Slipway.Tests.Doctor;
 using Slipway.Tests.Planning;
+using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Doctor;
 

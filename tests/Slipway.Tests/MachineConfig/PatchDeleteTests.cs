@@ -104,7 +104,7 @@ public sealed class PatchDeleteTests
         "machine: {network: {interfaces: [{interface: a}]}}",
         "machine: {network: {interfaces: [" + Delete + "]}}",
         "machine.network.interfaces[0]",
-        "not reported"
+        "not named"
     )]
     [InlineData("machine: {}", "version: v1alpha1\n$patch: delete", "", "cannot be deleted")]
     public void What_cannot_be_deleted_is_an_error(string config, string patch, string path, string message)

@@ -34,8 +34,8 @@ public sealed class AgentConditionTests
 
     /// <summary>An agent says that Hubble is off, and leaves health checks out.</summary>
     [Theory]
-    [InlineData("{}", "hubble: Disabled; health checks: not told")]
-    [InlineData("""{"hubble": {"enabled": false}}""", "health checks: not told")]
+    [InlineData("{}", "hubble: Disabled; health checks: not reported")]
+    [InlineData("""{"hubble": {"enabled": false}}""", "health checks: not reported")]
     [InlineData("""{"hubble": {"enabled": false}, "healthChecking": false}""", null)]
     public void A_part_may_be_off_when_the_spec_switches_it_off(string values, string? problem)
     {

@@ -85,7 +85,7 @@ internal sealed class UpgradeResult(UpgradeStage stage, RunState state)
         return string.Join("; ", hasFallenBack ? left.Append($"boot entry {seen.Boot!.Entry}, as before the upgrade") : left);
     }
 
-    /// <summary>Extensions that the node had, and those that the image has by the spec's word.</summary>
+    /// <summary>Extensions that the node had, and those that the spec lists for the image.</summary>
     private List<string> LostExtensions(NodeImage image, NodeObservation before, NodeObservation seen) =>
         seen.Boot is { } boot
             ?

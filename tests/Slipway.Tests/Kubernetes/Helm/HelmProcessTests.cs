@@ -37,6 +37,16 @@ public sealed class HelmProcessTests : IDisposable
     }
 
     [Fact]
+    public async Task Helm_does_not_depend_on_the_users_working_folder()
+    {
+        var lines = new List<string>();
+
+        await Script("pwd -P").UpgradeAsync(Target(), Upgrade(lines.Add), Token);
+
+        Assert.Equal(["/"], lines);
+    }
+
+    [Fact]
     public async Task A_helm_that_hangs_is_stopped_and_named()
     {
         var time = new FakeTimeProvider();

@@ -104,7 +104,10 @@ public sealed class CiliumTests
 
         var status = AgentStatusJson.Write(new AgentView(cluster.Store, TimeProvider.System, (_, _) => false, []));
 
-        Assert.Equal(["Ok", "Ok", hubble, healthChecks], CiliumAgentStatus.Read(status.ToJsonString())!.Components.Select(part => part.State));
+        Assert.Equal(
+            ["Ok", "Ok", hubble, healthChecks],
+            CiliumAgentStatus.Read(status.ToJsonString())!.Components.Select(part => part.State)
+        );
     }
 
     // In steps, as a clock goes: controllers plan their next work from what they see at each.

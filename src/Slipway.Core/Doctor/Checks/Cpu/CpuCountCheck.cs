@@ -1,6 +1,6 @@
 namespace Slipway.Core.Doctor.Checks.Cpu;
 
-/// <summary>A machine has every CPU that its profile speaks of, by the word of its firmware: known before anything is sent to it.</summary>
+/// <summary>A machine has every CPU that its profile names, as its firmware reports: known before anything is sent to it.</summary>
 internal sealed class CpuCountCheck : NodeCheck
 {
     public override string Id => "cpu.count";
