@@ -9,6 +9,11 @@ namespace Slipway.Talos.Connections;
 /// <param name="report">Called with the error, because HTTP/2 does not always report it; with null when the server has answered.</param>
 internal sealed class LateRefusalStream(Stream inner, Action<TlsFailedException?> report) : ConnectionStream
 {
+    /// <summary>Real time: it only covers the moment that another thread needs to report.</summary>
+    private static readonly TimeSpan s_readerDelay = TimeSpan.FromSeconds(2);
+
+    private readonly TaskCompletionSource<TlsFailedException> _alert = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     /// <summary>Finds the TLS alert in OpenSSL's message, because .NET does not expose its number.</summary>
     internal static TlsFailedException Translate(Exception error)
     {
@@ -45,17 +50,33 @@ internal sealed class LateRefusalStream(Stream inner, Action<TlsFailedException?
             report(error);
             throw;
         }
-        catch (IOException error)
-            when (error.InnerException is { } cause and not System.Net.Sockets.SocketException and not ObjectDisposedException)
+        catch (IOException error) when (IsFromTls(error))
         {
-            var failure = Translate(cause);
+            var failure = Translate(error.InnerException!);
             report(failure);
+            _alert.TrySetResult(failure);
             throw failure;
         }
     }
 
-    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
-        inner.WriteAsync(buffer, cancellationToken);
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            await inner.WriteAsync(buffer, cancellationToken);
+        }
+        catch (IOException error) when (error is not TlsFailedException && IsFromTls(error))
+        {
+            // Once a read has taken the alert, writes fail without a reason, and can do so before that read returns.
+            await Task.WhenAny(_alert.Task, Task.Delay(s_readerDelay, TimeProvider.System, cancellationToken));
+            if (_alert.Task.IsCompleted)
+            {
+                throw await _alert.Task;
+            }
+
+            throw;
+        }
+    }
 
     public override Task FlushAsync(CancellationToken cancellationToken) => inner.FlushAsync(cancellationToken);
 
@@ -80,6 +101,9 @@ internal sealed class LateRefusalStream(Stream inner, Action<TlsFailedException?
 
         base.Dispose(disposing);
     }
+
+    private static bool IsFromTls(IOException error) =>
+        error.InnerException is not (null or System.Net.Sockets.SocketException or ObjectDisposedException);
 
     private static bool IsRefusal(string alert) =>
         alert.Contains("certificate", StringComparison.OrdinalIgnoreCase)
