@@ -191,9 +191,12 @@ public sealed class LoadingTests
         Assert.Equal(0, filter.BucketPressure());
 
         // Two sources a bucket: chance leaves e^-2 of the buckets alone, some 14 %.
+        // The sources are random, as forged ones are: with one salt in 40, consecutive ones spread less or more evenly than chance.
+        var random = new Random(1);
         for (var i = 0; i < FilterSizes.Default.SourceBuckets * 2; i++)
         {
-            filter.Run(ProgramVariant.Frags, Datagram($"11.{i >> 16}.{i >> 8 & 255}.{i & 255}", 8001, 132, tag: 4));
+            var source = $"{random.Next(11, 100)}.{random.Next(256)}.{random.Next(256)}.{random.Next(256)}";
+            filter.Run(ProgramVariant.Frags, Datagram(source, 8001, 132, tag: 4));
         }
 
         Assert.InRange(filter.BucketPressure(), 0.8, 0.92);
