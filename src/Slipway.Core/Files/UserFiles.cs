@@ -12,17 +12,36 @@ public static class UserFiles
     public static void Rewrite(string path, string content) =>
         Replace(File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path, content);
 
-    /// <summary>Creates or replaces an output file. Links and devices, such as /dev/stdout, are written to directly.</summary>
+    /// <summary>
+    /// Creates or replaces an output file. One that cannot be renamed over is written in place, and a failed write damages it: a link, a
+    /// device such as /dev/stdout, a mounted file, or a file in a folder that is not writable.
+    /// </summary>
     public static void Write(string path, string content)
     {
-        if (FileStatus.IsSpecial(path))
+        // The kernel refuses to follow other users' links in /tmp; resolving a link here would bypass that.
+        if (FileStatus.IsSpecial(path) || !TryReplace(path, content))
         {
-            // The kernel refuses to follow other users' links in /tmp; resolving the link here would bypass that.
             File.WriteAllText(path, content);
         }
-        else
+    }
+
+    private static bool TryReplace(string path, string content)
+    {
+        const int Busy = 16; // EBUSY
+        try
         {
+            if (File.Exists(path))
+            {
+                // A rename would replace a read-only file too.
+                File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite).Dispose();
+            }
+
             Replace(path, content);
+            return true;
+        }
+        catch (Exception error) when (error is UnauthorizedAccessException or IOException { HResult: Busy })
+        {
+            return false;
         }
     }
 
