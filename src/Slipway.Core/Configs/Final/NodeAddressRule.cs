@@ -113,7 +113,9 @@ internal sealed class NodeAddressRule : IFinalConfigRule
         item.Find("deviceSelector") is YamlMappingNode { Children.Count: 1 } selector && Scalars.IsTrue(selector.Find("physical"));
 
     private static bool LacksAddress(YamlMappingNode item) =>
-        !Addresses(item).Any()
+        // An explicit "dhcp: false" is deliberate.
+        item.Find("dhcp").IsNil()
+        && !Addresses(item).Any()
         && !Scalars.IsTrue(item.Find("ignore"))
         && !Scalars.IsTrue(item.Find("dummy"))
         && item.Find("wireguard").IsNil();

@@ -26,6 +26,7 @@ public sealed class DefaultDhcpTests
     [InlineData("{interface: eth0, mtu: 9000}", Severity.Warning)]
     [InlineData("{interface: eth1, mtu: 9000}, {interface: eth0, dhcp: true}", null)]
     [InlineData("{interface: eth1, addresses: [172.16.0.1/24]}", null)]
+    [InlineData("{interface: eth1, dhcp: false}", null)]
     [InlineData("{interface: eth1, ignore: true}", null)]
     public void An_interface_of_the_old_form_needs_DHCP_or_an_address(string items, Severity? expected) =>
         Assert.Equal(expected, Judge("1.11.5", $"machine: {{network: {{interfaces: [{items}]}}}}", "10.0.0.21"));
