@@ -50,7 +50,7 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
         {
             Unknown => isBlind && Target is CiliumPlanner.Target or UnknownParts.CiliumObjects or UnknownParts.Policies,
             _ when isBlind || seen.Pending.Unknown.Any(part => part.Target == Target) => true,
-            Problem => !seen.ApiReady || seen.Pending.SkipsConditionsOf(Phase),
+            Problem => !seen.Checked.Contains(Condition!) && (!seen.ApiReady || seen.Pending.SkipsConditionsOf(Phase)),
             Leftover => seen.Gaps.Etcd is not null,
             Edited => seen.IsReleaseUnfinished
                 || seen.Pending.Unknown.Any(part => part.Target is CiliumPlanner.Target or UnknownParts.CiliumObjects),

@@ -12,6 +12,9 @@ public static class CiliumPlanner
     /// <summary>Target of the actions that change the release.</summary>
     public const string Target = $"release/{Release}";
 
+    /// <summary>The command that restarts all agents, so that they read their settings again.</summary>
+    public const string RestartAgents = "kubectl -n kube-system rollout restart ds/cilium";
+
     /// <summary>helm's name of the release, and the namespace that Talos exempts from pod security.</summary>
     public const string Release = "cilium";
 
@@ -92,7 +95,7 @@ public static class CiliumPlanner
 
         if (drift.Edits.Any(edit => edit.Document.EndsWith("/cilium-config", StringComparison.Ordinal)))
         {
-            yield return "agents keep an overwritten setting until they restart: kubectl -n kube-system rollout restart ds/cilium";
+            yield return $"agents keep an overwritten setting until they restart: {RestartAgents}";
         }
 
         if (drift.Gap is not null || live.LastDeployed is not null)

@@ -45,7 +45,10 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     /// <summary>True when a part is unknown that a run must see to succeed. It only warns about Cilium's objects.</summary>
     internal bool HasBlockingUnknown => Unknown.Any(part => part.Target != UnknownParts.CiliumObjects);
 
-    /// <summary>True when <see cref="Problems"/> leaves a phase out: it has pending changes. The last phase waits for all others.</summary>
+    /// <summary>
+    /// True when <see cref="Problems"/> leaves a phase out: it has pending changes. The last phase waits for all others, except for its
+    /// check that policies are in force.
+    /// </summary>
     public bool SkipsConditionsOf(string phase) =>
         phase == PhaseIds.Verify ? ChangesCluster || HasBlockingUnknown : Actions.Any(action => action.Phase == phase);
 }

@@ -153,6 +153,18 @@ public sealed class DriftWatcherTests : IDisposable
         Assert.Equal(["DriftBegan cilium-config edited"], _log.Lines);
     }
 
+    [Theory]
+    [InlineData("policies in force", 0)]
+    [InlineData("another", 1)]
+    public async Task While_changes_are_pending_a_problem_ends_only_if_it_was_checked(string condition, int problems)
+    {
+        await CheckAsync(s_none with { Problems = [new(PhaseIds.Verify, "policies in force", "w1", "audit mode")] });
+
+        var (_, metrics) = await CheckAsync(new Plan([PlannedAction.Create("w2", "change")], []), checkedCondition: condition);
+
+        Assert.Contains($"\nslipway_drift{{kind=\"problem\"}} {problems}\n", metrics, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_broken_spec_does_not_end_the_alert_of_a_node()
     {
@@ -188,7 +200,12 @@ public sealed class DriftWatcherTests : IDisposable
             Unknown = [.. parts.Select(part => new UnknownPart(part, "no answer"))],
         };
 
-    private async Task<(string? Problem, string Metrics)> CheckAsync(Plan plan, bool isSilent = false, bool isReleaseUnfinished = false)
+    private async Task<(string? Problem, string Metrics)> CheckAsync(
+        Plan plan,
+        bool isSilent = false,
+        bool isReleaseUnfinished = false,
+        string checkedCondition = ""
+    )
     {
         var seen = new ClusterStatus
         {
@@ -198,6 +215,7 @@ public sealed class DriftWatcherTests : IDisposable
             ApiReady = !isSilent,
             Release = null,
             IsReleaseUnfinished = isReleaseUnfinished,
+            Checked = new HashSet<string> { checkedCondition },
             PoliciesPresent = 0,
             PoliciesWanted = 0,
             Gaps = new ClusterGaps

@@ -1,6 +1,7 @@
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Reporting;
+using Slipway.Core.Cilium;
 using Slipway.Core.Journal;
 using Slipway.Core.Policies.Effects;
 using Spectre.Console;
@@ -39,7 +40,7 @@ internal sealed class PolicyAuditCommand()
         });
         context.Output.Hint(
             "this lasts until a node's Cilium agent restarts; to keep it, set policies.audit: true in the spec and run 'slipway up'; "
-                + "to enforce again, run 'kubectl -n kube-system rollout restart ds/cilium', then 'slipway up'"
+                + $"to enforce again, run '{CiliumPlanner.RestartAgents}', then 'slipway up'"
         );
         return stopped.Problems.Count == 0 ? ExitCodes.Ok : ExitCodes.Failure;
     }

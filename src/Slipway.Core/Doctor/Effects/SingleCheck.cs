@@ -9,6 +9,9 @@ namespace Slipway.Core.Doctor.Effects;
 /// <param name="checkups">False for somebody who examines the nodes by himself.</param>
 internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool checkups)
 {
+    /// <summary>Descriptions of the conditions that were checked, met or not.</summary>
+    public HashSet<string> Checked { get; } = [];
+
     /// <summary>Finds the conditions that are unmet now. A phase with pending changes is left out: those are the answer there.</summary>
     public async Task<IReadOnlyList<UnmetVerification>> FindUnmetAsync(Plan pending, CancellationToken cancellationToken)
     {
@@ -18,12 +21,13 @@ internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool chec
             var verification = create(phase) switch
             {
                 // A pending change must not hide that validators are open.
-                VerifyPhase last when pending.SkipsConditionsOf(phase.Id) => pending.HasBlockingUnknown ? null : last.VerifyLive(),
+                VerifyPhase last when pending.SkipsConditionsOf(phase.Id) => pending.HasBlockingUnknown ? null : last.VerifyLive(pending),
                 VerifyPhase last => last.VerifyObserved(checkups),
                 var other => pending.SkipsConditionsOf(phase.Id) ? null : other.Verify(),
             };
             for (; verification is not null; verification = verification.Then)
             {
+                Checked.UnionWith(verification.Conditions.Select(condition => condition.Description));
                 var found = await Task.WhenAll(
                     verification.Conditions.Select(condition => CheckAsync(phase.Id, condition, cancellationToken))
                 );

@@ -1,6 +1,7 @@
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Filter.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Doctor.Effects;
@@ -34,7 +35,7 @@ internal sealed class VerifyPhase(
         };
 
     /// <summary>Conditions that hold also while changes are pending.</summary>
-    public Verification VerifyLive() => new([.. policies.CreateForLive()], options.VerifyTimeout);
+    public Verification VerifyLive(Plan pending) => new([.. policies.CreateForLive(pending)], options.VerifyTimeout);
 
     private Verification Verify(Func<CancellationToken, Task<Verdict>> judge) =>
         new(

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
 
 namespace Slipway.Core.Evidence.Criteria;
@@ -9,8 +10,6 @@ namespace Slipway.Core.Evidence.Criteria;
 /// </summary>
 internal static class HostPolicyJudge
 {
-    private const string EnforceAgain = "kubectl -n kube-system rollout restart ds/cilium";
-
     private const string Wait = "wait a minute and repeat; if it stays, 'kubectl -n kube-system logs ds/cilium -c cilium-agent' shows why";
 
     private const string Unselected =
@@ -35,8 +34,8 @@ internal static class HostPolicyJudge
             : missing.Count > 0 ? Finding.Failed($"{value}; without {string.Join(", ", missing)}", "run 'slipway up'")
             : host.IsAudit && !audit
                 ? Finding.Failed(
-                    $"{value}: violations are counted, not dropped; 'slipway policy audit' lasts until '{EnforceAgain}'",
-                    $"run 'slipway up'; after 'slipway policy audit', run '{EnforceAgain}' first"
+                    $"{value}: violations are counted, not dropped; 'slipway policy audit' lasts until '{CiliumPlanner.RestartAgents}'",
+                    $"run 'slipway up'; after 'slipway policy audit', run '{CiliumPlanner.RestartAgents}' first"
                 )
             : !host.IsAudit && audit ? Finding.Failed($"{value}: violations are dropped, the spec asks for audit mode", "run 'slipway up'")
             : Finding.Proven(audit ? $"{value}: violations are counted, not dropped" : value) with

@@ -18,20 +18,30 @@ internal sealed class PoliciesInForce(ICluster kubernetes, RunState state)
     /// <summary>Empty when there is no node to guard.</summary>
     public IEnumerable<Condition> Create() => Create(Expected);
 
-    /// <summary>For a cluster with pending changes: the policies and the mode that it has now must hold on its ready nodes.</summary>
-    public IEnumerable<Condition> CreateForLive()
+    /// <summary>
+    /// For a cluster with pending changes: the policies that it has now must hold on its ready nodes. Empty while the mode is to change.
+    /// </summary>
+    public IEnumerable<Condition> CreateForLive(Plan pending)
     {
-        if (state.Cluster.DeployedRelease is not { } release)
+        if (state.Cluster.DeployedRelease is not { } release || CiliumPlanner.IsAudit(release.Values) != state.Desired.IsAudit)
         {
             return [];
         }
 
-        var ready = state.Spec.Nodes.Where(node => state.Cluster.NodeFor(node) is { Ready: true });
+        // Policies select nodes by their labels.
+        var relabelled = pending
+            .Actions.Where(action =>
+                action.Changes.Any(change =>
+                    change.Document == "KubeNodeConfig" || change.Path.StartsWith("machine.nodeLabels", StringComparison.Ordinal)
+                )
+            )
+            .Select(action => action.Target)
+            .ToHashSet();
+        var ready = state.Spec.Nodes.Where(node => state.Cluster.NodeFor(node) is { Ready: true } && !relabelled.Contains(node.Name));
         var live = state.Desired with
         {
             Spec = state.Spec with { Nodes = [.. ready] },
             Policies = [.. state.Desired.Policies.Where(policy => state.Cluster.Objects.ContainsKey(policy.Id))],
-            CiliumValues = release.Values,
         };
         return Create(() => live);
     }

@@ -40,6 +40,10 @@ public sealed record ClusterStatus
 
     public required Plan Pending { get; init; }
 
+    /// <summary>Descriptions of the conditions that were checked; those that are not among the problems hold.</summary>
+    [JsonIgnore]
+    public IReadOnlySet<string> Checked { get; init; } = new HashSet<string>();
+
     /// <summary>True when all was looked at, nothing is to do and a run would end well.</summary>
     public bool Converged => Pending.IsAsWanted && ApiReady && Nodes.All(node => node.Ready);
 
@@ -60,6 +64,7 @@ public sealed record ClusterStatus
         var problems = await check.FindUnmetAsync(seen.Pending, cancellationToken);
         return seen with
         {
+            Checked = check.Checked,
             Pending = seen.Pending with
             {
                 Problems = problems,
