@@ -8,6 +8,7 @@ namespace Slipway.Agent.Metrics;
 /// Answers GET /metrics on a TCP port or Unix socket. Slow and malformed requests are cut off, and the oldest connection gives way to a new
 /// one when there are too many: connections that say nothing cannot keep Prometheus out.
 /// </summary>
+/// <remarks>Not Kestrel: it would add several MB to an image that must stay below 7 MB.</remarks>
 internal sealed class MetricsServer : IAsyncDisposable
 {
     private const int LongestRequest = 8 * 1024;
