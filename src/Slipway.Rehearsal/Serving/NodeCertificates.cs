@@ -68,8 +68,14 @@ internal sealed class NodeCertificates(RehearsedNode node)
         // future.
         var from = node.Simulation.Clock.Start - TimeSpan.FromHours(1);
         var life = now - from + ServerCertificates.DefaultLifetime;
-        var wrong = api == ApiPresence.Cluster && node.Simulation.FaultOn(FaultKind.WrongCertificate, node.Info.Name) is not null;
-        var issuer = api == ApiPresence.Maintenance || wrong ? ServerCertificates.CreateNodeAuthority(from) : ca!;
+        var what = $"rehearsed node {node.Info.Name}";
+        if (api == ApiPresence.Maintenance)
+        {
+            return new() { Identity = TlsIdentity.FromPem(ServerCertificates.IssueForMaintenance(node.Info.Address, from, life), what) };
+        }
+
+        var wrong = node.Simulation.FaultOn(FaultKind.WrongCertificate, node.Info.Name) is not null;
+        var issuer = wrong ? ServerCertificates.CreateNodeAuthority(from) : ca!;
         string[] names =
         [
             node.Hostname,
@@ -86,9 +92,8 @@ internal sealed class NodeCertificates(RehearsedNode node)
         var pair = ServerCertificates.Issue(issuer, addresses, names, from, life);
         return new BcTlsServerOptions
         {
-            Identity = TlsIdentity.FromPem(pair, $"rehearsed node {node.Info.Name}"),
-            ClientTrust =
-                api == ApiPresence.Cluster ? new ClientCertificateTrust(node.Active!.MachineCa!.Certificate, node.Simulation.Clock) : null,
+            Identity = TlsIdentity.FromPem(pair, what),
+            ClientTrust = new ClientCertificateTrust(node.Active!.MachineCa!.Certificate, node.Simulation.Clock),
         };
     }
 }

@@ -39,7 +39,27 @@ public static class ServerCertificates
         );
     }
 
-    /// <summary>A CA like that of a node in maintenance mode, which signs only the node's own certificate.</summary>
+    /// <summary>
+    /// The certificate of a machine in maintenance mode: its CA is thrown away and has no subject, so the issuer is empty (Talos:
+    /// internal/app/machined/pkg/controllers/secrets/maintenance_root.go and maintenance_cert_sans.go).
+    /// </summary>
+    internal static PemPair IssueForMaintenance(IPAddress address, DateTimeOffset now, TimeSpan lifetime)
+    {
+        using var authority = CertificateAuthority.Create(organization: null, KeyAlgorithm.Ed25519, now);
+        return authority.Issue(
+            new CertificateTemplate
+            {
+                Subject = DistinguishedNames.Create([], "maintenance-service.talos.dev"),
+                Algorithm = KeyAlgorithm.Ed25519,
+                NotBefore = now,
+                NotAfter = now + lifetime,
+                ExtendedUsages = [ExtendedUsage.Server],
+                AlternativeNames = AlternativeNames([address, IPAddress.Loopback, IPAddress.IPv6Loopback], [], critical: false),
+            }
+        );
+    }
+
+    /// <summary>A Talos CA that belongs to no cluster.</summary>
     public static PemPair CreateNodeAuthority(DateTimeOffset now)
     {
         using var authority = CertificateAuthority.Create("talos", KeyAlgorithm.Ed25519, now);

@@ -41,9 +41,15 @@ internal static class BcAlerts
                 $"the peer closed the TLS connection (alert {AlertDescription.GetText(received.AlertDescription)})",
                 error
             ),
-            _ => new TlsFailedException(TlsFailure.Protocol, $"TLS failed: {error.Message}", error),
+            _ => new TlsFailedException(TlsFailure.Protocol, $"TLS failed: {WithCause(error)}", error),
         };
     }
+
+    /// <summary>An alert's own message is only its name, such as <c>bad_certificate(42)</c>.</summary>
+    private static string WithCause(Exception error) =>
+        error.GetBaseException().Message is var cause && !error.Message.Contains(cause, StringComparison.Ordinal)
+            ? $"{error.Message}: {cause}"
+            : error.Message;
 
     private static bool IsRefusal(short alert) =>
         alert

@@ -11,7 +11,7 @@ internal static class BcCredentials
 {
     internal static TlsCredentialedSigner Signer(TlsContext context, BcTlsCrypto crypto, TlsIdentity identity)
     {
-        var list = identity.Chain.Select(certificate => (TlsCertificate)new BcTlsCertificate(crypto, certificate.RawData)).ToArray();
+        var list = identity.Chain.Select(certificate => crypto.CreateCertificate(certificate.RawData)).ToArray();
         var certificate = TlsUtilities.IsTlsV13(context)
             // TLS 1.3 wants a (here empty) request context and room for extensions on each certificate.
             ? new Certificate(TlsUtilities.EmptyBytes, [.. list.Select(one => new CertificateEntry(one, null))])

@@ -1,6 +1,4 @@
-using Org.BouncyCastle.Security;
 using Org.BouncyCastle.Tls;
-using Org.BouncyCastle.Tls.Crypto.Impl.BC;
 
 namespace Slipway.Talos.Tls;
 
@@ -15,7 +13,7 @@ public sealed partial class BcTlsStream
     )
     {
         var engine = new TlsClientProtocol();
-        var client = new BcClient(new BcTlsCrypto(new SecureRandom()), options);
+        var client = new BcClient(new TalosTlsCrypto(), options);
         var stream = new BcTlsStream(inner, engine, client);
         await stream.HandshakeAsync(() => engine.Connect(client), cancellationToken);
         return stream;
@@ -30,7 +28,7 @@ public sealed partial class BcTlsStream
     )
     {
         var engine = new TlsServerProtocol();
-        var server = new BcServer(new BcTlsCrypto(new SecureRandom()), options);
+        var server = new BcServer(new TalosTlsCrypto(), options);
         var stream = new BcTlsStream(inner, engine, server);
         await stream.HandshakeAsync(() => engine.Accept(server), cancellationToken);
         return stream;

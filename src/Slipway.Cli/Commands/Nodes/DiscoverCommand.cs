@@ -36,7 +36,10 @@ internal sealed class DiscoverCommand : SlipwayCommand
         var known = await KnownNodesAsync(context, cancellationToken);
         var found = new Discovered(
             [.. machines.Where(seen => seen.Mode == NodeMode.Maintenance).Select(seen => Describe(seen, known))],
-            [.. machines.Where(seen => seen.Mode != NodeMode.Maintenance).Select(seen => seen.Name)]
+            [.. machines.Where(seen => seen.Mode != NodeMode.Maintenance).Select(seen => seen.Name)],
+            machines
+                .Where(seen => seen.Failure is { IsOfOtherCluster: false })
+                .ToDictionary(seen => seen.Name, seen => seen.Failure!.Message)
         );
         context.Output.Write("Discovered", found, console => Write(console, found));
         context.Output.Note($"{addresses.Count} addresses searched");
@@ -70,9 +73,14 @@ internal sealed class DiscoverCommand : SlipwayCommand
             console.Write(table);
         }
 
-        if (found.Others.Count > 0)
+        if (found.Others.Except(found.Problems.Keys).ToList() is { Count: > 0 } configured)
         {
-            console.WriteLine($"Configured, or no Talos: {string.Join(", ", found.Others)}");
+            console.WriteLine($"Configured: {string.Join(", ", configured)}");
+        }
+
+        foreach (var problem in found.Problems.Values)
+        {
+            console.WriteLine($"Not recognized: {problem}");
         }
     }
 
@@ -109,7 +117,8 @@ internal sealed class DiscoverCommand : SlipwayCommand
         );
 
     /// <param name="Others">Addresses that answer on Talos' port, and are not in maintenance mode.</param>
-    private sealed record Discovered(IReadOnlyList<Machine> Machines, IReadOnlyList<string> Others);
+    /// <param name="Problems">By address, the error of each of these others that did not show itself as a configured machine.</param>
+    private sealed record Discovered(IReadOnlyList<Machine> Machines, IReadOnlyList<string> Others, Dictionary<string, string> Problems);
 
     /// <param name="Node">Its name in the spec; null for a machine that the spec does not know.</param>
     private sealed record Machine(

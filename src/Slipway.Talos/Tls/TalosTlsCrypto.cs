@@ -1,0 +1,71 @@
+using System.Formats.Asn1;
+using Org.BouncyCastle.Security;
+using Org.BouncyCastle.Tls;
+using Org.BouncyCastle.Tls.Crypto;
+using Org.BouncyCastle.Tls.Crypto.Impl.BC;
+using Slipway.Talos.Pki;
+
+namespace Slipway.Talos.Tls;
+
+/// <summary>
+/// BouncyCastle's cryptography, extended to certificates with an empty issuer. A machine in maintenance mode shows one, because Talos gives
+/// its maintenance CA no subject (internal/app/machined/pkg/controllers/secrets/maintenance_root.go), and BouncyCastle refuses to parse it.
+/// </summary>
+internal sealed class TalosTlsCrypto() : BcTlsCrypto(new SecureRandom())
+{
+    private static readonly Asn1Tag Version = new(TagClass.ContextSpecific, 0, isConstructed: true);
+
+    public override TlsCertificate CreateCertificate(short type, byte[] encoding) =>
+        type == CertificateType.X509 && WithIssuerFilled(encoding) is { } parsable
+            ? new WithoutIssuer(this, parsable, encoding)
+            : base.CreateCertificate(type, encoding);
+
+    /// <summary>Copies a certificate with a name in place of its empty issuer (RFC 5280, 4.1); null for any other input.</summary>
+    private static byte[]? WithIssuerFilled(byte[] encoding)
+    {
+        try
+        {
+            var certificate = new AsnReader(encoding, AsnEncodingRules.DER).ReadSequence();
+            var fields = certificate.ReadSequence();
+            var copy = new AsnWriter(AsnEncodingRules.DER);
+            using (copy.PushSequence())
+            {
+                using (copy.PushSequence())
+                {
+                    // An optional version, the serial number and the signature algorithm come before the issuer.
+                    Copy(fields, copy, fields.PeekTag() == Version ? 3 : 2);
+                    if (fields.ReadSequence().HasData)
+                    {
+                        return null;
+                    }
+
+                    copy.WriteEncodedValue(DistinguishedNames.Create([], "no issuer").RawData);
+                    Copy(fields, copy);
+                }
+
+                Copy(certificate, copy);
+            }
+
+            return copy.Encode();
+        }
+        catch (AsnContentException)
+        {
+            // BouncyCastle reports what is wrong with it.
+            return null;
+        }
+    }
+
+    private static void Copy(AsnReader from, AsnWriter to, int most = int.MaxValue)
+    {
+        for (var copied = 0; copied < most && from.HasData; copied++)
+        {
+            to.WriteEncodedValue(from.ReadEncodedValue().Span);
+        }
+    }
+
+    /// <summary>The copy only lends its key to the handshake. Trust and fingerprint are judged on the bytes that the peer sent.</summary>
+    private sealed class WithoutIssuer(BcTlsCrypto crypto, byte[] parsable, byte[] original) : BcTlsCertificate(crypto, parsable)
+    {
+        public override byte[] GetEncoded() => [.. original];
+    }
+}
