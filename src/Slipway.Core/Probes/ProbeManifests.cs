@@ -72,7 +72,8 @@ internal sealed record ProbeManifests(string Run, ulong Key)
 
     /// <param name="image">One that the node has, with bash.</param>
     /// <param name="owner">The UID of <see cref="Namespace"/>.</param>
-    public Manifest Pod(ProbePod pod, string image, string owner)
+    /// <param name="withResources">False leaves requests and limits to the namespace's LimitRange.</param>
+    public Manifest Pod(ProbePod pod, string image, string owner, bool withResources)
     {
         var labels = new JsonObject { [Label] = Name(pod) };
         foreach (var (key, value) in pod.Labels)
@@ -90,6 +91,11 @@ internal sealed record ProbeManifests(string Run, ulong Key)
             ["workingDir"] = "/tmp",
             ["securityContext"] = pod.Namespace is null ? Measuring(pod) : Powerless(),
         };
+        if (withResources)
+        {
+            container["resources"] = Resources(pod);
+        }
+
         var manifest = Object(
             "Pod",
             NamespaceOf(pod),
@@ -172,6 +178,19 @@ internal sealed record ProbeManifests(string Run, ulong Key)
         pod.Serve is { } port
             ? $"until [ -e {Program} ]; do sleep 0.1; done; exec {Program} serve --port {port} --seconds {LongestSeconds} --key {Key}"
             : $"exec sleep {LongestSeconds}";
+
+    /// <summary>
+    /// A ResourceQuota refuses a pod that declares none. The requests are zero, since kubelet refuses any other on a node that is full. A
+    /// measuring pod has four streams and 64 MB of socket buffers, and never reaches its limits; the others have one thread.
+    /// </summary>
+    private static JsonObject Resources(ProbePod pod) =>
+        new()
+        {
+            ["requests"] = new JsonObject { ["cpu"] = "0", ["memory"] = "0" },
+            ["limits"] = pod.Namespace is null
+                ? new JsonObject { ["cpu"] = "5", ["memory"] = "512Mi" }
+                : new JsonObject { ["cpu"] = "1", ["memory"] = "128Mi" },
+        };
 
     private static JsonObject Measuring(ProbePod pod) =>
         new()

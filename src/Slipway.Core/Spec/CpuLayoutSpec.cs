@@ -13,7 +13,7 @@ public sealed record CpuLayoutSpec
         init;
     }
 
-    /// <summary>Pods with whole CPUs of their own (Guaranteed QoS): the validator.</summary>
+    /// <summary>Pods with whole CPUs of their own (Guaranteed QoS): the validator, which leaves a core to other pods.</summary>
     public required CpuSet Workload { get; init; }
 
     /// <summary>Every CPU that is spoken of.</summary>

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
@@ -10,12 +12,30 @@ namespace Slipway.Core.Validators;
 /// </summary>
 public static class ValidatorManifest
 {
+    /// <summary>Kubernetes labels each pod with its StatefulSet's name, '-' and a hash of 10 characters; a label holds 63.</summary>
+    private const int LongestName = 52;
+
+    /// <summary>Tells the validators' pods apart where <c>policies.validatorPods</c> sets one of the usual labels.</summary>
+    private const string NodeLabel = "slipway.dev/validator-of";
+
     /// <summary>Name of the Secret that the operator makes.</summary>
     public static string KeysOf(NodeSpec node) => $"{node.Name}-keys";
 
     /// <summary>In the order in which they have to be applied.</summary>
     public static IReadOnlyList<Manifest> Create(ClusterSpec spec, NodeSpec node, ValidatorRequest request) =>
         [Namespace(request), StatefulSet(spec, node, request)];
+
+    /// <summary>Name of the StatefulSet: the node's, or its beginning and a checksum where that is too long.</summary>
+    internal static string NameOf(NodeSpec node)
+    {
+        if (node.Name.Length <= LongestName)
+        {
+            return node.Name;
+        }
+
+        var checksum = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(node.Name)))[..8];
+        return $"{node.Name[..(LongestName - checksum.Length - 1)]}-{checksum}";
+    }
 
     /// <summary>All three modes: the default for warnings is stricter, and would warn of each change.</summary>
     private static Manifest Namespace(ValidatorRequest request)
@@ -35,24 +55,24 @@ public static class ValidatorManifest
     /// </summary>
     private static Manifest StatefulSet(ClusterSpec spec, NodeSpec node, ValidatorRequest request)
     {
-        var labels = new JsonObject { ["app.kubernetes.io/name"] = "validator", ["app.kubernetes.io/instance"] = node.Name };
-        var pod = new JsonObject(labels.DeepClone().AsObject().Select(label => KeyValuePair.Create(label.Key, label.Value?.DeepClone())));
+        var (name, selector) = (NameOf(node), Selector(spec, node));
+        var pod = selector.DeepClone().AsObject();
         foreach (var (key, value) in spec.Policies.ValidatorPods)
         {
-            pod[key] = value;
+            pod.TryAdd(key, value);
         }
 
         return PolicyJson.Object(
             "apps/v1",
             "StatefulSet",
             request.Namespace,
-            node.Name,
+            name,
             "spec",
             new JsonObject
             {
                 ["replicas"] = 1,
-                ["serviceName"] = node.Name,
-                ["selector"] = new JsonObject { ["matchLabels"] = labels },
+                ["serviceName"] = name,
+                ["selector"] = new JsonObject { ["matchLabels"] = selector },
                 ["updateStrategy"] = new JsonObject { ["type"] = "OnDelete" },
                 ["template"] = new JsonObject
                 {
@@ -61,5 +81,21 @@ public static class ValidatorManifest
                 },
             }
         );
+    }
+
+    /// <summary>A selector cannot be changed, and must match the pod. The pod must have the labels that the policies select.</summary>
+    private static JsonObject Selector(ClusterSpec spec, NodeSpec node)
+    {
+        var labels = new JsonObject { ["app.kubernetes.io/name"] = "validator", ["app.kubernetes.io/instance"] = node.Name };
+        foreach (var (key, value) in spec.Policies.ValidatorPods)
+        {
+            if (labels[key] is { } usual && (string?)usual != value)
+            {
+                labels.Remove(key);
+                labels[NodeLabel] = node.Name;
+            }
+        }
+
+        return labels;
     }
 }

@@ -16,11 +16,17 @@ internal static class ValidatorPod
     /// <summary>Agave writes its accounts index before it ends, which takes minutes.</summary>
     private const int SecondsToEnd = 600;
 
+    /// <summary>
+    /// Kubernetes would tolerate these for 5 minutes only, and then restart a healthy validator whose node has merely lost the API. The pod
+    /// can run on no other node, so an eviction gains nothing.
+    /// </summary>
+    private static readonly string[] s_lostNodeTaints = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
+
     public static JsonObject Spec(ClusterSpec spec, NodeSpec node, ValidatorRequest request)
     {
         var volumes = ValidatorVolumes.Find(node);
         var resources = new JsonObject { ["limits"] = Limits(node, request) };
-        var pod = new JsonObject
+        return new JsonObject
         {
             ["nodeSelector"] = new JsonObject { ["kubernetes.io/hostname"] = node.Name },
             ["hostNetwork"] = true,
@@ -77,13 +83,11 @@ internal static class ValidatorPod
                 },
                 .. volumes.Select(ValidatorVolumes.Volume),
             ]),
+            ["tolerations"] = PolicyJson.List([
+                .. node.Taints.Select(taint => Toleration(taint.Key, taint.Value)),
+                .. s_lostNodeTaints.Select(key => Toleration(key, "NoExecute")),
+            ]),
         };
-        if (node.Taints.Count > 0)
-        {
-            pod["tolerations"] = PolicyJson.List(node.Taints.Select(taint => Toleration(taint.Key, taint.Value)));
-        }
-
-        return pod;
     }
 
     private static string Ledger => $"--ledger={ValidatorVolumes.Folder}/{ValidatorVolumes.Ledger}";
@@ -127,9 +131,9 @@ internal static class ValidatorPod
     private static JsonObject Limits(NodeSpec node, ValidatorRequest request)
     {
         var limits = new JsonObject();
-        if (node.Layout?.Cpus is { } cpus)
+        if (node.Layout?.Cpus is { } cpus && ValidatorCpus.Count(cpus.Workload, cpus.WholeCores) is > 0 and var count)
         {
-            limits["cpu"] = cpus.Workload.Count;
+            limits["cpu"] = count;
         }
 
         limits["memory"] = request.Memory;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Slipway.Core.Spec;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Rehearsal.Clusters;
@@ -30,4 +31,6 @@ internal sealed record KubeletRegistration(
     public required int ReservedCpus { get; init; }
 
     public required int MemoryMiB { get; init; }
+
+    public Func<HugePagesSpec> HugePages { get; init; } = () => new();
 }

@@ -221,6 +221,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
                     Cpus = node.Info.Hardware.Threads,
                     ReservedCpus = config.ReservedCpus,
                     MemoryMiB = node.Info.Hardware.MemoryMiB,
+                    HugePages = () => Files.SysFiles.HugePagesOf(node),
                 }
             );
         }

@@ -90,6 +90,7 @@ internal sealed class ServedKubernetes(
                     Cpus = kubelet.Cpus,
                     ReservedCpus = kubelet.ReservedCpus,
                     MemoryMiB = kubelet.MemoryMiB,
+                    HugePages = kubelet.HugePages,
                 }
             );
             return Task.CompletedTask;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Doctor;
+using Slipway.Core.Spec;
 using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Nodes;
 using Slipway.Rehearsal.Resources;
@@ -48,7 +49,15 @@ internal static class SysFiles
 
     private static void Hugepages(RehearsedNode node, IDictionary<string, string> files)
     {
-        var counts = new Dictionary<string, string> { ["2M"] = "0", ["1G"] = "0" };
+        var pages = HugePagesOf(node);
+        files["/sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages"] = $"{pages.Huge}\n";
+        files["/sys/kernel/mm/hugepages/hugepages-1048576kB/nr_hugepages"] = $"{pages.Gigantic}\n";
+    }
+
+    /// <summary>The pages that the kernel's command line sets aside.</summary>
+    public static HugePagesSpec HugePagesOf(RehearsedNode node)
+    {
+        var counts = new Dictionary<string, int> { ["2M"] = 0, ["1G"] = 0 };
         var size = Argument(node, "default_hugepagesz") ?? "2M";
         foreach (var argument in NodeFiles.Cmdline(node).Split(' '))
         {
@@ -58,12 +67,11 @@ internal static class SysFiles
             }
             else if (argument.StartsWith("hugepages=", StringComparison.Ordinal))
             {
-                counts[size] = argument["hugepages=".Length..];
+                counts[size] = int.TryParse(argument["hugepages=".Length..], CultureInfo.InvariantCulture, out var count) ? count : 0;
             }
         }
 
-        files["/sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages"] = counts["2M"] + "\n";
-        files["/sys/kernel/mm/hugepages/hugepages-1048576kB/nr_hugepages"] = counts["1G"] + "\n";
+        return new HugePagesSpec { Huge = counts["2M"], Gigantic = counts["1G"] };
     }
 
     private static void Link(RehearsedNode node, LinkHardware link, IDictionary<string, string> files)

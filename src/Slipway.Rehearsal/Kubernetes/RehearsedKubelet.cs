@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Slipway.Core.Spec;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Rehearsal.Kubernetes;
@@ -44,6 +45,9 @@ public sealed record RehearsedKubelet
     public int ReservedCpus { get; init; }
 
     public int MemoryMiB { get; init; } = 65_536;
+
+    /// <summary>The pages that the kernel has set aside at its last boot; they are part of <see cref="MemoryMiB"/>.</summary>
+    public Func<HugePagesSpec> HugePages { get; init; } = () => new();
 
     /// <summary>Shown as the node's OS image.</summary>
     public string OsImage { get; init; } = "Talos";

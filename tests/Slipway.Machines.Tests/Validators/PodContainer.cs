@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
 using Slipway.Machines.Tests.Settings;
@@ -23,8 +24,9 @@ internal static class PodContainer
     public static JsonObject Spec(TunedNode node, JsonNode pod, JsonNode container)
     {
         var (security, limits) = (container["securityContext"]!, container["resources"]!["limits"]!);
-        var cpus = node.Spec.Layout!.Cpus!.Workload;
-        Assert.Equal(cpus.Count, (int)limits["cpu"]!);
+        var workload = node.Spec.Layout!.Cpus!.Workload;
+        Assert.InRange((int)limits["cpu"]!, 1, workload.Count - 1);
+        var cpus = new CpuSet(workload.Cpus.Take((int)limits["cpu"]!));
         Assert.True((bool)pod["hostNetwork"]!);
         return new JsonObject
         {

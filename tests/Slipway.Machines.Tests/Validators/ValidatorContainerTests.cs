@@ -27,7 +27,7 @@ public sealed class ValidatorContainerTests(TunedMachine tuned)
         var (check, validator) = await PrepareAsync(client, arguments);
 
         Assert.Equal(new CommandResult(0, ""), await RunAsync(check));
-        Assert.Equal(new CommandResult(0, "started on 2 CPUs\n"), await RunAsync(validator));
+        Assert.Equal(new CommandResult(0, "started on 1 CPUs\n"), await RunAsync(validator));
     }
 
     [Fact]

@@ -1,5 +1,7 @@
+using System.Reflection;
 using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
+using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Probes;
 using Slipway.Core.Probes.Effects;
@@ -92,11 +94,66 @@ public sealed class ProbePodsTests : IAsyncLifetime
         Assert.Equal(["worker-1"], await NodesWithProbesAsync());
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("default")]
+    public async Task A_pod_declares_what_a_ResourceQuota_demands(string? ns)
+    {
+        var cluster = Admitting(resources => resources is null ? "must specify limits.cpu" : null);
+
+        await using var probes = await ProbePods.PlaceAsync(
+            cluster,
+            new byte[1],
+            [new("client", "worker-1") { Namespace = ns }],
+            false,
+            _time,
+            Token
+        );
+
+        var resources = Assert.Single(await _cluster.OwnedAsync("v1", "Pod", Token)).Live["spec"]!["containers"]![0]!["resources"]!;
+        Assert.All(["requests", "limits"], key => Assert.Equal(["cpu", "memory"], resources[key]!.AsObject().Select(pair => pair.Key)));
+    }
+
+    [Fact]
+    public async Task A_LimitRange_that_refuses_our_limits_sets_its_own_and_a_full_quota_is_named()
+    {
+        var limitRange = Admitting(resources => resources is null ? null : "maximum cpu usage per Container is 200m");
+        var quota = Admitting(resources => resources is null ? "must specify limits.cpu" : "exceeded quota");
+
+        await using var probes = await ProbePods.PlaceAsync(limitRange, new byte[1], [new("client", "worker-1")], false, _time, Token);
+        var error = await Assert.ThrowsAsync<SlipwayException>(() =>
+            ProbePods.PlaceAsync(quota, new byte[1], [new("client", "worker-2")], false, _time, Token)
+        );
+
+        Assert.Equal(["worker-1"], await NodesWithProbesAsync());
+        Assert.Equal("exceeded quota", error.Message);
+    }
+
+    private ICluster Admitting(Func<JsonNode?, string?> refusal)
+    {
+        var cluster = DispatchProxy.Create<ICluster, Admission>();
+        (((Admission)(object)cluster).Cluster, ((Admission)(object)cluster).Refusal) = (_cluster, refusal);
+        return cluster;
+    }
+
     private Task<ProbePods> PlaceAsync(string node, bool alone = false) =>
         ProbePods.PlaceAsync(_cluster, new byte[1], [new ProbePod("client", node)], alone, _time, Token);
 
     private async Task<IEnumerable<string>> NodesWithProbesAsync() =>
         (await _cluster.OwnedAsync("v1", "Pod", Token)).Select(pod => (string)pod.Live["spec"]!["nodeName"]!).Order();
+
+    /// <summary>Refuses pods by their container's resources, which the rehearsed API never does.</summary>
+    internal class Admission : DispatchProxy
+    {
+        public ICluster Cluster { get; set; } = null!;
+
+        public Func<JsonNode?, string?> Refusal { get; set; } = _ => null;
+
+        protected override object? Invoke(MethodInfo? method, object?[]? args) =>
+            args is [Manifest { Id.Kind: "Pod" } pod, _] && Refusal(pod.Content["spec"]!["containers"]![0]!["resources"]) is { } refusal
+                ? throw new SlipwayException(FailureReason.PermissionDenied, refusal)
+                : method!.Invoke(Cluster, args);
+    }
 
     /// <summary>They take every command, and do nothing.</summary>
     private sealed class PatientContainers : IContainers

@@ -389,6 +389,7 @@ public sealed class SpecRulesTests
         "workload: 0,4-31",
         "warning: profiles.epyc.cpus.workload: CPU 0 is a workload CPU, but the kernel uses it"
     )]
+    [InlineData("workload: 4-31,34-63", "workload: 4", "warning: profiles.epyc.cpus.workload: the validator gets no exclusive CPU")]
     [InlineData(
         "isolation: interrupts",
         "isolation: full",

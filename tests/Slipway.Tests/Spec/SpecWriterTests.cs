@@ -167,6 +167,7 @@ public sealed class SpecWriterTests
         var result = SpecReader.Read("cluster.yaml", Regex.Replace(text, "^( *)#(disks:|profiles?:|  )", "$1$2", RegexOptions.Multiline));
         Assert.DoesNotContain(result.Findings, finding => finding.Severity == Severity.Error);
         var layout = result.Spec!.Nodes[1].Layout!;
+        Assert.Contains($"the validator gets {ValidatorCpus.Count(layout.Cpus!.Workload, false)} of these", text, StringComparison.Ordinal);
         Assert.Equal(($"validator-{threads}", ValidatorClient.Agave, queues), (layout.Name, layout.Client, layout.Nic?.Queues));
         Assert.Equal(
             (housekeeping, network, workload, numaNode),
@@ -194,6 +195,7 @@ public sealed class SpecWriterTests
             Regex.Matches(text, "#profile: (.*)").Select(match => match.Groups[1].Value)
         );
         Assert.Equal(2, Regex.Count(text, "#  validator-"));
+        Assert.Equal(1, Regex.Count(text, "No profile is proposed: a validator with CPUs of its own needs at least 4 cores"));
     }
 
     [Fact]

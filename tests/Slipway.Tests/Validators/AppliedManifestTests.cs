@@ -1,4 +1,5 @@
 using System.Net;
+using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.Rehearsal.Kubernetes;
 using Slipway.Rehearsal.Kubernetes.Security;
@@ -67,16 +68,49 @@ public sealed class AppliedManifestTests
     }
 
     [Fact]
-    public async Task It_waits_on_a_node_with_fewer_CPUs_than_the_profile_says()
+    public async Task The_longest_node_name_and_the_usual_labels_in_validatorPods_give_a_pod()
     {
-        await using var cluster = await StartAsync(cpus: 31);
+        var name = new string('w', 63);
+        await using var cluster = await StartAsync(cpus: 32, name);
+        var kubectl = Tool.Kubectl(cluster);
+        var (spec, node) = ValidatorManifestTests.Cluster(node => node with { Name = name });
+        var labels = new Dictionary<string, string> { ["app.kubernetes.io/name"] = "agave", ["app.kubernetes.io/instance"] = "mainnet" };
+        spec = spec with { Policies = spec.Policies with { ValidatorPods = labels } };
+
+        await kubectl.MustAsync("apply", "-f", await WriteAsync(cluster, spec, node, new ValidatorRequest { Image = "agave:v3.1.8" }));
+
+        var pod = $"pod/{ValidatorManifest.NameOf(node)}-0";
+        await kubectl.MustAsync("wait", "-n", "validators", "--for=create", pod, "--timeout=60s");
+        await kubectl.MustAsync("wait", "-n", "validators", "--for=condition=PodScheduled", pod, "--timeout=60s");
+        Assert.Equal(
+            pod,
+            (
+                await kubectl.MustAsync(
+                    "get",
+                    "pods",
+                    "-n",
+                    "validators",
+                    "-l",
+                    string.Join(',', labels.Select(label => $"{label.Key}={label.Value}")),
+                    "-o",
+                    "name"
+                )
+            ).Trim()
+        );
+    }
+
+    /// <summary>The node can allocate exactly the validator's 26 CPUs, and Cilium's pod holds a tenth of one.</summary>
+    [Fact]
+    public async Task It_waits_on_a_node_whose_other_pods_leave_too_little()
+    {
+        await using var cluster = await StartAsync(cpus: 30, hugePages: 1023);
         var kubectl = Tool.Kubectl(cluster);
         await ApplyAsync(cluster, kubectl, "validators");
 
         await kubectl.MustAsync("wait", "-n", "validators", "--for=create", "pod/w1-0", "--timeout=60s");
         await WaitAsync(kubectl, "{.status.conditions[0].reason}=Unschedulable");
         Assert.Contains(
-            "1 Insufficient cpu",
+            "0/4 nodes are available: 1 Insufficient cpu, 1 Insufficient hugepages-2Mi, ",
             await kubectl.MustAsync("get", "pod", "-n", "validators", "w1-0", "-o", "jsonpath={.status.conditions[0].message}"),
             StringComparison.Ordinal
         );
@@ -96,22 +130,23 @@ public sealed class AppliedManifestTests
         Assert.Contains("must be one of privileged, baseline, restricted", (string)body["message"]!, StringComparison.Ordinal);
     }
 
-    private static async Task<RehearsedCluster> StartAsync(int cpus)
+    private static async Task<RehearsedCluster> StartAsync(int cpus, string node = "w1", int hugePages = 1024)
     {
         var cluster = await RehearsedCluster.StartAsync(security: Talos);
         cluster.Api.RegisterNode(
             new RehearsedKubelet
             {
-                Name = "w1",
+                Name = node,
                 Address = IPAddress.Parse("10.0.0.101"),
                 Taints = new Dictionary<string, string> { ["dedicated"] = "solana:NoSchedule" },
                 Cpus = cpus,
                 ReservedCpus = 4,
                 MemoryMiB = 262_144,
+                HugePages = () => new() { Huge = hugePages },
             }
         );
         // Without a network the node is not ready, and takes no pod.
-        await cluster.RunAgentAsync("w1");
+        await cluster.RunAgentAsync(node);
         return cluster;
     }
 
@@ -127,17 +162,16 @@ public sealed class AppliedManifestTests
             StringComparison.Ordinal
         );
 
-    private static async Task<string> WriteAsync(RehearsedCluster cluster, string ns, string image = "registry.example/agave:v3.1.8")
+    private static Task<string> WriteAsync(RehearsedCluster cluster, string ns, string image = "registry.example/agave:v3.1.8")
     {
         var (spec, node) = ValidatorManifestTests.Cluster(node => node);
+        return WriteAsync(cluster, spec, node, new ValidatorRequest { Image = image, Namespace = ns });
+    }
+
+    private static async Task<string> WriteAsync(RehearsedCluster cluster, ClusterSpec spec, NodeSpec node, ValidatorRequest request)
+    {
         var file = Path.Combine(cluster.Folder.FullName, "validator.yaml");
-        // Huge pages are not rehearsed.
-        node = node with { Layout = node.Layout! with { HugePages = new() } };
-        await File.WriteAllTextAsync(
-            file,
-            ValidatorManifestTests.Yaml(spec, node, new ValidatorRequest { Image = image, Namespace = ns }),
-            TestContext.Current.CancellationToken
-        );
+        await File.WriteAllTextAsync(file, ValidatorManifestTests.Yaml(spec, node, request), TestContext.Current.CancellationToken);
         return file;
     }
 

@@ -47,12 +47,59 @@ public sealed class ValidatorManifestTests
         Assert.Empty(ValidatorFindings.Check(spec, node, "cluster.yaml"));
         var pod = Pod(spec, node);
 
-        var limits = """{"cpu":28,"memory":"230Gi","hugepages-2Mi":"2048Mi"}""";
+        var limits = """{"cpu":26,"memory":"230Gi","hugepages-2Mi":"2048Mi"}""";
         Assert.All(Containers(pod), container => Assert.Equal(limits, container["resources"]!["limits"]!.ToJsonString()));
         Assert.Equal("""["SYS_NICE","NET_ADMIN","NET_RAW","BPF","PERFMON"]""", Rights(pod));
         Assert.Equal("""["SYS_NICE"]""", Rights(Pod(spec, node with { Layout = node.Layout! with { Client = ValidatorClient.Agave } })));
-        Assert.Equal("""[{"key":"dedicated","effect":"NoSchedule","value":"solana"}]""", pod["tolerations"]!.ToJsonString());
+        Assert.Equal("""{"key":"dedicated","effect":"NoSchedule","value":"solana"}""", pod["tolerations"]![0]!.ToJsonString());
         Assert.Equal("""{"kubernetes.io/hostname":"w1"}""", pod["nodeSelector"]!.ToJsonString());
+    }
+
+    [Theory]
+    [InlineData("4-31", false, 26)]
+    [InlineData("4-30", false, 25)]
+    [InlineData("4-30", true, 24)]
+    [InlineData("2-3", false, 1)]
+    [InlineData("2-3", true, null)]
+    [InlineData("1", false, null)]
+    public void The_pod_leaves_a_core_to_other_pods(string workload, bool wholeCores, int? expected)
+    {
+        var cpus = new CpuLayoutSpec
+        {
+            Housekeeping = CpuSet.Parse("0"),
+            Workload = CpuSet.Parse(workload),
+            WholeCores = wholeCores,
+        };
+        var (spec, node) = Cluster(node => node with { Layout = node.Layout! with { Cpus = cpus } });
+
+        Assert.All(Containers(Pod(spec, node)), container => Assert.Equal(expected, (int?)container["resources"]!["limits"]!["cpu"]));
+    }
+
+    [Fact]
+    public void The_pod_is_never_evicted_from_a_node_that_has_lost_the_API()
+    {
+        var (spec, node) = Cluster(node => node with { Taints = new Dictionary<string, string>() });
+
+        Assert.Equal(
+            [
+                """{"key":"node.kubernetes.io/not-ready","effect":"NoExecute","operator":"Exists"}""",
+                """{"key":"node.kubernetes.io/unreachable","effect":"NoExecute","operator":"Exists"}""",
+            ],
+            Pod(spec, node)["tolerations"]!.AsArray().Select(toleration => toleration!.ToJsonString())
+        );
+    }
+
+    [Fact]
+    public void Only_a_name_that_is_too_long_is_shortened_and_it_stays_unique()
+    {
+        var (spec, node) = Cluster(node => node);
+        var name = new string('n', 52);
+
+        Assert.Equal(name, Name(name));
+        Assert.Equal(52, Name($"{name}1").Length);
+        Assert.NotEqual(Name($"{name}1"), Name($"{name}2"));
+
+        string Name(string name) => ValidatorManifest.Create(spec, node with { Name = name }, Request)[^1].Id.Name;
     }
 
     [Fact]

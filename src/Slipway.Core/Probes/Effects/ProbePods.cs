@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Slipway.Core.Evidence;
@@ -178,13 +179,34 @@ public sealed class ProbePods : IAsyncDisposable
         await _cluster.ApplyAsync(_manifests.ServiceAccount(), cancellationToken);
         foreach (var pod in pods)
         {
-            await _cluster.ApplyAsync(_manifests.Pod(pod, Image(pod)!, owner), cancellationToken);
+            await CreatePodAsync(pod, Image(pod)!, owner, cancellationToken);
             if (pod.Serve is { } port)
             {
                 var service = await _cluster.ApplyAsync(_manifests.Service(pod, port), cancellationToken);
                 _services[pod.Name] = IPAddress.TryParse((string?)service["spec"]?["clusterIP"], out var address)
                     ? address
                     : throw new SlipwayException(FailureReason.Kubernetes, $"Service {_manifests.Name(pod)} got no address");
+            }
+        }
+    }
+
+    /// <summary>A LimitRange that refuses our requests or limits fills in its own for a pod without any.</summary>
+    private async Task CreatePodAsync(ProbePod pod, string image, string owner, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _cluster.ApplyAsync(_manifests.Pod(pod, image, owner, withResources: true), cancellationToken);
+        }
+        catch (SlipwayException refusal) when (refusal.Reason == FailureReason.PermissionDenied)
+        {
+            try
+            {
+                await _cluster.ApplyAsync(_manifests.Pod(pod, image, owner, withResources: false), cancellationToken);
+            }
+            catch (SlipwayException again) when (again.Reason == FailureReason.PermissionDenied)
+            {
+                // The first refusal says by how much a quota is exceeded; the second only that limits are missing.
+                ExceptionDispatchInfo.Throw(refusal);
             }
         }
     }

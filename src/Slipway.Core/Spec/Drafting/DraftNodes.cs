@@ -46,6 +46,13 @@ internal static class DraftNodes
             {
                 lines.Append(4, $"#profile: {proposed.Name}");
             }
+            else if (explain && nodes[i] is { Role: NodeRole.Worker, Observation.Cores: < ProfileProposal.LeastCores })
+            {
+                lines.Comment(
+                    4,
+                    $"No profile is proposed: a validator with CPUs of its own needs at least {ProfileProposal.LeastCores} cores."
+                );
+            }
 
             WriteFingerprint(lines, marks.Fingerprint(nodes[i].Observation), isFirst: explain && i == 0);
         }

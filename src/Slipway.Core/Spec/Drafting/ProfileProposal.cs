@@ -12,7 +12,7 @@ namespace Slipway.Core.Spec.Drafting;
 internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuSet Workload, int? NumaNode, int? Queues)
 {
     /// <summary>Below this a machine has too little to divide.</summary>
-    private const int LeastCores = 4;
+    public const int LeastCores = 4;
 
     /// <summary>From here on two cores each are spent on the system and on the NIC.</summary>
     private const int ManyCores = 12;
@@ -56,7 +56,8 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
         yield return "cpus:";
         yield return $"  housekeeping: \"{Housekeeping}\"";
         yield return $"  network: \"{Network}\"";
-        yield return $"  workload: \"{Workload}\"";
+        yield return $"  workload: \"{Workload}\" # the validator gets {ValidatorCpus.Count(Workload, wholeCores: false)} of these "
+            + $"{Workload.Count} CPUs; other pods need the rest";
         if (NumaNode is { } node)
         {
             yield return string.Create(CultureInfo.InvariantCulture, $"  numaNode: {node}");

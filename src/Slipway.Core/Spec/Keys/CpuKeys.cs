@@ -20,11 +20,11 @@ internal static class CpuKeys
                 "CPUs for the NIC's interrupts, packet processing and the XDP agent; the default is the housekeeping CPUs.",
                 (layout, cpus) => layout with { Network = cpus }
             )
-            .Required("workload", Cpus(), "CPUs for pods with exclusive CPUs, such as the validator.", (layout, cpus) =>
-                layout with
-                {
-                    Workload = cpus,
-                }
+            .Required(
+                "workload",
+                Cpus(),
+                "CPUs for pods with exclusive CPUs. The validator gets all but two: other pods, such as Cilium's, need one core.",
+                (layout, cpus) => layout with { Workload = cpus }
             )
             .Key(
                 "numaNode",

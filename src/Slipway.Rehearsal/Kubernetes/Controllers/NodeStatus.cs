@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slipway.Core.Spec;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
@@ -48,8 +49,13 @@ internal static class NodeStatus
             new JsonObject { ["type"] = "InternalIP", ["address"] = kubelet.Address.ToString() },
             new JsonObject { ["type"] = "Hostname", ["address"] = kubelet.Name }
         );
-        status["capacity"] = Resources(kubelet, kubelet.Cpus);
-        status["allocatable"] = Resources(kubelet, kubelet.Cpus - kubelet.ReservedCpus);
+        var pages = kubelet.HugePages();
+        status["capacity"] = Resources(kubelet.Cpus, kubelet.MemoryMiB, pages);
+        status["allocatable"] = Resources(
+            kubelet.Cpus - kubelet.ReservedCpus,
+            Math.Max(0, kubelet.MemoryMiB - (2L * pages.Huge) - (1024L * pages.Gigantic)),
+            pages
+        );
         status["nodeInfo"] = new JsonObject
         {
             ["kubeletVersion"] = (kubelet.Version ?? options.Version).ToString(),
@@ -72,11 +78,13 @@ internal static class NodeStatus
             );
     }
 
-    private static JsonObject Resources(RehearsedKubelet kubelet, int cpus) =>
+    private static JsonObject Resources(int cpus, long memoryMiB, HugePagesSpec pages) =>
         new()
         {
             ["cpu"] = $"{cpus}",
-            ["memory"] = $"{kubelet.MemoryMiB}Mi",
+            ["memory"] = $"{memoryMiB}Mi",
+            ["hugepages-1Gi"] = $"{pages.Gigantic}Gi",
+            ["hugepages-2Mi"] = $"{2L * pages.Huge}Mi",
             ["pods"] = "110",
             ["ephemeral-storage"] = "100Gi",
         };

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Resources;
 using Slipway.Rehearsal.Kubernetes.Storage;
@@ -32,7 +33,7 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
                     _runs.Remove(change.Object.Uid);
                 }
 
-                // Its anti-affinity may have kept a pending pod off the node.
+                // Its requests or its anti-affinity may have kept a pending pod off the node.
                 foreach (var (ns, name) in index.On(""))
                 {
                     queue.Add(this, $"{ns}/{name}");
@@ -204,12 +205,16 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
     {
         var spec = pod.Json.At("spec");
         var misfits = new Dictionary<string, int>();
+        var all = objects.Store.List(BuiltInResources.Nodes).Items;
         string? best = null;
-        foreach (var node in objects.Store.List(BuiltInResources.Nodes).Items)
+        foreach (var node in all)
         {
-            if ((Scheduling.Misfit(spec, node.Json, isDaemon: false) ?? Repelled(pod, node.Name)) is { } reason)
+            List<string> reasons = (Scheduling.Misfit(spec, node.Json, isDaemon: false) ?? Repelled(pod, node.Name)) is { } misfit
+                ? [misfit]
+                : [.. PodRequests.Shortages(spec, node.Json, ActiveSpecsOn(node.Name))];
+            if (reasons.Count > 0)
             {
-                misfits[reason] = misfits.GetValueOrDefault(reason) + 1;
+                reasons.ForEach(reason => misfits[reason] = misfits.GetValueOrDefault(reason) + 1);
             }
             else if (best is null || index.CountOn(node.Name) < index.CountOn(best))
             {
@@ -236,11 +241,18 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
                 "PodScheduled",
                 "False",
                 "Unschedulable",
-                $"0/{misfits.Values.Sum()} nodes are available: {reasons}.",
+                $"0/{all.Count} nodes are available: {reasons}.",
                 now
             );
         });
     }
+
+    private IEnumerable<JsonNode?> ActiveSpecsOn(string node) =>
+        index
+            .On(node)
+            .Select(pod => objects.Find(BuiltInResources.Pods, pod.Namespace, pod.Name)?.Json)
+            .Where(pod => pod.Text("status", "phase") is not ("Succeeded" or "Failed"))
+            .Select(pod => pod.At("spec"));
 
     /// <summary>Required anti-affinity by hostname: at most one such pod a node. Other topologies are not looked at.</summary>
     private string? Repelled(StoredObject pod, string node)
@@ -251,7 +263,7 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
                 .Where(term => term.Text("topologyKey") == "kubernetes.io/hostname")
         )
         {
-            var wanted = term.At("labelSelector", "matchLabels") as System.Text.Json.Nodes.JsonObject ?? [];
+            var wanted = term.At("labelSelector", "matchLabels") as JsonObject ?? [];
             foreach (var (ns, name) in index.On(node).Where(other => other.Namespace == pod.Namespace))
             {
                 if (

@@ -1,10 +1,9 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
-/// <summary>Whether a pod may run on a node: nodeSelector, required node affinity, taints, CPUs and memory.</summary>
+/// <summary>Whether a pod may run on a node: nodeSelector, required node affinity and taints.</summary>
 internal static class Scheduling
 {
     /// <summary>
@@ -28,11 +27,6 @@ internal static class Scheduling
             return "node(s) didn't match Pod's node affinity/selector";
         }
 
-        if (((string[])["cpu", "memory"]).FirstOrDefault(resource => !HasRoom(podSpec, node, resource)) is { } scarce)
-        {
-            return $"Insufficient {scarce}";
-        }
-
         // The cordon is a taint like others (Kubernetes: pkg/scheduler/framework/plugins/nodeunschedulable): a pod that tolerates
         // everything comes back to the very node.
         if (
@@ -46,37 +40,6 @@ internal static class Scheduling
         var taint = node.Items("spec", "taints")
             .FirstOrDefault(taint => taint.Text("effect") != "PreferNoSchedule" && !Tolerates(podSpec, taint, isDaemon));
         return taint is null ? null : $"node(s) had untolerated taint {{{taint.Text("key")}: {taint.Text("value")}}}";
-    }
-
-    /// <summary>For this pod alone: what others on the node ask for is not counted.</summary>
-    private static bool HasRoom(JsonNode? podSpec, JsonObject node, string resource) =>
-        node.At("status", "allocatable", resource) is not { } room
-        || podSpec
-            .Items("containers")
-            .Sum(container => Quantity(container.At("resources", "requests", resource) ?? container.At("resources", "limits", resource)))
-            <= Quantity(room);
-
-    /// <summary>As Kubernetes writes numbers: <c>500m</c>, <c>4</c>, <c>64Gi</c>.</summary>
-    private static double Quantity(JsonNode? value)
-    {
-        var text = value is null ? "0" : value.Text() ?? value.ToJsonString();
-        var digits = text.TakeWhile(c => char.IsAsciiDigit(c) || c == '.').Count();
-        var unit = text[digits..] switch
-        {
-            "m" => 0.001,
-            "k" => 1e3,
-            "M" => 1e6,
-            "G" => 1e9,
-            "T" => 1e12,
-            "Ki" => 1024,
-            "Mi" => 1024.0 * 1024,
-            "Gi" => 1024.0 * 1024 * 1024,
-            "Ti" => 1024.0 * 1024 * 1024 * 1024,
-            _ => 1,
-        };
-        return double.TryParse(text[..digits], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
-            ? number * unit
-            : 0;
     }
 
     private static bool MatchesSelector(JsonNode? podSpec, JsonObject node) =>

@@ -57,6 +57,11 @@ internal sealed class WorkloadPods(ObjectAccess objects, PodSecurity security, T
             metadata.Ensure("labels")[hashLabel] = hash;
         }
 
+        if (Names.LongLabel(metadata["labels"]) is { } tooLong)
+        {
+            return $"Pod \"{metadata.Text("name")}\" is invalid: metadata.labels: {tooLong}";
+        }
+
         var spec = template.At("spec")?.DeepClone() ?? new JsonObject();
         if (node.Length > 0)
         {

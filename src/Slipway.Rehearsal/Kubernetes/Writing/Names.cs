@@ -26,6 +26,12 @@ internal static partial class Names
             ? !name.Contains('/', StringComparison.Ordinal)
             : name.Length <= 253 && Subdomain().IsMatch(name);
 
+    /// <summary>The API server's complaint about a label value that is too long; null when there is none.</summary>
+    public static string? LongLabel(JsonNode? labels) =>
+        (labels as JsonObject ?? []).Select(label => label.Value.Text()).FirstOrDefault(value => value?.Length > 63) is { } value
+            ? $"Invalid value: \"{value}\": must be no more than 63 characters"
+            : null;
+
     [GeneratedRegex(@"^[a-z0-9]([-a-z0-9.]*[a-z0-9])?\z", RegexOptions.CultureInvariant)]
     private static partial Regex Subdomain();
 }

@@ -15,6 +15,11 @@ internal sealed class ObjectAdmission(TimeProvider time, ServiceAddresses addres
     /// <param name="live">Null on create.</param>
     public void Admit(ResourceType type, JsonObject? live, JsonObject body, WriteOptions options)
     {
+        if (Names.LongLabel(body.At("metadata", "labels")) is { } tooLong)
+        {
+            throw ApiException.Invalid(type, body.Text("metadata", "name") ?? "", [new("FieldValueInvalid", tooLong, "metadata.labels")]);
+        }
+
         switch (type.Kind)
         {
             case "Namespace" when type.Group.Length == 0:

@@ -23,6 +23,15 @@ spec:
       priorityClassName: system-node-critical
       tolerations:
         - operator: Exists
+      initContainers:
+        # The real chart's only request (its value cni.resources). The scheduler counts it for as long as the pod lives.
+        - name: install-cni-binaries
+          image: "slipway.invalid/stand-in/cilium:{{ .Chart.Version }}"
+          command: [/install-plugin.sh]
+          resources:
+            requests:
+              cpu: 100m
+              memory: 10Mi
       containers:
         - name: cilium-agent
           image: "slipway.invalid/stand-in/cilium:{{ .Chart.Version }}"

@@ -88,6 +88,7 @@ internal sealed class RehearsedCluster : IAsyncDisposable
             {"apiVersion": "v1", "kind": "Pod",
              "metadata": {"name": "cilium-{{node}}", "namespace": "kube-system", "labels": {"k8s-app": "cilium"} },
              "spec": {"hostNetwork": true, "nodeName": "{{node}}",
+                      "initContainers": [{"name": "install-cni-binaries", "image": "cilium", "resources": {"requests": {"cpu": "100m"} } }],
                       "containers": [{"name": "cilium-agent", "image": "quay.io/cilium/cilium:v1.16.19"}] } }
             """;
         Assert.Equal(HttpStatusCode.Created, (await PostAsync("/api/v1/namespaces/kube-system/pods", agent)).Code);

@@ -16,6 +16,7 @@ internal sealed class CpuLayoutRule : ISpecRule
 
             CheckOverlap(cpus, findings);
             CheckIsolation(name, profile, cpus, findings);
+            CheckValidatorCpus(name, profile, cpus, findings);
             CheckTickless(root, profile, cpus, findings);
         }
     }
@@ -67,6 +68,24 @@ internal sealed class CpuLayoutRule : ISpecRule
                 $"with full isolation the scheduler does not balance the workload CPUs: most threads of {client.Text()} would "
                     + $"run on one CPU",
                 "interrupts, or none"
+            );
+        }
+    }
+
+    private static void CheckValidatorCpus(string name, SpecValue profile, SpecValue cpus, SpecFindings findings)
+    {
+        var wholeCores = cpus.BooleanOf("wholeCores") is true;
+        if (
+            ValidatorClients.Named(profile.TextOf("client") ?? name) != ValidatorClient.None
+            && Set(cpus, "workload") is { } workload
+            && ValidatorCpus.Count(workload, wholeCores) == 0
+        )
+        {
+            findings.Warning(
+                cpus.Find("workload")!,
+                "the validator gets no exclusive CPU: other pods, such as Cilium's, need one core of the workload CPUs",
+                $"at least {ValidatorCpus.LeastWorkload(wholeCores)} workload CPUs",
+                "with fewer, the validator shares all CPUs with everything else on the node"
             );
         }
     }
