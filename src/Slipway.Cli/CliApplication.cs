@@ -6,6 +6,7 @@ using Slipway.Cli.Commands;
 using Slipway.Cli.Completion;
 using Slipway.Cli.Failures;
 using Slipway.Cli.Output;
+using Slipway.Core.Ports;
 
 namespace Slipway.Cli;
 
@@ -97,6 +98,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         var settings = GlobalSettings.From(parsed, _globals, environment);
         using var output = new CliOutput(environment, settings, new Redactor());
         var context = new CommandContext(parsed, settings, output, environment);
+        SimulationWatch.Start(() => output.Note($"[yellow]note:[/] {SimulationMark.Note}"));
         try
         {
             return await command.ExecuteAsync(context, cancellationToken);

@@ -8,6 +8,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
 using Slipway.Core.Failures;
+using Slipway.Core.Ports;
 
 namespace Slipway.Kubernetes;
 
@@ -65,7 +66,7 @@ internal sealed class KubernetesApiClient : IDisposable
             SslOptions = Tls(access.Ca, _client),
         };
         _sockets = new HttpMessageInvoker(handler, disposeHandler: false);
-        _http = new HttpClient(handler)
+        _http = new HttpClient(SimulationWatch.Wrap(handler))
         {
             BaseAddress = Server,
             Timeout = Timeout.InfiniteTimeSpan,

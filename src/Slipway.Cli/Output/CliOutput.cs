@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slipway.Core.Ports;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
@@ -72,6 +73,12 @@ public sealed class CliOutput : IDisposable
         if (Settings.Format == OutputFormat.Table)
         {
             table(Result);
+            if (SimulationWatch.IsSimulated)
+            {
+                // Here too, because results are passed on without standard error. A comment, because some results are YAML.
+                Result.Line($"[yellow]# {SimulationMark.Text}[/]");
+            }
+
             _out.Flush();
         }
         else

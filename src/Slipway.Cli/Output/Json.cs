@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Slipway.Core.Ports;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
 
@@ -22,10 +23,22 @@ internal static class Json
     /// <summary>One line per value, for streams.</summary>
     public static JsonSerializerOptions Line { get; } = Options(indented: false);
 
-    /// <summary>Adds apiVersion and kind to the payload's properties.</summary>
-    public static JsonObject Document<T>(string kind, T payload)
+    /// <summary>The fields that every document begins with: apiVersion, kind, and <c>simulated</c> for a simulated cluster.</summary>
+    public static JsonObject Begin(string kind)
     {
         var document = new JsonObject { ["apiVersion"] = ApiVersion, ["kind"] = kind };
+        if (SimulationWatch.IsSimulated)
+        {
+            document["simulated"] = true;
+        }
+
+        return document;
+    }
+
+    /// <summary>Adds the payload's properties to the fields of <see cref="Begin"/>.</summary>
+    public static JsonObject Document<T>(string kind, T payload)
+    {
+        var document = Begin(kind);
         var body =
             JsonSerializer.SerializeToNode(payload, Line) as JsonObject
             ?? throw new ArgumentException("the payload must serialize to a JSON object", nameof(payload));

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Slipway.Cli.Output;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
@@ -23,7 +22,7 @@ internal sealed class JsonReporter(TextWriter writer) : IReporter
 
     public static string Line(RunEvent runEvent)
     {
-        var line = new JsonObject { ["apiVersion"] = Json.ApiVersion, ["kind"] = "Event" };
+        var line = Json.Begin("Event");
         // Serialize as the base type; only then the discriminator (the event's name) is written.
         var body = JsonSerializer.SerializeToNode(runEvent, Json.Line)!.AsObject();
         foreach (var (name, value) in body.ToList())

@@ -1,6 +1,7 @@
 using Prometheus;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Ports;
 
 namespace Slipway.Cli.Serving;
 
@@ -17,7 +18,8 @@ internal sealed class DriftMetrics
         _lastCheck,
         _checkSeconds,
         _lastRun,
-        _lastRunSuccess;
+        _lastRunSuccess,
+        _simulated;
 
     public DriftMetrics()
     {
@@ -38,6 +40,7 @@ internal sealed class DriftMetrics
             later
         );
         _lastRunSuccess = factory.CreateGauge("slipway_last_run_success", "0 when that run failed or was interrupted, else 1.", later);
+        _simulated = factory.CreateGauge("slipway_simulated", "1 when the cluster is simulated; absent for a real one.", later);
         FailedChecks = factory.CreateCounter("slipway_failed_checks_total", "Checks that failed with an error.");
     }
 
@@ -47,6 +50,11 @@ internal sealed class DriftMetrics
 
     public void SetDrift(IReadOnlyList<Drift> drifts)
     {
+        if (SimulationWatch.IsSimulated)
+        {
+            _simulated.Set(1);
+        }
+
         foreach (var kind in s_kinds)
         {
             _drift.WithLabels(kind).Set(drifts.Count(drift => drift.Kind == kind));

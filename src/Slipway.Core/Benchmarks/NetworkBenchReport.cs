@@ -1,9 +1,15 @@
+using System.Text.Json.Serialization;
+
 namespace Slipway.Core.Benchmarks;
 
 /// <param name="From">The node that sent.</param>
 /// <param name="To">The node that answered.</param>
 public sealed record NetworkBenchReport(DateTimeOffset Time, string From, string To, IReadOnlyList<BenchFigure> Figures)
 {
+    /// <summary>True for a run on a simulated cluster.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Simulated { get; init; }
+
     /// <summary>Adds the values of the last run between the same nodes.</summary>
     /// <param name="earlier">Oldest first.</param>
     public NetworkBenchReport ComparedWith(IReadOnlyList<NetworkBenchReport> earlier)

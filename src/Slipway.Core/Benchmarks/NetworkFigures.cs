@@ -45,11 +45,11 @@ public static class NetworkFigures
 
     private static IEnumerable<BenchFigure> Latencies(Measurement seen, string id, string title, double? target)
     {
-        (string Name, Func<LatencyReport, double> Read)[] percentiles =
+        (string Name, double ShareAbove, Func<LatencyReport, double> Read)[] percentiles =
         [
-            ("P50", latency => latency.P50),
-            ("P99", latency => latency.P99),
-            ("P99.9", latency => latency.P999),
+            ("P50", 0.5, latency => latency.P50),
+            ("P99", 0.01, latency => latency.P99),
+            ("P99.9", 0.001, latency => latency.P999),
         ];
         return percentiles.Select(percentile =>
             Figure(
@@ -58,7 +58,11 @@ public static class NetworkFigures
                 {
                     AtMost = percentile.Name == "P99" ? target : null,
                 },
-                report => report.Latency is { } latency ? (percentile.Read(latency) / 1000, Describe(latency, report.RealTime)) : s_nothing
+                report =>
+                    report.Latency is not { } latency ? s_nothing
+                    // A connection without an answer is slower than all others, and the probe's percentiles leave it out.
+                    : latency.Failed > (latency.Count + latency.Failed) * percentile.ShareAbove ? (null, Describe(latency, realTime: true))
+                    : (percentile.Read(latency) / 1000, Describe(latency, report.RealTime))
             )
         );
     }

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Slipway.Core.Evidence;
 
 /// <summary>Commands run in a Cilium agent's container. Anyone can repeat them with kubectl exec.</summary>
@@ -34,4 +36,8 @@ public static class AgentQuestions
     /// <summary>The newest are last.</summary>
     public static IReadOnlyList<string> Refused { get; } =
     ["hubble", "observe", "--type", "policy-verdict", "--verdict", "DROPPED", "--verdict", "AUDIT", "--last", "100", "-o", "jsonpb"];
+
+    /// <summary>Verdicts on connections from one address, which a flood from others cannot push out of the answer.</summary>
+    internal static IReadOnlyList<string> Verdicts(IPAddress source) =>
+        ["hubble", "observe", "--type", "policy-verdict", "--from-ip", $"{source}", "--last", "20", "-o", "jsonpb"];
 }

@@ -13,6 +13,9 @@ public sealed record EvidenceLine
 
     public required EvidenceOutcome Outcome { get; init; }
 
+    /// <summary>True when it was asked for, but this run did not try it. Its outcome is "not applicable" then.</summary>
+    public bool Skipped => Outcome == EvidenceOutcome.NotApplicable && Proofs.Any(proof => proof.IsSkipped);
+
     /// <summary>At least one; the worst decided.</summary>
     public required IReadOnlyList<Proof> Proofs { get; init; }
 }

@@ -3,7 +3,7 @@ namespace Slipway.Core.Evidence;
 /// <summary>How a criterion ended. The order is that in which one of them decides a line: the last wins.</summary>
 public enum EvidenceOutcome
 {
-    /// <summary>The spec does not ask for it, or this cluster cannot show it.</summary>
+    /// <summary>The spec does not ask for it, this cluster cannot show it, or it was skipped.</summary>
     NotApplicable,
 
     /// <summary>Seen as it was asked for.</summary>

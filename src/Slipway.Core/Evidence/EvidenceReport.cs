@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Slipway.Core.Evidence.Criteria;
+
 namespace Slipway.Core.Evidence;
 
 /// <summary>Results of <c>slipway verify</c>.</summary>
@@ -7,6 +10,17 @@ public sealed record EvidenceReport
 
     public required DateTimeOffset Time { get; init; }
 
+    /// <summary>True when simulated machines answered: no outcome then says anything about real ones.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Simulated { get; init; }
+
+    /// <summary>The result in one sentence.</summary>
+    public string Headline => Simulated ? $"In this simulation {Summary}." : $"{char.ToUpperInvariant(Summary[0])}{Summary[1..]}.";
+
+    /// <summary>Ids of the criteria that were asked for, and are unknown or were skipped.</summary>
+    public IReadOnlyList<string> NotMeasured =>
+        [.. Lines.Where(line => line.Skipped || line.Outcome == EvidenceOutcome.Unknown).Select(line => line.Id)];
+
     public required IReadOnlyList<EvidenceLine> Lines { get; init; }
 
     public int Proven => Count(EvidenceOutcome.Proven);
@@ -15,7 +29,33 @@ public sealed record EvidenceReport
 
     public int Unknown => Count(EvidenceOutcome.Unknown);
 
+    /// <summary>Includes <see cref="Skipped"/>.</summary>
     public int NotApplicable => Count(EvidenceOutcome.NotApplicable);
+
+    public int Skipped => Lines.Count(line => line.Skipped);
+
+    private string Summary
+    {
+        get
+        {
+            var gap =
+                $"{Criteria(NotMeasured.Count)} {(NotMeasured.Count == 1 ? "was" : "were")} asked for and not measured"
+                + (
+                    !NotMeasured.Contains(PerformanceCriteria.Targets) ? ""
+                    : NotMeasured.Count == 1 ? ": the performance targets"
+                    : ", among them the performance targets"
+                );
+            return (Failed, NotMeasured.Count) switch
+            {
+                (0, 0) => $"everything that the spec asks for {(Simulated ? "passes" : "is proven")}",
+                (0, _) => $"nothing failed, but {gap}",
+                (_, 0) => $"{Criteria(Failed)} failed",
+                _ => $"{Criteria(Failed)} failed, and {gap}",
+            };
+        }
+    }
+
+    private static string Criteria(int count) => count == 1 ? "1 criterion" : $"{count} criteria";
 
     private int Count(EvidenceOutcome outcome) => Lines.Count(line => line.Outcome == outcome);
 }

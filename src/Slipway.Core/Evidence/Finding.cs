@@ -11,6 +11,9 @@ public sealed record Finding(EvidenceOutcome Outcome, string Value, string? Fix 
     /// <summary>The items that the value counts, each with its reason.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 
+    /// <summary>Asked for, but this run did not try it.</summary>
+    internal bool IsSkipped { get; init; }
+
     public static Finding Proven(string value) => new(EvidenceOutcome.Proven, value);
 
     /// <param name="unit">The unit, as printed after the number.</param>
@@ -21,6 +24,8 @@ public sealed record Finding(EvidenceOutcome Outcome, string Value, string? Fix 
     public static Finding Unknown(string why, string? fix = null) => new(EvidenceOutcome.Unknown, why, fix);
 
     public static Finding NotApplicable(string why) => new(EvidenceOutcome.NotApplicable, why);
+
+    internal static Finding Skipped(string why) => NotApplicable(why) with { IsSkipped = true };
 
     /// <summary>Proven when <paramref name="isProven"/>, else failed.</summary>
     public static Finding From(bool isProven, string value, string fix) => isProven ? Proven(value) : Failed(value, fix);

@@ -33,10 +33,13 @@ public sealed record ProbeAnswers
     /// <summary>A validator's RPC port, by a pod with Jupiter's labels.</summary>
     public Answer<AnswerReport> JupiterRpc { get; init; } = Answer.NotAsked<AnswerReport>();
 
+    /// <summary>Hubble's verdict on that connection.</summary>
+    public Answer<Flow> JupiterFlow { get; init; } = Answer.NotAsked<Flow>();
+
     /// <summary>The same by a pod without them.</summary>
     public Answer<AnswerReport> StrangerRpc { get; init; } = Answer.NotAsked<AnswerReport>();
 
-    /// <summary>Hubble's flow for that connection.</summary>
+    /// <summary>Hubble's verdict on that connection.</summary>
     public Answer<Flow> StrangerFlow { get; init; } = Answer.NotAsked<Flow>();
 
     /// <summary>When no probe could be placed: the first question shows why.</summary>
@@ -54,6 +57,7 @@ public sealed record ProbeAnswers
             JupiterLookup = other,
             JupiterRpc = other,
             StrangerRpc = other,
+            JupiterFlow = new Answer<Flow>(other.Command, null, other.Problem),
             StrangerFlow = new Answer<Flow>(other.Command, null, other.Problem),
         };
     }

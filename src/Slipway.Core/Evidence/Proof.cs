@@ -21,6 +21,8 @@ public sealed record Proof
 
     public string? Fix { get; init; }
 
+    internal bool IsSkipped { get; init; }
+
     public static Proof From(string? command, Finding finding) => From(command, finding, [finding], []);
 
     /// <summary>Builds the proof for something that is asked of the cluster as a whole.</summary>
@@ -60,6 +62,7 @@ public sealed record Proof
             Nodes = nodes,
             Details = finding.Details,
             Fix = finding.Fix,
+            IsSkipped = finding.IsSkipped,
         };
 
     private static string Range(IReadOnlyList<double> amounts)

@@ -150,7 +150,7 @@ internal sealed class RehearseCommand : SlipwayCommand
 
     private async Task<int> RunAsync(CommandContext context, RehearsalSession session, CancellationToken cancellationToken)
     {
-        context.Output.Note($"The machines are simulated, and so are the times below");
+        context.Output.Note($"The times below are simulated");
         if (session.Cluster.Spec.Cilium.Chart.Kind == ChartSourceKind.StandIn)
         {
             context.Output.Note($"Using a small replacement for Cilium's chart; set the real one with --chart");

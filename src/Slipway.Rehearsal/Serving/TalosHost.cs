@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Slipway.Core.Ports;
 using Slipway.Rehearsal.Nodes;
 using Slipway.Rehearsal.Services;
 
@@ -62,6 +63,14 @@ internal sealed class TalosHost : IAsyncDisposable
         // A rehearsal that is over must not wait for streams that nobody will end.
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromMilliseconds(100));
         var app = builder.Build();
+        // In a header, so that resources and messages stay as Talos has them.
+        app.Use(
+            (http, next) =>
+            {
+                http.Response.Headers[SimulationWatch.Header] = "true";
+                return next(http);
+            }
+        );
         app.UseRouting();
         app.MapGrpcService<MachineApi>();
         app.MapGrpcService<StateApi>();

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
+using Slipway.Core.Ports;
 
 namespace Slipway.Talos.Connections;
 
@@ -37,7 +38,7 @@ public sealed class TalosConnection : IDisposable
             new UriBuilder("http", target.Host.Trim('[', ']'), target.Port).Uri,
             new GrpcChannelOptions
             {
-                HttpHandler = handler,
+                HttpHandler = SimulationWatch.Wrap(handler),
                 DisposeHttpClient = true,
                 MaxReceiveMessageSize = MaxMessage,
                 MaxSendMessageSize = MaxMessage,

@@ -52,6 +52,7 @@ public sealed class ServeTests(StandingCluster cluster)
         await File.WriteAllTextAsync(spec, good, Cancel);
         await UntilAsync(http, "readyz", text => text == "ok");
         await UntilAsync(http, "metrics", text => text.Contains("slipway_node_ready{node=\"w1\"} 1", StringComparison.Ordinal));
+        Assert.Contains("\nslipway_simulated 1\n", await http.GetStringAsync("metrics", Cancel), StringComparison.Ordinal);
         await File.WriteAllTextAsync(spec, good.Replace("secrets.yaml", "lost.yaml", StringComparison.Ordinal), Cancel);
         await UntilAsync(http, "readyz", text => text.Contains("lost.yaml does not exist", StringComparison.Ordinal));
         Assert.DoesNotContain("slipway_node_ready{", await http.GetStringAsync("metrics", Cancel), StringComparison.Ordinal);

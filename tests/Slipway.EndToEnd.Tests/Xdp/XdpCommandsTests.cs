@@ -42,7 +42,11 @@ public sealed class XdpCommandsTests
 
         var top = await XdpAsync(lab, "top", "--count", "2", "--every", "1");
         Assert.True(top.ExitCode == 0, top.Out + top.Error);
-        Assert.Equal(["NODE", "w1", "w1"], top.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')[0]));
+        // Each sample is marked as simulated.
+        Assert.Equal(
+            ["NODE", "w1", "#", "w1", "#"],
+            top.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')[0])
+        );
 
         var explain = await XdpAsync(lab, "explain", Frame);
         Assert.True(explain.ExitCode == 0, explain.Out + explain.Error);

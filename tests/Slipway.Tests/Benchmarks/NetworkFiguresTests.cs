@@ -56,6 +56,17 @@ public sealed class NetworkFiguresTests
     }
 
     [Fact]
+    public void A_percentile_is_unknown_when_it_lies_among_connections_that_failed()
+    {
+        var report = new ProbeReport { Command = "latency", Latency = new LatencyReport(900, 10, 100, 200, 300, 400) };
+
+        var figures = NetworkFigures.Create(Measured() with { Service = Measurement.From(report) }).ToDictionary(figure => figure.Id);
+
+        Assert.Equal(0.1, figures["service-p50"].Value);
+        Assert.Equal((null, "900 connections, 10 more failed"), (figures["service-p99"].Met, figures["service-p99"].Unknown));
+    }
+
+    [Fact]
     public void A_report_without_a_result_is_not_zero()
     {
         var empty = new Measurement(new ProbeReport { Command = "rate" }, null);

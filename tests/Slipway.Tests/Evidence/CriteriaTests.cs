@@ -52,6 +52,7 @@ public sealed class CriteriaTests
         ["connectivity.services"] = OnProbes(probes => probes with { Service = Probe(ProbeOutcome.Refused) }),
         ["connectivity.mtu"] = OnProbes(probes => probes with { LargePacket = Probe(ProbeOutcome.TooBig) }),
         ["connectivity.dns"] = OnProbes(probes => probes with { ClusterName = Probe(ProbeOutcome.NoSuchName) }),
+        ["connectivity.dns: no address"] = OnProbes(probes => probes with { ClusterName = Probe(ProbeOutcome.Answered) }),
         ["connectivity.outside"] = OnProbes(probes => probes with { Outside = Probe(ProbeOutcome.TimedOut) }),
         ["connectivity.suite"] = all => all with { Suite = Told(new SuiteResult(false, "1 test failed")) },
         ["policies.in-force: none"] = OnNode(node => node with { Host = Told(Host("none")) }),
@@ -68,6 +69,7 @@ public sealed class CriteriaTests
         ["policies.boot"] = OnCheck("network.firewall", CheckOutcome.Fail),
         ["policies.rpc: Jupiter"] = OnProbes(probes => probes with { JupiterRpc = Probe(ProbeOutcome.TimedOut) }),
         ["policies.rpc: stranger"] = OnProbes(probes => probes with { StrangerRpc = Probe(ProbeOutcome.Refused) }),
+        ["policies.rpc: let in"] = OnProbes(probes => probes with { StrangerFlow = probes.JupiterFlow }),
         ["policies.rpc: lost"] = OnProbes(probes =>
             probes with
             {
@@ -104,6 +106,11 @@ public sealed class CriteriaTests
             {
                 HubbleNodes = Change(all.HubbleNodes, nodes => [.. nodes.SkipLast(1), nodes[^1] with { SeenFlows = 0 }]),
             },
+        ["hubble.flows: no count"] = all =>
+            all with
+            {
+                HubbleNodes = Change(all.HubbleNodes, nodes => [.. nodes.SkipLast(1), nodes[^1] with { SeenFlows = null }]),
+            },
         ["hubble.ui"] = all => all with { HubbleUi = Told("bad gateway") },
         ["metrics.cilium"] = OnNode(node => node with { AgentMetrics = Told<IReadOnlyList<MetricSample>>([]) }),
         ["metrics.hubble"] = OnNode(node => node with { HubbleMetrics = Told<IReadOnlyList<MetricSample>>([]) }),
@@ -116,6 +123,33 @@ public sealed class CriteriaTests
         ["cilium.connected: unknown nodes"] = OnNode(node => node with { Health = Change(node.Health, all => [all[0]]) }),
         ["xdp.attached: ended"] = OnNode(node => node with { Filter = Change(node.Filter, words => [words[0]]) }),
         ["xdp.priorities: ended"] = OnNode(node => node with { Filter = Change(node.Filter, words => [words[0]]) }),
+        ["cilium.iptables: empty"] = OnNode(node => node with { Iptables = Told<IReadOnlyList<IptablesRule>>([]) }),
+        ["policies.rpc: nothing listens"] = OnProbes(probes => probes with { JupiterFlow = Answer.NotAsked<Flow>() }),
+        ["policies.rpc: silence"] = OnProbes(probes => probes with { StrangerFlow = Answer.NotAsked<Flow>() }),
+        ["policies.rpc: no route"] = OnProbes(probes =>
+            probes with
+            {
+                JupiterRpc = Probe(ProbeOutcome.Answered),
+                StrangerRpc = Probe(ProbeOutcome.Unreachable),
+                StrangerFlow = Answer.NotAsked<Flow>(),
+            }
+        ),
+        ["policies.blocking: no drop"] = OnNode(node => node with { Refused = Told(new FlowLog([], 0, 0)) }),
+        ["policies.blocking: a pod's drop"] = OnNode(node =>
+            node with
+            {
+                Refused = Told(new FlowLog([Refused with { Destination = new FlowPeer { Pod = "web" } }], 0, 0)),
+            }
+        ),
+        ["policies.violations: silent node"] = OnNode(node => node with { Refused = Answer.NotAsked<FlowLog>() }),
+        ["xdp.priorities: no staked packet"] = OnFilter(filter => filter with { Counters = [new("Unknown", "Pass", "Accepted", 5)] }),
+        ["xdp.limits: only malformed"] = OnFilter(filter => filter with { Counters = [new("Unknown", "Drop", "GossipTag", 5)] }),
+        ["node.kernel: a check is missing"] = OnNode(node =>
+            node with
+            {
+                Checks = [.. node.Checks.Where(line => line.Check != "bpf.jit")],
+            }
+        ),
         ["policies.dns: silence"] = OnProbes(probes => probes with { JupiterLookup = Probe(ProbeOutcome.TimedOut) }),
         ["policies.dns: nobody"] = OnProbes(probes => probes with { FreeLookup = Probe(ProbeOutcome.TimedOut) }),
         ["policies.violations"] = all =>
@@ -176,10 +210,47 @@ public sealed class CriteriaTests
             )
         );
 
-        var failed = line.Proofs.Where(proof => proof.Outcome == EvidenceOutcome.Failed).ToList();
-        Assert.Equal(2, failed.Count);
-        Assert.All(failed, proof => Assert.Contains("still run in audit mode", proof.Fix, StringComparison.Ordinal));
+        var failed = Assert.Single(line.Proofs, proof => proof.Outcome == EvidenceOutcome.Failed);
+        Assert.Contains("still run in audit mode", failed.Fix, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Silence_proves_a_policy_without_Hubble_when_the_same_port_answered_Jupiter()
+    {
+        var line = Evaluate(
+            "policies.rpc",
+            OnProbes(probes =>
+                probes with
+                {
+                    JupiterRpc = Probe(ProbeOutcome.Answered),
+                    JupiterFlow = Answer.NotAsked<Flow>(),
+                    StrangerFlow = Answer.NotAsked<Flow>(),
+                }
+            )
+        );
+
+        Assert.Equal(EvidenceOutcome.Proven, line.Outcome);
+    }
+
+    [Fact]
+    public void A_filter_that_observes_gives_nobody_priority() =>
+        Assert.Equal(
+            EvidenceOutcome.NotApplicable,
+            Evaluate("xdp.priorities", all =>
+                all with
+                {
+                    Nodes =
+                    [
+                        .. all.Nodes.Select(node =>
+                            node with
+                            {
+                                Filter = Change(node.Filter, words => [words[0], words[1] with { Mode = Core.Spec.FilterMode.Observe }]),
+                            }
+                        ),
+                    ],
+                }
+            ).Outcome
+        );
 
     [Theory]
     [InlineData("example.com", "*.solana.com")]
@@ -277,7 +348,7 @@ public sealed class CriteriaTests
     [Fact]
     public void One_node_that_does_not_answer_leaves_a_criterion_unknown()
     {
-        var known = new Answer<IReadOnlyList<IptablesRule>>("iptables-save", []);
+        var known = ProvenCluster.Answers.Nodes[0].Iptables;
         var nodes = s_desired.Spec.Nodes.Select(
             (node, index) =>
                 index == 0

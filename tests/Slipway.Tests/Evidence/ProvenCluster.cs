@@ -19,7 +19,13 @@ internal static class ProvenCluster
     /// <summary>Guarded, enforced and filtered.</summary>
     public static DesiredState Desired { get; } = CreateDesired();
 
-    public static Flow Refused { get; } = new() { Verdict = FlowVerdict.Dropped, Reason = "POLICY_DENIED" };
+    public static Flow Refused { get; } =
+        new()
+        {
+            Verdict = FlowVerdict.Dropped,
+            Reason = "POLICY_DENIED",
+            Destination = new FlowPeer { Entity = "host" },
+        };
 
     public static ClusterAnswers Answers { get; } =
         new()
@@ -45,11 +51,12 @@ internal static class ProvenCluster
                 Pod = Probe(ProbeOutcome.Answered),
                 Service = Probe(ProbeOutcome.Answered),
                 LargePacket = Probe(ProbeOutcome.Answered),
-                ClusterName = Probe(ProbeOutcome.Answered),
+                ClusterName = Told(new AnswerReport(ProbeOutcome.Answered, 1) { Addresses = ["10.96.0.1"] }),
                 Outside = Probe(ProbeOutcome.Answered),
                 FreeLookup = Probe(ProbeOutcome.Answered),
                 JupiterLookup = Probe(ProbeOutcome.Refused),
                 JupiterRpc = Probe(ProbeOutcome.Refused),
+                JupiterFlow = Told(new Flow { Verdict = FlowVerdict.Forwarded }),
                 StrangerRpc = Probe(ProbeOutcome.TimedOut),
                 StrangerFlow = Told(Refused),
             },
@@ -111,7 +118,7 @@ internal static class ProvenCluster
             ),
             Host = Told(Host("ingress")),
             Health = Told<IReadOnlyList<HealthProbe>>([.. Desired.Spec.Nodes.Select(other => new HealthProbe(other.Name, null))]),
-            Iptables = Told<IReadOnlyList<IptablesRule>>([]),
+            Iptables = Told<IReadOnlyList<IptablesRule>>([new("filter", "CILIUM_INPUT", "ACCEPT", "cilium")]),
             Queues = Told<IReadOnlyList<QueueDiscipline>>([new("mq", "eth0"), new("fq", "eth0")]),
             Refused = Told(new FlowLog([Refused], 0, 0)),
             AgentMetrics = Told<IReadOnlyList<MetricSample>>([Count(AgentQuestions.Forwarded)]),
@@ -121,7 +128,18 @@ internal static class ProvenCluster
             Checks =
             [
                 .. (
-                    (string[])["link.mtu", "link.queues", "link.sriov", "cpu.layout", "kernel.version", "bpf.btf", "network.firewall"]
+                    (string[])
+                        [
+                            "link.mtu",
+                            "link.queues",
+                            "link.sriov",
+                            "cpu.layout",
+                            "kernel.version",
+                            "bpf.btf",
+                            "bpf.jit",
+                            "bpf.mount",
+                            "network.firewall",
+                        ]
                 ).Select(id => Check(id)),
             ],
         };

@@ -6,6 +6,7 @@ using Slipway.Cli.Output;
 using Slipway.Core.Cilium;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
+using Slipway.Core.Ports;
 using Slipway.Core.Support;
 using Slipway.Core.Support.Effects;
 using Slipway.Core.Troubles.Effects;
@@ -53,6 +54,10 @@ internal sealed class SupportCommand : SlipwayCommand
         var report = await new NetworkExaminer(session.Fleet, cluster).ExamineAsync(session.Desired, nodes, cancellationToken);
         items.Add(SupportText.Prepare("doctor.json", Json.Document("DoctorReport", report).ToJsonString(Json.Pretty)));
         items.AddRange(await new SupportSource(session.Fleet, cluster).GatherAsync(nodes, cancellationToken));
+        if (SimulationWatch.IsSimulated)
+        {
+            items.Insert(0, SupportText.Prepare("SIMULATED.txt", $"{SimulationMark.Text}\n"));
+        }
 
         var now = session.Time.GetUtcNow();
         var name = string.Create(CultureInfo.InvariantCulture, $"slipway-support-{session.Spec.Name}-{now:yyyyMMdd'T'HHmmss'Z'}");

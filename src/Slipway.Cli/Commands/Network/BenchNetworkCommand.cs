@@ -8,6 +8,7 @@ using Slipway.Core.Benchmarks.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Observing;
+using Slipway.Core.Ports;
 using Slipway.Core.Probes.Effects;
 using Slipway.Core.Spec;
 
@@ -48,10 +49,12 @@ internal sealed class BenchNetworkCommand : SlipwayCommand
         var measured = await bench.RunAsync(Registered(seen, from), Registered(seen, to), program, cancellationToken);
 
         var history = new BenchHistory(session.Folder);
-        var earlier = history.Read();
-        var report = new NetworkBenchReport(session.Time.GetUtcNow(), from.Name, to.Name, NetworkFigures.Create(measured)).ComparedWith(
-            earlier
-        );
+        var simulated = SimulationWatch.IsSimulated;
+        List<NetworkBenchReport> earlier = [.. history.Read().Where(run => run.Simulated == simulated)];
+        var report = new NetworkBenchReport(session.Time.GetUtcNow(), from.Name, to.Name, NetworkFigures.Create(measured))
+        {
+            Simulated = simulated,
+        }.ComparedWith(earlier);
         history.Add(report);
         IReadOnlyList<NetworkBenchReport> runs = [.. earlier, report];
         PrivateFiles.Write(history.Page, BenchPage.Render(session.Spec.Name, runs));

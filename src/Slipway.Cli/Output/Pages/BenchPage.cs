@@ -38,12 +38,13 @@ internal static class BenchPage
     {
         var report = runs[^1];
         var time = report.Time.UtcDateTime.ToString("d MMMM yyyy, HH:mm", CultureInfo.InvariantCulture);
-        var page = new StringBuilder(HtmlPage.Begin($"Network of cluster {cluster}", Style));
+        var page = new StringBuilder(HtmlPage.Begin($"Network of cluster {cluster}", Style, report.Simulated));
         page.Append(
             CultureInfo.InvariantCulture,
             $"""
             <h1>Network of cluster {Text(cluster)}</h1>
-            <p class="about">From {Text(report.From)} to {Text(report.To)}, measured on {time} UTC by <code>slipway bench network</code>.
+            <p class="about"><b>{BenchView.Totals(report)}.</b>
+            From {Text(report.From)} to {Text(report.To)}, on {time} UTC by <code>slipway bench network</code>.
             The plots show all runs between these nodes; a dashed line is the target.</p>
             <div class="figures">
 

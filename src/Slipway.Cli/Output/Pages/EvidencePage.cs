@@ -14,14 +14,16 @@ internal static class EvidencePage
           --page: light-dark(#f6f7f9, #111418); --card: light-dark(#ffffff, #1a1f25); --edge: light-dark(#dde1e6, #2d343c);
           --text: light-dark(#1b2026, #e6e9ed); --soft: light-dark(#5a6570, #9aa5b1);
           --proven: light-dark(#1a7f45, #4cc27d); --failed: light-dark(#c2281d, #ff7a6e);
-          --unknown: light-dark(#946200, #e6b04a); --none: light-dark(#6b7680, #8a95a0); }
+          --unknown: light-dark(#946200, #e6b04a); --none: light-dark(#6b7680, #8a95a0);
+          --passed: light-dark(#2f6fb5, #6aa7e8); }
         * { box-sizing: border-box; }
         body { margin: 0; background: var(--page); color: var(--text); font: 15px/1.5 system-ui, sans-serif; }
         main { max-width: 60rem; margin: 0 auto; padding: 2.5rem 1.25rem 4rem; }
         h1 { font-size: 1.75rem; line-height: 1.2; margin: 0; }
         h2 { font-size: 1.1rem; margin: 2.25rem 0 .6rem; }
+        .headline { font-size: 1.15rem; font-weight: 600; margin: .6rem 0 0; }
         .about { color: var(--soft); margin: .4rem 0 1.5rem; }
-        .totals { display: grid; grid-template-columns: repeat(4, 1fr); gap: .75rem; }
+        .totals { display: grid; grid-template-columns: repeat(5, 1fr); gap: .75rem; }
         .totals div { background: var(--card); border: 1px solid var(--edge); border-radius: .6rem; padding: .7rem 1rem;
           color: var(--soft); }
         .totals b { display: block; font-size: 1.7rem; line-height: 1.2; color: var(--is); }
@@ -30,15 +32,16 @@ internal static class EvidencePage
         article { padding: .8rem 1rem .85rem 7.5rem; position: relative; border-top: 1px solid var(--edge); break-inside: avoid; }
         article:first-child { border-top: 0; }
         h3 { font-size: 1rem; font-weight: 600; margin: 0; }
-        .badge { position: absolute; left: 1rem; top: .85rem; width: 5.5rem; font-size: .8rem; font-weight: 600; color: var(--is); }
+        .badge { position: absolute; left: 1rem; top: .85rem; white-space: nowrap; font-size: .8rem; font-weight: 600; color: var(--is); }
         .badge::before { content: ""; display: inline-block; width: .6rem; height: .6rem; border-radius: 50%; background: var(--is);
           margin-right: .45rem; }
         .proven { --is: var(--proven); } .failed { --is: var(--failed); } .unknown { --is: var(--unknown); } .none { --is: var(--none); }
+        .passed { --is: var(--passed); }
         p { margin: .25rem 0 0; overflow-wrap: anywhere; }
         .nodes { font-weight: 600; }
         .other { color: var(--soft); }
         code { font: .85em ui-monospace, monospace; color: var(--soft); }
-        .todo { border: 1px solid var(--edge); border-left: 4px solid var(--failed); border-radius: .6rem; background: var(--card);
+        .todo { border: 1px solid var(--edge); border-left: 4px solid var(--is); border-radius: .6rem; background: var(--card);
           padding: .8rem 1rem; margin-top: .75rem; }
         .todo a { color: inherit; } .todo h2 { margin: 0; font-size: 1rem; }
         .fix { border-left: 3px solid var(--is); padding-left: .6rem; margin: .35rem 0 .2rem; }
@@ -46,25 +49,23 @@ internal static class EvidencePage
         ul { margin: .3rem 0 0; padding-left: 1.2rem; font-size: .9em; overflow-wrap: anywhere; }
         footer { color: var(--soft); font-size: .9rem; margin-top: 2rem; }
         @media (max-width: 40rem) { .totals { grid-template-columns: 1fr 1fr; } article { padding-left: 1rem; }
-          .badge { position: static; width: auto; } }
+          .badge { position: static; } }
         @media print { body { background: none; } main { padding: 0; max-width: none; } }
         """;
 
     public static string Render(EvidenceReport report)
     {
-        var page = new StringBuilder(HtmlPage.Begin($"Cluster {report.Cluster}: what is proven", Style));
+        var page = new StringBuilder(HtmlPage.Begin($"Checks of cluster {report.Cluster}", Style, report.Simulated));
         var time = report.Time.UtcDateTime.ToString("d MMMM yyyy, HH:mm", CultureInfo.InvariantCulture);
         page.Append(
             CultureInfo.InvariantCulture,
             $"""
             <h1>Cluster {Text(report.Cluster)}</h1>
-            <p class="about">{Verdict(report)} Checked on {time} UTC by <code>slipway verify</code>.</p>
-            <div class="totals">{Total("proven", "proven", report.Proven)}{Total("failed", "failed", report.Failed)}{Total(
-                "unknown",
-                "unknown",
-                report.Unknown
-            )}{Total("none", "not applicable", report.NotApplicable)}</div>
-            {ToDo(report)}
+            <p class="headline">{Text(report.Headline)}</p>
+            <p class="about">Checked on {time} UTC by <code>slipway verify</code>.</p>
+            <div class="totals">{Totals(report)}</div>
+            {List("failed", "What failed", [.. report.Lines.Where(line => line.Outcome == EvidenceOutcome.Failed)])}
+            {List("unknown", "Asked for and not measured", [.. EvidenceView.NotMeasured(report)])}
 
             """
         );
@@ -73,7 +74,7 @@ internal static class EvidencePage
             page.Append(CultureInfo.InvariantCulture, $"<h2>{Text(area.Key)}</h2>\n<section>\n");
             foreach (var line in area)
             {
-                Append(page, line);
+                Append(page, line, report.Simulated);
             }
 
             page.Append("</section>\n");
@@ -95,27 +96,26 @@ internal static class EvidencePage
             .ToString();
     }
 
-    private static string Verdict(EvidenceReport report) =>
-        report.Failed > 0 ? "Not everything that was asked for is in place."
-        : report.Unknown > 0 ? "Nothing failed, but not everything could be seen."
-        : "Everything that was asked for, and can be shown here, is proven.";
+    private static string Totals(EvidenceReport report) =>
+        Total(report.Simulated ? "passed" : "proven", EvidenceView.Passed(report), report.Proven)
+        + Total("failed", "failed", report.Failed)
+        + Total("unknown", "unknown", report.Unknown)
+        + Total("unknown", "skipped", report.Skipped)
+        + Total("none", "not applicable", report.NotApplicable - report.Skipped);
 
     private static string Total(string kind, string word, int count) =>
         string.Create(CultureInfo.InvariantCulture, $"""<div class="{kind}{(count == 0 ? " zero" : "")}"><b>{count}</b>{word}</div>""");
 
-    /// <summary>Lists failures first: many readers go no further.</summary>
-    private static string ToDo(EvidenceReport report) =>
-        report.Failed == 0
-            ? ""
-            : $"""<div class="todo"><h2>What failed</h2><ul>{string.Concat(
-                report
-                    .Lines.Where(line => line.Outcome == EvidenceOutcome.Failed)
-                    .Select(line => $"<li><a href=\"#{Text(line.Id)}\">{Text(line.Asked)}</a></li>")
-            )}</ul></div>""";
-
-    private static void Append(StringBuilder page, EvidenceLine line)
+    /// <summary>Lists criteria at the top of the page: many readers go no further.</summary>
+    private static string List(string kind, string title, IReadOnlyList<EvidenceLine> lines)
     {
-        var (kind, word) = Describe(line.Outcome);
+        var items = string.Concat(lines.Select(line => $"<li><a href=\"#{Text(line.Id)}\">{Text(line.Asked)}</a></li>"));
+        return lines.Count == 0 ? "" : $"""<div class="todo {kind}"><h2>{title}</h2><ul>{items}</ul></div>""";
+    }
+
+    private static void Append(StringBuilder page, EvidenceLine line, bool simulated)
+    {
+        var (kind, word) = Describe(line, simulated);
         page.Append(
             CultureInfo.InvariantCulture,
             $"""
@@ -155,9 +155,11 @@ internal static class EvidencePage
         }
     }
 
-    private static (string Kind, string Word) Describe(EvidenceOutcome outcome) =>
-        outcome switch
+    private static (string Kind, string Word) Describe(EvidenceLine line, bool simulated) =>
+        line.Outcome switch
         {
+            _ when line.Skipped => ("unknown", "Skipped"),
+            EvidenceOutcome.Proven when simulated => ("passed", "Simulated"),
             EvidenceOutcome.Proven => ("proven", "Proven"),
             EvidenceOutcome.Failed => ("failed", "Failed"),
             EvidenceOutcome.Unknown => ("unknown", "Unknown"),

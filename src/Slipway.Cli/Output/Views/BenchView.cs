@@ -14,7 +14,7 @@ internal static class BenchView
     public static void Write(IAnsiConsole console, IReadOnlyList<NetworkBenchReport> runs)
     {
         var report = runs[^1];
-        console.Line($"[bold]{report.From} to {report.To}[/]");
+        console.Line($"[bold]{report.From} to {report.To}:[/] {Totals(report)}");
         console.WriteLine(Line("MEASURED", "VALUE", "TARGET", "CHANGE", "RUNS"));
         var told = "";
         foreach (var figure in report.Figures)
@@ -34,6 +34,14 @@ internal static class BenchView
                 console.Line($"[grey]    {part}[/]");
             }
         }
+    }
+
+    public static string Totals(NetworkBenchReport report)
+    {
+        var targets = report.Figures.Where(figure => (figure.AtLeast ?? figure.AtMost) is not null).ToList();
+        return $"{Count(true)} of {targets.Count} targets met, {Count(false)} missed, {Count(null)} not measured";
+
+        int Count(bool? met) => targets.Count(figure => figure.Met == met);
     }
 
     public static string Value(BenchFigure figure) => figure.Value is { } value ? $"{Number(value)} {figure.Unit}" : "unknown";

@@ -21,25 +21,41 @@ internal static class EvidenceView
             console.Line($"[bold]{area.Key}[/]");
             foreach (var line in area)
             {
-                Write(console, line);
+                Write(console, line, report.Simulated);
             }
 
             console.WriteLine();
         }
 
-        console.Line($"[bold]{report.Lines.Count} criteria:[/] {Totals(report)}");
+        console.EndLine(0, $"{report.Lines.Count} criteria: {Totals(report)}");
+        console.EndLine(0, report.Headline, "bold");
+        foreach (var line in NotMeasured(report))
+        {
+            const string Label = "  not measured: ";
+            console.Markup(Label);
+            console.EndLine(Label.Length, line.Asked);
+        }
     }
 
     /// <summary><c>w1, w2</c>, or empty for what is said of the cluster.</summary>
     public static string Names(IReadOnlyList<string> nodes) => ShortList.Names(nodes, NamedNodes);
 
     public static string Totals(EvidenceReport report) =>
-        $"{report.Proven} proven, {report.Failed} failed, {report.Unknown} unknown, {report.NotApplicable} not applicable here";
+        $"{report.Proven} {Passed(report)}, {report.Failed} failed, {report.Unknown} unknown, {report.Skipped} skipped, "
+        + $"{report.NotApplicable - report.Skipped} not applicable here";
 
-    private static void Write(IAnsiConsole console, EvidenceLine line)
+    /// <summary>A simulation proves nothing.</summary>
+    public static string Passed(EvidenceReport report) => report.Simulated ? "passed in simulation" : "proven";
+
+    public static IEnumerable<EvidenceLine> NotMeasured(EvidenceReport report) =>
+        report.Lines.IntersectBy(report.NotMeasured, line => line.Id);
+
+    private static void Write(IAnsiConsole console, EvidenceLine line, bool simulated)
     {
         var (word, color) = line.Outcome switch
         {
+            _ when line.Skipped => ("skip", "yellow"),
+            EvidenceOutcome.Proven when simulated => ("sim ", "blue"),
             EvidenceOutcome.Proven => ("ok  ", "green"),
             EvidenceOutcome.Failed => ("FAIL", "red"),
             EvidenceOutcome.Unknown => ("?   ", "yellow"),

@@ -20,7 +20,7 @@ internal static class ConnectivityCriteria
             ?? Judge(answers, probes => probes.LargePacket, "set the same MTU on all switch ports, or lower network.mtu")
         ),
         new("connectivity.dns", "Pods resolve names of the cluster", answers =>
-            Judge(answers, probes => probes.ClusterName, "'kubectl -n kube-system get pods -l k8s-app=kube-dns' shows whether DNS runs")
+            WithoutProbes(answers) ?? [Proof.From(answers.Probes!.ClusterName, JudgeLookup)]
         ),
         new("connectivity.outside", $"Pods reach {ProbeAnswers.OutsideName}", answers =>
             Judge(answers, probes => probes.Outside, "your router must do NAT for pods, or set cilium.masquerade: ebpf")
@@ -31,14 +31,14 @@ internal static class ConnectivityCriteria
                     ? Proof.From(suite, result =>
                         Finding.From(result.HasPassed, result.Summary, "repeat it by hand to see which test failed")
                     )
-                    : Proof.From(null, Finding.NotApplicable("they take minutes: --connectivity-test runs them")),
+                    : Proof.From(null, Finding.Skipped("they take minutes: --connectivity-test runs them")),
             ]
         ),
     ];
 
     /// <summary>Null when pods were placed, or were meant to be.</summary>
     public static IEnumerable<Proof>? WithoutProbes(ClusterAnswers answers) =>
-        answers.Probes is null ? [Proof.From(null, Finding.NotApplicable("this needs probe pods, which --passive leaves out"))] : null;
+        answers.Probes is null ? [Proof.From(null, Finding.Skipped("this needs probe pods, which --passive leaves out"))] : null;
 
     private static IEnumerable<Proof>? WithoutOthers(ClusterAnswers answers) =>
         answers.Desired.Spec.Nodes.Count == 1 ? [Proof.From(null, Finding.NotApplicable("the cluster has one node"))] : null;
@@ -54,6 +54,14 @@ internal static class ConnectivityCriteria
             ProbeOutcome.NoSuchName => "no such name",
             _ => answer.Detail ?? "unreachable",
         };
+
+    private static Finding JudgeLookup(AnswerReport answer)
+    {
+        const string Fix = "'kubectl -n kube-system get pods -l k8s-app=kube-dns' shows whether DNS runs";
+        return answer is { Outcome: ProbeOutcome.Answered, Addresses.Count: 0 }
+            ? Finding.Failed("answered without an address", Fix)
+            : Finding.From(answer.Outcome == ProbeOutcome.Answered, Describe(answer), Fix);
+    }
 
     private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<ProbeAnswers, Answer<AnswerReport>> probe, string fix) =>
         WithoutProbes(answers)

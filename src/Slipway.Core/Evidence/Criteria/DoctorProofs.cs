@@ -31,9 +31,10 @@ internal static class DoctorProofs
             answers.Nodes.Select(node =>
             {
                 var lines = node.Checks.Where(line => checks.Contains(line.Check)).ToList();
+                var isComplete = checks.All(check => lines.Exists(line => line.Check == check));
                 var silent = node.Checks.FirstOrDefault(line => line.Outcome == CheckOutcome.Unknown)?.Reason
-                    ?? "the node was not examined";
-                return (node.Node, (string?)Command, lines.Count > 0 ? judge(lines) : Finding.Unknown(silent));
+                    ?? $"the node was not examined for {string.Join(", ", checks.Except(lines.Select(line => line.Check)))}";
+                return (node.Node, (string?)Command, isComplete ? judge(lines) : Finding.Unknown(silent));
             })
         );
 

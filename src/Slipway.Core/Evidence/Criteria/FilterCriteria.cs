@@ -72,23 +72,33 @@ internal static class FilterCriteria
             ? [Proof.From(null, Finding.NotApplicable("xdp.stake is not set, so no stakes are known"))]
             : Judge(answers, words => words[^1].Stake switch
                 {
-                    { HasNode: true, AgeSeconds: not null } => Finding.Proven("stakes are known, this node's among them"),
+                    { HasNode: true, AgeSeconds: not null } => JudgeStaked(words[^1]),
                     { AgeSeconds: null } => Finding.Failed("the stake source has not answered yet", Status),
                     { } => Finding.Failed("this node is not in the stake table", "start the validator, or add the node to the stake list"),
                     null => Finding.Unknown("the agent does not report it", Status),
                 });
 
+    private static Finding JudgeStaked(FilterStatus status) =>
+        status.Mode != FilterMode.Enforce ? Finding.NotApplicable("stakes are known, but the filter observes: it lets all senders pass")
+        : Sum(status, counter => counter is { Group: "Staked", Verdict: "Pass" }) is > 0 and var passed
+            ? Finding.Counted(passed, "packets passed as those of staked senders")
+        : Finding.Unknown("stakes are known, but no packet of a staked sender has come yet", "repeat it while the validator runs");
+
     private static Finding JudgeLimits(IReadOnlyList<FilterStatus> words)
     {
         var last = words[^1];
-        var (dropped, would) = (Sum(last, counter => counter.Verdict == "Drop"), Sum(last, counter => counter.Verdict == "WouldDrop"));
+        // Malformed packets and banned sources are dropped without any limit.
+        var dropped = Sum(last, counter => counter is { Verdict: "Drop", Reason: "SourceLimit" or "ClassLimit" });
+        var quarantined = Sum(last, counter => counter.Verdict == "Quarantine");
+        var would = Sum(last, counter => counter.Verdict == "WouldDrop");
         return last.Mode != FilterMode.Enforce
                 ? Finding.NotApplicable(
                     would > 0
                         ? "the filter observes: it found packets to drop and let them pass. 'slipway xdp mode enforce' drops them"
                         : "the filter observes, and found nothing to drop yet"
                 )
-            : dropped > 0 ? Finding.Counted(dropped, "packets dropped")
+            : dropped > 0 ? Finding.Counted(dropped, "packets dropped over a limit")
+            : quarantined > 0 ? Finding.Counted(quarantined, "packets over a limit sent to the quarantine CPU")
             : Finding.Unknown("no source has exceeded a limit yet", "repeat it after some hours of gossip");
     }
 

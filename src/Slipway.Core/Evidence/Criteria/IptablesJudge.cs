@@ -26,7 +26,11 @@ internal static class IptablesJudge
                         ? "kube-proxy leaves its rules behind: reboot the node"
                         : "set cilium.masquerade to ebpf or none, then run 'slipway up'"
                 )
-            : rules.Count == 0 ? Finding.Proven("no rule at all")
+            : rules.Count == 0
+                ? Finding.Unknown(
+                    "no rule was listed, not even those of Cilium and kubelet",
+                    "compare 'iptables-nft-save' and 'iptables-legacy-save' in the agent"
+                )
             : Finding.Proven($"{count} rules, none for Services or NAT");
         return finding with { Details = [.. shown.Select(Describe).Distinct().Take(50)] };
     }

@@ -30,7 +30,7 @@ internal static class ObservabilityCriteria
                 var connected = nodes.Count - away.Count;
                 return connected >= answers.Nodes.Count && away.Count == 0
                     ? Finding.From(
-                        nodes.All(node => node.SeenFlows is not 0),
+                        nodes.All(node => node.SeenFlows > 0),
                         string.Create(CultureInfo.InvariantCulture, $"{connected} of {answers.Nodes.Count} nodes connected"),
                         "a node shows no flow: check 'hubble status' in its agent"
                     )

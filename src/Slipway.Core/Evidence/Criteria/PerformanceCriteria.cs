@@ -8,6 +8,9 @@ namespace Slipway.Core.Evidence.Criteria;
 /// <summary>Criteria for network performance: tuning is enabled, and the measured speed.</summary>
 internal static class PerformanceCriteria
 {
+    /// <summary>Id of the criterion with the measured figures.</summary>
+    public const string Targets = "performance.measured";
+
     private const string Fix = "run 'slipway up'; agents use new values after a restart";
 
     public static IReadOnlyList<Criterion> All { get; } =
@@ -33,13 +36,13 @@ internal static class PerformanceCriteria
         new("performance.cpu-affinity", "Validators and packet processing have CPUs of their own", answers =>
             DoctorProofs.Find(answers, "cpu.layout")
         ),
-        new("performance.measured", "50,000 packets/s, services below 1 ms, 20 Gbit/s, eBPF below 10 % CPU", JudgeMeasured),
+        new(Targets, "50,000 packets/s, services below 1 ms, 20 Gbit/s, eBPF below 10 % CPU", JudgeMeasured),
     ];
 
     /// <summary>By the last measurement, which somebody started: it loads the network.</summary>
     private static IEnumerable<Proof> JudgeMeasured(ClusterAnswers answers) =>
         answers.Bench is not { } bench
-            ? [Proof.From(null, Finding.NotApplicable("not measured yet: 'slipway bench network' does, with full load for some seconds"))]
+            ? [Proof.From(null, Finding.Skipped("not measured yet: 'slipway bench network' does, with full load for some seconds"))]
             : bench
                 .Figures.Where(figure => (figure.AtLeast ?? figure.AtMost) is not null)
                 .Select(figure => Proof.From($"slipway bench network, {bench.Time:yyyy-MM-dd}", Judge(figure)));

@@ -45,7 +45,14 @@ internal static class SecurityCriteria
             answers.Desired.IsAudit
                 ? [Proof.From(null, Finding.NotApplicable(Audit))]
                 : JudgeHosts(answers, Validators(answers), audit: false)
+                    .Concat(Proof.PerNode(Validators(answers), node => node.Refused, JudgeDrops))
         );
+
+    /// <summary>The endpoint's mode is only a setting. Drops of packets for pods show nothing about the node's own policy.</summary>
+    private static Finding JudgeDrops(FlowLog log) =>
+        log.Flows.Count(flow => flow is { Verdict: FlowVerdict.Dropped, IsPolicy: true, Destination.Entity: "host" }) is > 0 and var drops
+            ? Finding.Counted(drops, "dropped by policy, of the newest packets for the node")
+            : Finding.Unknown("Hubble shows no dropped packet for the node", "connect to its RPC port from outside, and repeat");
 
     /// <summary>By Talos' own firewall.</summary>
     private static IEnumerable<Proof> JudgeBoot(ClusterAnswers answers) =>
@@ -56,52 +63,67 @@ internal static class SecurityCriteria
                 : DoctorProofs.Find(answers with { Nodes = [.. Validators(answers)] }, "network.firewall")
         );
 
-    /// <summary>A closed port that answers has been reached: no validator needs to run for this.</summary>
+    /// <summary>Tried on the first validator's node.</summary>
     private static IEnumerable<Proof> JudgeRpc(ClusterAnswers answers)
     {
-        if ((WithoutValidators(answers) ?? ConnectivityCriteria.WithoutProbes(answers)) is { } none)
+        const string All = "audit mode lets all pods in; 'slipway policy simulate' shows who would be stopped";
+        if ((WithoutValidators(answers) ?? WithoutAttempts(answers, All)) is { } none)
         {
             return none;
         }
 
         var probes = answers.Probes!;
-        if (answers.Desired.IsAudit)
-        {
-            const string all = "audit mode lets all pods in; 'slipway policy simulate' shows who would be stopped";
-            return [Proof.From(null, Finding.NotApplicable(all))];
-        }
-
-        var isAudited = probes.StrangerFlow.Value?.Verdict == FlowVerdict.Audit;
-        return
-        [
-            Proof.From(probes.JupiterRpc, answer =>
-                Finding.From(
-                    answer.Outcome is ProbeOutcome.Answered or ProbeOutcome.Refused,
-                    $"a pod with Jupiter's labels: {ConnectivityCriteria.Describe(answer)}",
-                    "'slipway flows' shows which rule is missing"
-                )
-            ),
-            Proof.From(probes.StrangerRpc, answer =>
-                Finding.From(
-                    answer.Outcome == ProbeOutcome.TimedOut,
-                    $"another pod: {ConnectivityCriteria.Describe(answer)}",
-                    isAudited ? StillAudit : "find the policy that lets it in with 'slipway policy simulate'"
-                )
-            ),
-            Proof.From(probes.StrangerFlow, flow =>
-                Finding.From(
-                    flow is { Verdict: FlowVerdict.Dropped, IsPolicy: true },
-                    $"Hubble's verdict on the other pod: {Describe(flow)}",
-                    isAudited ? StillAudit : "the packet was lost for another reason: check 'slipway flows'"
-                )
-            ),
-        ];
+        string[] node = [Validators(answers).First().Node];
+        return new[] { JudgeJupiter(probes), JudgeStranger(probes) }.Select(proof => proof with { Nodes = node });
     }
+
+    /// <summary>Before a validator runs, the port is closed. Only Cilium's verdict tells that from a refusal on the way.</summary>
+    private static Proof JudgeJupiter(ProbeAnswers probes) => Proof.From(probes.JupiterRpc, answer =>
+        {
+            var value = $"a pod with Jupiter's labels: {ConnectivityCriteria.Describe(answer)}";
+            return (answer.Outcome, probes.JupiterFlow.Value) switch
+            {
+                (ProbeOutcome.Answered, _) => Finding.Proven(value),
+                (ProbeOutcome.Refused, { Verdict: FlowVerdict.Forwarded } flow) => Finding.Proven(
+                    $"a pod with Jupiter's labels: let in by Hubble's verdict ({Describe(flow)}); no validator listens yet"
+                ),
+                (ProbeOutcome.Refused, null) => Finding.Unknown(
+                    $"{value}; {probes.JupiterFlow.Problem}",
+                    "repeat it while the validator runs"
+                ),
+                _ => Finding.Failed(value, "'slipway flows' shows which rule is missing"),
+            };
+        });
+
+    /// <summary>Silence can have many causes. It counts with Cilium's verdict, or when the same port answered Jupiter's pod.</summary>
+    private static Proof JudgeStranger(ProbeAnswers probes) => Proof.From(probes.StrangerRpc, answer =>
+        {
+            const string Simulate = "find the policy that lets it in with 'slipway policy simulate'";
+            var flow = probes.StrangerFlow.Value;
+            var value =
+                $"another pod: {ConnectivityCriteria.Describe(answer)}; "
+                + (flow is null ? probes.StrangerFlow.Problem : $"Hubble's verdict: {Describe(flow)}");
+            return (answer.Outcome, flow) switch
+            {
+                (_, { Verdict: FlowVerdict.Audit }) => Finding.Failed(value, StillAudit),
+                (ProbeOutcome.Answered or ProbeOutcome.Refused, _) or (_, { Verdict: FlowVerdict.Forwarded }) => Finding.Failed(
+                    value,
+                    Simulate
+                ),
+                (_, { Verdict: FlowVerdict.Dropped, IsPolicy: true }) => Finding.Proven(value),
+                (_, not null) => Finding.Failed(value, "the packet was lost for another reason: check 'slipway flows'"),
+                (ProbeOutcome.TimedOut, null) when probes.JupiterRpc.Value?.Outcome == ProbeOutcome.Answered => Finding.Proven(
+                    "another pod: no answer from the port that answered Jupiter's pod"
+                ),
+                _ => Finding.Unknown(value, "repeat it while the validator runs"),
+            };
+        });
 
     /// <summary>A name that nobody can resolve proves nothing, so a pod without restrictions asks for it too.</summary>
     private static IEnumerable<Proof> JudgeDns(ClusterAnswers answers)
     {
-        if ((WithoutValidators(answers) ?? ConnectivityCriteria.WithoutProbes(answers)) is { } none)
+        const string All = "in audit mode all names are resolved";
+        if ((WithoutValidators(answers) ?? (answers.Probes is null ? WithoutAttempts(answers, All) : null)) is { } none)
         {
             return none;
         }
@@ -125,7 +147,7 @@ internal static class SecurityCriteria
                             "run 'slipway up'; if it stays, another policy refuses the name"
                         )
                     )
-                    : Proof.From(null, Finding.NotApplicable("in audit mode all names are resolved")),
+                    : Proof.From(null, Finding.NotApplicable(All)),
             ];
         }
 
@@ -149,11 +171,18 @@ internal static class SecurityCriteria
         var seen = guarded.Where(node => node.Refused.Value is { Flows.Count: > 0 }).ToList();
         return seen.Count > 0
             ? seen.Select(node =>
-                Proof.From(node.Refused, log => Finding.Proven($"newest: {Describe(log.Flows[^1])}")) with
-                {
-                    Nodes = [node.Node],
-                }
-            )
+                    Proof.From(node.Refused, log => Finding.Proven($"newest: {Describe(log.Flows[^1])}")) with
+                    {
+                        Nodes = [node.Node],
+                    }
+                )
+                .Concat(
+                    Proof.PerNode(
+                        guarded.Where(node => node.Refused.Value is null),
+                        node => node.Refused,
+                        _ => Finding.Unknown("no answer")
+                    )
+                )
             : Proof.PerNode(
                 guarded,
                 node => node.Refused,
@@ -164,7 +193,12 @@ internal static class SecurityCriteria
     private static string Describe(Flow flow)
     {
         var (source, destination) = (flow.Source.Pod ?? flow.Source.Address, flow.Destination.Pod ?? flow.Destination.Address);
-        var verdict = flow.Verdict == FlowVerdict.Audit ? "would be dropped" : flow.Reason;
+        var verdict = flow.Verdict switch
+        {
+            FlowVerdict.Audit => "would be dropped",
+            FlowVerdict.Forwarded => "allowed",
+            _ => flow.Reason,
+        };
         return $"{source} to {destination} {flow.Protocol} {flow.DestinationPort}: {verdict}";
     }
 
@@ -179,6 +213,10 @@ internal static class SecurityCriteria
     /// <summary>Null when there is something to guard.</summary>
     private static IEnumerable<Proof>? WithoutValidators(ClusterAnswers answers) =>
         Validators(answers).Any() ? null : [NothingToGuard(answers)];
+
+    /// <summary>Null when pods tried what policies refuse. In audit mode none would have, so nothing was skipped.</summary>
+    private static IEnumerable<Proof>? WithoutAttempts(ClusterAnswers answers, string inAudit) =>
+        answers.Desired.IsAudit ? [Proof.From(null, Finding.NotApplicable(inAudit))] : ConnectivityCriteria.WithoutProbes(answers);
 
     private static Proof NothingToGuard(ClusterAnswers answers) =>
         Proof.From(

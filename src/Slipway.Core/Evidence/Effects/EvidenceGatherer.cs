@@ -67,6 +67,7 @@ public static class EvidenceGatherer
         {
             Cluster = run.Desired.Spec.Name,
             Time = run.Ports.Time.GetUtcNow(),
+            Simulated = SimulationWatch.IsSimulated,
             Lines = CriteriaList.Evaluate(answers),
         };
     }

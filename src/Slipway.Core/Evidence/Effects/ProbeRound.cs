@@ -8,6 +8,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Probes;
 using Slipway.Core.Probes.Effects;
 using Slipway.Core.Probes.Reports;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Evidence.Effects;
@@ -20,6 +21,8 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
     private const int ServerPort = 8001;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan s_knock = TimeSpan.FromSeconds(1);
 
     /// <summary>Until every node knows a new Service.</summary>
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(10);
@@ -56,13 +59,7 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
             await using var probes = await ProbePods.PlaceAsync(kubernetes, program, pods, alone: false, time, cancellationToken);
             var answers = await TryConnectionsAsync(probes, cancellationToken);
             return guarded
-                ? await TryPoliciesAsync(
-                    probes,
-                    answers,
-                    IPAddress.Parse(target.Address),
-                    agents.First(pair => pair.Node == target).Agent,
-                    cancellationToken
-                )
+                ? await TryPoliciesAsync(probes, answers, agents.First(pair => pair.Node == target), cancellationToken)
                 : answers;
         }
         catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
@@ -105,17 +102,26 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
     private async Task<ProbeAnswers> TryPoliciesAsync(
         ProbePods probes,
         ProbeAnswers answers,
-        IPAddress validator,
-        AgentQueries agent,
+        (NodeSpec Node, AgentQueries Agent) target,
         CancellationToken cancellationToken
     )
     {
-        var rpc = ProbeCommand.Connect(validator, state.Spec.Policies.Rpc.First, s_timeout);
+        var rpc = new IPEndPoint(IPAddress.Parse(target.Node.Address), state.Spec.Policies.Rpc.First);
+        var jupiter = await TryRpcAsync(probes, "jupiter", rpc, target.Agent, cancellationToken);
+        var stranger = await TryRpcAsync(probes, "client", rpc, target.Agent, cancellationToken);
         answers = answers with
         {
-            JupiterRpc = await AskAsync(probes, "jupiter", rpc, cancellationToken),
-            StrangerRpc = await AskAsync(probes, "client", rpc, cancellationToken),
+            JupiterRpc = jupiter.Attempt,
+            JupiterFlow = jupiter.Verdict,
+            StrangerRpc = stranger.Attempt,
+            StrangerFlow = stranger.Verdict,
         };
+        // Gives every other validator's node a packet to drop, which its flow log has to show.
+        await InParallel.SelectAsync(
+            [.. ValidatorNodes.Find(state.Spec).Where(node => node != target.Node)],
+            (node, token) => AskAsync(probes, "client", ProbeCommand.Connect(IPAddress.Parse(node.Address), rpc.Port, s_knock), token),
+            cancellationToken
+        );
         if (ForbiddenName.Find(state.Desired) is { } name)
         {
             var lookup = ProbeCommand.Resolve(name);
@@ -126,15 +132,22 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
             };
         }
 
-        var client = probes.Address("client").ToString();
-        var log = await agent.AskRefusedAsync(cancellationToken);
-        var flow = log.Value?.Flows.LastOrDefault(flow =>
-            flow.Source.Address == client && flow.DestinationPort == state.Spec.Policies.Rpc.First
-        );
-        return answers with
-        {
-            StrangerFlow = new Answer<Flow>(log.Command, flow, log.Problem ?? "Hubble shows no refused packet of the probe"),
-        };
+        return answers;
+    }
+
+    private static async Task<(Answer<AnswerReport> Attempt, Answer<Flow> Verdict)> TryRpcAsync(
+        ProbePods probes,
+        string pod,
+        IPEndPoint rpc,
+        AgentQueries agent,
+        CancellationToken cancellationToken
+    )
+    {
+        var source = probes.Address(pod);
+        var before = await agent.RunAsync(AgentQuestions.Verdicts(source), FlowReader.ReadAnswer, cancellationToken);
+        var attempt = await AskAsync(probes, pod, ProbeCommand.Connect(rpc.Address, rpc.Port, s_timeout), cancellationToken);
+        var after = await agent.RunAsync(AgentQuestions.Verdicts(source), FlowReader.ReadAnswer, cancellationToken);
+        return (attempt, ConnectionVerdict.Find(before, after, source, rpc));
     }
 
     private static async Task<Answer<AnswerReport>> AskAsync(

@@ -14,10 +14,10 @@ namespace Slipway.Rehearsal.Kubernetes.Containers;
 /// </summary>
 internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider time)
 {
-    private readonly ConcurrentQueue<RefusedConnection> _refused = new();
+    private readonly ConcurrentQueue<JudgedConnection> _judged = new();
 
-    /// <summary>Connections that policies stopped, or would have stopped, the newest last.</summary>
-    public IEnumerable<RefusedConnection> Refused => _refused;
+    /// <summary>The newest are last.</summary>
+    public IEnumerable<JudgedConnection> Judged => _judged;
 
     private bool IsAudit =>
         store.Find(BuiltInResources.ConfigMaps, "kube-system", "cilium-config")?.Json.Text("data", "policy-audit-mode") == "true";
@@ -55,16 +55,14 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
     private bool Judge(JsonObject pod, NetworkEnd destination, IPEndPoint target)
     {
         var verdict = Simulation().Judge(End(pod), destination, target.Port);
-        if (verdict.Outcome != PolicyOutcome.Allowed)
-        {
-            _refused.Enqueue(
-                new RefusedConnection(time.GetUtcNow(), pod.Text("status", "podIP") ?? "", $"{target.Address}", target.Port)
-                {
-                    Pod = (pod.Text("metadata", "namespace") ?? "", pod.Text("metadata", "name") ?? ""),
-                }
-            );
-        }
-
+        _judged.Enqueue(
+            new JudgedConnection(time.GetUtcNow(), pod.Text("status", "podIP") ?? "", $"{target.Address}", target.Port)
+            {
+                Pod = (pod.Text("metadata", "namespace") ?? "", pod.Text("metadata", "name") ?? ""),
+                SourcePort = 40_001 + (_judged.Count % 20_000),
+                IsAllowed = verdict.Outcome == PolicyOutcome.Allowed,
+            }
+        );
         return verdict.GetsThrough;
     }
 
@@ -111,8 +109,13 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
 }
 
 /// <param name="Source">The pod's address.</param>
-internal sealed record RefusedConnection(DateTimeOffset Time, string Source, string Destination, int Port)
+internal sealed record JudgedConnection(DateTimeOffset Time, string Source, string Destination, int Port)
 {
     /// <summary>Null when it came from outside.</summary>
     public (string Namespace, string Name)? Pod { get; init; }
+
+    public int SourcePort { get; init; } = 40_000;
+
+    /// <summary>False when policies stopped it, or would have.</summary>
+    public bool IsAllowed { get; init; }
 }

@@ -11,6 +11,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
+using Slipway.Core.Ports;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
@@ -47,6 +48,7 @@ internal sealed class ApiListener : IAsyncDisposable
             async (http, next) =>
             {
                 http.User = _clients.UserOf(http);
+                http.Response.Headers[SimulationWatch.Header] = "true";
                 await next(http);
             }
         );

@@ -67,7 +67,8 @@ internal sealed class CiliumAgents(KubernetesStore store, TimeProvider time, Fun
             ["cilium-health", "status", ..] => Json(HealthJson.Write(agent)),
             ["hubble", "list", "nodes", ..] => Json(HubbleJson.Nodes(agent)),
             ["hubble", "status", ..] => Json(HubbleJson.Status(agent)),
-            ["hubble", "observe", ..] => new CommandAnswer(0, HubbleJson.Refused(agent, _connections.Refused)),
+            ["hubble", "observe", "--type", _, "--from-ip", var source, ..] => Flows(agent, attempt => attempt.Source == source),
+            ["hubble", "observe", ..] => Flows(agent, attempt => !attempt.IsAllowed),
             ["iptables-save", ..] => new CommandAnswer(0, KernelText.Iptables(agent)),
             ["tc", "qdisc", "show", ..] => new CommandAnswer(0, KernelText.Queues(agent)),
             // A made-up size of what Hubble has written.
@@ -75,6 +76,9 @@ internal sealed class CiliumAgents(KubernetesStore store, TimeProvider time, Fun
             // An agent shares its node's network, and so reaches what listens there on the loopback address.
             _ => _validators.Run(agent.Node, words) ?? trials.Run(agent.Node, agent.Pod, words),
         };
+
+    private CommandAnswer Flows(AgentView agent, Func<JudgedConnection, bool> filter) =>
+        new(0, HubbleJson.Observe(agent, _connections.Judged, filter));
 
     private static CommandAnswer Json(JsonNode answer) => new(0, answer.ToJsonString(JsonAccess.Output) + "\n");
 }

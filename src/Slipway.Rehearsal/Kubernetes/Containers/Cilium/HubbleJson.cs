@@ -30,29 +30,33 @@ internal static class HubbleJson
     }
 
     /// <summary>One stranger a minute tries the RPC port of a node that policies guard; then come the probes' own attempts.</summary>
-    public static string Refused(AgentView agent, IEnumerable<RefusedConnection> attempts)
+    public static string Observe(AgentView agent, IEnumerable<JudgedConnection> attempts, Func<JudgedConnection, bool> filter)
     {
-        RefusedConnection[] strangers =
+        JudgedConnection[] strangers =
             agent.SecondsUp < 60 ? [] : [new(agent.Now.AddSeconds(-(agent.SecondsUp % 60)), "192.0.2.100", agent.Address, 8899)];
         return agent.Enforcement == "none"
             ? ""
             : string.Concat(
                 strangers
                     .Concat(attempts.Where(attempt => attempt.Destination == agent.Address))
+                    .Where(filter)
                     .Select(attempt => Flow(agent, attempt).ToJsonString(JsonAccess.Output) + "\n")
             );
     }
 
-    private static JsonObject Flow(AgentView agent, RefusedConnection attempt)
+    private static JsonObject Flow(AgentView agent, JudgedConnection attempt)
     {
         var flow = new JsonObject
         {
             ["time"] = attempt.Time.Timestamp(),
-            ["verdict"] = agent.IsAudit ? "AUDIT" : "DROPPED",
+            ["verdict"] =
+                attempt.IsAllowed ? "FORWARDED"
+                : agent.IsAudit ? "AUDIT"
+                : "DROPPED",
             ["IP"] = new JsonObject { ["source"] = attempt.Source, ["destination"] = attempt.Destination },
             ["l4"] = new JsonObject
             {
-                ["TCP"] = new JsonObject { ["source_port"] = 40_000, ["destination_port"] = attempt.Port },
+                ["TCP"] = new JsonObject { ["source_port"] = attempt.SourcePort, ["destination_port"] = attempt.Port },
             },
             ["source"] = attempt.Pod is var (ns, name)
                 ? new JsonObject
@@ -68,7 +72,7 @@ internal static class HubbleJson
             ["event_type"] = new JsonObject { ["type"] = 5 },
             ["traffic_direction"] = "INGRESS",
         };
-        if (!agent.IsAudit)
+        if (!agent.IsAudit && !attempt.IsAllowed)
         {
             flow["drop_reason_desc"] = "POLICY_DENIED";
         }

@@ -1,0 +1,10 @@
+namespace Slipway.Cli.Output;
+
+/// <summary>The words that mark results of a simulated cluster.</summary>
+internal static class SimulationMark
+{
+    public const string Text = "Simulated cluster: these results say nothing about real machines.";
+
+    /// <summary>Printed once, when the first simulated machine answers.</summary>
+    public const string Note = "this cluster is simulated ('slipway rehearse'); no real machine takes part";
+}

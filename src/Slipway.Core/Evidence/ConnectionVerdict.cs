@@ -1,0 +1,28 @@
+using System.Net;
+using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Flows;
+
+namespace Slipway.Core.Evidence;
+
+/// <summary>Picks Cilium's verdict on one TCP connection out of a node's flows.</summary>
+internal static class ConnectionVerdict
+{
+    /// <param name="before">Flows from before the attempt. An earlier pod may have had the same address, and clocks may differ.</param>
+    public static Answer<Flow> Find(Answer<FlowLog> before, Answer<FlowLog> after, IPAddress source, IPEndPoint target)
+    {
+        if (before.Value is null || after.Value is null)
+        {
+            return new(after.Command, null, $"Hubble did not answer: {before.Problem ?? after.Problem}");
+        }
+
+        var old = before.Value.Flows.Select(flow => (flow.Time, flow.SourcePort)).ToHashSet();
+        var verdict = after.Value.Flows.LastOrDefault(flow =>
+            !old.Contains((flow.Time, flow.SourcePort))
+            && (flow.Source.Address, flow.Destination.Address, flow.Protocol, flow.DestinationPort)
+                == ($"{source}", $"{target.Address}", "TCP", target.Port)
+            // That a packet may leave its pod does not let it into the node.
+            && (flow.Ingress || flow.Verdict != FlowVerdict.Forwarded)
+        );
+        return new(after.Command, verdict, verdict is null ? "Hubble shows no verdict on this connection" : null);
+    }
+}

@@ -1,0 +1,52 @@
+using Slipway.Cli.Output;
+using Slipway.Cli.Output.Pages;
+using Slipway.Core.Evidence;
+
+namespace Slipway.Tests.Evidence;
+
+/// <summary>Many readers see only the first sentence: it must not promise more than was seen.</summary>
+public sealed class HeadlineTests
+{
+    private static readonly ClusterAnswers s_well = ProvenCluster.Answers;
+
+    [Fact]
+    public void It_says_what_failed_and_what_was_not_measured()
+    {
+        Assert.Equal("Everything that the spec asks for is proven.", Report(s_well).Headline);
+        Assert.Equal(
+            "Nothing failed, but 1 criterion was asked for and not measured: the performance targets.",
+            Report(s_well with { Bench = null }).Headline
+        );
+        Assert.Equal("Nothing failed, but 7 criteria were asked for and not measured.", Report(s_well with { Probes = null }).Headline);
+        Assert.Equal("1 criterion failed.", Report(s_well with { Bench = ProvenCluster.Bench(1) }).Headline);
+        Assert.Equal(
+            "1 criterion failed, and 8 criteria were asked for and not measured, among them the performance targets.",
+            Report(s_well with { Bench = null, Probes = ProbeAnswers.Failed("no pod"), HubbleUi = ProvenCluster.Told("502") }).Headline
+        );
+        Assert.Equal("In this simulation everything that the spec asks for passes.", (Report(s_well) with { Simulated = true }).Headline);
+    }
+
+    [Fact]
+    public void Page_and_JSON_name_what_was_not_measured()
+    {
+        var report = Report(s_well with { Bench = null, Suite = null });
+
+        var (page, json) = (EvidencePage.Render(report), Json.Document("EvidenceReport", report));
+
+        var top = page[..page.IndexOf("<section>", StringComparison.Ordinal)];
+        Assert.Contains(report.Headline, top, StringComparison.Ordinal);
+        Assert.Contains("<a href=\"#performance.measured\">50,000 packets/s", top, StringComparison.Ordinal);
+        Assert.DoesNotContain("simulated", page, StringComparison.OrdinalIgnoreCase);
+        Assert.Equal(report.Headline, (string?)json["headline"]);
+        Assert.Equal(["connectivity.suite", "performance.measured"], json["notMeasured"]!.AsArray().Select(id => (string?)id));
+        Assert.False(json.ContainsKey("simulated"));
+    }
+
+    private static EvidenceReport Report(ClusterAnswers answers) =>
+        new()
+        {
+            Cluster = "lab",
+            Time = DateTimeOffset.UnixEpoch,
+            Lines = CriteriaList.Evaluate(answers),
+        };
+}
