@@ -43,7 +43,7 @@ public static class ServerCertificates
     /// The certificate of a machine in maintenance mode: its CA is thrown away and has no subject, so the issuer is empty (Talos:
     /// internal/app/machined/pkg/controllers/secrets/maintenance_root.go and maintenance_cert_sans.go).
     /// </summary>
-    internal static PemPair IssueForMaintenance(IPAddress address, DateTimeOffset now, TimeSpan lifetime)
+    public static PemPair IssueForMaintenance(IPAddress address, DateTimeOffset now, TimeSpan lifetime)
     {
         using var authority = CertificateAuthority.Create(organization: null, KeyAlgorithm.Ed25519, now);
         return authority.Issue(
