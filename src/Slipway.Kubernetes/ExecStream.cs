@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.WebSockets;
 using System.Text;
 using System.Text.Json;
@@ -36,7 +35,6 @@ internal sealed class ExecStream(KubernetesApiClient api, string what)
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         using var socket = new ClientWebSocket();
         socket.Options.AddSubProtocol(Protocol);
-        socket.Options.CollectHttpResponseDetails = true;
         try
         {
             await api.ConnectAsync(socket, path, either.Token);
@@ -50,10 +48,9 @@ internal sealed class ExecStream(KubernetesApiClient api, string what)
         {
             throw ApiErrors.TimedOut(api.Server, what, deadline, error);
         }
-        catch (WebSocketException) when (socket.HttpStatusCode is not (0 or HttpStatusCode.SwitchingProtocols))
+        catch (WebSocketException error) when (error.InnerException is UpgradeRefusedException refused)
         {
-            // The handshake hides the server's reason; a plain request for the same command is refused for the same one.
-            throw ApiErrors.From(await api.GetAsync(path, KubernetesDeadlines.Read, cancellationToken), what);
+            throw ApiErrors.From(refused.Answer, what);
         }
         catch (Exception error) when (error is WebSocketException or HttpRequestException or IOException)
         {

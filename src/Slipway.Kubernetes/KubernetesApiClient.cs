@@ -65,7 +65,7 @@ internal sealed class KubernetesApiClient : IDisposable
             UseProxy = false,
             SslOptions = Tls(access.Ca, _client),
         };
-        _sockets = new HttpMessageInvoker(handler, disposeHandler: false);
+        _sockets = new HttpMessageInvoker(new UpgradeRefusals(handler), disposeHandler: false);
         _http = new HttpClient(SimulationWatch.Wrap(handler))
         {
             BaseAddress = Server,

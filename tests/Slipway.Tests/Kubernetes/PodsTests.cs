@@ -72,6 +72,23 @@ public sealed class PodsTests
     }
 
     [Fact]
+    public async Task A_refused_command_gives_the_servers_own_reason()
+    {
+        await using var rehearsed = await RehearsedCluster.StartAsync();
+        using var cluster = Connect(rehearsed);
+        await rehearsed.PostAsync(
+            "/api/v1/namespaces/default/pods",
+            """{"metadata": {"name": "web"}, "spec": {"nodeName": "worker-1", "containers": [{"name": "web", "image": "web"}]} }"""
+        );
+        // Without Cilium it never starts.
+        var pod = Assert.Single(await cluster.FindPodsAsync("default", "", Token));
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => RunAsync(cluster, pod, "echo"));
+
+        Assert.EndsWith("pod web does not have a host assigned or does not run", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Ports_and_logs_are_read_through_the_API_server()
     {
         await using var rehearsed = await StartAsync();

@@ -20,7 +20,7 @@ internal sealed class PodEndpoint(KubernetesStore store, IContainers containers)
 
     private async Task ExecAsync(ResourceRequest request)
     {
-        var pod = Running(request, request.Name);
+        var pod = Find(request, request.Name);
         var container = Container(request, pod);
         string[] words = [.. request.Http.Request.Query["command"].OfType<string>()];
         if (words.Length == 0)
@@ -33,6 +33,8 @@ internal sealed class PodEndpoint(KubernetesStore store, IContainers containers)
             throw ApiException.BadRequest("Upgrade request required");
         }
 
+        // Only the kubelet knows this, and it is asked only for a request that may be upgraded.
+        pod = Running(request, request.Name);
         await using var channels = await ExecChannels.AcceptAsync(request.Http);
         var answer = await containers.RunAsync(pod, new ContainerCommand(container, words, channels.Input), request.Http.RequestAborted);
         await channels.EndAsync(words[0], answer, request.Http.RequestAborted);
@@ -71,9 +73,12 @@ internal sealed class PodEndpoint(KubernetesStore store, IContainers containers)
         await Answer.TextAsync(request.Http, answer.Code, answer.Body);
     }
 
+    private JsonObject Find(ResourceRequest request, string name) =>
+        store.Find(request.Type, request.Namespace, name)?.Json ?? throw ApiException.NotFound(request.Type, name);
+
     private JsonObject Running(ResourceRequest request, string name)
     {
-        var pod = store.Find(request.Type, request.Namespace, name)?.Json ?? throw ApiException.NotFound(request.Type, name);
+        var pod = Find(request, name);
         return pod.Text("status", "phase") == "Running"
             ? pod
             : throw new ApiException(400, "BadRequest", $"pod {name} does not have a host assigned or does not run");

@@ -1,0 +1,35 @@
+using System.Net;
+using System.Text;
+
+namespace Slipway.Kubernetes;
+
+/// <summary>
+/// Keeps the answer to a WebSocket handshake that was refused: ClientWebSocket drops its body, which has the reason. A second, plain
+/// request would not tell it, since the API server refuses that one before it asks the kubelet.
+/// </summary>
+internal sealed class UpgradeRefusals(HttpMessageHandler inner) : DelegatingHandler(inner)
+{
+    private const int MostBytes = 16 * 1024;
+
+    /// <exception cref="UpgradeRefusedException">Any answer but 101.</exception>
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var response = await base.SendAsync(request, cancellationToken);
+        if (response.StatusCode == HttpStatusCode.SwitchingProtocols)
+        {
+            return response;
+        }
+
+        using (response)
+        {
+            var (body, bytes) = (await response.Content.ReadAsStreamAsync(cancellationToken), new byte[MostBytes]);
+            var length = await body.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken);
+            throw new UpgradeRefusedException(new ApiAnswer(response.StatusCode, Encoding.UTF8.GetString(bytes, 0, length)));
+        }
+    }
+}
+
+internal sealed class UpgradeRefusedException(ApiAnswer answer) : Exception($"the server answered {(int)answer.Status}")
+{
+    public ApiAnswer Answer => answer;
+}
