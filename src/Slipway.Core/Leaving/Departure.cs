@@ -1,4 +1,5 @@
 using Slipway.Core.Spec;
+using Slipway.Core.Validators;
 
 namespace Slipway.Core.Leaving;
 
@@ -12,4 +13,13 @@ public sealed record Departure(NodeSpec Node)
     /// A machine joins by this name again: the same one, or another in the place of a dead one. It is <see cref="Node"/>.
     /// </summary>
     public bool Returns { get; init; }
+
+    /// <summary>The node leaves the spec too, and its validator is deleted with it.</summary>
+    public bool IsRemoved { get; init; }
+
+    /// <summary>The machine is wiped with whatever runs on it.</summary>
+    public bool SkipsDrain { get; init; }
+
+    /// <summary>The validators that Kubernetes holds for the node; null when it did not answer.</summary>
+    public IReadOnlyList<DeployedValidator>? Validators { get; init; } = [];
 }

@@ -13,17 +13,18 @@ public static class DeparturePlanner
     public const string DrainId = "drain";
     public const string EtcdId = "leave-etcd";
     public const string ResetId = "reset";
+    public const string ValidatorId = "delete-validator";
     public const string DeleteId = "delete-node";
 
     /// <summary>Every step in its order, by the id of its phase.</summary>
     public static IReadOnlyList<(string Id, Func<Departure, ObservedState, IReadOnlyList<PlannedAction>> Plan)> Steps { get; } =
-    [(DrainId, Drain), (EtcdId, LeaveEtcd), (ResetId, Reset), (DeleteId, DeleteNode)];
+    [(DrainId, Drain), (EtcdId, LeaveEtcd), (ResetId, Reset), (ValidatorId, DeleteValidators), (DeleteId, DeleteNode)];
 
     /// <summary>Members of etcd that go on when one of them fails.</summary>
     private const int LeastToLoseOne = 3;
 
     public static IReadOnlyList<PlannedAction> Drain(Departure departure, ObservedState observed) =>
-        Runs(departure, observed) && FindNode(departure, observed) is not null
+        HasPods(departure, observed) && !departure.SkipsDrain
             ? [Act(departure, ActionKind.Execute, "cordon the node and evict its pods")]
             : [];
 
@@ -55,10 +56,37 @@ public static class DeparturePlanner
                 Act(departure, ActionKind.Execute, "wipe the machine's config and data, and reboot it into maintenance mode") with
                 {
                     Cost = ActionCost.Reboot,
+                    Consequences = departure.SkipsDrain ? ["its pods are not evicted first: they end with the machine"] : [],
                     Disks = observed.Nodes.GetValueOrDefault(departure.Node.Name) is { } seen
                         ? PlannedDisk.Find(departure.Node, seen)
                         : null,
                 },
+            ]
+            : [];
+
+    /// <summary>
+    /// A validator that stayed would start on the next node of this name, and vote beside the one that has its identity by then. It goes
+    /// before the Node, by which an interrupted command finds its work again.
+    /// </summary>
+    public static IReadOnlyList<PlannedAction> DeleteValidators(Departure departure, ObservedState observed) =>
+        departure is { IsRemoved: true, Validators: { } validators }
+            ?
+            [
+                .. validators.Select(validator =>
+                    Act(
+                        departure,
+                        ActionKind.Delete,
+                        $"delete its validator: {validator.StatefulSet}{(validator.Secret is { } secret ? $" and {secret}" : "")}"
+                    ) with
+                    {
+                        Consequences =
+                        [
+                            validator.Secret is null
+                                ? "the Secret with its identity is kept: others may use it"
+                                : "the Secret holds the validator's identity, which is lost unless you have a copy of identity.json",
+                        ],
+                    }
+                ),
             ]
             : [];
 
@@ -87,6 +115,10 @@ public static class DeparturePlanner
     /// <summary>In maintenance mode, whatever its fingerprint is.</summary>
     public static bool IsBlank(NodeObservation? seen) =>
         seen is { Mode: NodeMode.Maintenance } or { Mode: NodeMode.Unreachable, Fingerprint: not null };
+
+    /// <summary>Whether a machine runs that Kubernetes may have given pods.</summary>
+    internal static bool HasPods(Departure departure, ObservedState observed) =>
+        Runs(departure, observed) && FindNode(departure, observed) is not null;
 
     /// <summary>Whether there is a machine to be drained and wiped. One that is silent may be there.</summary>
     private static bool Runs(Departure departure, ObservedState observed) =>

@@ -54,6 +54,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                 ],
                 [
                     .. mustBeOff.Select(SwitchOff),
+                    .. departures.SelectMany(ValidatorWarnings),
                     .. silent.Select(name => $"{name} does not answer: nothing is done before it does"),
                     .. late.Count == 0
                         ? (string[])[]
@@ -75,6 +76,14 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 
     private static string SwitchOff(string node) =>
         $"first switch the old machine of {node} off: if its validator still runs, a second one would vote with the same identity";
+
+    private static IEnumerable<string> ValidatorWarnings(Departure departure) =>
+        departure.Validators is null ? [$"Kubernetes did not say whether {departure.Node.Name} has a validator"]
+        : departure.IsRemoved ? []
+        : departure.Validators.Select(validator =>
+            $"the validator of {departure.Node.Name} is kept, and starts as soon as the node is back; if its identity votes elsewhere by "
+            + $"then, first run: kubectl delete statefulset -n {validator.StatefulSet.Namespace} {validator.StatefulSet.Name}"
+        );
 
     /// <summary>A machine that could not be installed afterwards is not wiped before, such as one without the spec's data disks.</summary>
     private static ChangeRefusal? Uninstallable(DesiredState desired, ObservedState observed, ObservedState predicted) =>

@@ -15,6 +15,7 @@ internal static class RebootPlanner
     public static IReadOnlyList<PlannedAction> Plan(
         IReadOnlyCollection<string> nodes,
         OtherBootEntry? entry,
+        bool drains,
         DesiredState desired,
         ObservedState observed
     ) =>
@@ -27,12 +28,18 @@ internal static class RebootPlanner
                     Target = node.Name,
                     Kind = ActionKind.Execute,
                     Cost = ActionCost.Reboot,
-                    Summary = entry is null ? "drain and reboot" : $"drain, and boot {entry.Describe()}",
-                    Consequences = [.. Consequences(node, entry, observed.Nodes.GetValueOrDefault(node.Name))],
+                    Summary = (entry, drains) switch
+                    {
+                        (null, true) => "drain and reboot",
+                        (null, false) => "reboot without a drain",
+                        ({ } other, true) => $"drain, and boot {other.Describe()}",
+                        ({ } other, false) => $"boot {other.Describe()} without a drain",
+                    },
+                    Consequences = [.. Consequences(node, entry, drains, observed.Nodes.GetValueOrDefault(node.Name))],
                 }),
         ];
 
-    private static IEnumerable<string> Consequences(NodeSpec node, OtherBootEntry? entry, NodeObservation? seen)
+    private static IEnumerable<string> Consequences(NodeSpec node, OtherBootEntry? entry, bool drains, NodeObservation? seen)
     {
         if (ValidatorNodes.Contains(node))
         {
@@ -45,7 +52,8 @@ internal static class RebootPlanner
                 + "command brings that back";
             if (entry.Talos is null)
             {
-                yield return "a node that was never upgraded has no other system: it refuses, and its pods were evicted in vain";
+                yield return "a node that was never upgraded has no other system: it refuses"
+                    + (drains ? ", and its pods were evicted in vain" : "");
             }
         }
     }

@@ -7,7 +7,7 @@ namespace Slipway.EndToEnd.Tests.Validators;
 public sealed class ValidatorManifestTests
 {
     [Fact]
-    public async Task The_printed_manifest_runs_on_the_cluster_that_up_has_made()
+    public async Task The_printed_manifest_runs_on_the_cluster_that_up_has_made_and_goes_with_its_node()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var lab = await Lab.StartAsync(1, 1, cancellationToken);
@@ -30,6 +30,15 @@ public sealed class ValidatorManifestTests
         await KubectlAsync(lab, create[4..].Split(' ')[1..]);
         await KubectlAsync(lab, "wait", "-n", "validators", "--for=create", "pod/w1-0", "--timeout=60s");
         await KubectlAsync(lab, "wait", "-n", "validators", "--for=condition=Ready", "pod/w1-0", "--timeout=60s");
+
+        var kept = await lab.SlipwayAsync("reprovision", "w1", "-f", "cluster.yaml", "--no-drain", "--dry-run");
+        var removed = await lab.SlipwayAsync("node", "remove", "w1", "-f", "cluster.yaml", "--yes");
+
+        Assert.DoesNotContain("cordon", kept.Out, StringComparison.Ordinal);
+        Assert.Contains("the validator of w1 is kept", kept.Out + kept.Error, StringComparison.Ordinal);
+        Assert.True(removed.ExitCode == 0, removed.Error);
+        Assert.Contains("delete its validator: StatefulSet/validators/w1", removed.Out + removed.Error, StringComparison.Ordinal);
+        await KubectlAsync(lab, "wait", "-n", "validators", "--for=delete", "statefulset/w1", "secret/w1-keys", "--timeout=0s");
     }
 
     private static async Task KubectlAsync(Lab lab, params string[] args)

@@ -90,7 +90,7 @@ public sealed class LeavingRunTests : RunTests
     public void Every_step_that_is_planned_is_a_phase()
     {
         var spec = Fake.Desired.Spec;
-        var phases = new LeavingRun([new Departure(Leaving.Spec)], GoesOn: false).CreatePhases(spec, spec);
+        var phases = new LeavingRun([new Departure(Leaving.Spec) { IsRemoved = true }], GoesOn: false).CreatePhases(spec, spec);
 
         Assert.Equal(DeparturePlanner.Steps.Select(step => step.Id), phases.All.Skip(1).Select(phase => phase.Id));
     }

@@ -34,6 +34,17 @@ public sealed class RebootTests : RunTests
         Assert.Equal(["w1 cordoned", "w1 uncordoned"], Fake.Work.Log);
     }
 
+    [Fact]
+    public async Task A_drain_that_is_turned_off_is_not_planned()
+    {
+        await UpAsync();
+        Fake.Options = Fake.Options with { Drain = new() { Skip = true } };
+
+        var reboots = await NodeReboots.PrepareAsync(Look, [Find("w1")], Cancel);
+
+        Assert.Equal("reboot without a drain", Assert.Single(reboots.Plan.Actions).Summary);
+    }
+
     private NodeSpec Find(string name) => Fake.Desired.Spec.Nodes.First(node => node.Name == name);
 
     private async Task<SlipwayException> RefusedAsync(NodeReboots reboots)

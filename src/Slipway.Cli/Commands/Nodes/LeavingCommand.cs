@@ -44,6 +44,9 @@ internal abstract class LeavingCommand : SlipwayCommand
     {
         TalosconfigWarnings.Print(context, before);
         using var held = context.Get(_dryRun) ? null : RunLock.Acquire(before.Folder);
+        var drain = _drain.Read(context);
+        leaving = leaving with { Departures = [.. leaving.Departures.Select(departure => departure with { SkipsDrain = drain.Skip })] };
+        leaving = await leaving.FindValidatorsAsync(before.ReadOnlyContext(), cancellationToken);
         var plan = await PlanAsync(context, before, wanted, leaving, cancellationToken);
         var shown = leaving.Complete(plan.Plan);
         before.Options = _windows.Into(before.Options, context);
@@ -71,7 +74,7 @@ internal abstract class LeavingCommand : SlipwayCommand
                 .Where(node => plan.Plan.Actions.Any(action => action.Phase == DeparturePlanner.ResetId && action.Target == node.Name))
         );
         await using var session = Open(context, wanted);
-        session.Options = session.Options with { Drain = _drain.Read(context) };
+        session.Options = session.Options with { Drain = drain };
         var report = await UpCommand.RunAsync(
             context,
             session with

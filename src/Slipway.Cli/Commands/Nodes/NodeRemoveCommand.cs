@@ -22,7 +22,10 @@ internal sealed class NodeRemoveCommand : LeavingCommand
     };
 
     public NodeRemoveCommand()
-        : base("remove", "Take nodes out of the cluster: drain, leave etcd, wipe the machine, delete the node, update spec and policies")
+        : base(
+            "remove",
+            "Take nodes out of the cluster: drain, leave etcd, wipe the machine, delete validator and node, update spec and policies"
+        )
     {
         Arguments.Add(_names);
         AddOptions(_dead, SwitchedOff);
@@ -75,7 +78,11 @@ internal sealed class NodeRemoveCommand : LeavingCommand
             {
                 Place = spec => spec with { Nodes = [.. spec.Nodes.Where(node => known.TrueForAll(other => other.Name != node.Name))] },
             },
-            new LeavingRun([.. nodes.Select(node => new Departure(node) { IsDead = context.Get(_dead) })], GoesOn: true, edit),
+            new LeavingRun(
+                [.. nodes.Select(node => new Departure(node) { IsDead = context.Get(_dead), IsRemoved = true })],
+                GoesOn: true,
+                edit
+            ),
             cancellationToken
         );
     }

@@ -49,7 +49,9 @@ internal sealed class DepartureGuard(
         {
             throw LeavingRun.Refuse(
                 refusal,
-                departure.IsDead ? "etcd was not changed" : "the machine was not wiped, and stays cordoned until 'slipway up' uncordons it"
+                departure.IsDead ? "etcd was not changed"
+                    : departure.SkipsDrain ? "the machine was not wiped"
+                    : "the machine was not wiped, and stays cordoned until 'slipway up' uncordons it"
             );
         }
     }

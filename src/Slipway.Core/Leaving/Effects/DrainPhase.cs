@@ -1,4 +1,5 @@
 using Slipway.Core.Draining.Effects;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -16,4 +17,13 @@ internal sealed class DrainPhase(NodeSpec node, NodeDrain drain, EffectRecorder 
             await effects.EffectAsync(action, () => drain.DrainAsync(node, cancellationToken));
         }
     }
+}
+
+/// <summary>Stands in the place of a drain that was turned off: a validator is still not stopped before it is idle.</summary>
+internal sealed class RestartWindowPhase(Departure departure, NodeDrain drain, RunState state) : Phase
+{
+    public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) =>
+        DeparturePlanner.HasPods(departure, state.Snapshot())
+            ? drain.AwaitValidatorAsync(departure.Node, cancellationToken)
+            : Task.CompletedTask;
 }

@@ -36,6 +36,29 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         return Leftovers.FindNode(readOnly.Parts.State.Cluster, name);
     }
 
+    /// <summary>The same run with each node's validators, for its plan and its phases.</summary>
+    public async Task<LeavingRun> FindValidatorsAsync(RunContext readOnly, CancellationToken cancellationToken)
+    {
+        var departures = new List<Departure>();
+        foreach (var departure in Departures)
+        {
+            try
+            {
+                var found = await DeleteValidatorPhase.FindAsync(readOnly.Parts.Kubernetes, departure.Node, cancellationToken);
+                departures.Add(departure with { Validators = found });
+            }
+            catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+            {
+                departures.Add(departure with { Validators = null });
+            }
+        }
+
+        return this with
+        {
+            Departures = departures,
+        };
+    }
+
     /// <param name="readOnly">Of the cluster that is wanted afterwards.</param>
     /// <param name="before">The cluster as its spec wants it now.</param>
     public async Task<LeavingPlan> PlanAsync(RunContext readOnly, DesiredState before, CancellationToken cancellationToken)
@@ -116,12 +139,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         return
         [
             new("look", $"Find {name}", null, run => new FindPhase(departure, before, wanted, Facts(run), run.Reinstall, run.State)),
-            new(
-                DeparturePlanner.DrainId,
-                $"Drain {name}",
-                (_, seen) => DeparturePlanner.Drain(departure, seen),
-                run => new DrainPhase(departure.Node, run.Drain, run.Effects)
-            ),
+            .. departure.SkipsDrain ? RestartWindow() : [Drain()],
             new(
                 DeparturePlanner.EtcdId,
                 $"Take {name} out of etcd",
@@ -144,6 +162,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                     run.Clock
                 )
             ),
+            .. departure.IsRemoved ? [DeleteValidator()] : (PhaseDefinition[])[],
             new(
                 DeparturePlanner.DeleteId,
                 $"Delete {name} from Kubernetes",
@@ -151,6 +170,34 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                 run => new DeleteNodePhase(departure, run.Kubernetes, run.KubernetesFacts, run.State, run.Effects)
             ),
         ];
+
+        PhaseDefinition Drain() =>
+            new(
+                DeparturePlanner.DrainId,
+                $"Drain {name}",
+                (_, seen) => DeparturePlanner.Drain(departure, seen),
+                run => new DrainPhase(departure.Node, run.Drain, run.Effects)
+            );
+
+        PhaseDefinition[] RestartWindow() =>
+            departure.Node.Client.Votes()
+                ?
+                [
+                    new("restart-window", $"Wait until the validator of {name} may stop", null, run => new RestartWindowPhase(
+                        departure,
+                        run.Drain,
+                        run.State
+                    )),
+                ]
+                : [];
+
+        PhaseDefinition DeleteValidator() =>
+            new(
+                DeparturePlanner.ValidatorId,
+                $"Delete the validator of {name}, if it has one",
+                (_, seen) => DeparturePlanner.DeleteValidators(departure, seen),
+                run => new DeleteValidatorPhase(departure, run.Kubernetes, run.KubernetesFacts, run.Effects)
+            );
 
         DepartureFacts Facts(RunParts run) => new(departure, run.LocalFacts, run.NodeFacts, run.KubernetesFacts, run.Waiter, run.Options);
 

@@ -96,7 +96,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
             new PhaseDefinition(
                 RebootPlanner.Phase,
                 entry is null ? "Reboot nodes" : "Boot the former system",
-                (desired, observed) => RebootPlanner.Plan(names, entry, desired, observed),
+                (desired, observed) => RebootPlanner.Plan(names, entry, !run.Options.Drain.Skip, desired, observed),
                 parts => parts.Reboot(names, entry is not null)
             )
         );
