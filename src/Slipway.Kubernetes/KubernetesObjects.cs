@@ -9,6 +9,9 @@ namespace Slipway.Kubernetes;
 /// <summary>Parses the Kubernetes objects that Slipway reads.</summary>
 internal static class KubernetesObjects
 {
+    /// <summary>Two days, the most that --drain-timeout takes: no pod may hold a run for ever.</summary>
+    private const long LongestGraceSeconds = 2 * 24 * 60 * 60;
+
     public static KubernetesNode Node(JsonObject node)
     {
         var ready = Items(node["status"]?["conditions"]).FirstOrDefault(condition => (string?)condition["type"] == "Ready");
@@ -55,6 +58,16 @@ internal static class KubernetesObjects
                 && (string?)pod["metadata"]?["labels"]?["app.kubernetes.io/part-of"] == CiliumPlanner.Release,
             IsFinished = (string?)pod["status"]?["phase"] is "Succeeded" or "Failed",
             IsTerminating = pod["metadata"]?["deletionTimestamp"] is not null,
+            // Whoever deletes a pod may give it another period than its own.
+            GracePeriod = TimeSpan.FromSeconds(
+                Math.Clamp(
+                    (long?)(pod["metadata"]?["deletionGracePeriodSeconds"] ?? pod["spec"]?["terminationGracePeriodSeconds"]) ?? 0,
+                    0,
+                    LongestGraceSeconds
+                )
+            ),
+            Finalizers = [.. (pod["metadata"]?["finalizers"] as JsonArray ?? []).Select(name => PodProblems.Clean(ApiErrors.Text(name)))],
+            Problem = PodProblems.Describe(pod),
         };
 
     public static ClusterPod ClusterPod(JsonObject pod) =>
@@ -68,6 +81,7 @@ internal static class KubernetesObjects
         )
         {
             IsRunning = (string?)pod["status"]?["phase"] == "Running",
+            Problem = PodProblems.Describe(pod),
             Images = Items(pod["spec"]?["containers"])
                 .ToDictionary(container => (string?)container["name"] ?? "", container => (string?)container["image"] ?? ""),
         };

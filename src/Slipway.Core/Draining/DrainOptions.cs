@@ -13,7 +13,9 @@ public sealed record DrainOptions
     /// <summary>When validators may be stopped.</summary>
     public RestartWindowOptions RestartWindow { get; init; } = new();
 
-    /// <summary>For all pods of one node to leave, their time to end included; talosctl's default.</summary>
+    /// <summary>
+    /// For all pods of one node to leave; talosctl's default. A pod that was evicted gets its whole grace period, also beyond this.
+    /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>Evicts pods with emptyDir volumes too, whose content is lost.</summary>

@@ -25,5 +25,14 @@ public sealed record NodePod
 
     public bool IsTerminating { get; init; }
 
+    /// <summary>How long its containers may take to end before kubelet kills them.</summary>
+    public TimeSpan GracePeriod { get; init; }
+
+    /// <summary>They keep a pod that has ended from being deleted.</summary>
+    public IReadOnlyList<string> Finalizers { get; init; } = [];
+
+    /// <inheritdoc cref="Ports.ClusterPod.Problem"/>
+    public string? Problem { get; init; }
+
     public override string ToString() => $"{Namespace}/{Name}";
 }

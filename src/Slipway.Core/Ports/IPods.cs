@@ -38,6 +38,12 @@ public sealed record ClusterPod(string Namespace, string Name, string Node, stri
     /// <summary>Its containers have started; it may still not be ready.</summary>
     public bool IsRunning { get; init; }
 
+    /// <summary>
+    /// Why it does not run or is not ready, by its own status: <c>init container config: CrashLoopBackOff, last exit code 1</c>. Null when
+    /// the status names no reason.
+    /// </summary>
+    public string? Problem { get; init; }
+
     /// <summary>The image of each container, by the container's name.</summary>
     public IReadOnlyDictionary<string, string> Images { get; init; } = new Dictionary<string, string>();
 

@@ -214,7 +214,7 @@ internal sealed class RunParts(RunContext run)
 
     public AccessPhase Access => new(LocalFacts, State, run.Folder, Effects);
 
-    public ControlPlanePhase ControlPlane => new(KubernetesFacts, State, Options);
+    public ControlPlanePhase ControlPlane => new(KubernetesFacts, Fleet, State, Options);
 
     public UncordonPhase Uncordon => new(KubernetesFacts, Kubernetes, State, Effects);
 

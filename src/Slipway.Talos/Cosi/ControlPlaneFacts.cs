@@ -33,6 +33,11 @@ public sealed class ControlPlaneFacts(ResourceState state)
         var started = status?.Text("containerStatuses", "0", "state", "running", "startedAt");
         var reason = status?.Text("containerStatuses", "0", "state", "waiting", "reason");
         var message = status?.Text("containerStatuses", "0", "state", "waiting", "message");
+        if (reason is not null && status?.Text("containerStatuses", "0", "lastState", "terminated", "exitCode") is { } exit)
+        {
+            reason = $"{reason}, last exit code {exit}";
+        }
+
         return new ControlPlanePod(
             definition.Id,
             definition.Version,

@@ -119,6 +119,27 @@ public sealed class NodeDrainTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_evicted_pod_gets_its_whole_grace_period_and_no_more()
+    {
+        Put("w1", "validator", endsAfter: TimeSpan.FromSeconds(595));
+        Put("w2", "stuck", endsAfter: TimeSpan.MaxValue);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Equal(["w1 cordoned", "validator evicted", "w1 reboots", "w1 uncordoned"], PodNames("w1", "validator"));
+        Assert.Contains("timed out after 11 min draining", error.Message, StringComparison.Ordinal);
+        Assert.Equal("jupiter/stuck: is ending, with a grace period of 600 s and the finalizers example.com/keep", error.Found);
+
+        void Put(string node, string name, TimeSpan endsAfter)
+        {
+            var pod = Work.Put(node, name);
+            Work.Pods[node] = [pod with { GracePeriod = TimeSpan.FromSeconds(600), Finalizers = ["example.com/keep"] }];
+            DateTimeOffset? evicted = null;
+            Work.Ended[name] = () => _world.Time.GetUtcNow() - (evicted ??= _world.Time.GetUtcNow()) >= endsAfter;
+        }
+    }
+
+    [Fact]
     public async Task A_pod_that_comes_back_to_the_cordoned_node_does_not_hold_it_up()
     {
         Work.Put("w1", "tolerant");

@@ -129,6 +129,24 @@ public sealed class ProbePodsTests : IAsyncLifetime
         Assert.Equal("exceeded quota", error.Message);
     }
 
+    [Fact]
+    public async Task A_pod_that_does_not_start_gives_its_own_reason()
+    {
+        _rehearsed.Api.RegisterNode(
+            new()
+            {
+                Name = "worker-3",
+                Address = new([10, 0, 0, 9]),
+                PodProblem = pod => pod["activeDeadlineSeconds"] is null ? null : ("ImagePullBackOff", "no such image"),
+            }
+        );
+        await _rehearsed.RunAgentAsync("worker-3");
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => PlaceAsync("worker-3"));
+
+        Assert.Equal("container probe: ImagePullBackOff: no such image", error.Found);
+    }
+
     private ICluster Admitting(Func<JsonNode?, string?> refusal)
     {
         var cluster = DispatchProxy.Create<ICluster, Admission>();

@@ -79,6 +79,12 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
     /// <summary>What the release brings beside its agents.</summary>
     public List<Workload> Beside { get; } = [];
 
+    /// <summary>The pods of <see cref="Beside"/>.</summary>
+    public List<ClusterPod> PodsBeside { get; } = [];
+
+    /// <summary>Why the API is not ready although etcd runs.</summary>
+    public string? ApiProblem { get; set; }
+
     public bool CiliumRuns => Release?.Status == "deployed";
 
     public async Task<RunReport> UpAsync(CancellationToken cancellationToken)
@@ -121,7 +127,7 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
 
     /// <summary>As every API server, it is not ready without etcd.</summary>
     public Task<string?> NotReadyReasonAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(Nodes.Values.Any(node => node.EtcdMember) ? null : "connection refused");
+        Task.FromResult(Nodes.Values.Any(node => node.EtcdMember) ? ApiProblem : "connection refused");
 
     public Task<IReadOnlyList<KubernetesNode>> NodesAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<KubernetesNode>>([
@@ -191,7 +197,8 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
                     node.Ready
                 )),
             ]
-            : [];
+        : labels.Length == 0 ? PodsBeside
+        : [];
 
     public Task<string> GetFromPodAsync(ClusterPod pod, int port, string path, CancellationToken cancellationToken) =>
         throw new SlipwayException(FailureReason.NotFound, "pods of this world have no ports");

@@ -13,6 +13,9 @@ internal sealed class FakeNodeWork
     /// <summary>Why evictions of a pod are denied; a pod that is not here leaves at once.</summary>
     public Dictionary<string, Func<string?>> Denied { get; } = [];
 
+    /// <summary>Whether an evicted pod has ended; a pod that is not here ends at once.</summary>
+    public Dictionary<string, Func<bool>> Ended { get; } = [];
+
     /// <summary>What was done, and when nodes rebooted, in order.</summary>
     public List<string> Log { get; } = [];
 
@@ -51,7 +54,8 @@ internal sealed class FakeNodeWork
         }
     }
 
-    public IReadOnlyList<NodePod> PodsOn(string node) => [.. Pods.GetValueOrDefault(node) ?? []];
+    public IReadOnlyList<NodePod> PodsOn(string node) =>
+        [.. (Pods.GetValueOrDefault(node) ?? []).Where(pod => !pod.IsTerminating || !Ended[pod.Name]())];
 
     public string? Evict(NodePod pod)
     {
@@ -63,6 +67,10 @@ internal sealed class FakeNodeWork
         foreach (var pods in Pods.Values.Where(pods => pods.RemoveAll(other => other.Uid == pod.Uid) > 0))
         {
             Log.Add($"{pod.Name} evicted");
+            if (Ended.ContainsKey(pod.Name))
+            {
+                pods.Add(pod with { IsTerminating = true });
+            }
         }
 
         return null;

@@ -11,7 +11,7 @@ internal sealed class DrainFlags
 
     private readonly Option<TimeSpan?> _timeout = DurationOption.Named(
         "--drain-timeout",
-        "how long to wait for the pods of a node to be evicted (default 5m)",
+        "how long to wait for the pods of a node to be evicted (default 5m); an evicted pod always gets its grace period",
         TimeSpan.FromSeconds(1),
         TimeSpan.FromDays(2)
     );

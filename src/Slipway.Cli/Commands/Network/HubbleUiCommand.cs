@@ -61,6 +61,7 @@ internal sealed class HubbleUiCommand : SlipwayCommand
                     pods.Count == 0 ? "Hubble's UI is not installed" : $"Hubble's UI is not ready: pod {pods[0]}"
                 )
                 {
+                    Found = pods.Count == 0 ? null : pods[0].Problem,
                     Hint =
                         pods.Count == 0
                             ? "remove hubble.ui.enabled: false from cilium.values, then run 'slipway up'"

@@ -2,6 +2,7 @@ using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Cilium.Effects;
 
@@ -10,6 +11,9 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, R
 {
     /// <summary>For one agent to restart: 12 s were measured, without the pull of a new image.</summary>
     private static readonly TimeSpan s_restart = TimeSpan.FromSeconds(30);
+
+    /// <summary>Parts of kubelet's reasons, such as ImagePullBackOff, ErrImagePull and RunContainerError.</summary>
+    private static readonly string[] s_failures = ["BackOff", "Err", "exit code"];
 
     public Verification Verify() =>
         new(
@@ -36,7 +40,6 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, R
                 );
         var waiting = workloads
             .Where(workload => !workload.Current || workload.Ready < workload.Desired - (workload.Kind == "DaemonSet" ? dead : 0))
-            .Select(workload => $"{workload.Name} {workload.Ready}/{workload.Desired}{(workload.Current ? "" : " (rolling out)")}")
             .ToList();
         if (workloads.All(workload => workload.Name != "cilium"))
         {
@@ -49,7 +52,24 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, R
         }
 
         var silent = await nodes.FindSilentAsync(cancellationToken);
-        return Verdict.Waiting(string.Join(", ", waiting) + (silent is { } node ? $"; {node.Reason}" : ""), silent?.Name);
+        var counts = waiting.Select(workload =>
+            $"{workload.Name} {workload.Ready}/{workload.Desired}{(workload.Current ? "" : " (rolling out)")}"
+        );
+        string?[] reasons = [string.Join(", ", counts), silent?.Reason, await DescribePodsAsync(waiting, cancellationToken)];
+        return Verdict.Waiting(string.Join("; ", reasons.Where(reason => reason is { Length: > 0 })), silent?.Name);
+    }
+
+    /// <summary>Each reason once. Containers that have failed come first: the other pods often only wait for them.</summary>
+    private async Task<string> DescribePodsAsync(IReadOnlyList<Workload> workloads, CancellationToken cancellationToken)
+    {
+        var pods = await kubernetes.FindPodsAsync(CiliumPlanner.ReleaseNamespace, "", cancellationToken);
+        var reasons = pods.Where(pod => pod is { Ready: false, Problem: not null })
+            .Where(pod => workloads.Any(workload => pod.Name.StartsWith($"{workload.Name}-", StringComparison.Ordinal)))
+            .OrderByDescending(pod => s_failures.Any(failure => pod.Problem!.Contains(failure, StringComparison.Ordinal)))
+            .ThenBy(pod => pod.Name, StringComparer.Ordinal)
+            .GroupBy(pod => pod.Problem, pod => pod.Node.Length > 0 ? $"{pod.Name} on {pod.Node}" : pod.Name)
+            .Select(same => $"pod {ShortList.Names([.. same], 1)}: {same.Key}");
+        return ShortList.Sentences([.. reasons], 3);
     }
 
     /// <summary>

@@ -12,6 +12,9 @@ namespace Slipway.Core.Draining.Effects;
 /// <summary>Cordons and uncordons a node and evicts its pods.</summary>
 internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunState state, RunLog log, RunClock clock)
 {
+    /// <summary>For kubelet to kill a pod whose grace period is over, and to report that.</summary>
+    private static readonly TimeSpan s_killTime = TimeSpan.FromMinutes(1);
+
     private DrainOptions Options => clock.Options.Drain;
 
     /// <param name="nodes">With the names that they have in Kubernetes.</param>
@@ -45,36 +48,50 @@ internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunS
     public Task UncordonAsync(NodeSpec node, CancellationToken cancellationToken) =>
         api.AwaitAsync(token => kubernetes.UncordonAsync(state.Cluster.NodeFor(node)?.Name ?? node.Name, token), cancellationToken);
 
-    /// <summary>Returns when every pod that can run elsewhere has left.</summary>
+    /// <summary>
+    /// Returns when every pod that can run elsewhere has left. An eviction cannot be taken back, so a pod that is ending is waited for
+    /// until its grace period is over: to give up earlier would leave it stopped, on a cordoned node.
+    /// </summary>
     /// <exception cref="SlipwayException">TimedOut: the node stays cordoned, as kubectl drain leaves it. Unsafe: a pod is not evicted
     /// without the operator's word.</exception>
     public async Task EvictAsync(NodeSpec node, string name, CancellationToken cancellationToken)
     {
+        var (started, backoff) = (clock.Time.GetTimestamp(), clock.StartBackoff());
+        var deadlines = new Dictionary<string, TimeSpan>();
         HashSet<string>? wanted = null;
-        var told = "";
-        await clock.RetryUntilAsync(
-            Options.Timeout,
-            async token =>
+        var (limit, told) = (Options.Timeout, "");
+        while (true)
+        {
+            var (left, reason) = await RoundAsync(node, name, wanted, cancellationToken);
+
+            // Those that are there now, and no others: a pod that tolerates the cordon may come back to the very node.
+            wanted ??= left?.Select(pod => pod.Uid).ToHashSet();
+            if (reason != told)
             {
-                var (left, reason) = await RoundAsync(node, name, wanted, token);
+                log.Report(node, left is null ? "draining" : $"draining, {left.Count} {(left.Count == 1 ? "pod" : "pods")} left", reason);
+                told = reason;
+            }
 
-                // Those that are there now, and no others: a pod that tolerates the cordon may come back to the very node.
-                wanted ??= left?.Select(pod => pod.Uid).ToHashSet();
-                if (reason != told)
-                {
-                    log.Report(
-                        node,
-                        left is null ? "draining" : $"draining, {left.Count} {(left.Count == 1 ? "pod" : "pods")} left",
-                        reason
-                    );
-                    told = reason;
-                }
+            if (left is { Count: 0 })
+            {
+                return;
+            }
 
-                return left is { Count: 0 } ? null : reason;
-            },
-            reason => OutOfTime(node, name, reason),
-            cancellationToken
-        );
+            var elapsed = clock.Time.GetElapsedTime(started);
+            if (left is not null)
+            {
+                var ending = left.Where(pod => pod.IsTerminating).ToList();
+                ending.ForEach(pod => deadlines.TryAdd(pod.Uid, elapsed + pod.GracePeriod + s_killTime));
+                limit = ending.Select(pod => deadlines[pod.Uid]).Append(Options.Timeout).Max();
+            }
+
+            if (elapsed >= limit)
+            {
+                throw OutOfTime(node, name, limit, reason);
+            }
+
+            await backoff.WaitAsync(cancellationToken);
+        }
     }
 
     /// <summary>Asks once more for the eviction of every pod that is left.</summary>
@@ -94,10 +111,11 @@ internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunS
                 .ToList();
             Refuse(node, left, "the node stays cordoned and was not rebooted");
             var reasons = new List<string>();
-            foreach (var pod in left)
+            foreach (var (index, pod) in left.ToList().Index())
             {
                 var denied = pod.IsTerminating ? null : await kubernetes.EvictAsync(pod, cancellationToken);
-                reasons.Add($"{pod}: {denied ?? "is ending"}");
+                left[index] = pod with { IsTerminating = denied is null };
+                reasons.Add($"{pod}: {(denied is null ? Ending(pod) : pod.Problem is null ? denied : $"{denied} ({pod.Problem})")}");
             }
 
             return (left, ShortList.Sentences([.. reasons.Order(StringComparer.Ordinal)], 5));
@@ -107,6 +125,10 @@ internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunS
             return (null, error.Message);
         }
     }
+
+    private static string Ending(NodePod pod) =>
+        string.Create(CultureInfo.InvariantCulture, $"is ending, with a grace period of {pod.GracePeriod.TotalSeconds:0} s")
+        + (pod.Finalizers.Count == 0 ? "" : $" and the finalizers {ShortList.Names(pod.Finalizers, 3)}");
 
     private void Refuse(NodeSpec node, IReadOnlyList<NodePod> leaving, string consequence)
     {
@@ -134,9 +156,9 @@ internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunS
         }
     }
 
-    private SlipwayException OutOfTime(NodeSpec node, string name, string reason)
+    private SlipwayException OutOfTime(NodeSpec node, string name, TimeSpan limit, string reason)
     {
-        var within = string.Create(CultureInfo.InvariantCulture, $"{Options.Timeout.TotalMinutes:0.##} min");
+        var within = string.Create(CultureInfo.InvariantCulture, $"{limit.TotalMinutes:0.##} min");
         return new SlipwayException(FailureReason.TimedOut, $"{node.Name} ({node.Address}): timed out after {within} draining the node")
         {
             Node = node.Name,

@@ -250,15 +250,13 @@ public sealed class ProbePods : IAsyncDisposable
 
             if (_time.GetElapsedTime(began) > s_start)
             {
-                var live = await _cluster.GetAsync(new ManifestId("v1", "Pod", ns, name), cancellationToken);
-                var state = live?["status"]?["containerStatuses"]?[0]?["state"];
                 throw new SlipwayException(
                     FailureReason.TimedOut,
                     $"probe pod {ns}/{name} on {pod.Node} did not start within {s_start.TotalSeconds} s"
                 )
                 {
                     Node = pod.Node,
-                    Found = Shorten(state?.ToJsonString() ?? (string?)live?["status"]?["phase"] ?? "no such pod"),
+                    Found = found.Count == 0 ? "no such pod" : found[0].Problem ?? "its kubelet has reported nothing about it",
                     Hint = $"kubectl -n kube-system get pods --field-selector spec.nodeName={pod.Node}",
                 };
             }

@@ -1,0 +1,55 @@
+using System.Text.Json.Nodes;
+using Slipway.Kubernetes;
+
+namespace Slipway.Tests.Kubernetes;
+
+public sealed class PodProblemsTests
+{
+    [Theory]
+    [InlineData(
+        """
+            {"initContainerStatuses": [
+               {"name": "mount", "state": {"terminated": {"exitCode": 0, "reason": "Completed"}}},
+               {"name": "config", "state": {"waiting": {"reason": "CrashLoopBackOff", "message": "back-off 5m0s"}},
+                "lastState": {"terminated": {"exitCode": 1, "reason": "Error", "message": "starting\nno \u001b[2Jroute\n"}}}],
+             "containerStatuses": [{"name": "agent", "state": {"waiting": {"reason": "PodInitializing"}}}]}
+            """,
+        @"init container config: CrashLoopBackOff, last exit code 1: no \u001B[2Jroute"
+    )]
+    [InlineData(
+        """
+            {"containerStatuses": [
+               {"name": "a", "state": {"waiting": {"reason": "ContainerCreating"}}},
+               {"name": "b", "state": {"waiting": {"reason": "ImagePullBackOff", "message": "no such tag"}}}]}
+            """,
+        "container b: ImagePullBackOff: no such tag"
+    )]
+    [InlineData(
+        """
+            {"containerStatuses": [
+               {"name": "a", "state": {"running": {}}, "lastState": {"terminated": {"exitCode": 137, "reason": "OOMKilled"}}}]}
+            """,
+        "container a: running, not ready, last exit code 137 (OOMKilled)"
+    )]
+    [InlineData(
+        """{"conditions": [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": "1 Insufficient cpu."}]}""",
+        "Unschedulable: 1 Insufficient cpu."
+    )]
+    [InlineData("""{"phase": "Failed", "reason": "OutOfpods", "message": "Pod was rejected"}""", "OutOfpods: Pod was rejected")]
+    [InlineData("""{"containerStatuses": [{"name": "a", "ready": true, "state": {"running": {}}}]}""", null)]
+    [InlineData("""{"phase": "Pending"}""", null)]
+    public void A_pod_says_why_it_does_not_run(string status, string? expected)
+    {
+        var pod = new JsonObject { ["status"] = JsonNode.Parse(status) };
+
+        Assert.Equal(expected, KubernetesObjects.ClusterPod(pod).Problem);
+        Assert.Equal(expected, KubernetesObjects.Pod(pod).Problem);
+    }
+
+    [Theory]
+    [InlineData("""{"spec": {"terminationGracePeriodSeconds": 600}}""", 600)]
+    [InlineData("""{"spec": {"terminationGracePeriodSeconds": 600}, "metadata": {"deletionGracePeriodSeconds": 5}}""", 5)]
+    [InlineData("""{"spec": {"terminationGracePeriodSeconds": 9223372036854775807}}""", 172_800)]
+    public void A_grace_period_is_read_and_bounded(string pod, int seconds) =>
+        Assert.Equal(TimeSpan.FromSeconds(seconds), KubernetesObjects.Pod(JsonNode.Parse(pod)!.AsObject()).GracePeriod);
+}
