@@ -35,12 +35,20 @@ public sealed class GlobalOptions
             CompletionSources = { FileCompletions.Folders },
         };
 
+    public Option<TimeSpan?> RequestTimeout { get; } =
+        DurationOption.Named(
+            "--request-timeout",
+            $"time to wait for one answer of a node or of Kubernetes (default ${RequestTimeoutSetting.Variable}, or 10s for most)",
+            RequestTimeoutSetting.Least,
+            RequestTimeoutSetting.Most
+        );
+
     public Option<bool> Verbose { get; } =
         new("--verbose", "-v") { Description = "show more details, and stack traces of unexpected errors" };
 
     public Option<bool> Yes { get; } = new("--yes", "-y") { Description = "apply the plan without asking; it is still printed" };
 
-    public IEnumerable<Option> All => [File, Output, Progress, NoColor, StateFolder, Verbose, Yes];
+    public IEnumerable<Option> All => [File, Output, Progress, NoColor, StateFolder, RequestTimeout, Verbose, Yes];
 
     public void AddTo(Command root)
     {

@@ -19,6 +19,9 @@ public sealed record GlobalSettings
     /// <summary>From the option or the variable; null when neither is set.</summary>
     public string? StateFolder { get; init; }
 
+    /// <summary>From the option alone; <see cref="RequestTimeoutSetting"/> also reads the variable.</summary>
+    public TimeSpan? RequestTimeout { get; init; }
+
     public bool Verbose { get; init; }
 
     public bool Yes { get; init; }
@@ -31,6 +34,7 @@ public sealed record GlobalSettings
             Progress = parsed.GetValue(options.Progress),
             Color = Colored(parsed, options, environment),
             StateFolder = parsed.GetValue(options.StateFolder) ?? NotEmpty(environment.Variable("SLIPWAY_STATE_DIR")),
+            RequestTimeout = parsed.GetValue(options.RequestTimeout),
             Verbose = parsed.GetValue(options.Verbose),
             Yes = parsed.GetValue(options.Yes),
         };

@@ -11,6 +11,7 @@ using Slipway.Kubernetes.Helm;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.Talos.Adapters;
+using Slipway.Talos.Connections;
 using Slipway.Talos.Pki;
 
 namespace Slipway.Cli.Composition;
@@ -57,7 +58,12 @@ public sealed partial record ClusterSession
         };
         var desired = builder.Build(secrets, talosconfig, KubernetesAdmin(secrets, now), warnings);
         var identity = ClientIdentity.Mint(secrets.Os, [TalosRoles.Admin], RunIdentity, now).Pair;
-        var fleet = new TalosFleet(request.Time, secrets.Os.Certificate, () => identity);
+        var fleet = new TalosFleet(
+            request.Time,
+            secrets.Os.Certificate,
+            () => identity,
+            TalosChannelFactory.Create(request.RequestTimeout)
+        );
         // Network calls use the system clock, also in a rehearsal: virtual time could skip their deadlines.
         var clusters = new KubernetesConnector(TimeProvider.System);
         return new ClusterSession

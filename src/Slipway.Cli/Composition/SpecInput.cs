@@ -26,6 +26,9 @@ public sealed record SpecInput
 
     public RunOptions Options { get; init; } = new();
 
+    /// <summary>Time for one read of a node or of Kubernetes; null for the defaults.</summary>
+    public TimeSpan? RequestTimeout { get; init; }
+
     /// <summary>Virtual time in a rehearsal.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
@@ -59,6 +62,7 @@ public sealed record SpecInput
             Folder = piped ? context.Environment.WorkingFolder : Path.GetDirectoryName(context.FullPath(file))!,
             StateFolder = StateFolders.Find(context).Path,
             Time = context.Environment.Time,
+            RequestTimeout = RequestTimeoutSetting.Read(context),
         };
     }
 }

@@ -5,6 +5,7 @@ using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.Talos.Adapters;
+using Slipway.Talos.Connections;
 using Slipway.Talos.Talosconfig;
 
 namespace Slipway.Cli.Composition;
@@ -74,7 +75,7 @@ internal sealed class TalosconfigNodes : IAsyncDisposable
             path,
             name,
             [.. nodes.Distinct().Select(NodeAt)],
-            new TalosFleet(context.Environment.Time, ca, () => client)
+            new TalosFleet(context.Environment.Time, ca, () => client, TalosChannelFactory.Create(RequestTimeoutSetting.Read(context)))
         );
     }
 

@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
+using Slipway.Cli.Commands;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
 using Slipway.Talos.Adapters;
+using Slipway.Talos.Connections;
 using Slipway.Talos.Pki;
 
 namespace Slipway.Cli.Input;
@@ -17,10 +19,12 @@ internal static class MaintenanceSurvey
     /// <summary>One result for each address, in the same order; each named by its address.</summary>
     public static async Task<IReadOnlyList<SurveyedMachine>> RunAsync(
         IReadOnlyList<string> addresses,
-        TimeProvider time,
+        CommandContext context,
         CancellationToken cancellationToken
     )
     {
+        var time = context.Environment.Time;
+
         // TalosFleet needs a CA. There is no cluster yet, so use a throw-away CA: configured nodes are then rejected.
         using var random = RandomNumberGenerator.Create();
         var throwAway = SecretsFactory
@@ -35,7 +39,12 @@ internal static class MaintenanceSurvey
             )
             .Os;
         var identity = ClientIdentity.Mint(throwAway, ["os:admin"], TimeSpan.FromHours(1), time.GetUtcNow()).Pair;
-        await using var fleet = new TalosFleet(time, throwAway.Certificate, () => identity);
+        await using var fleet = new TalosFleet(
+            time,
+            throwAway.Certificate,
+            () => identity,
+            TalosChannelFactory.Create(RequestTimeoutSetting.Read(context))
+        );
         var seen = new SurveyedMachine[addresses.Count];
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, addresses.Count, parallel, async (index, token) =>
@@ -52,6 +61,8 @@ internal static class MaintenanceSurvey
             return new SurveyedMachine(seen, [], new Dictionary<string, int>());
         }
 
+        // Boot media and CD drives take no system and no data.
+        seen = seen with { Disks = [.. seen.Disks.Where(disk => !disk.ReadOnly)] };
         var queues = (await node.DetailAsync(cancellationToken))
             .Ethernets.Where(nic => nic.Channels.GetValueOrDefault("combined-max") > 0)
             .ToDictionary(nic => nic.Link, nic => nic.Channels["combined-max"]);

@@ -22,7 +22,8 @@ public static class CiliumPlanner
 
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {
-        if (UnknownParts.Gaps(desired, observed).Release is not null)
+        var isUnknown = UnknownParts.Gaps(desired, observed).Release is not null;
+        if (isUnknown && !UnknownParts.IsApiToCome(desired, observed))
         {
             return [];
         }
@@ -30,7 +31,13 @@ public static class CiliumPlanner
         var version = desired.Spec.Cilium.Version;
         if (observed.Cluster.Release is not { } live)
         {
-            return [PlannedAction.Create(Target, $"install Cilium {version} with helm")];
+            return
+            [
+                PlannedAction.Create(
+                    Target,
+                    $"install Cilium {version} with helm{(isUnknown ? ", unless it is there when the API answers" : "")}"
+                ),
+            ];
         }
 
         var (changes, drift) = (FindChanges(desired, live), observed.Cluster.ReleaseDrift);

@@ -39,6 +39,7 @@ public static class NodeChecks
         new HugepagesCheck(),
         new InstallDiskCheck(),
         new EphemeralDiskCheck(),
+        new VolumesCheck(),
         new InterfaceCheck(),
         new LinkMtuCheck(),
         new LinkSpeedCheck(),

@@ -1,3 +1,6 @@
+using Slipway.Core.Observing;
+using Slipway.MachineConfig.Yaml;
+
 namespace Slipway.Core.Doctor;
 
 /// <summary>Details of a running node beyond an observation. Lists are empty where the version or our role does not tell.</summary>
@@ -12,6 +15,9 @@ public sealed record NodeDetail
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Folders { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
 
     public IReadOnlyList<ServiceObservation> Services { get; init; } = [];
+
+    /// <summary>Null when the node does not tell.</summary>
+    public IReadOnlyList<VolumeObservation>? Volumes { get; init; }
 
     public IReadOnlyList<ExtensionObservation> Extensions { get; init; } = [];
 
@@ -45,7 +51,25 @@ public sealed record NodeDetail
 public sealed record KubePrismObservation(string Host, bool Healthy);
 
 /// <param name="Healthy">Null for a service without a health check.</param>
-public sealed record ServiceObservation(string Id, string State, bool? Healthy, string Message);
+public sealed record ServiceObservation(string Id, string State, bool? Healthy, string Message)
+{
+    /// <summary>Why it last exited or could not start, from its events; null when it was healthy since.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>Its newest event, such as what it waits for.</summary>
+    public string? LastEvent { get; init; }
+
+    /// <summary>Its state with its own last words, fit for a message; null when it is well.</summary>
+    internal string? Problem =>
+        this is { State: "Running", Healthy: not false } or { State: "Finished" } ? null
+        : Failure is not null ? $"{State}, failed: {Excerpt.Clean(Failure, LongestWords)}"
+        : State == "Running" ? $"{State}, not healthy: {Excerpt.Clean(Message, LongestWords)}"
+        : LastEvent is not null ? $"{State}: {Excerpt.Clean(LastEvent, LongestWords)}"
+        : State;
+
+    /// <summary>Talos quotes up to 512 bytes of the service's log.</summary>
+    private const int LongestWords = 800;
+}
 
 /// <summary>A system extension inside the image that the node booted.</summary>
 public sealed record ExtensionObservation(string Name, string Version);

@@ -11,12 +11,19 @@ public static class BootstrapPlanner
     /// </summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {
-        if (EtcdBootstrap.HasHappened(desired.Spec, observed) != false)
+        // Control planes that install are silent. The run asks them all again before it bootstraps.
+        var hasHappened = EtcdBootstrap.HasHappened(desired.Spec, observed);
+        if (hasHappened == true || (hasHappened is null && !observed.Local.IsDayZero))
         {
             return [];
         }
 
-        var node = observed.Local.Bootstrap?.Node ?? EtcdBootstrap.Choose(desired.Spec, observed.Nodes).Name;
+        var node = observed.Local.Bootstrap?.Node
+            ?? (
+                hasHappened is null
+                    ? "one control plane, if none has a member when all answer"
+                    : EtcdBootstrap.Choose(desired.Spec, observed.Nodes).Name
+            );
         return
         [
             PlannedAction.Execute("etcd", $"bootstrap etcd on {node} (only once per cluster)") with
@@ -36,6 +43,7 @@ public static class BootstrapPlanner
         // While control planes are silent, they are what is missing: no flag would help.
         if (
             EtcdBootstrap.HasHappened(desired.Spec, observed) is null
+            && !observed.Cluster.IsEtcdLate
             && desired.Spec.ControlPlanes.All(node => observed.Nodes.GetValueOrDefault(node.Name) is { Mode: not NodeMode.Unreachable })
         )
         {

@@ -1,3 +1,4 @@
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 
 namespace Slipway.Core.Etcd;
@@ -17,17 +18,38 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
 
     public bool HasQuorum => Members is not null && MayFail >= 0;
 
-    private string Dead() => string.Concat(Nodes.Where(node => node.Status is null).Select(node => $" --dead {node.Node}"));
+    /// <summary>
+    /// True only on evidence: a control plane says that its etcd is down or has no leader, none sees a leader, and none is late. With
+    /// neither this nor <see cref="HasQuorum"/> the quorum is unknown.
+    /// </summary>
+    public bool HasLostQuorum =>
+        Nodes.All(node => !node.IsLate && node.Status?.LeaderId is null)
+        && Nodes.Any(node => node.Status is not null || node.Cause is FailureReason.NotYet or FailureReason.Unknown);
+
+    /// <summary>True when a control plane gave no answer in time.</summary>
+    public bool IsLate => Nodes.Any(node => node.IsLate);
+
+    private string Dead() =>
+        string.Concat(Nodes.Where(node => node.Cause == FailureReason.Unreachable).Select(node => $" --dead {node.Node}"));
 
     /// <summary>Problems that need an operator's attention, a sentence each.</summary>
     public IEnumerable<string> Problems()
     {
-        if (!HasQuorum)
+        if (HasLostQuorum)
         {
-            yield return "etcd has no quorum: Kubernetes takes no changes. Start the control planes that are away; if they are lost for "
-                + $"good, 'slipway etcd restore FILE{Dead()}' starts again from a snapshot";
+            yield return "etcd has no quorum: Kubernetes takes no changes. "
+                + (
+                    Nodes.All(node => node.Status is not null)
+                        ? "All members run and find no leader: check their load, their disks and the network between them"
+                        : "Start the control planes that are away; if they are lost for good, "
+                            + $"'slipway etcd restore FILE{Dead()}' starts again from a snapshot"
+                );
         }
-        else if (MayFail == 0 && Voters > 1)
+        else if (!HasQuorum)
+        {
+            yield return "the state of etcd is unknown: too few control planes answered";
+        }
+        else if (MayFail == 0 && Voters > 1 && !IsLate)
         {
             yield return "no further member may fail";
         }
@@ -36,7 +58,7 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
         {
             if (node.Problem is { } problem)
             {
-                yield return $"{node.Node}: {problem}";
+                yield return $"{node.Node}: {problem}{(node.IsLate ? $"; {LateAnswer.Hint}" : "")}";
             }
 
             foreach (var error in node.Status?.Errors ?? [])
@@ -59,6 +81,11 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
 /// <param name="Problem">Why not.</param>
 public sealed record EtcdNode(string Node, EtcdStatus? Status, string? Problem)
 {
+    /// <summary>Kind of the <see cref="Problem"/>; TimedOut for every answer that did not come in time.</summary>
+    internal FailureReason? Cause { get; init; }
+
+    internal bool IsLate => Cause == FailureReason.TimedOut;
+
     public string Role =>
         Status is null ? "unknown"
         : Status.IsLearner ? "learner"

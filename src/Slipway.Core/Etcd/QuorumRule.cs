@@ -1,3 +1,4 @@
+using Slipway.Core.Failures;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
@@ -68,6 +69,7 @@ internal static class QuorumRule
                     var name = node?.Name ?? EtcdRemoval.Name(member);
                     var problem =
                         node is null ? "on no control plane of the spec"
+                        : observed.Nodes.GetValueOrDefault(node.Name)?.Failure?.IsLate == true ? $"no answer in time; {LateAnswer.Hint}"
                         : !IsUp(observed.Nodes.GetValueOrDefault(node.Name)) ? "not up"
                         : member.IsLearner ? "not yet voting"
                         : answers.Find(answer => answer.Node == node.Name) is { } answer ? Problem(answer, leader, newest)
@@ -78,7 +80,7 @@ internal static class QuorumRule
     }
 
     private static string? Problem(EtcdNode node, string? leader, ulong newest) =>
-        node.Status is not { } status ? node.Problem
+        node.Status is not { } status ? (node.IsLate ? $"{node.Problem}; {LateAnswer.Hint}" : node.Problem)
         : status.LeaderId is null ? "its etcd has no leader"
         : status.Errors is [var error, ..] ? error
         : newest - status.RaftIndex > MostEntriesBehind ? $"its etcd is {newest - status.RaftIndex} entries behind"

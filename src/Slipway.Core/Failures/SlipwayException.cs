@@ -21,4 +21,11 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
 
     /// <summary>Suggested next step.</summary>
     public string? Hint { get; init; }
+
+    /// <summary>No answer came in time, to a call or to the attempt to connect. The peer may only be slow: its state is unknown.</summary>
+    public bool IsLate
+    {
+        get => field || Reason == FailureReason.TimedOut;
+        init;
+    }
 }

@@ -1,5 +1,6 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
+using Slipway.Core.Failures;
 using Slipway.Core.Identity;
 using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
@@ -170,12 +171,14 @@ public static class DepartureRefusals
             $"{names} {(away.Count == 1 ? "does" : "do")} not answer, and a machine joins only while all control planes do",
             "all other control planes answer",
             names,
-            $"start {names}; if it is gone for good, first "
-                + (
-                    pairs.Length > 0
-                        ? $"'slipway node remove {pairs} --dead', then 'slipway node add'"
-                        : $"'slipway node replace {away[0]}'"
-                )
+            away.Exists(name => observed.Nodes[name].Failure?.IsLate == true)
+                ? $"check the console of {names}; {LateAnswer.Hint}"
+                : $"start {names}; if it is gone for good, first "
+                    + (
+                        pairs.Length > 0
+                            ? $"'slipway node remove {pairs} --dead', then 'slipway node add'"
+                            : $"'slipway node replace {away[0]}'"
+                    )
         );
     }
 }

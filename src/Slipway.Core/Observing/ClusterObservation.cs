@@ -16,6 +16,9 @@ public sealed record ClusterObservation
     /// <summary>Null while no control-plane node serves etcd.</summary>
     public IReadOnlyList<EtcdMember>? Etcd { get; init; }
 
+    /// <summary>True when <see cref="Etcd"/> is null and a control plane gave no answer in time: etcd may be well.</summary>
+    internal bool IsEtcdLate { get; init; }
+
     /// <summary>The etcd status that each control plane reports; null while none was asked.</summary>
     public IReadOnlyList<EtcdNode>? EtcdNodes { get; init; }
 

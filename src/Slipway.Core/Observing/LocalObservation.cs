@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Slipway.Core.Observing;
 
 /// <summary>Records that earlier runs left on this machine.</summary>
@@ -19,6 +21,9 @@ public sealed record LocalObservation
     public string? KubeconfigProblem { get; init; }
 
     public BootstrapRecord? Bootstrap { get; init; }
+
+    /// <summary>A run of this folder began a new cluster, and none has finished it.</summary>
+    internal bool IsDayZero => Bootstrap is { Confirmed: false } or { AwaitsCilium: true };
 
     /// <summary>Why the record of the bootstrap cannot be used; null when it can, or when there is none.</summary>
     public string? BootstrapProblem { get; init; }
@@ -52,4 +57,9 @@ public sealed record UpgradeRecord(string Image, string? WrittenIn)
 /// </summary>
 /// <param name="Node">Null until one was asked: a run found every machine blank, so nobody can have bootstrapped them.</param>
 /// <param name="Confirmed">True once etcd answered with a member.</param>
-public sealed record BootstrapRecord(string? Node, bool Confirmed);
+public sealed record BootstrapRecord(string? Node, bool Confirmed)
+{
+    /// <summary>True from the bootstrap until a run of this folder has brought Cilium and the policies into the new cluster.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AwaitsCilium { get; init; }
+}

@@ -109,9 +109,18 @@ public sealed record NodeFailure(FailureReason Reason, string Message)
 {
     /// <summary>The machine has a configuration, and its certificate is not from our CA.</summary>
     public bool IsOfOtherCluster { get; init; }
+
+    /// <inheritdoc cref="SlipwayException.IsLate"/>
+    public bool IsLate { get; init; }
 }
 
 public sealed record UnmetCondition(string Name, string Reason);
+
+/// <summary>A user volume as Talos reports it (VolumeStatus, MountStatus).</summary>
+/// <param name="Name">Without Talos' prefix <c>u-</c>.</param>
+/// <param name="Phase"><c>waiting</c>, <c>failed</c>, <c>missing</c>, <c>ready</c> …; a ready one may still be unmounted.</param>
+/// <param name="Error">Talos' reason for the phase <c>failed</c>.</param>
+public sealed record VolumeObservation(string Name, string Phase, string? Error, bool IsMounted);
 
 /// <param name="Size">Bytes.</param>
 public sealed record DiskObservation(

@@ -43,6 +43,13 @@ public static class UnknownParts
         };
     }
 
+    /// <summary>
+    /// True while the Kubernetes API of a cluster that is being made does not answer yet. Its objects are unknown, and a plan names them
+    /// all the same: the run creates those that it finds missing.
+    /// </summary>
+    internal static bool IsApiToCome(DesiredState desired, ObservedState observed) =>
+        observed.Local.IsDayZero && !observed.Cluster.ApiReady && ForeignSecrets.Problem(desired, observed) is null;
+
     public static IEnumerable<UnknownPart> Find(DesiredState desired, ObservedState observed)
     {
         var foreign = ForeignSecrets.Problem(desired, observed);

@@ -58,5 +58,8 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
 /// <param name="Node">The node that holds it up; null when it is the whole cluster's.</param>
 public sealed record UnmetVerification(string Phase, string Expected, string? Node, string Found)
 {
+    /// <summary>No answer came in time, so the condition may hold.</summary>
+    internal bool IsUnknown { get; init; }
+
     public override string ToString() => $"expected: {Expected}; found: {Found}";
 }

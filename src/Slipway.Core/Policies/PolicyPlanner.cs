@@ -13,7 +13,7 @@ public static class PolicyPlanner
 
     /// <summary>Applies desired policies first, then deletes those that Slipway applied earlier and the spec no longer has.</summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
-        UnknownParts.Gaps(desired, observed).Policies is not null
+        UnknownParts.Gaps(desired, observed).Policies is not null && !UnknownParts.IsApiToCome(desired, observed)
             ? []
             :
             [

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Ports;
@@ -32,4 +33,9 @@ public enum ServiceCommand
 /// <param name="At">Null when the node does not tell.</param>
 /// <param name="Actor">The same for all events that one call caused; empty when none did.</param>
 /// <param name="Kind">Such as <c>sequence</c> or <c>service</c>.</param>
-public sealed record NodeEvent(DateTimeOffset? At, string Actor, string Kind, string Text);
+public sealed record NodeEvent(DateTimeOffset? At, string Actor, string Kind, string Text)
+{
+    /// <summary>Talos' reason, when this event says that the installation failed.</summary>
+    [JsonIgnore]
+    public string? InstallFailure { get; init; }
+}

@@ -61,6 +61,10 @@ public interface ITalosNode : INodeServices
     /// <summary>Reads the node's clock, without the help of its time server; null when it does not tell.</summary>
     Task<ClockReading?> ClockAsync(CancellationToken cancellationToken);
 
+    /// <summary>The node's user volumes; null when it does not tell.</summary>
+    Task<IReadOnlyList<VolumeObservation>?> VolumesAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<VolumeObservation>?>(null);
+
     /// <summary>Kubernetes' control plane on this node; empty on workers, and while etcd does not run here.</summary>
     Task<IReadOnlyList<ControlPlanePod>> ControlPlanePodsAsync(CancellationToken cancellationToken);
 

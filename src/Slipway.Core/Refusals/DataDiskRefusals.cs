@@ -8,21 +8,22 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Refusals;
 
 /// <summary>
-/// Data disks of the spec that a machine does not have, or that hold something else. Talos would take the config, and the volume would
-/// stay away: pods that use it wait without an end. Or it would stay on another disk, because Talos looks for its label alone (Talos:
-/// internal/app/machined/pkg/controllers/block/internal/volumes/locate.go).
+/// Data disks of the spec that a machine does not have, that are too small, or that hold something else. Talos would take the config, and
+/// the volume would stay away: pods that use it wait without an end. Or it would stay on another disk, because Talos looks for its label
+/// alone (Talos: internal/app/machined/pkg/controllers/block/internal/volumes/locate.go).
 /// </summary>
 internal static class DataDiskRefusals
 {
+    /// <summary>Bytes that Talos wants beside a volume's minSize (volumes/disk.go, CheckDiskForProvisioning).</summary>
+    private const int PartitionTable = 67 * 512;
+
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        desired
-            .Spec.Nodes.Where(node => node.Disks.Count > 0)
-            .SelectMany(node =>
-                observed.Nodes.GetValueOrDefault(node.Name) is { Disks.Count: > 0 } seen
-                && seen.Config?.Reveal() != desired.Configs[node.Name].Reveal()
-                    ? Check(node, seen.Disks)
-                    : []
-            );
+        desired.Spec.Nodes.SelectMany(node =>
+            observed.Nodes.GetValueOrDefault(node.Name) is { Disks.Count: > 0 } seen
+            && seen.Config?.Reveal() != desired.Configs[node.Name].Reveal()
+                ? Check(node, seen.Disks).Concat(CheckSizes(node, seen.Disks, UserVolumes.Read(desired.Configs[node.Name])))
+                : []
+        );
 
     private static IEnumerable<ChangeRefusal> Check(NodeSpec node, IReadOnlyList<DiskObservation> disks)
     {
@@ -62,6 +63,34 @@ internal static class DataDiskRefusals
             }
         }
     }
+
+    /// <summary>A volume that exists is used at any size. For one that only a patch names, any disk may be meant.</summary>
+    private static IEnumerable<ChangeRefusal> CheckSizes(
+        NodeSpec node,
+        IReadOnlyList<DiskObservation> disks,
+        IReadOnlyDictionary<string, decimal> minSizes
+    )
+    {
+        foreach (var (volume, least) in minSizes.Where(pair => pair.Value > 0 && !disks.Any(disk => Holds(disk, pair.Key))))
+        {
+            var disk = node.Disks.TryGetValue(volume, out var wanted)
+                ? InstallDisk.Find(wanted, disks)
+                : disks.Where(disk => !disk.ReadOnly).MaxBy(disk => disk.Size);
+            if (disk is not null && disk.Size < least + PartitionTable)
+            {
+                var (has, needs) = (Gigabytes(disk.Size), Gigabytes(least));
+                yield return new ChangeRefusal(
+                    [node.Name],
+                    $"the disk for the volume {volume} is too small: {disk.Device} has {has}, and the volume's minSize is {needs}",
+                    $"a disk of more than {needs}",
+                    $"{disk.Device} (serial {disk.Serial ?? "none"}, {has})",
+                    $"choose a larger disk, or lower provisioning.minSize of the UserVolumeConfig {volume} with a patch"
+                );
+            }
+        }
+    }
+
+    private static string Gigabytes(decimal bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1_000_000_000:0.#} GB");
 
     private static bool Holds(DiskObservation disk, string volume) => disk.Content?.Split(", ").Contains($"u-{volume}") == true;
 

@@ -9,7 +9,10 @@ namespace Slipway.Core.Registration;
 public static class RegistrationPlanner
 {
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
-        observed.Cluster.Nodes is null
+        // When the API of a new cluster has just come up, its kubelets are about to register.
+        observed.Cluster.Nodes
+            is null
+        || (observed.Local.IsDayZero && observed.Cluster.Release is null)
             ? []
             :
             [

@@ -1,12 +1,13 @@
 using System.Runtime.ExceptionServices;
 using Slipway.Core.Failures;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 
 namespace Slipway.Core.Running;
 
 /// <summary>Looks at conditions until all are met, one fails, or time is up; tells each change of reason once.</summary>
-internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, RunOptions options)
+internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, RunOptions options, FailingServices? services = null)
 {
     public async Task WaitAsync(string phase, IReadOnlyList<Condition> conditions, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -77,6 +78,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
                 throw Failure(TransientFailures.OutOfTime(verdict.Cause), phase, condition, verdict, timeout);
             }
 
+            await (services?.ReportAsync(condition.Node ?? verdict.Node, cancellationToken) ?? Task.CompletedTask);
             await backoff.WaitAsync(cancellationToken);
         }
     }
@@ -90,7 +92,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
         }
         catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))
         {
-            return Verdict.Waiting(error.Message);
+            return Verdict.Waiting(error.IsLate ? $"{error.Message}; {LateAnswer.Hint}" : error.Message);
         }
         finally
         {

@@ -39,6 +39,10 @@ internal sealed class RunParts(RunContext run)
 
     public EffectRecorder Effects => field ??= new(run.Journal, Log, run.Ports.Time, run.Approved, Windows, Lock);
 
+    public InstallWatch Installs => field ??= new(Fleet, Clock);
+
+    public FailingServices Services => field ??= new(Fleet, State, Log, Clock);
+
     private MaintenanceGate Windows => new(run.Desired.Spec.MaintenanceWindows, Clock);
 
     public MaintenanceCheck Maintenance => new(Windows, State);
@@ -73,7 +77,9 @@ internal sealed class RunParts(RunContext run)
 
     private RegisteredNodes RegisteredNodes => new(Kubernetes, State);
 
-    public NodeWaiter Waiter => new(Fleet, State, Log, Clock);
+    public MountedVolumes Volumes => new(Fleet, State, Log, Clock);
+
+    public NodeWaiter Waiter => new(Fleet, Services, State, Log, Clock);
 
     public DownRequest DownRequest => new(Waiter, Clock);
 
@@ -118,7 +124,7 @@ internal sealed class RunParts(RunContext run)
 
     private NodeReboot NodeReboot => new(Fleet, DownRequest, Effects, Log);
 
-    private EtcdStarter EtcdStarter => new(Fleet, BootstrapFile, State, Log, Clock);
+    private EtcdStarter EtcdStarter => new(Fleet, BootstrapFile, Services, State, Log, Clock);
 
     private CiliumInstaller CiliumInstaller => new(run.Ports.Helm, CiliumFacts, State, Log, Clock);
 
@@ -138,6 +144,7 @@ internal sealed class RunParts(RunContext run)
                 Log
             ),
             new ConfiguredNode(Waiter, Pods, Drain, State, Options),
+            Installs,
             Effects
         );
 
@@ -194,7 +201,7 @@ internal sealed class RunParts(RunContext run)
             Backup,
             new KubernetesReplacement(Connector, Sender, State, Effects, Log),
             Pods,
-            new KubeletReturn(KubernetesFacts, State, Log, Clock),
+            new KubeletReturn(KubernetesFacts, Services, State, Log, Clock),
             State
         );
 
@@ -205,7 +212,7 @@ internal sealed class RunParts(RunContext run)
 
     public WorkersPhase Workers => new(Connector, ConfigGuard, Configurer, State, Clock);
 
-    public InstallPhase Install => new(Waiter, Checkups, State, Clock);
+    public InstallPhase Install => new(Waiter, Installs, Volumes, Checkups, State, Clock);
 
     public BootstrapPhase Bootstrap =>
         new(LocalFacts, new BootstrapFacts(Connector, NodeFacts, BootstrapFile, State, Clock), EtcdStarter, Effects);
@@ -240,6 +247,8 @@ internal sealed class RunParts(RunContext run)
             new FilterConditions(Fleet, State, Clock),
             Checkups,
             new EvidenceWarnings(Kubernetes, State, Effects, Log, Clock),
+            Volumes,
+            BootstrapFile,
             Options
         );
 

@@ -67,6 +67,7 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
         }
         finally
         {
+            await _parts.Installs.DisposeAsync();
             await _parts.Lock.DisposeAsync();
         }
 
@@ -129,7 +130,7 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
             }
 
             await carrier.ApplyAsync(actions, cancellationToken);
-            var poller = new ConditionPoller(_parts.Log, run.Ports.Time, run.Options);
+            var poller = new ConditionPoller(_parts.Log, run.Ports.Time, run.Options, _parts.Services);
             for (var verification = carrier.Verify(); verification is not null; verification = verification.Then)
             {
                 await poller.WaitAsync(phase.Id, verification.Conditions, verification.Timeout, cancellationToken);
@@ -143,6 +144,10 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
             if (error is SlipwayException failure)
             {
                 failure.Phase ??= phase.Id;
+                if (failure.Reason == FailureReason.TimedOut && !cancellationToken.IsCancellationRequested)
+                {
+                    throw await _parts.Services.ExplainAsync(failure, cancellationToken);
+                }
             }
 
             throw;

@@ -36,7 +36,12 @@ public static class UpgradePlanner
     /// <summary>Null when the node needs no upgrade at this moment, or is not in a state in which that can be known.</summary>
     public static PlannedAction? ForNode(UpgradeStage moment, ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
-        if (seen.Mode == NodeMode.Maintenance)
+        // A node of a new cluster that is silent or installs still lacks its archive, if that is noted: only an upgrade brings one.
+        var isInstalling =
+            local.IsDayZero
+            && seen is { Mode: NodeMode.Unreachable } or { Stage: NodeStage.Installing or NodeStage.Rebooting } or { Boot.Installing: true }
+            && LacksArchive(NodeImage.Select(spec, node), node, local);
+        if (seen.Mode == NodeMode.Maintenance || isInstalling)
         {
             return moment == UpgradeStage.AfterConfig ? AfterInstall(spec, node, seen, local) : null;
         }
@@ -75,6 +80,11 @@ public static class UpgradePlanner
             : [];
         return changes.Count == 0 ? null : Action(UpgradeStage.AfterConfig, node, image, local, changes);
     }
+
+    private static bool LacksArchive(NodeImage image, NodeSpec node, LocalObservation local) =>
+        image.Archive is { } archive
+        && local.Upgraded.GetValueOrDefault(node.Name) is { } record
+        && record.Image != local.Archives.GetValueOrDefault(archive)?.Digest;
 
     private static PlannedAction Action(
         UpgradeStage moment,

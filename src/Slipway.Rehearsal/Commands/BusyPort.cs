@@ -47,6 +47,7 @@ internal class BusyPort : DispatchProxy
             ITalosNode node => Create(node, _clock!),
             ICluster cluster => Create(cluster, _clock!),
             IAsyncEnumerable<StageObservation> stages => UntilFirstAsync(stages, _clock!),
+            IAsyncEnumerable<NodeEvent> events => UntilFirstAsync(events, _clock!),
             _ => answer,
         };
     }

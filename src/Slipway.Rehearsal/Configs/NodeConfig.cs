@@ -133,9 +133,33 @@ internal sealed class NodeConfig
             .Select(volume =>
                 (
                     volume.TextAt("name") ?? "",
-                    InstallTargets.ByExpression(volume.TextAt("provisioning", "diskSelector", "match") ?? "", hardware)
+                    SelectedDisk(volume.TextAt("name") ?? "", hardware) is { } disk
+                    && disk.Size > Bytes(volume.TextAt("provisioning", "minSize"))
+                        ? disk
+                        : null
                 )
             );
+
+    /// <summary>The disk that the selector of a user volume matches, whatever its size.</summary>
+    public DiskHardware? SelectedDisk(string volume, NodeHardware hardware) =>
+        InstallTargets.ByExpression(
+            DocumentsOf("UserVolumeConfig")
+                .First(document => (document.TextAt("name") ?? "") == volume)
+                .TextAt("provisioning", "diskSelector", "match")
+                ?? "",
+            hardware
+        );
+
+    /// <summary>Such as <c>100GB</c> or <c>1.5 TiB</c>; 0 for anything else.</summary>
+    private static double Bytes(string? size)
+    {
+        var number = string.Concat((size ?? "").TakeWhile(sign => char.IsAsciiDigit(sign) || sign == '.'));
+        var unit = (size ?? "")[number.Length..].Trim().ToUpperInvariant();
+        var power = unit.Length == 0 ? 0 : "KMGTPE".IndexOf(unit[0], StringComparison.Ordinal) + 1;
+        return double.TryParse(number, System.Globalization.CultureInfo.InvariantCulture, out var count)
+            ? count * Math.Pow(unit.Contains('I', StringComparison.Ordinal) ? 1024 : 1000, power)
+            : 0;
+    }
 
     /// <summary>Volumes of Talos' own that the config takes out of EPHEMERAL (Talos: PromotableSystemVolumeNames).</summary>
     public IEnumerable<string> OwnPartitions =>

@@ -86,4 +86,16 @@ public enum Misconfiguration
 
     /// <summary>kube-proxy ran here once, and left its iptables rules.</summary>
     KubeProxyRules,
+
+    /// <summary>All disks but the first have 8.6 GB.</summary>
+    SmallDataDisks,
+
+    /// <summary>Talos cannot format the data disks.</summary>
+    VolumeFails,
+
+    /// <summary>The kubelet exits at each start.</summary>
+    KubeletExits,
+
+    /// <summary>etcd runs and has its quorum, and answers no question about its members or its status in time.</summary>
+    SlowEtcd,
 }

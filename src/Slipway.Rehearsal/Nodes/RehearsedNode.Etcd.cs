@@ -78,8 +78,10 @@ internal sealed partial class RehearsedNode
 
     public EtcdState RunningEtcd() =>
         !IsControlPlane ? throw Refusal.NotServed("member list is only available on control plane nodes")
-        : _etcd is { } etcd && etcd.Running.Contains(this) ? etcd
-        : throw Refusal.NotNow("etcd service is not running");
+        : _etcd is not { } etcd || !etcd.Running.Contains(this) ? throw Refusal.NotNow("etcd service is not running")
+        // Talos hands the call's deadline on to etcd, and passes the error back without its code.
+        : _simulation.Has(Misconfiguration.SlowEtcd, Info.Name) ? throw new Refusal(RefusalCode.Unknown, "context deadline exceeded")
+        : etcd;
 
     /// <exception cref="Refusal">No member runs here.</exception>
     public byte[] TakeEtcdSnapshot()

@@ -28,10 +28,18 @@ internal sealed partial class RehearsedNode
         SetStage(MachineStage.Installing);
         // 1.13 goes on answering, under the cluster's certificates; before, nothing answers until the next boot.
         SetApi(Traits.MaintenanceIsReader && config.IsControlPlane ? ApiPresence.Cluster : ApiPresence.Away);
+        if (Traits.MaintenanceIsReader && !config.IsControlPlane)
+        {
+            // A worker gets its certificate from a control plane's trustd (controllers/secrets/api.go).
+            var boot = _boots;
+            _simulation.ClusterOf(config.ClusterKey).WhenTrustdUp(() => RunIf(boot, () => SetApi(ApiPresence.Cluster)));
+        }
+
         PublishSequence("install", SequenceEvent.Types.Action.Start);
         RunInstall(config, () =>
         {
-            PublishSequence("install", SequenceEvent.Types.Action.Stop);
+            // The last task reboots by returning an error, so an install that went well reads as failed too (runtime/errors.go).
+            FailInstallSequence(phase: 8, "unix.Reboot(4321fedc)");
             BeginReboot("reboot", "after install", "");
         });
     }
@@ -117,7 +125,7 @@ internal sealed partial class RehearsedNode
         Install = InstallPhase.Failed;
         Write(LedgerKind.InstallFailed, InstallError);
         Changed(ResourceTypes.UnattendedInstallStatus);
-        PublishSequence("install", SequenceEvent.Types.Action.Stop, error: InstallError);
+
         if (Traits.AppliesWithoutReboot)
         {
             // The controller returned an error, and the runtime starts it anew, later each time and after a minute at most.
@@ -125,9 +133,28 @@ internal sealed partial class RehearsedNode
         }
         else
         {
+            FailInstallSequence(phase: 2, problem);
+
             // Nothing was saved, so the node comes back blank.
             BeginReboot("reboot", "install failed", "");
         }
+    }
+
+    /// <summary>Talos tells the error in an event of its own, after the sequence's end (v1alpha1_controller.go, Run).</summary>
+    private void FailInstallSequence(int phase, string problem)
+    {
+        PublishSequence("install", SequenceEvent.Types.Action.Stop);
+        Publish(
+            new SequenceEvent
+            {
+                Sequence = "install",
+                Action = SequenceEvent.Types.Action.Noop,
+                Error = new Talos.Wire.Common.Error
+                {
+                    Message = $"sequence failed: error running phase {phase} in install sequence: task 1/1: failed, {problem}",
+                },
+            }
+        );
     }
 
     /// <summary>

@@ -310,5 +310,6 @@ internal sealed partial class RehearsedNode
 
         Changed(ResourceTypes.DiscoveredVolume);
         Changed(ResourceTypes.VolumeStatus);
+        Changed(ResourceTypes.MountStatus);
     }
 }

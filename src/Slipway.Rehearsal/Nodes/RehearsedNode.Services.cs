@@ -52,9 +52,32 @@ internal sealed partial class RehearsedNode
     private void StartKubelet()
     {
         _kubeletImage = _active!.KubeletImage;
+        if (_simulation.Has(Misconfiguration.KubeletExits, Info.Name))
+        {
+            RunKubeletThatExits();
+            return;
+        }
+
         Up("kubelet");
         Write(LedgerKind.KubernetesPartStarted, $"kubelet {StaticPodSettings.VersionOf(_kubeletImage)}");
         Cluster!.KubeletUp(this, _active);
+    }
+
+    /// <summary>Talos starts it again after five seconds, for ever (system/runner/restart; the last log line since 1.12).</summary>
+    private void RunKubeletThatExits()
+    {
+        Service("kubelet", "Running", "Started task kubelet (PID 2741) for container kubelet", false);
+        var log = Traits.Version.IsAtLeast(1, 12) ? " (last log \"failed to run Kubelet: invalid configuration\")" : "";
+        After(TimeSpan.FromSeconds(1), () =>
+        {
+            Service(
+                "kubelet",
+                "Waiting",
+                $"Error running Containerd(kubelet), going to restart forever: task \"kubelet\" failed: exit code 1{log}",
+                false
+            );
+            After(TimeSpan.FromSeconds(5), StartKubelet);
+        });
     }
 
     /// <summary>

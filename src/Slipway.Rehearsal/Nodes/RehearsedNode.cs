@@ -21,7 +21,15 @@ internal sealed partial class RehearsedNode
     public RehearsedNode(SimulationState world, MachineInfo info)
     {
         _simulation = world;
-        Info = info;
+        Info = _simulation.Has(Misconfiguration.SmallDataDisks, info.Name)
+            ? info with
+            {
+                Hardware = info.Hardware with
+                {
+                    Disks = [.. info.Hardware.Disks.Select((disk, index) => index == 0 ? disk : disk with { Size = 8L << 30 })],
+                },
+            }
+            : info;
         _events = new NodeEventsState(world.Clock);
         Traits = new TalosTraits(info.Talos);
     }

@@ -16,6 +16,7 @@ internal static class ResourceColumns
         SystemDisks.block.talos.dev | | Disk={.diskID}
         DiscoveredVolumes.block.talos.dev | | Type={.type}; Size={.pretty_size}; Discovered={.name}; Label={.label};
             PartitionLabel={.partition_label}
+        MountStatuses.block.talos.dev | | Source={.source}; Target={.target}; Filesystem={.filesystem}; Volume={.spec.volumeID}
         VolumeStatuses.block.talos.dev | | Type={.type}; Phase={.phase}; Location={.location}; Size={.prettySize}
         CPUStats.perf.talos.dev | | User={.cpuTotal.user}; System={.cpuTotal.system}
         Members.cluster.talos.dev | | Hostname={.hostname}; Machine Type={.machineType}; OS={.operatingSystem}; Addresses={.addresses}

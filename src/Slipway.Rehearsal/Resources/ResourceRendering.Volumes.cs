@@ -1,4 +1,5 @@
 using Slipway.Rehearsal.Configs;
+using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Resources;
@@ -37,13 +38,54 @@ internal static partial class ResourceRendering
             .. NodeConfig
                 .PromotableVolumes.Except(node.SystemPartitions)
                 .Select(name => new ResourceBody(name, "type: directory\nphase: ready\n")),
-            .. (node.Active?.UserVolumes(node.Info.Hardware) ?? []).Select(volume => new ResourceBody(
-                $"u-{volume.Name}",
-                node.DataVolumes.FirstOrDefault(partition => partition.Value == $"u-{volume.Name}").Key is { } device
-                    ? Located($"/dev/{device}p1")
-                    : "type: partition\nphase: failed\nerrorMessage: no disks matched for volume\n"
-            )),
+            .. UserVolumes(node).Select(volume => new ResourceBody(volume.Id, volume.Status)),
         ];
+
+    private static IEnumerable<ResourceBody> MountStatuses(RehearsedNode node) =>
+        UserVolumes(node)
+            .Where(volume => volume.Partition is not null)
+            .Select(volume => new ResourceBody(
+                volume.Id,
+                $"spec:\n  volumeID: {volume.Id}\n  parentID: /var/mnt\nsource: {volume.Partition}\ntarget: /var/mnt/{volume.Id[2..]}\n"
+                    + "filesystem: xfs\nreadOnly: false\nprojectQuotaSupport: false\n"
+            ));
+
+    /// <summary>
+    /// Talos provisions volumes in the order of their names, and those behind one that failed wait (controllers/block/volume_manager.go).
+    /// </summary>
+    private static IEnumerable<(string Id, string Status, string? Partition)> UserVolumes(RehearsedNode node)
+    {
+        var isBlocked = false;
+        foreach (
+            var (name, disk) in (node.Active?.UserVolumes(node.Info.Hardware) ?? []).OrderBy(pair => pair.Name, StringComparer.Ordinal)
+        )
+        {
+            var id = $"u-{name}";
+            var mount =
+                "mountSpec:\n  fileMode: 493\n  parentId: /var/mnt\n  projectQuotaSupport: false\n"
+                + $"  selinuxLabel: system_u:object_r:ephemeral_t:s0\n  targetPath: {name}\n";
+            var device = node.DataVolumes.FirstOrDefault(partition => partition.Value == id).Key;
+            var problem =
+                device is null ? NoDisk(node, name, disk)
+                : node.Simulation.Has(Misconfiguration.VolumeFails, node.Info.Name) ? "error formatting XFS: exit status 1"
+                : null;
+            if (problem is null)
+            {
+                yield return (id, Located($"/dev/{device}p1") + mount, $"/dev/{device}p1");
+                continue;
+            }
+
+            var phase = isBlocked || !node.Disk.IsInstalled ? "phase: waiting\n" : $"phase: failed\nerrorMessage: '{problem}'\n";
+            yield return (id, $"type: partition\n{phase}{mount}", null);
+            isBlocked = true;
+        }
+    }
+
+    /// <summary>In the words of Talos (controllers/block/internal/volumes/locate.go).</summary>
+    private static string NoDisk(RehearsedNode node, string volume, DiskHardware? usable) =>
+        usable is null && node.Active!.SelectedDisk(volume, node.Info.Hardware) is null
+            ? "no disks matched selector for volume"
+            : "no disks matched for volume (1 matched selector): 1 have not enough space, 0 have wrong format, 0 have other issues";
 
     private static string Located(string path) => $"type: partition\nphase: ready\nlocation: {path}\n";
 }

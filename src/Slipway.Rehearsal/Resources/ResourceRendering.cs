@@ -32,6 +32,7 @@ internal static partial class ResourceRendering
         [ResourceTypes.SystemDisk] = SystemDisks,
         [ResourceTypes.DiscoveredVolume] = DiscoveredVolumes,
         [ResourceTypes.VolumeStatus] = VolumeStatuses,
+        [ResourceTypes.MountStatus] = MountStatuses,
         [ResourceTypes.CpuStatistics] = CpuStatistics,
         [ResourceTypes.Service] = Services,
         [ResourceTypes.TimeStatus] = TimeStatuses,

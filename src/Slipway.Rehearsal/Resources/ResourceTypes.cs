@@ -26,6 +26,7 @@ internal static class ResourceTypes
     public static readonly ResourceType SystemDisk = new("SystemDisks.block.talos.dev", "runtime");
     public static readonly ResourceType DiscoveredVolume = new("DiscoveredVolumes.block.talos.dev", "runtime");
     public static readonly ResourceType VolumeStatus = new("VolumeStatuses.block.talos.dev", "runtime");
+    public static readonly ResourceType MountStatus = new("MountStatuses.block.talos.dev", "runtime");
     public static readonly ResourceType CpuStatistics = new("CPUStats.perf.talos.dev", "perf");
     public static readonly ResourceType Service = new("Services.v1alpha1.talos.dev", "runtime");
     public static readonly ResourceType TimeStatus = new("TimeStatuses.v1alpha1.talos.dev", "runtime");
@@ -70,6 +71,7 @@ internal static class ResourceTypes
         SystemDisk,
         DiscoveredVolume,
         VolumeStatus,
+        MountStatus,
         Service,
         TimeStatus,
         NodeStatus,

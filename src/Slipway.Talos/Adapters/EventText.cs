@@ -15,8 +15,18 @@ internal static class EventText
     public static CoreEvent Describe(Api.NodeEvent happened)
     {
         var (kind, text) = Describe(happened.Payload);
-        return new CoreEvent(TimeOf(happened.Id), happened.ActorId, kind, text);
+        return new CoreEvent(TimeOf(happened.Id), happened.ActorId, kind, text) { InstallFailure = FindInstallFailure(happened.Payload) };
     }
+
+    /// <summary>
+    /// Reads "sequence failed: error running phase 2 in install sequence: task 1/1: failed, CAUSE" (Talos: v1alpha1_controller.go). An
+    /// install that went well ends so too: its last task reboots by returning the error "unix.Reboot(…)".
+    /// </summary>
+    private static string? FindInstallFailure(IMessage payload) =>
+        payload is SequenceEvent { Sequence: "install", Error: { Code: Wire.Common.Code.Fatal, Message: { Length: > 0 } message } }
+        && !message.Contains("unix.Reboot(", StringComparison.Ordinal)
+            ? message.Split(": failed, ", 2)[^1]
+            : null;
 
     /// <summary>An id begins with the second in which it was made. Null for other ids.</summary>
     internal static DateTimeOffset? TimeOf(string id)

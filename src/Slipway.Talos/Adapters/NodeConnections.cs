@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Slipway.Core.Spec;
 using Slipway.Talos.Connections;
 
@@ -16,6 +17,7 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
         Host = node.Address,
         Port = node.Port,
     };
+    private readonly ConditionalWeakTable<TalosConnection, TalosTarget> _timedOut = [];
     private TalosConnection? _cluster;
     private TalosConnection? _maintenance;
 
@@ -54,10 +56,15 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
     }
 
     /// <summary>Closes a connection after a timeout: the node may be gone, and later calls on it would time out too.</summary>
-    public void Drop(TalosConnection connection)
+    public void Drop(TalosConnection connection, bool timedOut)
     {
         lock (_gate)
         {
+            if (timedOut)
+            {
+                _timedOut.TryAdd(connection, connection.Target);
+            }
+
             if (ReferenceEquals(connection, _cluster))
             {
                 _cluster = null;
@@ -74,6 +81,9 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
 
         connection.Dispose();
     }
+
+    /// <summary>True when a timeout closed this connection, and with it all other calls that were on it.</summary>
+    public bool HasTimedOut(TalosConnection connection) => _timedOut.TryGetValue(connection, out _);
 
     public void Dispose() => Close();
 

@@ -15,7 +15,7 @@ internal sealed partial class TalosNode
     private const int FilesAtOnce = 8;
 
     public Task<NodeDetail> DetailAsync(CancellationToken cancellationToken) =>
-        CallAsync(connections.LastWasMaintenance, async connection =>
+        QueryAsync(connections.LastWasMaintenance, async connection =>
         {
             var facts = new NodeResources(new ResourceState(connection));
             var hardware = new HardwareApi(connection);
@@ -41,6 +41,7 @@ internal sealed partial class TalosNode
                 Clock = await clock,
                 Processor = await processors,
                 Counters = await counters ?? [],
+                Volumes = await facts.UserVolumesAsync(cancellationToken),
                 MemoryMib = await facts.MemoryAsync(cancellationToken),
                 Extensions = await facts.ExtensionsAsync(cancellationToken),
                 Ethernets = await facts.EthernetsAsync(cancellationToken),
@@ -56,7 +57,7 @@ internal sealed partial class TalosNode
     /// call Time is unreliable: it fails when the NTP server does not answer, and up to 1.12 in maintenance mode.
     /// </summary>
     public Task<ClockReading?> ClockAsync(CancellationToken cancellationToken) =>
-        CallAsync(connections.LastWasMaintenance, async connection =>
+        QueryAsync(connections.LastWasMaintenance, async connection =>
             await new ResourceState(connection).FindAsync(CosiKinds.CpuStatistics, cancellationToken) is { } statistics
             && statistics.Updated != default
                 ? new ClockReading(statistics.Updated, statistics.Updated + TimeSpan.FromSeconds(30))
@@ -141,7 +142,7 @@ internal sealed partial class TalosNode
         IReadOnlyCollection<string> paths,
         Func<FilesApi, string, CancellationToken, Task> read,
         CancellationToken cancellationToken
-    ) => CallAsync(connections.LastWasMaintenance, async connection =>
+    ) => QueryAsync(connections.LastWasMaintenance, async connection =>
         {
             var files = new FilesApi(connection);
             var parallel = new ParallelOptions { MaxDegreeOfParallelism = FilesAtOnce, CancellationToken = cancellationToken };

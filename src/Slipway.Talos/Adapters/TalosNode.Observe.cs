@@ -45,13 +45,13 @@ internal sealed partial class TalosNode
         var isReused = connection.Fingerprint is not null;
         try
         {
-            return await CallAsync(maintenance, current => ObserveAsync(current, depth, cancellationToken));
+            return await QueryAsync(maintenance, current => ObserveAsync(current, depth, cancellationToken));
         }
-        catch (SlipwayException error) when (isReused && error.Reason == FailureReason.Unreachable)
+        catch (SlipwayException error) when (isReused && error is { Reason: FailureReason.Unreachable, IsLate: false })
         {
             // The node may have restarted since the last call, which an old connection only notices when it is used.
-            connections.Drop(connection);
-            return await CallAsync(maintenance, current => ObserveAsync(current, depth, cancellationToken));
+            connections.Drop(connection, timedOut: false);
+            return await QueryAsync(maintenance, current => ObserveAsync(current, depth, cancellationToken));
         }
     }
 
@@ -190,7 +190,13 @@ internal sealed partial class TalosNode
                         MasterIndex = link.MasterIndex,
                     }),
             ],
-            Disks = [.. (await disks).Select(disk => disk with { Content = contents.Result.GetValueOrDefault(disk.Device) })],
+            // Talos lists its own root file system and its extensions, which are mounted from files.
+            Disks =
+            [
+                .. (await disks)
+                    .Where(disk => !disk.Device.StartsWith("/dev/loop", StringComparison.Ordinal))
+                    .Select(disk => disk with { Content = contents.Result.GetValueOrDefault(disk.Device) }),
+            ],
         };
         if (connection.IsMaintenance)
         {
@@ -270,6 +276,9 @@ internal sealed partial class TalosNode
         {
             Name = Spec.Name,
             Mode = NodeMode.Unreachable,
-            Failure = new NodeFailure(error.Reason, error.Hint is null ? error.Message : $"{error.Message}; {error.Hint}"),
+            Failure = new NodeFailure(error.Reason, error.Hint is null ? error.Message : $"{error.Message}; {error.Hint}")
+            {
+                IsLate = error.IsLate,
+            },
         };
 }

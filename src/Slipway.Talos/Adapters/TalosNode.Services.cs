@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Slipway.Core.Doctor;
 using Slipway.Core.Ports;
 using Slipway.Talos.Api;
@@ -10,7 +9,7 @@ namespace Slipway.Talos.Adapters;
 internal sealed partial class TalosNode
 {
     public Task<IReadOnlyList<ServiceObservation>> ServicesAsync(CancellationToken cancellationToken) =>
-        CallAsync(connections.LastWasMaintenance, connection => ServicesAsync(connection, cancellationToken));
+        QueryAsync(connections.LastWasMaintenance, connection => ServicesAsync(connection, cancellationToken));
 
     private static async Task<IReadOnlyList<ServiceObservation>> ServicesAsync(
         TalosConnection connection,
@@ -18,29 +17,51 @@ internal sealed partial class TalosNode
     )
     {
         var services = await new ServicesApi(connection).ListAsync(cancellationToken);
-        return [.. services.Select(service => new ServiceObservation(service.Id, service.State, service.Healthy, service.LastMessage))];
+        return
+        [
+            .. services.Select(service => new ServiceObservation(service.Id, service.State, service.Healthy, service.LastMessage)
+            {
+                Failure = service.Failure,
+                LastEvent = service.LastEvent,
+            }),
+        ];
     }
 
     public Task<string> ControlServiceAsync(string service, ServiceCommand command, CancellationToken cancellationToken) =>
         CallAsync(maintenance: false, connection => new ServicesApi(connection).ControlAsync(service, command, cancellationToken));
 
-    public IAsyncEnumerable<string> LogAsync(string? service, int past, bool follow, CancellationToken cancellationToken)
+    public IAsyncEnumerable<string> LogAsync(string? service, int past, bool follow, CancellationToken cancellationToken) =>
+        StreamAsync(connection => LogAsync(new ServicesApi(connection), service, past, follow, cancellationToken));
+
+    public IAsyncEnumerable<Core.Ports.NodeEvent> EventsAsync(int past, CancellationToken cancellationToken) =>
+        StreamAsync(connection => new EventsApi(connection).WatchAsync(past, actorId: null, cancellationToken).Select(EventText.Describe));
+
+    /// <summary>
+    /// A stream of maintenance mode gets a connection of its own: Talos goes on serving it after it has begun to refuse new calls, and a
+    /// refused call gives up the shared connection.
+    /// </summary>
+    private async IAsyncEnumerable<T> StreamAsync<T>(Func<TalosConnection, IAsyncEnumerable<T>> open)
     {
-        var services = new ServicesApi(connections.Get(connections.LastWasMaintenance));
+        using var own = connections.LastWasMaintenance ? connections.ToOwnerOf(Spec.MaintenanceFingerprint) : null;
+        await foreach (var item in open(own ?? connections.Get(maintenance: false)))
+        {
+            yield return item;
+        }
+    }
+
+    private static IAsyncEnumerable<string> LogAsync(
+        ServicesApi services,
+        string? service,
+        int past,
+        bool follow,
+        CancellationToken cancellationToken
+    )
+    {
         return service is not null ? TextLines.ReadAsync(services.LogsAsync(service, past, follow, cancellationToken), cancellationToken)
             : follow
                 // The kernel's log cannot be asked for its last lines alone.
                 ? TextLines.ReadAsync(services.DmesgAsync(follow, onlyNew: past == 0, cancellationToken), cancellationToken)
             : LastAsync(TextLines.ReadAsync(services.DmesgAsync(follow, onlyNew: false, cancellationToken), cancellationToken), past);
-    }
-
-    public async IAsyncEnumerable<Core.Ports.NodeEvent> EventsAsync(int past, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var events = new EventsApi(connections.Get(connections.LastWasMaintenance));
-        await foreach (var happened in events.WatchAsync(past, actorId: null, cancellationToken))
-        {
-            yield return EventText.Describe(happened);
-        }
     }
 
     private static async IAsyncEnumerable<string> LastAsync(IAsyncEnumerable<string> lines, int most)

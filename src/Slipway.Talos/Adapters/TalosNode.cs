@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Slipway.Core.ControlPlane;
+using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
@@ -95,7 +96,7 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
         });
 
     public Task<EtcdStatus> EtcdStatusAsync(CancellationToken cancellationToken) =>
-        CallAsync(maintenance: false, connection => new EtcdApi(connection).StatusAsync(cancellationToken));
+        QueryEtcdAsync(etcd => etcd.StatusAsync(cancellationToken), cancellationToken);
 
     public Task EtcdSnapshotAsync(Stream target, CancellationToken cancellationToken) => CallAsync(maintenance: false, async connection =>
         {
@@ -104,10 +105,15 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
         });
 
     public Task<IReadOnlyList<ControlPlanePod>> ControlPlanePodsAsync(CancellationToken cancellationToken) =>
-        CallAsync(maintenance: false, connection => new ControlPlaneFacts(new ResourceState(connection)).PodsAsync(cancellationToken));
+        QueryAsync(maintenance: false, connection => new ControlPlaneFacts(new ResourceState(connection)).PodsAsync(cancellationToken));
 
     public Task<IReadOnlyList<EtcdMember>> EtcdMembersAsync(bool local, CancellationToken cancellationToken) =>
-        CallAsync(maintenance: false, connection => new EtcdApi(connection).MembersAsync(local, cancellationToken));
+        QueryEtcdAsync(etcd => etcd.MembersAsync(local, cancellationToken), cancellationToken);
+
+    public async Task<IReadOnlyList<VolumeObservation>?> VolumesAsync(CancellationToken cancellationToken) =>
+        await QueryAsync(maintenance: false, connection =>
+            new NodeResources(new ResourceState(connection)).UserVolumesAsync(cancellationToken)
+        );
 
     public Task RebootAsync(CancellationToken cancellationToken) =>
         CallAsync(maintenance: false, connection => new LifecycleApi(connection).RebootAsync(powerCycle: false, cancellationToken));
@@ -252,6 +258,58 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
             _ => false,
         };
 
+    /// <summary>
+    /// Talos waits for an etcd that does not run as for one that is slow, until the call's deadline (internal/pkg/etcd). The state of the
+    /// service tells them apart.
+    /// </summary>
+    private async Task<T> QueryEtcdAsync<T>(Func<EtcdApi, Task<T>> query, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await CallAsync(maintenance: false, connection => query(new EtcdApi(connection)));
+        }
+        catch (SlipwayException error) when (error.IsLate)
+        {
+            if (error.Reason == FailureReason.TimedOut && await FindStoppedEtcdAsync(cancellationToken) is { } etcd)
+            {
+                var found = $"etcd does not run: {etcd.Failure ?? etcd.LastEvent ?? etcd.State}";
+                throw new SlipwayException(FailureReason.NotYet, $"{connections.Get(maintenance: false).Target}: {found}", error)
+                {
+                    Node = Spec.Name,
+                    Found = found,
+                };
+            }
+
+            return await CallAsync(maintenance: false, connection => query(new EtcdApi(connection)));
+        }
+    }
+
+    private async Task<ServiceObservation?> FindStoppedEtcdAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var services = await CallAsync(maintenance: false, connection => ServicesAsync(connection, cancellationToken));
+            return services.FirstOrDefault(service => service is { Id: "etcd", State: not "Running" });
+        }
+        catch (SlipwayException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>For calls that change nothing: one that got no answer in time is made once more.</summary>
+    private async Task<T> QueryAsync<T>(bool maintenance, Func<TalosConnection, Task<T>> query)
+    {
+        try
+        {
+            return await CallAsync(maintenance, query);
+        }
+        catch (SlipwayException error) when (error.IsLate)
+        {
+            return await CallAsync(maintenance, query);
+        }
+    }
+
     private async Task<T> CallAsync<T>(bool maintenance, Func<TalosConnection, Task<T>> call)
     {
         var connection = connections.Get(maintenance);
@@ -261,8 +319,20 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut)
         {
-            connections.Drop(connection);
+            connections.Drop(connection, timedOut: true);
             throw;
+        }
+        catch (Exception error)
+            when (error is ObjectDisposedException or SlipwayException { Reason: FailureReason.Unreachable }
+                && connections.HasTimedOut(connection)
+            )
+        {
+            // Another call's timeout closed the connection under this one: that is no sign of a machine that is away.
+            throw new SlipwayException(FailureReason.TimedOut, $"{connection.Target}: no answer in time", error)
+            {
+                Node = Spec.Name,
+                Hint = LateAnswer.Hint,
+            };
         }
         catch (ObjectDisposedException error)
         {

@@ -23,7 +23,7 @@ public sealed class HardwareApi(TalosConnection connection)
                 NullIfEmpty(disk.Model),
                 disk.Size,
                 disk.SystemDisk,
-                disk.Readonly
+                disk.Readonly || disk.Type == Wire.Storage.Disk.Types.DiskType.Cd
             )),
         ];
     }

@@ -25,7 +25,11 @@ public sealed class ServicesApi(TalosConnection connection)
                 service.State,
                 service.Health is { Unknown: false } health ? health.Healthy : null,
                 service.Health?.LastMessage ?? ""
-            )),
+            )
+            {
+                Failure = FindFailure(service),
+                LastEvent = service.Events?.Events.LastOrDefault()?.Msg,
+            }),
         ];
     }
 
@@ -76,6 +80,29 @@ public sealed class ServicesApi(TalosConnection connection)
             cancellationToken
         );
 
+    /// <summary>
+    /// A service that exits is started again, so its state and its health check only tell that it is not up. The cause is in an older
+    /// event (Talos: system/runner/restart/restart.go, system/system.go).
+    /// </summary>
+    private static string? FindFailure(Wire.Machine.ServiceInfo service)
+    {
+        if (service is { State: "Running", Health: { Unknown: false, Healthy: true } })
+        {
+            return null;
+        }
+
+        foreach (var happened in (service.Events?.Events ?? []).Reverse().TakeWhile(happened => happened.Msg != "Health check successful"))
+        {
+            if (happened.State == "Failed" || happened.Msg.Contains(", going to restart", StringComparison.Ordinal))
+            {
+                // "Error running Containerd(kubelet), going to restart forever: CAUSE"
+                return happened.Msg.StartsWith("Error running ", StringComparison.Ordinal) ? happened.Msg.Split(": ", 2)[^1] : happened.Msg;
+            }
+        }
+
+        return null;
+    }
+
     private IAsyncEnumerable<ReadOnlyMemory<byte>> StreamLogAsync(
         string ns,
         Wire.Common.ContainerDriver driver,
@@ -103,4 +130,11 @@ public sealed class ServicesApi(TalosConnection connection)
 
 /// <param name="State">State in Talos: <c>Running</c>, <c>Waiting</c>, <c>Finished</c> …</param>
 /// <param name="Healthy">Null when the service has no health check or none has run yet.</param>
-public sealed record ServiceState(string Id, string State, bool? Healthy, string LastMessage);
+public sealed record ServiceState(string Id, string State, bool? Healthy, string LastMessage)
+{
+    /// <summary>Why it last exited or could not start, from its events; null when it was healthy since.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>Message of its newest event.</summary>
+    public string? LastEvent { get; init; }
+}

@@ -106,7 +106,8 @@ internal sealed class NodeInterceptor(
             Hint = "a healthy node never sends this much data; check the node",
         };
 
-    private SlipwayException Map(RpcException error, string method) => RpcFailures.Map(error, method, target, maintenance, lateFailure());
+    private SlipwayException Map(RpcException error, string method) =>
+        RpcFailures.Map(error, method, target, maintenance, lateFailure(), deadlines(method));
 
     private sealed class MappedReader<T>(NodeInterceptor owner, IAsyncStreamReader<T> inner, string method, CancellationToken callToken)
         : IAsyncStreamReader<T>

@@ -72,6 +72,10 @@ public static class RpcDeadlines
         ["/cosi.resource.State/Watch"] = Follow,
     };
 
+    /// <summary>Quick calls get this time, and no other call gets less.</summary>
+    internal static TimeSpan ForMethod(string method, TimeSpan requestTimeout) =>
+        ForMethod(method) is var usual && usual != Quick && usual > requestTimeout ? usual : requestTimeout;
+
     /// <param name="method">Full gRPC name: <c>/machine.MachineService/Version</c>.</param>
     public static TimeSpan ForMethod(string method) =>
         Table.TryGetValue(method, out var deadline)

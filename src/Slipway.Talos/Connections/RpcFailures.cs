@@ -26,12 +26,14 @@ internal static class RpcFailures
     };
 
     /// <param name="late">The error that closed the connection, if known; HTTP/2 does not always report it.</param>
+    /// <param name="deadline">Of this call; null for the method's default.</param>
     public static SlipwayException Map(
         RpcException error,
         string method,
         TalosTarget target,
         bool maintenance,
-        TlsFailedException? late = null
+        TlsFailedException? late = null,
+        TimeSpan? deadline = null
     )
     {
         var call = method[(method.LastIndexOf('/') + 1)..];
@@ -45,7 +47,7 @@ internal static class RpcFailures
                     socket.Message,
                     "check that the machine is on, the address is correct, and no " + "firewall blocks port 50000"
                 )
-            : FromStatus(error, method, call, maintenance, causes);
+            : FromStatus(error, method, call, maintenance, causes, deadline);
         // Without a connection no call would succeed: its name would only distract.
         var failed = tls is not null || causes.OfType<SocketException>().Any(NeverConnected) ? "" : $"{call} failed: ";
         return new SlipwayException(reason, $"{target}: {failed}{found}", (Exception?)tls ?? error)
@@ -53,6 +55,8 @@ internal static class RpcFailures
             Node = target.Name,
             Found = found,
             Hint = hint,
+            IsLate =
+                tls is null && causes.Any(cause => cause is TimeoutException or SocketException { SocketErrorCode: SocketError.TimedOut }),
         };
     }
 
@@ -108,7 +112,8 @@ internal static class RpcFailures
         string method,
         string call,
         bool maintenance,
-        Exception[] causes
+        Exception[] causes,
+        TimeSpan? deadline
     )
     {
         var detail = string.IsNullOrWhiteSpace(error.Status.Detail) ? error.StatusCode.ToString() : error.Status.Detail;
@@ -118,8 +123,20 @@ internal static class RpcFailures
             // gRPC gives no details for timeouts.
             StatusCode.DeadlineExceeded => (
                 FailureReason.TimedOut,
-                $"no answer within {RpcDeadlines.ForMethod(method).TotalSeconds:0} s",
-                "the node may be overloaded or rebooting"
+                $"no answer within {(deadline ?? RpcDeadlines.ForMethod(method)).TotalSeconds:0} s",
+                LateAnswer.Hint
+            ),
+
+            // Talos hands the deadline on to etcd, and passes its timeouts back under other codes.
+            _ when call is "EtcdStatus" or "EtcdMemberList" && IsTimeout(detail) => (
+                FailureReason.TimedOut,
+                $"no answer in time: {detail}",
+                LateAnswer.Hint
+            ),
+            _ when causes.OfType<TimeoutException>().FirstOrDefault() is { } timeout => (
+                FailureReason.Unreachable,
+                timeout.Message,
+                $"check that the machine is on and port 50000 is reachable; {LateAnswer.Hint}"
             ),
             // The alert with the reason can be lost when the peer closes the connection at once.
             _ when causes.Any(cause =>
@@ -180,6 +197,9 @@ internal static class RpcFailures
     }
 
     private static bool IsTransport(Exception cause) => cause is IOException or HttpRequestException or TimeoutException;
+
+    private static bool IsTimeout(string detail) =>
+        detail.Contains("deadline exceeded", StringComparison.Ordinal) || detail.Contains("timed out", StringComparison.Ordinal);
 
     private static bool IsUnknownType(string detail) =>
         detail.Contains("not supported", StringComparison.OrdinalIgnoreCase)

@@ -9,6 +9,12 @@ public sealed class TalosChannelFactory
     /// <summary>By full gRPC name.</summary>
     public Func<string, TimeSpan> Deadlines { get; init; } = RpcDeadlines.ForMethod;
 
+    /// <param name="requestTimeout">Time for a read, in the place of 10 seconds; connecting gets half of it. Null for the defaults.</param>
+    public static TalosChannelFactory Create(TimeSpan? requestTimeout) =>
+        requestTimeout is { } time
+            ? new() { ConnectTimeout = time / 2, Deadlines = method => RpcDeadlines.ForMethod(method, time) }
+            : new();
+
     /// <summary>Connects on the first call. The caller must dispose the connection.</summary>
     public TalosConnection Connect(TalosTarget target, TalosCredentials credentials) => new(target, credentials, ConnectTimeout, Deadlines);
 }

@@ -47,6 +47,9 @@ public static class CosiKinds
     /// <summary>Talos' own volumes and the user's, with the partition of each that has one.</summary>
     public static CosiKind VolumeStatus { get; } = new("runtime", "VolumeStatuses.block.talos.dev");
 
+    /// <summary>One for each volume that is mounted, by the volume's id. Since 1.10.</summary>
+    public static CosiKind MountStatus { get; } = new("runtime", "MountStatuses.block.talos.dev");
+
     /// <summary>Sockets, by SMBIOS.</summary>
     public static CosiKind Processor { get; } = new("hardware", "Processors.hardware.talos.dev");
 

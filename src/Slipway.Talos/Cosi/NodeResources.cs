@@ -1,4 +1,5 @@
 using Slipway.Core.Doctor;
+using Slipway.Core.Observing;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
 
@@ -80,6 +81,24 @@ public sealed class NodeResources(ResourceState state)
                 .Where(volume => volume.Id is "ETCD" or "CRI" or "KUBELET" or "LOG" && volume.Text("location") is { Length: > 0 })
                 .Select(volume => volume.Id),
         ];
+
+    /// <summary>Volumes of UserVolumeConfig documents (Talos: constants.UserVolumePrefix).</summary>
+    public async Task<IReadOnlyList<VolumeObservation>> UserVolumesAsync(CancellationToken cancellationToken)
+    {
+        var volumes = (await state.ListAsync(CosiKinds.VolumeStatus, cancellationToken))
+            .Where(volume => volume.Id.StartsWith("u-", StringComparison.Ordinal))
+            .ToList();
+        var mounts = volumes.Count == 0 ? [] : await state.ListAsync(CosiKinds.MountStatus, cancellationToken);
+        return
+        [
+            .. volumes.Select(volume => new VolumeObservation(
+                volume.Id[2..],
+                volume.Text("phase") ?? "unknown",
+                volume.Text("errorMessage"),
+                mounts.Any(mount => mount.Id == volume.Id)
+            )),
+        ];
+    }
 
     public async Task<bool?> TimeSyncedAsync(CancellationToken cancellationToken) =>
         (await state.FindAsync(CosiKinds.TimeStatus, cancellationToken))?.Flag("synced");

@@ -29,13 +29,40 @@ public sealed class NodeFaultTests
         );
     }
 
-    [Fact]
-    public async Task A_full_disk_ends_with_the_node_and_what_an_operator_can_do()
+    [Theory]
+    [InlineData("cp1", "v1.13.9", "no space left on device")]
+    [InlineData("w1", "v1.12.6", "Talos' reason could not be read")]
+    public async Task A_failed_install_is_called_that_with_Talos_reason_where_an_API_tells_it(string node, string talos, string found)
     {
-        var run = await RehearsedRun.SmallAsync("--fault", "disk-full:w1");
+        var run = await RehearsedRun.SmallAsync("--fault", $"disk-full:{node}", "--talos-version", talos);
 
-        run.AssertFailed(5, "w1", "install", Booted, "fingerprint");
-        Assert.Contains("full", run.Result.GetProperty("hint").GetString(), StringComparison.Ordinal);
+        run.AssertFailed(1, node, "install", Booted, found);
+        Assert.Contains("the installation failed", run.Result.GetProperty("message").GetString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("another machine", run.Process.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("not answering", run.Process.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_kubelet_that_exits_at_each_start_is_told_in_its_own_words_during_the_wait_and_at_its_end()
+    {
+        var run = await RehearsedRun.SmallAsync("--fault", "misconfig:kubelet-exits@w1");
+
+        run.AssertFailed(6, "w1");
+        const string Words = "task \"kubelet\" failed: exit code 1 (last log \"failed to run Kubelet";
+        Assert.Contains(Words, run.Result.GetProperty("found").GetString(), StringComparison.Ordinal);
+        Assert.Contains(run.Events, line =>
+            line.TryGetProperty("message", out var text) && text.GetString()?.Contains(Words, StringComparison.Ordinal) == true
+        );
+    }
+
+    [Theory]
+    [InlineData("small-data-disks", 7, "preflight", "more than 100 GB", "8.6 GB")]
+    [InlineData("volume-fails", 4, "install", "the volumes of w1 are mounted", "volume accounts: failed: error formatting XFS")]
+    public async Task A_data_volume_that_cannot_come_ends_the_run(string fault, int code, string phase, string expected, string found)
+    {
+        var run = await RehearsedRun.SmallAsync("--fault", $"misconfig:{fault}@w1");
+
+        run.AssertFailed(code, "w1", phase, expected, found);
     }
 
     [Fact]
@@ -58,7 +85,7 @@ public sealed class NodeFaultTests
     {
         var run = await RehearsedRun.SmallAsync(
             "--fault",
-            "install-fails:w1:2",
+            "install-fails:w1:8",
             "--talos-version",
             "v1.14.0",
             "--kubernetes-version",

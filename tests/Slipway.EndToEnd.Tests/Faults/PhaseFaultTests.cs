@@ -98,7 +98,7 @@ public sealed class FullDiskTests : PhaseFaultTests
 
         if (!IsBefore("install", phase))
         {
-            run.AssertFailed(5, "cp1");
+            run.AssertFailed(1, "cp1");
         }
         else
         {

@@ -54,6 +54,7 @@ public sealed class MisconfiguredMachines : IAsyncLifetime
         "misconfig:no-extension",
         "misconfig:weak-cpu",
         "misconfig:no-firewall",
+        "misconfig:volume-fails",
         "file:/var/lib/kubelet/cpu_manager_state={\"policyName\":\"none\"}",
     ];
 
@@ -127,6 +128,9 @@ public sealed class MisconfiguredMachines : IAsyncLifetime
             {apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: nodeagent}
             ---
             {apiVersion: v1alpha1, kind: NetworkDefaultActionConfig, ingress: block}
+            ---
+            {apiVersion: v1alpha1, kind: UserVolumeConfig, name: ledger,
+              provisioning: {minSize: 100GB, diskSelector: {match: 'disk.dev_path == "/dev/nvme1n1"'} } }
             ---
             {apiVersion: v1alpha1, kind: NetworkRuleConfig, name: talos, portSelector: {ports: [50000], protocol: tcp},
               ingress: [{subnet: 127.0.0.0/8}]}

@@ -57,6 +57,7 @@ public sealed class RehearsedDoctorTests(MisconfiguredMachines ward) : IClassFix
     [InlineData("misconfig:single-queue", "link.queues enp1s0f0np0", CheckOutcome.Fail)]
     [InlineData("misconfig:clock-off", "time.sync offset", CheckOutcome.Fail)]
     [InlineData("misconfig:time-unsynced", "time.sync", CheckOutcome.Fail)]
+    [InlineData("misconfig:volume-fails", "disk.volume ledger", CheckOutcome.Fail)]
     [InlineData("misconfig:other-disk", "disk.install", CheckOutcome.Fail)]
     [InlineData("misconfig:sick-service", "talos.service kubelet", CheckOutcome.Fail)]
     [InlineData("misconfig:no-extension", "xdp.extension", CheckOutcome.Fail)]

@@ -44,6 +44,25 @@ public sealed class DataDiskRefusalsTests
         Assert.Empty(Find("D1", null, [System, Data, former with { Content = "u-accounts" }]));
     }
 
+    [Theory]
+    [InlineData("ledger", "", "the disk for the volume ledger is too small: /dev/nvme0n1 has 8.6 GB, and the volume's minSize is 1000 GB")]
+    [InlineData("own", "", "the disk for the volume own is too small: /dev/sda has 480 GB, and the volume's minSize is 1000 GB")]
+    [InlineData("ledger", "u-ledger", null)]
+    public void A_disk_below_minSize_is_refused_unless_the_volume_is_on_it_already(string volume, string content, string? message)
+    {
+        var desired = Desired("D1", null);
+        var configs = desired.Configs.ToDictionary();
+        var document = $"apiVersion: v1alpha1\nkind: UserVolumeConfig\nname: {volume}\nprovisioning:\n  minSize: 1TB\n";
+        configs["w1"] = new Slipway.MachineConfig.Sensitive($"{configs["w1"].Reveal()}---\n{document}");
+        var blank = Sample.Blank(desired);
+        var nodes = blank.Nodes.ToDictionary();
+        nodes["w1"] = nodes["w1"] with { Disks = [System, Data with { Size = 8_589_934_592, Content = content }] };
+
+        var refusals = ChangeRefusals.Find(desired with { Configs = configs }, blank with { Nodes = nodes });
+
+        Assert.Equal(message, refusals.SingleOrDefault()?.Message);
+    }
+
     [Fact]
     public void A_disk_that_dies_later_does_not_stop_a_run()
     {

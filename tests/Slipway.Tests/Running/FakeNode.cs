@@ -106,7 +106,10 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
     /// <summary>Until then it has its config and still installs, and says of itself that it is ready.</summary>
     public DateTimeOffset InstallsUntil { get; set; } = DateTimeOffset.MinValue;
 
-    public bool Away => IsDead || world.Time.GetUtcNow() < _backAt;
+    /// <summary>It runs, and no answer comes in time.</summary>
+    public bool IsSlow { get; set; }
+
+    public bool Away => IsDead || IsSlow || world.Time.GetUtcNow() < _backAt;
 
     public Task<NodeObservation> ObserveAsync(ObservationDepth depth, CancellationToken cancellationToken)
     {
@@ -319,15 +322,21 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         return RebootAsync(cancellationToken);
     }
 
-    public Task<IReadOnlyList<ServiceObservation>> ServicesAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+    public IReadOnlyList<ServiceObservation> Services { get; set; } = [];
+
+    public Task<IReadOnlyList<ServiceObservation>> ServicesAsync(CancellationToken cancellationToken) => Task.FromResult(Services);
 
     public Task<string> ControlServiceAsync(string service, ServiceCommand command, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
     public IAsyncEnumerable<string> LogAsync(string? service, int past, bool follow, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+        KernelLog.ToAsyncEnumerable();
 
-    public IAsyncEnumerable<NodeEvent> EventsAsync(int past, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public IReadOnlyList<string> KernelLog { get; set; } = [];
+
+    public IReadOnlyList<NodeEvent> Events { get; set; } = [];
+
+    public IAsyncEnumerable<NodeEvent> EventsAsync(int past, CancellationToken cancellationToken) => Events.ToAsyncEnumerable();
 
     public int Resets { get; private set; }
 
@@ -408,7 +417,10 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
             {
                 Name = Spec.Name,
                 Mode = NodeMode.Unreachable,
-                Failure = new NodeFailure(FailureReason.Unreachable, "connection refused"),
+                Failure = new NodeFailure(FailureReason.Unreachable, IsSlow ? "no answer within 5 s" : "connection refused")
+                {
+                    IsLate = IsSlow,
+                },
             };
         }
 
@@ -453,7 +465,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
     {
         if (!served)
         {
-            throw new SlipwayException(FailureReason.Unreachable, $"{Spec.Name}: connection refused") { Node = Spec.Name };
+            throw new SlipwayException(FailureReason.Unreachable, $"{Spec.Name}: connection refused") { Node = Spec.Name, IsLate = IsSlow };
         }
     }
 }

@@ -39,7 +39,7 @@ public sealed class SwappedNodeRunTests : RunTests
         Assert.Equal((FailureReason.MaintenanceMode, "w1", PhaseIds.Install), (error.Reason, error.Node, error.Phase));
         Assert.Contains("blank again", error.Found, StringComparison.Ordinal);
         Assert.Contains("disk full", error.Hint, StringComparison.Ordinal);
-        Assert.InRange(Fake.Time.GetUtcNow() - started, TimeSpan.FromMinutes(3), TimeSpan.FromMinutes(10));
+        Assert.InRange(Fake.Time.GetUtcNow() - started, TimeSpan.Zero, TimeSpan.FromMinutes(3));
     }
 
     [Fact]

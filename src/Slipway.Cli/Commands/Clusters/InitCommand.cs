@@ -71,7 +71,7 @@ internal sealed class InitCommand : SlipwayCommand
             };
         }
 
-        var machines = await MaintenanceSurvey.RunAsync(addresses, context.Environment.Time, cancellationToken);
+        var machines = await MaintenanceSurvey.RunAsync(addresses, context, cancellationToken);
         var seen = machines.Select(machine => machine.Seen).ToList();
         foreach (var node in seen.Where(node => node.Mode != NodeMode.Maintenance))
         {

@@ -158,12 +158,17 @@ public sealed class UpCommand : SlipwayCommand
                 cancellationToken
             );
         }
-        catch (Exception)
+        catch (Exception error)
         {
             // Close the live view before printing anything else.
             await StopAsync(reporter);
             context.Output.Note($"journal: {journal.Folder}");
-            if (Rollback.IsOffered(journal.Folder) && !Rollback.IsUnfinished(journal.Folder))
+            // A run that stopped for a new plan has done nothing wrong.
+            if (
+                error is not SlipwayException { Reason: FailureReason.NotApproved }
+                && Rollback.IsOffered(journal.Folder)
+                && !Rollback.IsUnfinished(journal.Folder)
+            )
             {
                 context.Output.Note($"to undo this run: slipway rollback {Path.GetFileName(journal.Folder)}");
             }

@@ -30,9 +30,7 @@ internal sealed class DiscoverCommand : SlipwayCommand
     {
         var addresses = NetworkSearch.Expand(context.Get(_network)!);
         var answering = await NetworkSearch.FindAsync(addresses, cancellationToken);
-        var machines = (await MaintenanceSurvey.RunAsync(answering, context.Environment.Time, cancellationToken))
-            .Select(machine => machine.Seen)
-            .ToList();
+        var machines = (await MaintenanceSurvey.RunAsync(answering, context, cancellationToken)).Select(machine => machine.Seen).ToList();
         var known = await KnownNodesAsync(context, cancellationToken);
         var found = new Discovered(
             [.. machines.Where(seen => seen.Mode == NodeMode.Maintenance).Select(seen => Describe(seen, known))],

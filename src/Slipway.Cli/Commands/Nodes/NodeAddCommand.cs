@@ -54,7 +54,7 @@ internal sealed class NodeAddCommand : SlipwayCommand
             context.Get(_name) is not { } name ? NodeDraft.NextNames(spec, role, addresses.Count)
             : addresses.Count == 1 ? [name]
             : throw TextFiles.Bad("--name", $"one name for {addresses.Count} machines", "one machine");
-        var machines = await MaintenanceSurvey.RunAsync(addresses, context.Environment.Time, cancellationToken);
+        var machines = await MaintenanceSurvey.RunAsync(addresses, context, cancellationToken);
         ThrowIfNotBlank(machines);
         var stanza = NodeDraft.Write(
             spec,

@@ -112,7 +112,10 @@ internal sealed class NodeReplaceCommand : LeavingCommand
                 Node = node.Name,
                 Expected = "a machine in maintenance mode",
                 Found = seen.Failure?.Message,
-                Hint = "boot the new machine from a Talos image; 'slipway discover' finds it; name its address with --with",
+                Hint =
+                    seen.Failure?.IsLate == true
+                        ? $"check the address; {LateAnswer.Hint}"
+                        : "boot the new machine from a Talos image; 'slipway discover' finds it; name its address with --with",
             };
     }
 

@@ -63,13 +63,18 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         var chosen = health
             .Nodes.Where(node => node.Status is { IsLearner: false, LeaderId: not null })
             .MinBy(node => node.Role == "leader")
-            ?? throw new SlipwayException(FailureReason.Unreachable, "no member of etcd can give a snapshot")
+            ?? throw new SlipwayException(
+                FailureReason.Unreachable,
+                health.HasLostQuorum ? "no member of etcd can give a snapshot" : "no member of etcd answered, so no snapshot was saved"
+            )
             {
                 Expected = "a control plane whose etcd is up",
                 Found = string.Join("; ", health.Problems()),
                 Hint =
-                    "without a quorum, copy the database itself: 'talosctl -n ADDRESS cp /var/lib/etcd/member/snap/db .'; restoring a copy "
-                    + "needs 'talosctl bootstrap --recover-skip-hash-check'",
+                    health.IsLate ? LateAnswer.Hint
+                    : !health.HasLostQuorum ? "check that the control planes are on and reachable"
+                    : "without a quorum, copy the database itself: 'talosctl -n ADDRESS cp /var/lib/etcd/member/snap/db .'; "
+                        + "restoring a copy needs 'talosctl bootstrap --recover-skip-hash-check'",
             };
         return session.Spec.Nodes.First(node => node.Name == chosen.Node);
     }

@@ -20,13 +20,21 @@ internal sealed class EtcdStatusCommand()
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
         var health = await EtcdSurvey.AskAsync(session.Fleet, [.. session.Spec.ControlPlanes], cancellationToken);
         var problems = health.Problems().ToList();
-        context.Output.Write("EtcdStatus", new Result(health.HasQuorum, health.MayFail, health.Nodes, health.Members, problems), console =>
-            Write(console, health, problems)
+        context.Output.Write(
+            "EtcdStatus",
+            new Result(health.HasQuorum, health.MayFail, health.Nodes, health.Members, problems, Quorum(health)),
+            console => Write(console, health, problems)
         );
         return health.Nodes.Any(node => node.Status is null) ? ExitCodes.Unreachable
             : health.HasQuorum ? ExitCodes.Ok
-            : ExitCodes.Preflight;
+            : health.HasLostQuorum ? ExitCodes.Preflight
+            : ExitCodes.Unreachable;
     }
+
+    private static string Quorum(EtcdHealth health) =>
+        health.HasQuorum ? "present"
+        : health.HasLostQuorum ? "lost"
+        : "unknown";
 
     private static void Write(IAnsiConsole console, EtcdHealth health, IReadOnlyList<string> problems)
     {
@@ -64,11 +72,13 @@ internal sealed class EtcdStatusCommand()
 
     private static string Size(long? bytes) => bytes is { } size ? Sizes.Text(size) : "-";
 
+    /// <param name="HasQuorum">False also when it is unknown; <paramref name="Quorum"/> tells the two apart.</param>
     private sealed record Result(
         bool HasQuorum,
         int MayFail,
         IReadOnlyList<EtcdNode> Nodes,
         IReadOnlyList<Core.Observing.EtcdMember>? Members,
-        IReadOnlyList<string> Problems
+        IReadOnlyList<string> Problems,
+        string Quorum
     );
 }

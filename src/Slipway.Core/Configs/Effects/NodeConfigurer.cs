@@ -1,4 +1,5 @@
 using Slipway.Core.Identity.Effects;
+using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -11,6 +12,7 @@ internal sealed class NodeConfigurer(
     ConfigRecord record,
     ConfigDelivery delivery,
     ConfiguredNode configured,
+    InstallWatch installs,
     EffectRecorder effects
 )
 {
@@ -20,6 +22,11 @@ internal sealed class NodeConfigurer(
         var before = await connector.ReachAsync(node, cancellationToken);
         var config = record.Keep(node, before);
         var pods = await configured.BeginAsync(node, before, cancellationToken);
+        if (before.Mode == NodeMode.Maintenance)
+        {
+            await installs.BeginAsync(node, before, cancellationToken);
+        }
+
         await effects.EffectAsync(action, () => delivery.DeliverAsync(node, config, before, action, cancellationToken));
         await configured.AwaitReturnAsync(node, before, pods, action.Cost == ActionCost.Reboot, cancellationToken);
     }

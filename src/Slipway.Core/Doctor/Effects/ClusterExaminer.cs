@@ -24,7 +24,9 @@ public static class ClusterExaminer
                 .Pending.Unknown.Where(part => seen.Nodes.All(node => node.Name != part.Target))
                 .Select(part => CheckLine.Unknown("cluster.answers", part.Reason, Why, part.Target)),
             .. seen.Pending.Problems.Select(problem =>
-                Line($"cluster.{problem.Phase}", CheckOutcome.Fail, problem.Expected, problem.Found, null)
+                problem.IsUnknown
+                    ? CheckLine.Unknown($"cluster.{problem.Phase}", problem.Found, Why)
+                    : Line($"cluster.{problem.Phase}", CheckOutcome.Fail, problem.Expected, problem.Found, null)
             ),
             .. seen
                 .Pending.Edits.DistinctBy(edit => edit.Document)

@@ -49,7 +49,14 @@ public sealed class NodeExaminer(ITalosFleet fleet)
             return Checkup(
                 subject.Node,
                 subject.Seen,
-                [Silent(subject.Seen with { Failure = new NodeFailure(error.Reason, error.Message) })]
+                [
+                    Silent(
+                        subject.Seen with
+                        {
+                            Failure = new NodeFailure(error.Reason, error.IsLate ? $"{error.Message}; {LateAnswer.Hint}" : error.Message),
+                        }
+                    ),
+                ]
             );
         }
     }

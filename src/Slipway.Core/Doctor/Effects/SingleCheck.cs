@@ -38,18 +38,30 @@ internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool chec
         return unmet;
     }
 
-    private static async Task<UnmetVerification?> CheckAsync(string phase, Condition condition, CancellationToken cancellationToken)
+    /// <returns>Null when it is met.</returns>
+    public static async Task<UnmetVerification?> CheckAsync(string phase, Condition condition, CancellationToken cancellationToken)
     {
         try
         {
             var verdict = await condition.Check(cancellationToken);
             return verdict.State is ConditionState.Met or ConditionState.Skipped
                 ? null
-                : new UnmetVerification(phase, condition.Description, condition.Node ?? verdict.Node, verdict.Reason ?? "not true");
+                : new UnmetVerification(phase, condition.Description, condition.Node ?? verdict.Node, verdict.Reason ?? "not true")
+                {
+                    IsUnknown = verdict.Cause == FailureReason.TimedOut,
+                };
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
         {
-            return new UnmetVerification(phase, condition.Description, condition.Node ?? error.Node, error.Message);
+            return new UnmetVerification(
+                phase,
+                condition.Description,
+                condition.Node ?? error.Node,
+                error.IsLate ? $"{error.Message}; {LateAnswer.Hint}" : error.Message
+            )
+            {
+                IsUnknown = error.IsLate,
+            };
         }
     }
 }

@@ -1,4 +1,6 @@
 using Slipway.Core.Cilium.Effects;
+using Slipway.Core.Configs.Effects;
+using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Planning;
@@ -17,9 +19,17 @@ internal sealed class VerifyPhase(
     FilterConditions filter,
     CheckupConditions checkups,
     EvidenceWarnings evidence,
+    MountedVolumes volumes,
+    BootstrapFile bootstrap,
     RunOptions options
 ) : Phase
 {
+    public override Task ObserveAsync(CancellationToken cancellationToken)
+    {
+        bootstrap.EndDayZero();
+        return volumes.AwaitAsync(cancellationToken);
+    }
+
     public override Verification Verify() =>
         Verify(converged.ObserveAsync) with
         {

@@ -34,7 +34,10 @@ internal sealed class BootstrapFacts(NodeConnector connector, NodeFacts nodeFact
             var member = state.Spec.ControlPlanes.FirstOrDefault(node =>
                 state.Nodes.GetValueOrDefault(node.Name)?.EtcdMemberId is not null
             );
-            var record = new BootstrapRecord(state.Local.Bootstrap?.Node ?? member?.Name, Confirmed: true);
+            var record = new BootstrapRecord(state.Local.Bootstrap?.Node ?? member?.Name, Confirmed: true)
+            {
+                AwaitsCilium = state.Local.IsDayZero,
+            };
             file.Write(record);
             state.Local = state.Local with { Bootstrap = record };
         }
@@ -50,17 +53,26 @@ internal sealed class BootstrapFacts(NodeConnector connector, NodeFacts nodeFact
                 await nodeFacts.ObserveEtcdAsync(token);
                 return EtcdBootstrap.HasHappened(state.Spec, state.Snapshot()) == true ? null : "no control plane reports an etcd member";
             },
-            reason => new SlipwayException(
-                FailureReason.Unsafe,
-                "refusing to bootstrap etcd: the machines were configured before, and bootstrapping again would create an empty cluster"
-            )
-            {
-                Expected = "an etcd member, or a state folder from the run that installed these machines",
-                Found = $"{reason}, and {state.Local.BootstrapProblem ?? $"{file.Path} does not exist"}",
-                Hint =
-                    "start the control planes again; only if they are lost for good, restore a snapshot ('slipway etcd restore'); "
-                    + "if this cluster never ran, add --bootstrap-etcd",
-            },
+            reason =>
+                state.Cluster.IsEtcdLate
+                    ? new SlipwayException(FailureReason.TimedOut, "the state of etcd is unknown: a control plane gave no answer in time")
+                    {
+                        Expected = "a control plane that lists the members of etcd",
+                        Found = state.Cluster.Gaps.Etcd ?? "no answer in time",
+                        Hint = LateAnswer.Hint,
+                    }
+                    : new SlipwayException(
+                        FailureReason.Unsafe,
+                        "refusing to bootstrap etcd: the machines were configured before, "
+                            + "and bootstrapping again would create an empty cluster"
+                    )
+                    {
+                        Expected = "an etcd member, or a state folder from the run that installed these machines",
+                        Found = $"{reason}, and {state.Local.BootstrapProblem ?? $"{file.Path} does not exist"}",
+                        Hint =
+                            "start the control planes again; only if they are lost for good, restore a snapshot ('slipway etcd restore'); "
+                            + "if this cluster never ran, add --bootstrap-etcd",
+                    },
             cancellationToken
         );
 }

@@ -42,6 +42,15 @@ public sealed class BootstrapFile(StateFolder folder)
         }
     }
 
+    /// <summary>From here on a silent Kubernetes API hides a finished cluster.</summary>
+    internal void EndDayZero()
+    {
+        if (Read() is { AwaitsCilium: true } record)
+        {
+            Write(record with { AwaitsCilium = false });
+        }
+    }
+
     /// <summary>Replaces the record. A damaged one is kept beside it.</summary>
     public void Write(BootstrapRecord record)
     {

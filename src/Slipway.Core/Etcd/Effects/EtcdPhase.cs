@@ -46,6 +46,15 @@ internal sealed class EtcdPhase(NodeFacts nodes, RunState state, RunOptions opti
 
     private Verdict Missing(List<string> voting)
     {
+        if (state.Cluster.IsEtcdLate)
+        {
+            var late = state
+                .Spec.ControlPlanes.Select(node => state.Nodes.GetValueOrDefault(node.Name))
+                .FirstOrDefault(seen => seen?.Failure?.IsLate == true);
+            var reason = late?.Failure!.Message ?? state.Cluster.Gaps.Etcd ?? "no answer in time";
+            return Verdict.Waiting($"the members are unknown: {reason}", late?.Name, FailureReason.TimedOut);
+        }
+
         var found = voting.Count == 0 ? NoMember() : $"so far {string.Join(", ", voting)}";
         var away = state.Spec.ControlPlanes.FirstOrDefault(node =>
             state.Nodes.GetValueOrDefault(node.Name) is not { Mode: NodeMode.Configured }

@@ -62,6 +62,9 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         string[] warnings =
         [
             .. health.HasQuorum ? ["etcd is well: a restore is for a cluster that lost it, or its data"] : (string[])[],
+            .. !health.HasQuorum && !health.HasLostQuorum
+                ? [$"the state of etcd is unknown, and it may be well{(health.IsLate ? $"; {LateAnswer.Hint}" : "")}"]
+                : (string[])[],
             .. snapshot.IsOf(run.Desired.Kubernetes.Ca) is null
                 ? [$"{snapshot.Path} does not name its cluster: make sure that it is {state.Spec.Name}"]
                 : (string[])[],
@@ -72,7 +75,10 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
             .. blank.Select(node => $"{node.Name} is in maintenance mode and left as it is: 'slipway up' installs it afterwards"),
             .. state
                 .Spec.Nodes.Where(node => state.Nodes[node.Name].Mode == NodeMode.Unreachable)
-                .Select(node => $"{node.Name} does not answer, and the run waits for it; if it is gone for good, add --dead {node.Name}"),
+                .Select(node =>
+                    $"{node.Name} does not answer, and the run waits for it; "
+                    + (state.Nodes[node.Name].Failure?.IsLate == true ? LateAnswer.Hint : $"if it is gone for good, add --dead {node.Name}")
+                ),
         ];
         return new EtcdRestore(phases, new Plan(phases.Plan(state.Desired, state.Snapshot()), warnings), state.Desired);
     }

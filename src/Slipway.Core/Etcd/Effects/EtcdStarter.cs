@@ -13,7 +13,14 @@ namespace Slipway.Core.Etcd.Effects;
 /// Bootstraps etcd on one node. The node is written down before the call, so that a run after a crash asks the same one;
 /// the answer is believed only when etcd lists a member, because Talos keeps the intent in memory and a reboot loses it.
 /// </summary>
-internal sealed class EtcdStarter(ITalosFleet fleet, BootstrapFile file, RunState state, RunLog log, RunClock clock)
+internal sealed class EtcdStarter(
+    ITalosFleet fleet,
+    BootstrapFile file,
+    FailingServices services,
+    RunState state,
+    RunLog log,
+    RunClock clock
+)
 {
     private static readonly TimeSpan ConfirmWithin = TimeSpan.FromMinutes(2);
 
@@ -83,7 +90,8 @@ internal sealed class EtcdStarter(ITalosFleet fleet, BootstrapFile file, RunStat
             reason => OutOfTime(node, reason, answer),
             cancellationToken
         );
-        file.Write(new BootstrapRecord(node.Name, Confirmed: true));
+        var isNew = file.Read() is { Confirmed: false } or { AwaitsCilium: true };
+        file.Write(new BootstrapRecord(node.Name, Confirmed: true) { AwaitsCilium = isNew });
     }
 
     private SlipwayException OutOfTime(NodeSpec node, string reason, SlipwayException? answer) =>
@@ -145,6 +153,7 @@ internal sealed class EtcdStarter(ITalosFleet fleet, BootstrapFile file, RunStat
                 }
 
                 log.Report(node, "bootstrap: etcd is starting");
+                await services.ReportAsync(node.Name, cancellationToken);
             }
 
             await backoff.WaitAsync(cancellationToken);

@@ -23,9 +23,10 @@ public static class EtcdSurvey
 
         async Task<(EtcdNode Node, IReadOnlyList<EtcdMember>? Members)> AskAsync(NodeSpec node, CancellationToken token)
         {
+            EtcdStatus? status = null;
             try
             {
-                var status = await fleet.Node(node).EtcdStatusAsync(token);
+                status = await fleet.Node(node).EtcdStatusAsync(token);
                 // Without a leader nobody lists the members.
                 var members = status.LeaderId is null ? null : await fleet.Node(node).EtcdMembersAsync(local: true, token);
                 return (new EtcdNode(node.Name, status, null), members);
@@ -34,7 +35,8 @@ public static class EtcdSurvey
             {
                 // The caller adds the node's name when it prints the problem.
                 var names = error.Message.StartsWith($"{node.Name} (", StringComparison.Ordinal);
-                return (new EtcdNode(node.Name, null, names ? error.Message.Split("): ", 2)[^1] : error.Message), null);
+                var problem = names ? error.Message.Split("): ", 2)[^1] : error.Message;
+                return (new EtcdNode(node.Name, status, problem) { Cause = error.IsLate ? FailureReason.TimedOut : error.Reason }, null);
             }
         }
     }

@@ -122,8 +122,8 @@ internal sealed class NodeConnector(NodeWaiter waiter, FingerprintGate gate, Run
             seen.Fingerprint
                 is not null
                 || (
-                    NodeRefusal.Is(log.Phase, seen)
-                        ? throw NodeRefusal.Create(log.Phase, node, seen, "a node in maintenance mode, or one of this cluster")
+                    NodeRefusal.Is(seen)
+                        ? throw NodeRefusal.Create(log.Phase, node, seen.Failure!, "a node in maintenance mode, or one of this cluster")
                         : seen.Mode != NodeMode.Unreachable
                 );
 }

@@ -10,7 +10,7 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Core.KubernetesUpgrades.Effects;
 
 /// <summary>Waits until Kubernetes itself says that a node's kubelet runs in its new version.</summary>
-internal sealed class KubeletReturn(KubernetesFacts facts, RunState state, RunLog log, RunClock clock)
+internal sealed class KubeletReturn(KubernetesFacts facts, FailingServices services, RunState state, RunLog log, RunClock clock)
 {
     /// <returns>The node before its kubelet is replaced; null where no cluster stands yet.</returns>
     public async Task<KubernetesNode?> ObserveAsync(NodeSpec node, CancellationToken cancellationToken)
@@ -37,6 +37,7 @@ internal sealed class KubeletReturn(KubernetesFacts facts, RunState state, RunLo
                     if (reason is not null)
                     {
                         log.Report(node, "waiting for the new kubelet", reason);
+                        await services.ReportAsync(node.Name, token);
                     }
 
                     return reason;

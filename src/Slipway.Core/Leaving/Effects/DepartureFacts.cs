@@ -39,6 +39,7 @@ internal sealed class DepartureFacts(
     /// <summary>A machine that an earlier run has wiped may be on its way back, and must not be drained meanwhile.</summary>
     private async Task AwaitAnswerAsync(CancellationToken cancellationToken)
     {
+        var isLate = false;
         try
         {
             await waiter.WaitAsync(
@@ -46,12 +47,15 @@ internal sealed class DepartureFacts(
                 "the machine answers on its Talos API",
                 options.InstallTimeout,
                 seen =>
-                    DeparturePlanner.IsBlank(seen)
-                    || seen
-                        is {
-                            Mode: NodeMode.Configured,
-                            Stage: not (NodeStage.Resetting or NodeStage.Rebooting or NodeStage.ShuttingDown or NodeStage.Upgrading)
-                        },
+                {
+                    isLate = seen.Failure?.IsLate == true;
+                    return DeparturePlanner.IsBlank(seen)
+                        || seen
+                            is {
+                                Mode: NodeMode.Configured,
+                                Stage: not (NodeStage.Resetting or NodeStage.Rebooting or NodeStage.ShuttingDown or NodeStage.Upgrading)
+                            };
+                },
                 cancellationToken
             );
         }
@@ -62,8 +66,9 @@ internal sealed class DepartureFacts(
                 Node = _node.Name,
                 Expected = error.Expected,
                 Found = error.Found,
-                Hint = departure.Returns
-                    ? "start the machine, or let another one take its place: 'slipway node replace'"
+                Hint =
+                    isLate ? $"check the machine's console; {LateAnswer.Hint}"
+                    : departure.Returns ? "start the machine, or let another one take its place: 'slipway node replace'"
                     : "start the machine and run the same command again; if it is gone for good, add --dead",
             };
         }

@@ -54,7 +54,15 @@ public sealed record ClusterStatus
     public static async Task<ClusterStatus> JudgeAsync(RunContext run, bool checkups, CancellationToken cancellationToken)
     {
         var seen = await GatherAsync(run, cancellationToken);
-        // Behind a silent API every condition fails for the same reason, which is told already.
+        // The nodes tell of their volumes with or without an API, and whatever is pending.
+        var volumes = await InParallel.SelectAsync(
+            checkups ? run.Parts.Volumes.Create() : [],
+            (condition, token) => SingleCheck.CheckAsync(PhaseIds.Verify, condition, token),
+            cancellationToken
+        );
+        seen = seen with { Pending = seen.Pending with { Problems = [.. volumes.OfType<UnmetVerification>()] } };
+
+        // Behind a silent API every other condition fails for the same reason, which is told already.
         if (!seen.ApiReady)
         {
             return seen;
@@ -67,7 +75,7 @@ public sealed record ClusterStatus
             Checked = check.Checked,
             Pending = seen.Pending with
             {
-                Problems = problems,
+                Problems = [.. problems, .. seen.Pending.Problems],
                 // Skip warnings that repeat a problem.
                 Warnings =
                 [

@@ -5,11 +5,13 @@ namespace Slipway.Core.Observing.Effects;
 /// <summary>Where a node stands, in a few words.</summary>
 public static class NodeDescription
 {
+    internal const string Silent = "not answering";
+
     public static string Describe(NodeObservation seen) =>
         seen.Mode switch
         {
-            NodeMode.Unreachable when seen.Failure is null or { Reason: FailureReason.Unreachable or FailureReason.TimedOut } =>
-                "not answering",
+            NodeMode.Unreachable when seen.Failure is null or { Reason: FailureReason.Unreachable or FailureReason.TimedOut } => Silent,
+            NodeMode.Unreachable when seen.Fingerprint is not null => "in maintenance mode, with another fingerprint than in the spec",
             NodeMode.Unreachable => $"unreachable: {seen.Failure.Message}",
             NodeMode.Maintenance when seen.Stage is NodeStage.Unknown or NodeStage.Maintenance => "in maintenance mode",
             _ when seen.InstallFailure is { } failure => $"installation failed, Talos retries: {failure}",

@@ -23,8 +23,10 @@ internal sealed class NodeFacts(ITalosFleet fleet, RunState state, RunClock cloc
     /// <inheritdoc cref="ObserveEtcdAsync(CancellationToken)"/>
     public async Task ObserveEtcdAsync(IEnumerable<NodeSpec> controlPlanes, CancellationToken cancellationToken)
     {
+        controlPlanes = [.. controlPlanes];
         IReadOnlyList<EtcdMember>? members = null;
         string? problem = null;
+        var isLate = controlPlanes.Any(node => state.Nodes.GetValueOrDefault(node.Name)?.Failure?.IsLate == true);
         foreach (var node in controlPlanes.Where(node => state.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured))
         {
             try
@@ -38,18 +40,25 @@ internal sealed class NodeFacts(ITalosFleet fleet, RunState state, RunClock cloc
             catch (SlipwayException error)
             {
                 // etcd does not run there (yet); another control plane may know.
-                problem ??= error.Message;
+                problem = error.IsLate ? $"{error.Message}; {LateAnswer.Hint}" : problem ?? error.Message;
+                isLate |= error.IsLate;
             }
         }
 
-        state.Cluster = state.Cluster with { Etcd = members, Gaps = state.Cluster.Gaps with { Etcd = members is null ? problem : null } };
+        state.Cluster = state.Cluster with
+        {
+            Etcd = members,
+            IsEtcdLate = isLate && members is null,
+            Gaps = state.Cluster.Gaps with { Etcd = members is null ? problem : null },
+        };
     }
 
     /// <summary>Members, and how each of them is: what <see cref="QuorumRule"/> asks for.</summary>
     public async Task ObserveEtcdHealthAsync(IEnumerable<NodeSpec> controlPlanes, CancellationToken cancellationToken)
     {
+        controlPlanes = [.. controlPlanes];
         var up = controlPlanes.Where(node => state.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured).ToList();
-        await ObserveEtcdAsync(up, cancellationToken);
+        await ObserveEtcdAsync(controlPlanes, cancellationToken);
         var health = await EtcdSurvey.AskAsync(fleet, up, cancellationToken);
         state.Cluster = state.Cluster with { EtcdNodes = health.Nodes };
     }

@@ -11,16 +11,18 @@ namespace Slipway.Core.Observing.Effects;
 /// Follows one node through install and reboots until it is as wanted. Stages are watched, not polled: a fleet of 500
 /// would spend more on polling than on the run.
 /// </summary>
-internal sealed class NodeWaiter(ITalosFleet fleet, RunState state, RunLog log, RunClock clock)
+internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, RunState state, RunLog log, RunClock clock)
 {
     /// <param name="expected">The awaited condition, as it reads in an error.</param>
+    /// <param name="silence">Progress text for a node that does not answer, where that is as it should be.</param>
     /// <exception cref="SlipwayException">TimedOut; or what the node's refusal says, when it goes on refusing us.</exception>
     public async Task<NodeObservation> WaitAsync(
         NodeSpec node,
         string expected,
         TimeSpan timeout,
         Func<NodeObservation, bool> arrived,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        string? silence = null
     )
     {
         using var deadline = new CancellationTokenSource(timeout, clock.Time);
@@ -33,16 +35,21 @@ internal sealed class NodeWaiter(ITalosFleet fleet, RunState state, RunLog log, 
             {
                 var seen = await fleet.Node(node).ObserveAsync(ObservationDepth.Full, either.Token);
                 state.Nodes[node.Name] = seen;
-                last = ReportProgress(node, seen, last);
+                last = ReportProgress(node, seen, last, silence);
                 if (arrived(seen))
                 {
                     return seen;
                 }
 
-                refused = NodeRefusal.Is(log.Phase, seen) ? refused ?? clock.Time.GetTimestamp() : null;
+                refused = NodeRefusal.Is(seen) ? refused ?? clock.Time.GetTimestamp() : null;
                 if (refused is { } since && clock.Time.GetElapsedTime(since) >= clock.Options.RefusalTimeout)
                 {
-                    throw NodeRefusal.Create(log.Phase, node, seen, expected);
+                    throw NodeRefusal.Create(log.Phase, node, seen.Failure!, expected);
+                }
+
+                if (seen.Unmet.Any(unmet => unmet.Name == "services"))
+                {
+                    await services.ReportAsync(node.Name, either.Token);
                 }
 
                 if (seen.Mode != NodeMode.Unreachable)
@@ -63,7 +70,10 @@ internal sealed class NodeWaiter(ITalosFleet fleet, RunState state, RunLog log, 
                 Node = node.Name,
                 Expected = expected,
                 Found = last,
-                Hint = "check the machine's console, then run the same command to continue",
+                Hint =
+                    state.Nodes.GetValueOrDefault(node.Name)?.Failure?.IsLate == true
+                        ? $"check the machine's console; {LateAnswer.Hint}"
+                        : "check the machine's console, then run the same command to continue",
             };
         }
     }
@@ -96,12 +106,12 @@ internal sealed class NodeWaiter(ITalosFleet fleet, RunState state, RunLog log, 
         return last;
     }
 
-    private string ReportProgress(NodeSpec node, NodeObservation seen, string last)
+    private string ReportProgress(NodeSpec node, NodeObservation seen, string last, string? silence = null)
     {
         var text = NodeDescription.Describe(seen);
         if (text != last)
         {
-            log.Report(node, text);
+            log.Report(node, text == NodeDescription.Silent ? silence ?? text : text);
         }
 
         return text;

@@ -16,9 +16,13 @@ internal sealed class ServicesCheck : NodeCheck
 
         foreach (var service in subject.Detail.Services)
         {
-            var well = service is { State: "Running", Healthy: not false } or { State: "Finished" };
-            var got = service.Healthy == false ? $"{service.State}, not healthy: {service.Message}" : service.State;
-            yield return Result(well, "Running, healthy", got, $"check 'talosctl -n {subject.Node.Address} logs {service.Id}'", service.Id);
+            yield return Result(
+                service.Problem is null,
+                "Running, healthy",
+                service.Problem ?? service.State,
+                $"check 'talosctl -n {subject.Node.Address} logs {service.Id}'",
+                service.Id
+            );
         }
     }
 }

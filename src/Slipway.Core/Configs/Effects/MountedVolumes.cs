@@ -1,0 +1,54 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Configs.Effects;
+
+/// <summary>
+/// Whether the user volumes of the nodes are mounted. Talos calls a node ready without them, and pods that need one wait without an end.
+/// </summary>
+internal sealed class MountedVolumes(ITalosFleet fleet, RunState state, RunLog log, RunClock clock)
+{
+    /// <exception cref="SlipwayException">Unfit: Talos says that one failed. TimedOut.</exception>
+    public Task AwaitAsync(CancellationToken cancellationToken) =>
+        new ConditionPoller(log, clock.Time, clock.Options).WaitAsync(log.Phase, Create(), clock.Options.VerifyTimeout, cancellationToken);
+
+    /// <summary>One condition for each node whose config has user volumes.</summary>
+    public IReadOnlyList<Condition> Create() =>
+        [
+            .. state
+                .Desired.NodesInScope.Select(node => (Node: node, Names: UserVolumes.Names(state.Nodes.GetValueOrDefault(node.Name))))
+                .Where(wanted => wanted.Names.Count > 0)
+                .Select(wanted => Create(wanted.Node, wanted.Names)),
+        ];
+
+    private Condition Create(NodeSpec node, IReadOnlyList<string> names)
+    {
+        long? failing = null;
+        return new Condition($"the volumes of {node.Name} are mounted: {string.Join(", ", names)}", node.Name, CheckAsync);
+
+        async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
+        {
+            if (await fleet.Node(node).VolumesAsync(cancellationToken) is not { } volumes)
+            {
+                return new Verdict(ConditionState.Skipped, $"unknown: {node.Name} does not report its volumes");
+            }
+
+            var problems = names
+                .Select(name => UserVolumes.FindProblem(name, volumes) is { } problem ? $"volume {name}: {problem}" : null)
+                .OfType<string>()
+                .ToList();
+            var reason = $"{node.Name}: {string.Join("; ", problems)}";
+
+            // Talos tries again when a disk appears late.
+            failing = volumes.Any(volume => volume.Phase == "failed") ? failing ?? clock.Time.GetTimestamp() : null;
+            return problems.Count == 0 ? Verdict.Met
+                : failing is { } since && clock.Time.GetElapsedTime(since) >= clock.Options.CheckupTime
+                    ? Verdict.Failed(reason, cause: FailureReason.Unfit)
+                : Verdict.Waiting(reason);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using Slipway.Core.Doctor;
+using Slipway.Core.Failures;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Observing.Effects;
+
+/// <summary>
+/// Gives a wait the last words of the Talos service that holds it up. What is waited for only shows a symptom, such as a node that does
+/// not register; the cause is in the events of a service that exits at each start.
+/// </summary>
+internal sealed class FailingServices(ITalosFleet fleet, RunState state, RunLog log, RunClock clock)
+{
+    private const int MostNamed = 4;
+
+    /// <summary>Before the first look, since most waits are over by then, and between two looks.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<(string Phase, string Node), long> _asked = [];
+    private readonly ConcurrentDictionary<(string Phase, string Node, string Service), bool> _told = [];
+
+    /// <summary>To be called at each look of a wait. Warns once in a phase of each service that exits or cannot start.</summary>
+    /// <param name="node">The node that is waited for; null for the control planes.</param>
+    public async Task ReportAsync(string? node, CancellationToken cancellationToken)
+    {
+        foreach (var due in Suspects(node).Where(IsDue))
+        {
+            foreach (var service in await FindAsync(due, cancellationToken))
+            {
+                if (service.Failure is not null && _told.TryAdd((log.Phase, due.Name, service.Id), true))
+                {
+                    log.Notice(Describe(due, service), warning: true);
+                }
+            }
+        }
+    }
+
+    /// <summary>The same timeout, with the services that are not well on its node and on the control planes.</summary>
+    public async Task<SlipwayException> ExplainAsync(SlipwayException timeout, CancellationToken cancellationToken)
+    {
+        var found = await InParallel.SelectAsync(
+            [.. Suspects(timeout.Node).Union(state.Spec.ControlPlanes)],
+            async (NodeSpec node, CancellationToken token) =>
+                (await FindAsync(node, token)).Select(service => (Node: node, Service: service)),
+            cancellationToken
+        );
+        List<string> lines =
+        [
+            .. found
+                .SelectMany(node => node)
+                .OrderBy(pair => pair.Service.Failure is null)
+                .Select(pair => Describe(pair.Node, pair.Service)),
+        ];
+        return lines.Count == 0
+            ? timeout
+            : new SlipwayException(timeout.Reason, timeout.Message, timeout)
+            {
+                Node = timeout.Node,
+                Phase = timeout.Phase,
+                Expected = timeout.Expected,
+                Found = $"{(timeout.Found is null ? "" : $"{timeout.Found}; ")}{ShortList.Sentences(lines, MostNamed)}",
+                Hint = timeout.Hint,
+            };
+    }
+
+    private static string Describe(NodeSpec node, ServiceObservation service) => $"{node.Name}: service {service.Id}: {service.Problem}";
+
+    private IEnumerable<NodeSpec> Suspects(string? name) =>
+        name is null ? state.Spec.ControlPlanes : state.Spec.Nodes.Where(node => node.Name == name);
+
+    private bool IsDue(NodeSpec node)
+    {
+        var (key, now) = ((log.Phase, node.Name), clock.Time.GetTimestamp());
+        var last = _asked.GetOrAdd(key, now);
+        return clock.Time.GetElapsedTime(last) >= Interval && _asked.TryUpdate(key, now, last);
+    }
+
+    private async Task<IReadOnlyList<ServiceObservation>> FindAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return state.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured
+                ? [.. (await fleet.Node(node).ServicesAsync(cancellationToken)).Where(service => service.Problem is not null)]
+                : [];
+        }
+        catch (SlipwayException)
+        {
+            // The wait itself tells of a node that does not answer.
+            return [];
+        }
+    }
+}
