@@ -156,7 +156,7 @@ internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunS
         }
     }
 
-    private SlipwayException OutOfTime(NodeSpec node, string name, TimeSpan limit, string reason)
+    private static SlipwayException OutOfTime(NodeSpec node, string name, TimeSpan limit, string reason)
     {
         var within = string.Create(CultureInfo.InvariantCulture, $"{limit.TotalMinutes:0.##} min");
         return new SlipwayException(FailureReason.TimedOut, $"{node.Name} ({node.Address}): timed out after {within} draining the node")
