@@ -22,6 +22,9 @@ public sealed partial class VirtualClock
 
     private static readonly TimeSpan QuietBeforeFarLeap = TimeSpan.FromSeconds(1);
 
+    /// <summary>Raised after timers have fired, while time still stands. Watching costs no leaps, unlike polling.</summary>
+    internal event Action? Fired;
+
     private long _touched;
     private long _poolChanged;
     private long _poolCompleted;
@@ -132,6 +135,8 @@ public sealed partial class VirtualClock
             {
                 timer.Fire();
             }
+
+            Fired?.Invoke();
         }
         finally
         {

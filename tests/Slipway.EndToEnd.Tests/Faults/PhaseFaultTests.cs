@@ -4,7 +4,7 @@ using Slipway.Core.Running;
 namespace Slipway.EndToEnd.Tests.Faults;
 
 /// <summary>
-/// One fault, alone, that strikes as a phase begins: each phase of a run in turn.
+/// One kind of fault that strikes as a phase begins: each phase of a run in turn. Phases share a run when the fault lets it go on.
 /// </summary>
 public abstract class PhaseFaultTests
 {
@@ -14,12 +14,19 @@ public abstract class PhaseFaultTests
     /// </summary>
     public static TheoryData<string> Phases { get; } = [.. Runner.PhaseIds.Except(IdlePhaseTests.Idle)];
 
-    private protected static async Task<RehearsedRun> StrikeAsync(string fault, string phase)
+    /// <summary>Deals phases out to runs, so that the run recovers between two strikes. Each row has the phases of one run.</summary>
+    private protected static TheoryData<string> Deal(IEnumerable<string> phases, int runs) =>
+        [.. phases.Index().GroupBy(phase => phase.Index % runs, phase => phase.Item).Select(run => string.Join(' ', run))];
+
+    /// <param name="phases">One, or several with spaces between them.</param>
+    private protected static async Task<RehearsedRun> StrikeAsync(string fault, string phases)
     {
         using var folder = new TemporaryFolder();
-        string[] line = ["--control-planes", "1", "--workers", "1", "--fault", $"{fault}!{phase}", "--dir", folder.At("lab")];
+        var struck = phases.Split(' ');
+        var faults = struck.SelectMany(phase => (string[])["--fault", $"{fault}!{phase}"]);
+        string[] line = ["--control-planes", "1", "--workers", "1", .. faults, "--dir", folder.At("lab")];
         // A phase that has nothing to do is struck as well; this one has something to do only where there are no secrets yet.
-        var run = await (phase == PhaseIds.Secrets ? RehearsedRun.WithNewSecretsAsync(line) : RehearsedRun.RunAsync(line));
+        var run = await (struck.Contains(PhaseIds.Secrets) ? RehearsedRun.WithNewSecretsAsync(line) : RehearsedRun.RunAsync(line));
 
         var ledger = Ledger.Read(folder.At("lab"));
         Assert.InRange(ledger.Count(entry => entry.Kind == "EtcdBootstrapped"), 0, 1);
@@ -90,8 +97,11 @@ public sealed class SwappedMachineTests : PhaseFaultTests
 
 public sealed class FullDiskTests : PhaseFaultTests
 {
+    /// <summary>The disk stays full, and only the install needs room: other phases give the same run as one of these.</summary>
     [Theory]
-    [MemberData(nameof(Phases))]
+    [InlineData(PhaseIds.Secrets)]
+    [InlineData(PhaseIds.Install)]
+    [InlineData(PhaseIds.Bootstrap)]
     public async Task A_disk_that_is_full_stops_an_install_and_nothing_after_it(string phase)
     {
         var run = await StrikeAsync("disk-full:cp1", phase);
@@ -110,14 +120,20 @@ public sealed class FullDiskTests : PhaseFaultTests
 public sealed class ApiAwayByPhaseTests : PhaseFaultTests
 {
     /// <summary>This fault waits for the API to appear, so all phases up to the bootstrap give the same run, but for new secrets.</summary>
-    public static TheoryData<string> ApiPhases { get; } =
-    [.. Runner.PhaseIds.Where(phase => phase == PhaseIds.Secrets || !IsBefore(phase, PhaseIds.Bootstrap))];
+    private static readonly string[] s_phases =
+    [
+        .. Runner.PhaseIds.Where(phase => phase == PhaseIds.Secrets || !IsBefore(phase, PhaseIds.Bootstrap)),
+    ];
+
+    public static TheoryData<string> ApiPhases { get; } = [.. s_phases];
+
+    public static TheoryData<string> Runs { get; } = Deal(s_phases, runs: 3);
 
     [Theory]
-    [MemberData(nameof(ApiPhases))]
-    public async Task An_api_that_is_away_for_two_minutes_is_waited_for(string phase)
+    [MemberData(nameof(Runs))]
+    public async Task An_api_that_is_away_for_two_minutes_is_waited_for(string phases)
     {
-        var run = await StrikeAsync("api-away:120s@0s", phase);
+        var run = await StrikeAsync("api-away:120s@0s", phases);
 
         run.AssertConverged();
     }
@@ -136,20 +152,22 @@ public sealed class ApiAwayByPhaseTests : PhaseFaultTests
 
 public sealed class CutByPhaseTests : PhaseFaultTests
 {
+    public static TheoryData<string> Runs { get; } = Deal(Runner.PhaseIds.Except(IdlePhaseTests.Idle), runs: 5);
+
     [Theory]
-    [MemberData(nameof(Phases))]
-    public async Task Connections_cut_before_the_phases_first_calls_are_made_again(string phase)
+    [MemberData(nameof(Runs))]
+    public async Task Connections_cut_before_the_phases_first_calls_are_made_again(string phases)
     {
-        var run = await StrikeAsync("cut-before:*@*x2", phase);
+        var run = await StrikeAsync("cut-before:*@*x2", phases);
 
         run.AssertConverged();
     }
 
     [Theory]
-    [MemberData(nameof(Phases))]
-    public async Task Connections_cut_after_the_phases_first_calls_are_made_again(string phase)
+    [MemberData(nameof(Runs))]
+    public async Task Connections_cut_after_the_phases_first_calls_are_made_again(string phases)
     {
-        var run = await StrikeAsync("cut-after:*@*x2", phase);
+        var run = await StrikeAsync("cut-after:*@*x2", phases);
 
         run.AssertConverged();
     }
@@ -157,8 +175,11 @@ public sealed class CutByPhaseTests : PhaseFaultTests
 
 public sealed class SlowNodeTests : PhaseFaultTests
 {
+    /// <summary>It stays slow, so the first run has it slow in every phase. The others have it fast until it is installed.</summary>
     [Theory]
-    [MemberData(nameof(Phases))]
+    [InlineData(PhaseIds.Secrets)]
+    [InlineData(PhaseIds.Bootstrap)]
+    [InlineData(PhaseIds.Cilium)]
     public async Task A_node_that_becomes_slow_is_waited_for(string phase)
     {
         var run = await StrikeAsync("slow:cp1:6", phase);

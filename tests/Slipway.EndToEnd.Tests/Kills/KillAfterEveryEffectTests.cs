@@ -38,7 +38,8 @@ public sealed class KillAfterEveryEffectTests
         var failures = new ConcurrentBag<string>();
         await Parallel.ForEachAsync(
             crashes,
-            new ParallelOptions { MaxDegreeOfParallelism = 2, CancellationToken = cancellationToken },
+            // Each round mostly waits. With fewer at a time, this test runs on alone after all others have ended.
+            new ParallelOptions { MaxDegreeOfParallelism = 5, CancellationToken = cancellationToken },
             async (crash, token) =>
             {
                 if (await DieAndGoOnAsync(crash, token) is { } failure)

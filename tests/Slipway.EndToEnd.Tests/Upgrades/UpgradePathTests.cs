@@ -13,6 +13,7 @@ public sealed class UpgradePathTests
     public async Task Talos_and_Kubernetes_go_up_two_minors_with_faults_and_no_disruption_budget_ever_breaks()
     {
         await using var lab = await StartAsync(
+            workers: 3,
             "v1.12.11",
             "cut-before:ImagePull@w1",
             "cut-after:ApplyConfiguration@cp2+1",
@@ -47,7 +48,7 @@ public sealed class UpgradePathTests
     [Fact]
     public async Task An_image_that_does_not_boot_is_reported_and_no_other_node_is_upgraded()
     {
-        await using var lab = await StartAsync("v1.13.9", "misconfig:new-image-does-not-boot@cp1");
+        await using var lab = await StartAsync(workers: 1, "v1.13.9", "misconfig:new-image-does-not-boot@cp1");
         await ReplaceAsync(lab, "v1.13.9", "v1.14.0");
 
         var up = await lab.Lab.UpAsync();
@@ -61,7 +62,7 @@ public sealed class UpgradePathTests
     [Fact]
     public async Task An_extension_that_the_new_image_lacks_is_reported_and_no_other_node_is_upgraded()
     {
-        await using var lab = await StartAsync("v1.13.9", "misconfig:extensions-dropped@cp1!planted");
+        await using var lab = await StartAsync(workers: 1, "v1.13.9", "misconfig:extensions-dropped@cp1!planted");
         await ReplaceAsync(lab, "talos:\n", "talos:\n  extensions: [siderolabs/nvme-cli]\n");
         var with = await lab.Lab.UpAsync();
         Assert.True(with.ExitCode == 0, with.Error);
@@ -76,14 +77,14 @@ public sealed class UpgradePathTests
         Assert.Equal(upgraded + 1, lab.Lab.Count(LedgerKind.Upgraded));
     }
 
-    private static async Task<UpgradeLab> StartAsync(string talos, params string[] faults)
+    private static async Task<UpgradeLab> StartAsync(int workers, string talos, params string[] faults)
     {
         var names = (string[])["cp1", "cp2", "cp3", "w1", "w2", "w3"];
         var lab = new UpgradeLab(
             await Lab.StartAsync(
                 3,
-                3,
-                names.ToDictionary(name => name, _ => ReleaseVersion.Parse(talos)),
+                workers,
+                names.Take(3 + workers).ToDictionary(name => name, _ => ReleaseVersion.Parse(talos)),
                 [.. faults.Select(FaultText.Parse)],
                 Cancel
             )

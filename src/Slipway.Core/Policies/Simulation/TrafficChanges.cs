@@ -23,6 +23,11 @@ internal static class TrafficChanges
     )
     {
         var (was, will) = (new PolicySimulation(before, audit), new PolicySimulation(after, audit));
+        if (audit)
+        {
+            return [.. Names(spec, [.. before, .. after], was, will)];
+        }
+
         var ends = TrafficTable.Protected(spec, will);
         var forgotten = Named(before).ExceptBy(Named(after).Select(peer => peer.Name), peer => peer.Name).Take(Most).ToList();
         var changes = Rows(was)

@@ -66,18 +66,8 @@ internal sealed class NodeBench : IDisposable
         );
     }
 
-    public async Task Until(Func<bool> condition, TimeSpan? atMost = null)
-    {
-        var limit = Clock.Elapsed + (atMost ?? TimeSpan.FromMinutes(20));
-        while (!Locked(condition))
-        {
-            Assert.True(
-                Clock.Elapsed < limit,
-                $"did not come about within {atMost ?? TimeSpan.FromMinutes(20)}:\n{string.Join('\n', Ledger)}"
-            );
-            await Pass(TimeSpan.FromSeconds(1));
-        }
-    }
+    public Task Until(Func<bool> condition, TimeSpan? atMost = null) =>
+        Clock.UntilAsync(() => Locked(condition), atMost, () => string.Join('\n', Ledger));
 
     public Task Pass(TimeSpan time) => Task.Delay(time, Clock, TestContext.Current.CancellationToken);
 

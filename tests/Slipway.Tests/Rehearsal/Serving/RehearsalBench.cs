@@ -92,15 +92,8 @@ internal sealed class RehearsalBench : IAsyncDisposable
             DryRun = dryRun,
         };
 
-    public async Task Until(Func<bool> condition, TimeSpan? atMost = null)
-    {
-        var limit = Clock.Elapsed + (atMost ?? TimeSpan.FromMinutes(20));
-        while (!Locked(condition))
-        {
-            Assert.True(Clock.Elapsed < limit, $"did not come about:\n{string.Join('\n', Host.Ledger)}");
-            await Pass(TimeSpan.FromSeconds(1));
-        }
-    }
+    public Task Until(Func<bool> condition, TimeSpan? atMost = null) =>
+        Clock.UntilAsync(() => Locked(condition), atMost, () => string.Join('\n', Host.Ledger));
 
     public Task Pass(TimeSpan time) => Task.Delay(time, Clock, TestContext.Current.CancellationToken);
 
