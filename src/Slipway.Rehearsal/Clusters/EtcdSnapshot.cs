@@ -1,51 +1,59 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 
 namespace Slipway.Rehearsal.Clusters;
 
 /// <summary>
-/// The form of an etcd snapshot: pages of a bolt database, the first with its magic number, and the SHA-256 of all of them
-/// (etcd: server/etcdserver/api/v3rpc/maintenance.go). Instead of keys the pages hold what the rehearsed Kubernetes API keeps, and after it
-/// the CA and a kubelet's Lease under their keys, by which a snapshot's cluster and age are known.
+/// The form of an etcd snapshot: a bolt database and its SHA-256 (etcd: server/etcdserver/api/v3rpc/maintenance.go). One key holds all that
+/// the rehearsed Kubernetes API keeps. Two more hold the CA and a kubelet's Lease, by which a snapshot's cluster and age are known.
 /// </summary>
 internal static class EtcdSnapshot
 {
-    private const int Page = 4096;
-    private const int MagicAt = 16;
-    private const uint Magic = 0xED0CDAED;
+    private const string StoreKey = "/rehearsal/store";
 
     /// <param name="ca">The Kubernetes CA; null before there was an API server.</param>
     public static byte[] Write(byte[] content, string? ca = null, DateTimeOffset now = default)
     {
-        var marks = ca is null ? [] : Marks(ca, now);
-        var pages = 2 + (content.Length + marks.Length + Page - 1) / Page;
-        var snapshot = new byte[pages * Page + SHA256.HashSizeInBytes];
-        BinaryPrimitives.WriteUInt32LittleEndian(snapshot.AsSpan(MagicAt), Magic);
-        BinaryPrimitives.WriteInt32LittleEndian(snapshot.AsSpan(Page), content.Length);
-        content.CopyTo(snapshot.AsSpan(2 * Page));
-        marks.CopyTo(snapshot.AsSpan(2 * Page + content.Length));
-        SHA256.HashData(snapshot.AsSpan(0, pages * Page), snapshot.AsSpan(pages * Page));
-        return snapshot;
+        (string Key, byte[] Value)[] keys = [(StoreKey, content), .. ca is null ? [] : Marks(ca, now)];
+        var database = BoltFile.Write(
+            ([.. "key"u8], [.. keys.Select((pair, index) => Revision(index + 2, pair.Key, pair.Value))]),
+            ([.. "meta"u8], [([.. "storageVersion"u8], [.. "3.6.0"u8])])
+        );
+        return [.. database, .. SHA256.HashData(database)];
+    }
+
+    /// <summary>etcd files each value under its revision (etcd: api/mvccpb, KeyValue; server/storage/mvcc/revision.go).</summary>
+    private static (byte[] Key, byte[] Value) Revision(long revision, string key, byte[] value)
+    {
+        var id = new byte[17];
+        BinaryPrimitives.WriteInt64BigEndian(id, revision);
+        id[8] = (byte)'_';
+        return (
+            id,
+            [
+                .. ProtoFields.Text(1, key),
+                .. ProtoFields.Bytes(5, value),
+                .. ProtoFields.Number(2, revision),
+                .. ProtoFields.Number(3, revision),
+                .. ProtoFields.Number(4, 1),
+            ]
+        );
     }
 
     /// <summary>In protobuf, as Kubernetes keeps them (k8s.io/api: core/v1 ConfigMap, coordination/v1 Lease).</summary>
-    private static byte[] Marks(string ca, DateTimeOffset now)
-    {
-        var renewed = Timestamp.FromDateTimeOffset(now).ToByteArray();
-        return
+    private static (string Key, byte[] Value)[] Marks(string ca, DateTimeOffset now) =>
         [
-            .. "/registry/configmaps/kube-system/kube-root-ca.crt k8s\0\n\u0006ca.crt\u0012"u8,
-            (byte)(ca.Length | 0x80),
-            (byte)(ca.Length >> 7),
-            .. Encoding.ASCII.GetBytes(ca),
-            .. "/registry/leases/kube-node-lease/cp1 k8s\0\""u8,
-            (byte)renewed.Length,
-            .. renewed,
+            (
+                "/registry/configmaps/kube-system/kube-root-ca.crt",
+                [.. "k8s\0"u8, .. ProtoFields.Text(1, "ca.crt"), .. ProtoFields.Text(2, ca)]
+            ),
+            (
+                "/registry/leases/kube-node-lease/cp1",
+                [.. "k8s\0"u8, .. ProtoFields.Bytes(4, Timestamp.FromDateTimeOffset(now).ToByteArray())]
+            ),
         ];
-    }
 
     /// <returns>Why a node cannot start from it, in its log's words (etcd: etcdutl/snapshot/v3_snapshot.go); null when it can.</returns>
     public static string? Problem(byte[]? snapshot, bool skipsHash)
@@ -55,7 +63,10 @@ internal static class EtcdSnapshot
             return "error verifying snapshot: stat /var/lib/etcd.snapshot: no such file or directory";
         }
 
-        if (snapshot.Length < 2 * Page || BinaryPrimitives.ReadUInt32LittleEndian(snapshot.AsSpan(MagicAt)) != Magic)
+        if (
+            snapshot.Length < 2 * BoltFile.Page
+            || BinaryPrimitives.ReadUInt32LittleEndian(snapshot.AsSpan(BoltFile.MagicAt)) != BoltFile.Magic
+        )
         {
             return "error verifying snapshot: invalid database";
         }
@@ -67,6 +78,17 @@ internal static class EtcdSnapshot
             : "error recovering from the snapshot: expected sha256 of the data, got another";
     }
 
-    public static byte[] Content(byte[] snapshot) =>
-        snapshot.AsSpan(2 * Page, BinaryPrimitives.ReadInt32LittleEndian(snapshot.AsSpan(Page))).ToArray();
+    /// <returns>Nothing for the snapshot of a real etcd.</returns>
+    public static byte[] Content(byte[] snapshot)
+    {
+        var key = ProtoFields.Text(1, StoreKey);
+        if (snapshot.AsSpan().IndexOf(key) is not (>= 0 and var at))
+        {
+            return [];
+        }
+
+        using var value = new CodedInputStream(snapshot, at + key.Length, snapshot.Length - at - key.Length);
+        value.ReadTag();
+        return value.ReadBytes().ToByteArray();
+    }
 }

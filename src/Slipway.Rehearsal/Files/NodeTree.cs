@@ -39,21 +39,25 @@ internal static class NodeTree
         return files;
     }
 
-    /// <summary>The names right below a folder; null when no path leads through it.</summary>
-    public static IReadOnlyList<(string Name, bool IsFolder)>? List(IEnumerable<string> paths, string folder)
+    /// <summary>A file, or a folder and all below it, each folder before its entries; empty when there is no such path.</summary>
+    /// <returns>The content is null for a folder.</returns>
+    public static IReadOnlyList<(string Path, string? Content)> Walk(RehearsedNode node, string root)
     {
-        var prefix = folder.TrimEnd('/') + "/";
-        var names = new SortedDictionary<string, bool>(StringComparer.Ordinal);
-        foreach (var (path, isFolder) in paths.Select(path => (path, false)).Concat(EmptyFolders.Select(path => (path, true))))
+        var prefix = root.TrimEnd('/') + "/";
+        var found = new SortedDictionary<string, string?>(StringComparer.Ordinal);
+        var files = Render(node, root).Select(file => (Path: file.Key, Content: (string?)file.Value));
+        foreach (var (path, content) in files.Concat(EmptyFolders.Select(path => (Path: path, Content: (string?)null))))
         {
-            if (path.StartsWith(prefix, StringComparison.Ordinal))
+            if (path == root || path.StartsWith(prefix, StringComparison.Ordinal))
             {
-                var rest = path[prefix.Length..];
-                var slash = rest.IndexOf('/', StringComparison.Ordinal);
-                names[slash < 0 ? rest : rest[..slash]] = isFolder || slash >= 0;
+                found[path] = content;
+                for (var folder = Path.GetDirectoryName(path); folder?.Length >= root.Length; folder = Path.GetDirectoryName(folder))
+                {
+                    found.TryAdd(folder, null);
+                }
             }
         }
 
-        return names.Count > 0 || EmptyFolders.Contains(folder.TrimEnd('/')) ? [.. names.Select(pair => (pair.Key, pair.Value))] : null;
+        return [.. found.Select(entry => (entry.Key, entry.Value))];
     }
 }

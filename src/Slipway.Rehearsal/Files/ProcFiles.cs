@@ -23,6 +23,8 @@ internal static class ProcFiles
         ["/proc/sys/vm/swappiness"] = "60",
     };
 
+    public static string? Default(string sysctl) => Defaults.GetValueOrDefault(KernelPath.Combine("/proc/sys", sysctl));
+
     public static void Add(RehearsedNode node, IDictionary<string, string> files)
     {
         foreach (var (path, value) in Defaults)
@@ -30,7 +32,9 @@ internal static class ProcFiles
             files[path] = value + "\n";
         }
 
-        foreach (var (key, value) in NodeFiles.TalosSysctls.Concat(node.Active?.Sysctls ?? new Dictionary<string, string>()))
+        foreach (
+            var (key, value) in TalosKernel.Sysctls(node.Traits.Version).Concat(node.Active?.Sysctls ?? new Dictionary<string, string>())
+        )
         {
             files[KernelPath.Combine("/proc/sys", key)] = value + "\n";
         }
@@ -53,12 +57,12 @@ internal static class ProcFiles
     }
 
     /// <summary>Talos moves to a newer long-term kernel with some of its lines.</summary>
-    private static string Kernel(RehearsedNode node) => node.Traits.Version.IsAtLeast(1, 12) ? "6.18.45-talos" : "6.12.57-talos";
+    public static string Kernel(RehearsedNode node) => node.Traits.Version.IsAtLeast(1, 12) ? "6.18.45-talos" : "6.12.57-talos";
 
     private static string Mounts(RehearsedNode node)
     {
         var disk = node.Disk.System is { } system
-            ? $"{system.Path}p4 /system/state xfs rw,nosuid,nodev,noexec,relatime 0 0\n{system.Path}p5 /var xfs "
+            ? $"{system.Path}p3 /system/state xfs rw,nosuid,nodev,noexec,relatime 0 0\n{system.Path}p4 /var xfs "
                 + "rw,nosuid,nodev,relatime 0 0\n"
             : "";
         return $"""

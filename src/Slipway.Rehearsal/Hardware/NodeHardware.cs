@@ -62,6 +62,9 @@ internal sealed record NodeHardware
 /// <param name="Size">Bytes.</param>
 internal sealed record DiskHardware(string Device, string Serial, string Wwid, string Model, long Size)
 {
+    /// <summary>The read-only loop device of Talos' root file system. Every node lists it among its disks.</summary>
+    public static DiskHardware RootImage { get; } = new("loop0", "", "", "", 89_358_336);
+
     public string Path => "/dev/" + Device;
 }
 

@@ -7,11 +7,17 @@ internal sealed class NodeEventsState(VirtualClock clock)
 {
     private const int Kept = 100;
 
+    /// <summary>Real time: it ends the wait for a listener that never comes.</summary>
+    private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(10);
+
     private readonly Queue<NodeEvent> _past = [];
     private readonly List<Listener<NodeEvent>> _listeners = [];
     private long _count;
+    private IDisposable? _hold;
 
     public IReadOnlyCollection<NodeEvent> Past => _past;
+
+    public bool HasListeners => _listeners.Count > 0;
 
     public void Publish(DateTimeOffset at, string actorId, IMessage payload)
     {
@@ -28,8 +34,17 @@ internal sealed class NodeEventsState(VirtualClock clock)
         }
     }
 
+    /// <summary>Holds virtual time until the next listener comes, or its caller is gone.</summary>
+    public void HoldTimeForNextListener(CancellationToken callerGone)
+    {
+        _hold?.Dispose();
+        var hold = _hold = clock.Busy();
+        _ = Task.Delay(LongestHold, TimeProvider.System, callerGone).ContinueWith(_ => hold.Dispose(), TaskScheduler.Default);
+    }
+
     public Listener<NodeEvent> Listen()
     {
+        _hold?.Dispose();
         var listener = new Listener<NodeEvent>(clock);
         _listeners.Add(listener);
         return listener;

@@ -72,6 +72,7 @@ internal sealed partial class RehearsedNode
             var actor = NewActor("shutdown");
             PublishSequence("shutdown", SequenceEvent.Types.Action.Start, actor);
             SetStage(MachineStage.ShuttingDown, actor);
+            PublishServicesStop(actor);
             After(Takes(5, 15, "shutdown"), () => GoDown("shutdown", null));
             return actor;
         }
@@ -131,7 +132,7 @@ internal sealed partial class RehearsedNode
         Traits = new TalosTraits(_disk.Talos ?? Info.Talos);
         Write(LedgerKind.Booted, BootId);
         SetStage(MachineStage.Booting);
-        Service("machined", "Running", "Service started as goroutine", null);
+        StartEarlyServices();
         Persistent = _disk.Config is { } text
             ? ConfigReader.Read(text, Traits.Version, Info.Hardware, installed: true, saved: true).Config
             : null;
@@ -142,6 +143,20 @@ internal sealed partial class RehearsedNode
         else
         {
             EnterMaintenance();
+        }
+    }
+
+    /// <summary>They run in maintenance mode too (Talos: v1alpha1_sequencer.go, Initialize).</summary>
+    private void StartEarlyServices()
+    {
+        foreach (var id in (string[])["udevd", "machined", "auditd", "syslogd", "containerd"])
+        {
+            Up(id);
+        }
+
+        if (!Booted.Arguments.Contains("talos.dashboard.disabled=1"))
+        {
+            Up("dashboard", healthy: null);
         }
     }
 
@@ -195,7 +210,6 @@ internal sealed partial class RehearsedNode
         PublishSequence("boot", SequenceEvent.Types.Action.Start);
         After(Takes(1, 2, "containerd"), () =>
         {
-            Up("containerd");
             StartExtensionServices();
             After(Takes(1, 2, "apid"), StartApi);
             After(Takes(2, 4, "ntp"), SyncTime);
@@ -261,7 +275,7 @@ internal sealed partial class RehearsedNode
     {
         if (
             Stage == MachineStage.Booting
-            && Array.TrueForAll(RequiredServices, id => _services.TryGetValue(id, out var service) && service.IsUp || id == "machined")
+            && Array.TrueForAll(RequiredServices, id => _services.TryGetValue(id, out var service) && service.IsUp)
         )
         {
             PublishSequence("boot", SequenceEvent.Types.Action.Stop);
@@ -288,6 +302,7 @@ internal sealed partial class RehearsedNode
         _simulation.Agents?.Configure(Info.Name, _active is { } config ? FilterFiles.ConfigText(config) : null);
         Changed(ResourceTypes.MachineConfig);
         Changed(ResourceTypes.MachineType);
+        Changed(ResourceTypes.HostnameStatus);
         Changed(ResourceTypes.KernelParamStatus);
         Changed(ResourceTypes.LinkStatus);
         Changed(ResourceTypes.AddressStatus);

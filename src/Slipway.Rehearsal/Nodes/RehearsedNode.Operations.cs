@@ -14,12 +14,12 @@ internal sealed partial class RehearsedNode
     private readonly Dictionary<string, string> _imported = [];
     private bool _lifecycleBusy;
 
-    /// <summary>Images in the system's containerd.</summary>
-    public IReadOnlyList<string> ImageNames()
+    /// <summary>Images of Talos' own containers, or those of pods.</summary>
+    public IReadOnlyList<string> ImageNames(bool isForPods = false)
     {
         lock (_simulation.Gate)
         {
-            return [.. _images.Order(StringComparer.Ordinal)];
+            return [.. (isForPods ? _podImages : _images).Order(StringComparer.Ordinal)];
         }
     }
 
@@ -54,6 +54,7 @@ internal sealed partial class RehearsedNode
             Write(LedgerKind.Reset, string.Join(',', [.. labels.DefaultIfEmpty("all"), .. disks ?? []]));
             PublishSequence("reset", SequenceEvent.Types.Action.Start, actor);
             SetStage(MachineStage.Resetting, actor);
+            PublishServicesStop(actor);
             After(Takes(10, 30, "reset"), () =>
             {
                 Wipe(labels);

@@ -21,6 +21,9 @@ internal sealed partial class RehearsedNode
     /// <summary>As Kubernetes sees the node; only a CNI makes it true.</summary>
     public bool KubernetesReady { get; private set; }
 
+    /// <summary>True once Talos can read its Node from Kubernetes.</summary>
+    public bool HasNodeStatus => _active is not null && Cluster is { KubernetesBorn: true };
+
     public bool TimeSynced { get; private set; }
 
     public NodeEventsState Events => _events;
@@ -42,19 +45,15 @@ internal sealed partial class RehearsedNode
             unmet.Add(("time", "time is not synced"));
         }
 
-        var missing = RequiredServices.Where(id => !_services.ContainsKey(id)).ToList();
-        var down = _services.Values.Where(service => !service.IsUp && service.State != "Finished").Select(service => service.Id).ToList();
-        if (missing.Count + down.Count > 0)
+        // A service that does not run has no resource, so Talos misses only those that it requires.
+        var problems = _services
+            .Values.Where(service => service is { State: "Running", Healthy: false })
+            .Select(service => $"{service.Id} not healthy")
+            .Concat(RequiredServices.Where(id => _services.GetValueOrDefault(id)?.State != "Running").Select(id => $"{id} not running"))
+            .ToList();
+        if (problems.Count > 0)
         {
-            unmet.Add(
-                (
-                    "services",
-                    string.Join(
-                        ", ",
-                        missing.Select(id => $"{id} not registered").Concat(down.Select(id => $"{id} not running or not healthy"))
-                    )
-                )
-            );
+            unmet.Add(("services", string.Join(", ", problems)));
         }
 
         if (IsControlPlane && !StaticPodsUp)
@@ -64,7 +63,7 @@ internal sealed partial class RehearsedNode
 
         if (!KubernetesReady)
         {
-            unmet.Add(("nodeReady", $"node \"{Hostname}\" status is not available or not ready"));
+            unmet.Add(("nodeReady", $"node \"{Hostname}\" {(HasNodeStatus ? "is not ready" : "status is not available yet")}"));
         }
 
         return unmet;
@@ -122,6 +121,12 @@ internal sealed partial class RehearsedNode
     }
 
     private void Publish(IMessage payload, string actorId = "") => _events.Publish(_simulation.Clock.GetUtcNow(), actorId, payload);
+
+    /// <summary>talosctl takes this task for the end of a reset or a shutdown.</summary>
+    private void PublishServicesStop(string actorId) =>
+        After(TimeSpan.FromSeconds(2), () =>
+            Publish(new TaskEvent { Task = "stopAllServices", Action = TaskEvent.Types.Action.Start }, actorId)
+        );
 
     private void PublishSequence(string sequence, SequenceEvent.Types.Action action, string actorId = "", string? error = null) =>
         Publish(

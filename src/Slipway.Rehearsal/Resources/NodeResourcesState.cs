@@ -81,11 +81,26 @@ internal sealed class NodeResourcesState(VirtualClock clock, Func<ResourceType, 
             gone.Remove(body.Id);
             if (!known.TryGetValue(body.Id, out var old))
             {
-                Set(type, known, new ResourceInstance(type, body, 1, body.Updated ?? now, body.Updated ?? now), null);
+                Set(
+                    type,
+                    known,
+                    new ResourceInstance(type, SpecEncoding.AddProto(type, body), 1, body.Updated ?? now, body.Updated ?? now),
+                    null
+                );
             }
             else if (old.Body.Yaml != body.Yaml)
             {
-                Set(type, known, old with { Body = body, Version = old.Version + 1, Updated = body.Updated ?? now }, old);
+                Set(
+                    type,
+                    known,
+                    old with
+                    {
+                        Body = SpecEncoding.AddProto(type, body),
+                        Version = old.Version + 1,
+                        Updated = body.Updated ?? now,
+                    },
+                    old
+                );
             }
         }
 

@@ -20,6 +20,7 @@ internal static class ResourceColumns
         VolumeStatuses.block.talos.dev | | Type={.type}; Phase={.phase}; Location={.location}; Size={.prettySize}
         CPUStats.perf.talos.dev | | User={.cpuTotal.user}; System={.cpuTotal.system}
         Members.cluster.talos.dev | | Hostname={.hostname}; Machine Type={.machineType}; OS={.operatingSystem}; Addresses={.addresses}
+        Infos.cluster.talos.dev | | Cluster ID={.clusterId}; Cluster Name={.clusterName}
         MachineTypes.config.talos.dev | | Type={@}
         EtcdMembers.etcd.talos.dev | | Member ID={.memberID}
         MemoryModules.hardware.talos.dev | memorymodules ram | Manufacturer={.manufacturer}; Model={.productName}; SizeMiB={.sizeMiB}

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Resources;
@@ -10,7 +11,7 @@ internal static partial class ResourceRendering
         node.Active is null ? [] : [new("nodename", $"nodename: {node.Hostname}\nhostnameVersion: \"1\"\nskipNodeRegistration: false\n")];
 
     private static IEnumerable<ResourceBody> NodeStatuses(RehearsedNode node) =>
-        node is { Active: not null, Cluster.KubernetesBorn: true }
+        node.HasNodeStatus
             ?
             [
                 new(
@@ -40,6 +41,25 @@ internal static partial class ResourceRendering
     private static bool IsKubePrismHealthy(RehearsedNode node) =>
         node.Cluster is { KubernetesBorn: true } && !node.Simulation.Has(Misconfiguration.KubePrismSick, node.Info.Name);
 
+    private static IEnumerable<ResourceBody> KubeletSpecs(RehearsedNode node) =>
+        node.Active is { } config
+            ? [new("kubelet", $"image: {Quote(config.KubeletImage ?? "")}\nexpectedNodename: {Quote(node.Hostname)}\nconfig: {{}}\n")]
+            : [];
+
+    private static IEnumerable<ResourceBody> ComponentConfigs(RehearsedNode node, string pod, string more) =>
+        node.IsControlPlane ? [new(pod, $"{more}image: {Quote(StaticPodSettings.Image(pod, node.Active!) ?? "")}\n")] : [];
+
+    private static IEnumerable<ResourceBody> ClusterInfos(RehearsedNode node) =>
+        node.Active is { } config
+            ?
+            [
+                new(
+                    "current",
+                    $"clusterId: {Quote(config.Main.TextAt("cluster", "id") ?? "")}\nclusterName: {Quote(config.ClusterName ?? "")}\n"
+                ),
+            ]
+            : [];
+
     private static IEnumerable<ResourceBody> StaticPods(RehearsedNode node) =>
         node.StaticPods.Select(pod => new ResourceBody(
             pod.Name,
@@ -53,6 +73,10 @@ internal static partial class ResourceRendering
                     namespace: kube-system
                     annotations:
                         talos.dev/config-version: "{pod.Revision}"
+                spec:
+                    containers:
+                        - name: {pod.Name}
+                          image: {Quote(StaticPodSettings.Image(pod.Name, node.Active!) ?? "")}
 
                 """
             ),

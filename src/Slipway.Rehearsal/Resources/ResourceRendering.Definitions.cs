@@ -23,7 +23,9 @@ internal static partial class ResourceRendering
         var elements = type.Name.Split('.');
         var (name, lower) = (elements[0], elements[0].ToLowerInvariant());
         var display =
-            name.EndsWith("sses", StringComparison.Ordinal) || name.EndsWith("uses", StringComparison.Ordinal) ? name[..^2] : name[..^1];
+            name.EndsWith("sses", StringComparison.Ordinal) || name.EndsWith("uses", StringComparison.Ordinal) ? name[..^2]
+            : name.EndsWith("ies", StringComparison.Ordinal) ? name[..^3] + "y"
+            : name[..^1];
         var letters = string.Concat(name.Where(char.IsUpper)).ToLowerInvariant();
         List<string> all = [.. aliases, display.ToLowerInvariant()];
         if (letters.Length > 1)

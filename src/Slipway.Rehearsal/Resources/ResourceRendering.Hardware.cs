@@ -15,7 +15,7 @@ internal static partial class ResourceRendering
             $"""
             manufacturer: {hardware.Manufacturer}
             productName: {hardware.Product}
-            version: "0123456789"
+            version: "1.0A"
             serialnumber: {hardware.Serial}
             uuid: {hardware.Uuid}
             wakeUpType: Power Switch
@@ -55,7 +55,26 @@ internal static partial class ResourceRendering
             ));
 
     private static IEnumerable<ResourceBody> Disks(RehearsedNode node) =>
-        node.Info.Hardware.Disks.Select((disk, index) => new ResourceBody(disk.Device, DiskSpec(disk, index)));
+        node.Info.Hardware.Disks.Select((disk, index) => new ResourceBody(disk.Device, DiskSpec(disk, index))).Prepend(RootImage());
+
+    private static ResourceBody RootImage() =>
+        new(
+            DiskHardware.RootImage.Device,
+            $"""
+            dev_path: {DiskHardware.RootImage.Path}
+            size: {DiskHardware.RootImage.Size}
+            pretty_size: {PrettySize(DiskHardware.RootImage.Size)}
+            io_size: 512
+            sector_size: 512
+            readonly: true
+            cdrom: false
+            bus_path: /virtual
+            sub_system: /sys/class/block
+            symlinks:
+                - /dev/disk/by-loop-ref/\x2frootfs.sqsh
+
+            """
+        );
 
     private static string DiskSpec(DiskHardware disk, int index) =>
         string.Create(
@@ -63,7 +82,7 @@ internal static partial class ResourceRendering
             $"""
             dev_path: {disk.Path}
             size: {disk.Size}
-            pretty_size: {disk.Size / 1_000_000_000} GB
+            pretty_size: {PrettySize(disk.Size)}
             io_size: 512
             sector_size: 512
             readonly: false

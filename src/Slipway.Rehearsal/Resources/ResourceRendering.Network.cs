@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Nodes;
@@ -8,6 +9,9 @@ namespace Slipway.Rehearsal.Resources;
 /// <content>Links, addresses, names.</content>
 internal static partial class ResourceRendering
 {
+    /// <summary>ethtool's -1, which Talos reads without its sign.</summary>
+    private const long UnknownSpeed = uint.MaxValue;
+
     private static IEnumerable<ResourceBody> Chains(RehearsedNode node) =>
         node.Active?.Document("NetworkDefaultActionConfig").TextAt("ingress") is { } ingress
         && !node.Simulation.Has(Misconfiguration.NoFirewall, node.Info.Name)
@@ -24,8 +28,24 @@ internal static partial class ResourceRendering
     {
         yield return new(
             "lo",
-            "index: 1\ntype: loopback\nlinkIndex: 0\nflags: UP,LOOPBACK,RUNNING,LOWER_UP\nmtu: 65536\noperationalState: "
-                + "unknown\nkind: \"\"\nlinkState: true\n"
+            """
+            index: 1
+            type: loopback
+            linkIndex: 0
+            flags: UP,LOOPBACK,RUNNING,LOWER_UP
+            hardwareAddr: "00:00:00:00:00:00"
+            permanentAddr: ""
+            broadcastAddr: "00:00:00:00:00:00"
+            mtu: 65536
+            queueDisc: noqueue
+            operationalState: unknown
+            kind: ""
+            slaveKind: ""
+            linkState: true
+            port: Other
+            duplex: Unknown
+
+            """
         );
         var hardware = node.Info.Hardware.Links;
         var bonds = NodeLinks.Bonds(node).ToList();
@@ -60,14 +80,14 @@ internal static partial class ResourceRendering
         return string.Create(
             CultureInfo.InvariantCulture,
             $"""
-            altNames: []
+            altNames: [enx{link.Mac.Replace(":", "", StringComparison.Ordinal)}]
             index: {index}
             type: ether
             linkIndex: 0
             masterIndex: {master}
             flags: {(up ? "UP,BROADCAST,RUNNING,MULTICAST,LOWER_UP" : "BROADCAST,MULTICAST")}
-            hardwareAddr: {link.Mac}
-            permanentAddr: {link.Mac}
+            hardwareAddr: "{link.Mac}"
+            permanentAddr: "{link.Mac}"
             broadcastAddr: ff:ff:ff:ff:ff:ff
             mtu: {NodeLinks.Mtu(node, link.Name)}
             queueDisc: mq
@@ -79,10 +99,12 @@ internal static partial class ResourceRendering
             driver: {(node.Simulation.Has(Misconfiguration.OldDriver, node.Info.Name) ? "ixgbe" : link.Driver)}
             driverVersion: 6.12.0-talos
             firmwareVersion: 26.39.1002 (MT_0000000547)
+            productID: "0x101f"
+            vendorID: "0x15b3"
             vendor: Mellanox Technologies
             product: MT2894 Family [ConnectX-6 Lx]
             linkState: {Bool(up)}
-            speedMbit: {(up ? speed : 0)}
+            speedMbit: {(up ? speed : UnknownSpeed)}
             port: DirectAttach
             duplex: {(up ? "Full" : "Unknown")}
 
@@ -100,7 +122,8 @@ internal static partial class ResourceRendering
             linkIndex: {parent}
             masterIndex: 0
             flags: UP,BROADCAST,RUNNING,MULTICAST,LOWER_UP
-            hardwareAddr: {node.Info.Hardware.Links[0].Mac}
+            hardwareAddr: "{node.Info.Hardware.Links[0].Mac}"
+            permanentAddr: ""
             broadcastAddr: ff:ff:ff:ff:ff:ff
             mtu: {NodeLinks.Mtu(node, name)}
             queueDisc: noqueue
@@ -168,10 +191,16 @@ internal static partial class ResourceRendering
     };
 
     private static IEnumerable<ResourceBody> NetworkStatuses(RehearsedNode node) =>
-        [new("status", "addressReady: true\nconnectivityReady: true\nhostnameReady: true\netcFilesReady: true\n")];
+        [
+            new(
+                "status",
+                $"addressReady: true\nconnectivityReady: true\nhostnameReady: {Bool(node.Active is not null)}\netcFilesReady: true\n"
+            ),
+        ];
 
+    /// <summary>A blank machine has none, unless DHCP gives it one.</summary>
     private static IEnumerable<ResourceBody> Hostnames(RehearsedNode node) =>
-        [new("hostname", $"hostname: {node.Hostname}\ndomainname: \"\"\n")];
+        node.Active is null ? [] : [new("hostname", $"hostname: {node.Hostname}\ndomainname: \"\"\n")];
 
     private static IEnumerable<ResourceBody> NodeAddresses(RehearsedNode node) =>
         [
@@ -186,9 +215,30 @@ internal static partial class ResourceRendering
         var first = node.Info.Hardware.Links[0].Name;
         var bond = NodeLinks.Bonds(node).FirstOrDefault(bond => bond.Members.Contains(first)).Name ?? first;
         var link = NodeLinks.Vlans(node).FirstOrDefault(vlan => vlan.Parent == bond).Name ?? bond;
-        yield return new(
-            $"{link}/{node.Info.Address}/24",
-            $"address: {node.Info.Address}/24\nlinkIndex: 2\nlinkName: {link}\nfamily: inet4\nscope: global\nflags: permanent\n"
-        );
+        var mac = Convert.FromHexString(node.Info.Hardware.Links[0].Mac.Replace(":", "", StringComparison.Ordinal));
+        // The kernel makes the link-local address of the MAC (RFC 4291, appendix A).
+        var local = new IPAddress([0xfe, 0x80, .. new byte[6], (byte)(mac[0] ^ 2), mac[1], mac[2], 0xff, 0xfe, .. mac[3..]]);
+        return
+        [
+            Address(link, 2, $"{node.Info.Address}/24", "global", 1024),
+            Address(link, 2, $"{local}/64", "link", 0),
+            Address("lo", 1, "127.0.0.1/8", "host", 0),
+            Address("lo", 1, "::1/128", "host", 0),
+        ];
     }
+
+    private static ResourceBody Address(string link, int index, string address, string scope, int priority) =>
+        new(
+            $"{link}/{address}",
+            $"""
+            address: "{address}"
+            linkIndex: {index}
+            linkName: {link}
+            family: {(address.Contains(':', StringComparison.Ordinal) ? "inet6" : "inet4")}
+            scope: {scope}
+            flags: permanent
+            priority: {priority}
+
+            """
+        );
 }

@@ -61,43 +61,42 @@ internal static partial class ResourceRendering
     /// <summary>Talos' defaults, overridden and added to by the config; the id carries the path with dots.</summary>
     private static IEnumerable<ResourceBody> KernelParams(RehearsedNode node) =>
         NodeFiles
-            .Sysctls(node)
-            .Select(pair => new ResourceBody(
-                "proc.sys." + pair.Key,
-                $"current: {Quote(pair.Value)}\ndefault: {Quote(NodeFiles.KernelDefault(pair.Key))}\nunsupported: false\n"
+            .KernelParams(node)
+            .Select(param => new ResourceBody(
+                param.Id,
+                $"current: {Quote(param.Value)}\ndefault: {Quote(param.Default)}\nunsupported: false\n"
             ));
 
     private static IEnumerable<ResourceBody> KernelCmdlines(RehearsedNode node) =>
         [new("cmdline", $"cmdline: {Quote(NodeFiles.Cmdline(node))}\n")];
 
-    /// <summary>Real ones, and the pseudo extension by which an image factory marks its images.</summary>
-    private static IEnumerable<ResourceBody> Extensions(RehearsedNode node) =>
-        node.BootedSchematic is { } booted
-            ? RealExtensions(node)
-                .Append(
-                    new ResourceBody(
-                        "schematic",
-                        $"image: schematic.sqsh\nmetadata:\n    name: schematic\n    version: {booted.Id}\n    author: Image "
-                            + "Factory (https://factory.talos.dev)\n    description: Virtual extension which specifies the "
-                            + "schematic of the image built with "
-                            + "Image Factory.\n    compatibility:\n        talos:\n            version: '>= 1.0.0'\n    extraInfo: "
-                            + $"{Quote(booted.Schematic.ToYaml())}\n"
-                    )
-                )
-            : RealExtensions(node);
-
-    private static IEnumerable<ResourceBody> RealExtensions(RehearsedNode node) =>
-        node.ExtensionNames.Select(
-            (name, index) =>
-                new ResourceBody(
-                    index.ToString(System.Globalization.CultureInfo.InvariantCulture),
-                    $"image: {index:D3}.{name}.sqsh\nmetadata:\n    name: {name}\n    version: "
-                        + $"{(name == FilterExtension.Name ? FilterFiles.Version : node.Traits.Version.ToString()[1..])}\n    "
-                        + "author: rehearsal\n    "
-                        + $"description: {name}\n    compatibility:\n        talos:\n            version: '>= v1.10.0'\n    "
-                        + "extraInfo: \"\"\n"
-                )
+    /// <summary>Numbered as the image's layers. The last is the pseudo extension by which an image factory marks its images.</summary>
+    private static IEnumerable<ResourceBody> Extensions(RehearsedNode node)
+    {
+        var talos = node.Traits.Version.ToString()[1..];
+        var all = node.ExtensionNames.Select(name =>
+            Extension(name, name == FilterExtension.Name ? FilterFiles.Version : talos, "rehearsal")
         );
+        if (node.BootedSchematic is { } booted)
+        {
+            all = all.Append($"{Extension("schematic", booted.Id, "Image Factory")}    extraInfo: {Quote(booted.Schematic.ToYaml())}\n");
+        }
+
+        return all.Select((metadata, layer) => new ResourceBody($"{layer}", $"image: {layer}.sqsh\n{metadata}"));
+    }
+
+    private static string Extension(string name, string version, string author) =>
+        $"""
+            metadata:
+                name: {name}
+                version: {version}
+                author: {author}
+                description: {name}
+                compatibility:
+                    talos:
+                        version: '>= v1.10.0'
+
+            """;
 
     private static IEnumerable<ResourceBody> KernelModules(RehearsedNode node) =>
         (node.Active?.KernelModules ?? [])
@@ -152,14 +151,17 @@ internal static partial class ResourceRendering
         ];
     }
 
-    private static IEnumerable<ResourceBody> Versions(RehearsedNode node) => [new("version", $"version: {node.Traits.Version}\n")];
+    private static IEnumerable<ResourceBody> Versions(RehearsedNode node) =>
+        [new("version", $"name: Talos\nversion: {node.Traits.Version}\n")];
 
+    /// <summary>The resource is destroyed while its service does not run (Talos: controllers/v1alpha1/service.go).</summary>
     private static IEnumerable<ResourceBody> Services(RehearsedNode node) =>
-        node.Services.Select(service => new ResourceBody(
-            service.Id,
-            $"running: {Bool(service.State == "Running")}\nhealthy: {Bool(service.Healthy == true)}\nunknown: "
-                + $"{Bool(service.Healthy is null)}\n"
-        ));
+        node
+            .Services.Where(service => service.State == "Running")
+            .Select(service => new ResourceBody(
+                service.Id,
+                $"running: true\nhealthy: {Bool(service.Healthy == true)}\nunknown: {Bool(service.Healthy is null)}\n"
+            ));
 
     private static IEnumerable<ResourceBody> TimeStatuses(RehearsedNode node) =>
         [

@@ -1,4 +1,3 @@
-using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Nodes;
 
@@ -7,38 +6,57 @@ namespace Slipway.Rehearsal.Resources;
 internal static partial class ResourceRendering
 {
     private static IEnumerable<ResourceBody> DiscoveredVolumes(RehearsedNode node) =>
-        node.Info.Hardware.Disks.SelectMany(disk =>
-        {
-            var labels =
-                disk == node.Disk.System ? node.SystemPartitions
-                : node.DataVolumes.GetValueOrDefault(disk.Device) is { } label ? [label]
-                : [];
-            return labels
-                .Select(
-                    (label, index) =>
-                        new ResourceBody(
-                            $"{disk.Device}p{index + 1}",
-                            $"dev_path: {disk.Path}p{index + 1}\ntype: partition\nparent: {disk.Device}\nname: "
-                                + $"{(label == "EFI" ? "vfat" : "xfs")}\npartition_label: {label}\n"
+        node
+            .Info.Hardware.Disks.SelectMany(
+                (disk, number) =>
+                {
+                    var labels =
+                        disk == node.Disk.System ? node.SystemPartitions
+                        : node.DataVolumes.GetValueOrDefault(disk.Device) is { } label ? [label]
+                        : [];
+                    return labels
+                        .Select(
+                            (label, index) =>
+                                new ResourceBody(
+                                    $"{disk.Device}p{index + 1}",
+                                    $"dev_path: {disk.Path}p{index + 1}\ntype: partition\nparent: {disk.Device}\nname: "
+                                        + $"{(label == "EFI" ? "vfat" : "xfs")}\npartition_label: {label}\n"
+                                )
                         )
+                        .Prepend(DiscoveredDisk(disk, $"nvme-subsystem/nvme-subsys{number}", labels.Count > 0 ? "gpt" : "", ""));
+                }
+            )
+            .Prepend(
+                DiscoveredDisk(
+                    DiskHardware.RootImage,
+                    "block",
+                    "squashfs",
+                    $"block_size: 131072\nfilesystem_block_size: 131072\nprobed_size: {DiskHardware.RootImage.Size}\n"
                 )
-                .Prepend(
-                    new ResourceBody(
-                        disk.Device,
-                        $"dev_path: {disk.Path}\ntype: disk\nsize: {disk.Size}\npretty_size: {disk.Size / 1_000_000_000} GB\nname: "
-                            + $"{(labels.Count > 0 ? "gpt" : "\"\"")}\n"
-                    )
-                );
-        });
+            );
 
-    /// <summary>Talos' own volumes without a partition are folders on EPHEMERAL.</summary>
+    private static ResourceBody DiscoveredDisk(DiskHardware disk, string bus, string content, string more) =>
+        new(
+            disk.Device,
+            $"""
+            dev_path: {disk.Path}
+            type: disk
+            device_path: /sys/devices/virtual/{bus}/{disk.Device}
+            offset: 0
+            size: {disk.Size}
+            pretty_size: {PrettySize(disk.Size)}
+            sector_size: 512
+            io_size: 512
+            name: {Quote(content)}
+            {more}
+            """
+        );
+
     private static IEnumerable<ResourceBody> VolumeStatuses(RehearsedNode node) =>
         [
-            .. node.SystemPartitions.Select((label, index) => new ResourceBody(label, Located($"{node.Disk.System!.Path}p{index + 1}"))),
-            .. NodeConfig
-                .PromotableVolumes.Except(node.SystemPartitions)
-                .Select(name => new ResourceBody(name, "type: directory\nphase: ready\n")),
-            .. UserVolumes(node).Select(volume => new ResourceBody(volume.Id, volume.Status)),
+            .. SystemPartitions(node),
+            .. SystemFolders(node),
+            .. UserVolumes(node).Select(volume => new ResourceBody(volume.Id, volume.Status) { Labels = ["talos.dev/user-volume"] }),
         ];
 
     private static IEnumerable<ResourceBody> MountStatuses(RehearsedNode node) =>

@@ -54,9 +54,23 @@ internal static partial class ResourceRendering
         [ResourceTypes.PciDevice] = PciDevices,
         [ResourceTypes.Member] = Members,
         [ResourceTypes.EtcdMember] = EtcdMembers,
+        [ResourceTypes.ClusterInfo] = ClusterInfos,
+        [ResourceTypes.KubeletSpec] = KubeletSpecs,
+        [ResourceTypes.ApiServerConfig] = node => ComponentConfigs(node, "kube-apiserver", ""),
+        [ResourceTypes.ControllerManagerConfig] = node => ComponentConfigs(node, "kube-controller-manager", "enabled: true\n"),
+        [ResourceTypes.SchedulerConfig] = node => ComponentConfigs(node, "kube-scheduler", "enabled: true\n"),
     };
 
     private static string Bool(bool value) => value ? "true" : "false";
+
+    /// <summary>As go-humanize prints sizes: <c>8.6 GB</c>, <c>32 GB</c>.</summary>
+    private static string PrettySize(long bytes)
+    {
+        var power = (int)Math.Log10(Math.Max(bytes, 1)) / 3;
+        var size = Math.Round(bytes / Math.Pow(1000, power), 1, MidpointRounding.AwayFromZero);
+        string[] units = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
+        return $"{size.ToString(size < 10 ? "F1" : "F0", System.Globalization.CultureInfo.InvariantCulture)} {units[power]}";
+    }
 
     /// <summary>A JSON string is a YAML double-quoted scalar too.</summary>
     private static string Quote(string text) => System.Text.Json.JsonSerializer.Serialize(text, Relaxed);

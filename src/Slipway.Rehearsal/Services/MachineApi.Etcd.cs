@@ -127,6 +127,24 @@ internal sealed partial class MachineApi
         }
     }
 
+    public override Task<EtcdAlarmResponse> EtcdAlarmList(Empty request, ServerCallContext context) =>
+        FromRunningEtcd(context, new EtcdAlarmResponse { Messages = { new EtcdAlarm() } });
+
+    public override Task<EtcdAlarmResponse> EtcdAlarmDisarm(Empty request, ServerCallContext context) => EtcdAlarmList(request, context);
+
+    public override Task<EtcdDefragmentResponse> EtcdDefragment(Empty request, ServerCallContext context) =>
+        FromRunningEtcd(context, new EtcdDefragmentResponse { Messages = { new EtcdDefragment() } });
+
+    private static Task<T> FromRunningEtcd<T>(ServerCallContext context, T answer)
+    {
+        var node = NodeCall.Create(context).Node;
+        lock (node.Simulation.Gate)
+        {
+            node.RunningEtcd();
+            return Task.FromResult(answer);
+        }
+    }
+
     private static EtcdMembership Self(EtcdState etcd, RehearsedNode node) =>
         etcd.Members.FirstOrDefault(member => member.Node == node) ?? throw Refusal.NotNow("this node was removed from the etcd cluster");
 }

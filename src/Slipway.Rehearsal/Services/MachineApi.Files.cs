@@ -1,6 +1,10 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
 using Slipway.Rehearsal.Agents;
+using Slipway.Rehearsal.Files;
 using Slipway.Rehearsal.Nodes;
 using Slipway.Rehearsal.Serving;
 using Slipway.Talos.Wire.Common;
@@ -36,38 +40,85 @@ internal sealed partial class MachineApi
         ServerCallContext context
     )
     {
-        var root = request.Root.Length == 0 ? "/" : request.Root;
-        IReadOnlyList<(string Name, bool IsFolder)> names;
         var node = NodeCall.Create(context).Node;
-        lock (node.Simulation.Gate)
+        var depth =
+            !request.Recurse ? 1
+            : request.RecursionDepth > 0 ? request.RecursionDepth
+            : int.MaxValue;
+        foreach (var entry in Walk(node, request.Root).Where(entry => entry.Depth <= depth))
         {
-            names = NodeFiles.List(node, root) ?? throw new Refusal(RefusalCode.NotFound, $"lstat {root}: no such file or directory");
+            var type = entry.Content is null ? ListRequest.Types.Type.Directory : ListRequest.Types.Type.Regular;
+            if (request.Types_.Count == 0 || request.Types_.Contains(type))
+            {
+                await responseStream.WriteAsync(
+                    new Talos.Wire.Machine.FileInfo
+                    {
+                        Name = entry.Path,
+                        RelativeName = entry.Name,
+                        IsDir = entry.Content is null,
+                        Mode = entry.Content is null ? 0x800001EDu : 0x1A4u,
+                        Size = entry.Size,
+                        Modified = node.BootedAt.ToUnixTimeSeconds(),
+                    },
+                    context.CancellationToken
+                );
+            }
+        }
+    }
+
+    public override async Task DiskUsage(
+        DiskUsageRequest request,
+        IServerStreamWriter<DiskUsageInfo> responseStream,
+        ServerCallContext context
+    )
+    {
+        foreach (var entries in request.Paths.Select(path => Walk(NodeCall.Create(context).Node, path)))
+        {
+            var depth = request.RecursionDepth > 0 ? request.RecursionDepth : int.MaxValue;
+            foreach (
+                var entry in entries
+                    .Where(entry => entry.Depth == 0 || (entry.Depth < depth && (request.All || entry.Content is null)))
+                    .Reverse()
+            )
+            {
+                var folder = entry.Path.TrimEnd('/') + "/";
+                var size =
+                    entry.Size + entries.Where(below => below.Path.StartsWith(folder, StringComparison.Ordinal)).Sum(below => below.Size);
+                if (request.Threshold < 0 ? size <= -request.Threshold : size >= request.Threshold)
+                {
+                    await responseStream.WriteAsync(
+                        new DiskUsageInfo
+                        {
+                            Name = entry.Path,
+                            RelativeName = entry.Name,
+                            Size = size,
+                        },
+                        context.CancellationToken
+                    );
+                }
+            }
+        }
+    }
+
+    /// <summary>A tar.gz of a file, or of all that is below a folder.</summary>
+    public override async Task Copy(CopyRequest request, IServerStreamWriter<Data> responseStream, ServerCallContext context)
+    {
+        using var archive = new MemoryStream();
+        await using (var tar = new TarWriter(new GZipStream(archive, CompressionLevel.Fastest, leaveOpen: true)))
+        {
+            foreach (var entry in Walk(NodeCall.Create(context).Node, request.RootPath).Where(entry => entry.Name != "."))
+            {
+                using var content = new MemoryStream(Encoding.UTF8.GetBytes(entry.Content ?? ""));
+                await tar.WriteEntryAsync(
+                    entry.Content is null
+                        ? new PaxTarEntry(TarEntryType.Directory, entry.Name)
+                        : new PaxTarEntry(TarEntryType.RegularFile, entry.Name) { DataStream = content },
+                    context.CancellationToken
+                );
+            }
         }
 
-        await responseStream.WriteAsync(
-            new Talos.Wire.Machine.FileInfo
-            {
-                Name = root,
-                RelativeName = ".",
-                IsDir = true,
-                Mode = 0x800001ED,
-            },
-            context.CancellationToken
-        );
-        foreach (var (name, folder) in names)
-        {
-            await responseStream.WriteAsync(
-                new Talos.Wire.Machine.FileInfo
-                {
-                    Name = $"{root.TrimEnd('/')}/{name}",
-                    RelativeName = name,
-                    IsDir = folder,
-                    Mode = folder ? 0x800001EDu : 0x1A4u,
-                    Size = folder ? 0 : 64,
-                },
-                context.CancellationToken
-            );
-        }
+        await responseStream.WriteAsync(new Data { Bytes = ByteString.CopyFrom(archive.ToArray()) }, context.CancellationToken);
     }
 
     public override async Task Kubeconfig(
@@ -90,5 +141,29 @@ internal sealed partial class MachineApi
             new Data { Bytes = ByteString.CopyFrom(archive, half, archive.Length - half) },
             context.CancellationToken
         );
+    }
+
+    /// <summary>Unlike Read, these calls pass Go's error on without a code (Talos: v1alpha1_server.go).</summary>
+    private static List<WalkedFile> Walk(RehearsedNode node, string path)
+    {
+        var root = "/" + path.Trim('/');
+        lock (node.Simulation.Gate)
+        {
+            return NodeTree.Walk(node, root) is { Count: > 0 } found
+                ? [.. found.Select(entry => new WalkedFile(root, entry.Path, entry.Content))]
+                : throw new Refusal(RefusalCode.Unknown, $"lstat {root}: no such file or directory");
+        }
+    }
+
+    /// <param name="Content">Null for a folder.</param>
+    private sealed record WalkedFile(string Root, string Path, string? Content)
+    {
+        /// <summary>Relative to the root; a file that is the root itself has its own name.</summary>
+        public string Name =>
+            Path == Root && Content is not null ? System.IO.Path.GetFileName(Path) : System.IO.Path.GetRelativePath(Root, Path);
+
+        public int Depth => Path == Root ? 0 : Name.AsSpan().Count('/') + 1;
+
+        public long Size => Encoding.UTF8.GetByteCount(Content ?? "");
     }
 }

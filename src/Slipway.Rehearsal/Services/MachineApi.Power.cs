@@ -9,10 +9,12 @@ namespace Slipway.Rehearsal.Services;
 internal sealed partial class MachineApi
 {
     public override Task<RebootResponse> Reboot(RebootRequest request, ServerCallContext context) =>
-        Task.FromResult(new RebootResponse { Messages = { new Reboot { ActorId = NodeCall.Create(context).Node.Reboot() } } });
+        Task.FromResult(
+            new RebootResponse { Messages = { new Reboot { ActorId = Begin(context, node => node.Reboot(), isReboot: true) } } }
+        );
 
     public override Task<ShutdownResponse> Shutdown(ShutdownRequest request, ServerCallContext context) =>
-        Task.FromResult(new ShutdownResponse { Messages = { new Shutdown { ActorId = NodeCall.Create(context).Node.Shutdown() } } });
+        Task.FromResult(new ShutdownResponse { Messages = { new Shutdown { ActorId = Begin(context, node => node.Shutdown()) } } });
 
     public override Task<ResetResponse> Reset(ResetRequest request, ServerCallContext context)
     {
@@ -25,7 +27,7 @@ internal sealed partial class MachineApi
         }
 
         var labels = request.SystemPartitionsToWipe.Where(partition => partition.Wipe).Select(partition => partition.Label).ToList();
-        var actor = NodeCall.Create(context).Node.Reset(request.Graceful, request.Reboot, labels, request.UserDisksToWipe);
+        var actor = Begin(context, node => node.Reset(request.Graceful, request.Reboot, labels, request.UserDisksToWipe));
         return Task.FromResult(new ResetResponse { Messages = { new Reset { ActorId = actor } } });
     }
 
@@ -37,7 +39,7 @@ internal sealed partial class MachineApi
 
     public override Task<UpgradeResponse> Upgrade(UpgradeRequest request, ServerCallContext context)
     {
-        var actor = NodeCall.Create(context).Node.UpgradeLegacy(request.Image, request.Stage, request.Force);
+        var actor = Begin(context, node => node.UpgradeLegacy(request.Image, request.Stage, request.Force));
         return Task.FromResult(
             new UpgradeResponse
             {
@@ -59,5 +61,27 @@ internal sealed partial class MachineApi
     {
         NodeCall.Create(context).Node.DeleteMeta(request.Key);
         return Task.FromResult(new MetaDeleteResponse { Messages = { new MetaDelete() } });
+    }
+
+    /// <summary>
+    /// Begins a sequence that takes the node down. talosctl follows it by events, in real time, and waits for ever if all is over before
+    /// it listens. It may begin to listen after this call; when a reboot begins it hangs up and listens again a second later
+    /// (Talos: cmd/talosctl/pkg/talos/action). So virtual time waits for it.
+    /// </summary>
+    /// <returns>The actor id of the sequence.</returns>
+    private static string Begin(ServerCallContext context, Func<RehearsedNode, string> sequence, bool isReboot = false)
+    {
+        var node = NodeCall.Create(context).Node;
+        var isTalosctl = context.RequestHeaders.GetValue("user-agent")?.Contains("grpc-go", StringComparison.Ordinal) == true;
+        lock (node.Simulation.Gate)
+        {
+            var actor = sequence(node);
+            if (isTalosctl && (isReboot || !node.Events.HasListeners))
+            {
+                node.Events.HoldTimeForNextListener(context.GetHttpContext().Features.Get<NodeConnection>()!.Closed);
+            }
+
+            return actor;
+        }
     }
 }

@@ -35,7 +35,7 @@ internal sealed partial class MachineApi
             mounts.Stats.Add(
                 new MountStat
                 {
-                    Filesystem = $"{disk.Path}p4",
+                    Filesystem = $"{disk.Path}p3",
                     Size = 100_663_296,
                     Available = 90_000_000,
                     MountedOn = "/system/state",
@@ -44,7 +44,7 @@ internal sealed partial class MachineApi
             mounts.Stats.Add(
                 new MountStat
                 {
-                    Filesystem = $"{disk.Path}p5",
+                    Filesystem = $"{disk.Path}p4",
                     Size = (ulong)disk.Size - 4_000_000_000,
                     Available = (ulong)disk.Size - 24_000_000_000,
                     MountedOn = "/var",
@@ -128,7 +128,7 @@ internal sealed partial class MachineApi
         ServerCallContext context
     )
     {
-        foreach (var image in NodeCall.Create(context).Node.ImageNames())
+        foreach (var image in NodeCall.Create(context).Node.ImageNames(request.Namespace == Talos.Wire.Common.ContainerdNamespace.NsCri))
         {
             await responseStream.WriteAsync(
                 new ImageListResponse

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
+using Slipway.Rehearsal.Files;
 using Slipway.Rehearsal.Nodes;
 using Slipway.Rehearsal.Serving;
 using Slipway.Talos.Wire.Common;
@@ -57,7 +58,6 @@ internal sealed partial class MachineApi
     public override async Task Events(EventsRequest request, IServerStreamWriter<Event> responseStream, ServerCallContext context)
     {
         var node = NodeCall.Create(context).Node;
-        await responseStream.WriteAsync(new Event(), context.CancellationToken);
         List<NodeEvent> past;
         Listener<NodeEvent> listener;
         lock (node.Simulation.Gate)
@@ -70,6 +70,8 @@ internal sealed partial class MachineApi
         {
             using (node.Simulation.Clock.Busy())
             {
+                // After Listen: a caller that has the hello may act at once, and must miss no event of that.
+                await responseStream.WriteAsync(new Event(), context.CancellationToken);
                 foreach (var happened in past)
                 {
                     await Send(happened);
@@ -106,7 +108,7 @@ internal sealed partial class MachineApi
         lock (node.Simulation.Gate)
         {
             var service = node.Services.FirstOrDefault(service => service.Id == request.Id)
-                ?? throw new Refusal(RefusalCode.NotFound, $"log \"{request.Id}\" was not registered");
+                ?? throw new Refusal(RefusalCode.Unknown, $"log \"{request.Id}\" was not registered");
             lines = [.. service.History.Select(entry => $"{entry.At:yyyy-MM-ddTHH:mm:ssZ} {request.Id}: {entry.State}: {entry.Message}\n")];
         }
 
@@ -119,7 +121,7 @@ internal sealed partial class MachineApi
         var node = NodeCall.Create(context).Node;
         string[] lines =
         [
-            $"kern:  notice: [{node.BootedAt:yyyy-MM-ddTHH:mm:ss.fffffffZ}]: Linux version 6.12.0-talos\n",
+            $"kern:  notice: [{node.BootedAt:yyyy-MM-ddTHH:mm:ss.fffffffZ}]: Linux version {ProcFiles.Kernel(node)}\n",
             $"kern:    info: [{node.BootedAt:yyyy-MM-ddTHH:mm:ss.fffffffZ}]: Command line: {NodeFiles.Cmdline(node)}\n",
         ];
         return Lines(request.Tail ? [] : lines, request.Follow, responseStream, context);

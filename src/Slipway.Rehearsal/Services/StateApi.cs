@@ -26,12 +26,11 @@ internal sealed class StateApi : State.StateBase
     {
         var call = NodeCall.Create(context);
         var wanted = IdFilter(request.Options?.IdQuery);
-        // Rehearsed resources carry no labels, so any positive label query matches nothing.
-        var labelled = request.Options?.LabelQuery.Count > 0;
+        var queries = request.Options?.LabelQuery ?? [];
         foreach (
             var resource in call
                 .Node.List(request.Namespace, request.Type, call.IsAdmin)
-                .Where(resource => !labelled && wanted(resource.Body.Id))
+                .Where(resource => wanted(resource.Body.Id) && (queries.Count == 0 || queries.Any(query => Matches(resource.Body, query))))
         )
         {
             await responseStream.WriteAsync(new ListResponse { Resource = ToWire(resource) }, context.CancellationToken);
@@ -92,21 +91,11 @@ internal sealed class StateApi : State.StateBase
         if (request.HasId)
         {
             var only = present.FirstOrDefault();
-            var absent = new Resource
-            {
-                Metadata = new Metadata
-                {
-                    Namespace = request.Namespace,
-                    Type = request.Type,
-                    Id = request.Id,
-                    Phase = "tearingDown",
-                },
-            };
             await stream.WriteAsync(
                 Response(
                     new Event
                     {
-                        Resource = only is null ? absent : ToWire(only),
+                        Resource = only is null ? Tombstone(request) : ToWire(only),
                         EventType = only is null ? EventType.Destroyed : EventType.Created,
                     }
                 ),
@@ -127,12 +116,37 @@ internal sealed class StateApi : State.StateBase
 
             if (request.ApiVersion >= 1)
             {
-                await stream.WriteAsync(Response(new Event { EventType = EventType.Bootstrapped }), context.CancellationToken);
+                await stream.WriteAsync(
+                    Response(new Event { Resource = Tombstone(request), EventType = EventType.Bootstrapped }),
+                    context.CancellationToken
+                );
             }
         }
     }
 
+    /// <summary>Stands for a resource that is not there. Clients in Go refuse one without a version or a spec.</summary>
+    private static Resource Tombstone(WatchRequest request) =>
+        new()
+        {
+            Metadata = new Metadata
+            {
+                Namespace = request.Namespace,
+                Type = request.Type,
+                Id = request.Id,
+                Version = "undefined",
+                Phase = "running",
+            },
+            Spec = new Spec(),
+        };
+
     private static WatchResponse Response(Event happened) => new() { Event = { happened } };
+
+    /// <summary>Labels have no values here, so a term holds only if it asks for a key.</summary>
+    private static bool Matches(ResourceBody body, LabelQuery query) =>
+        query.Terms.All(term =>
+            term.Invert
+            != (term.Op == (body.Labels.Contains(term.Key) ? LabelTerm.Types.Operation.Exists : LabelTerm.Types.Operation.NotExists))
+        );
 
     private static Func<string, bool> IdFilter(IDQuery? query)
     {
@@ -163,7 +177,9 @@ internal sealed class StateApi : State.StateBase
                 Type = resource.Type.Name,
                 Id = resource.Body.Id,
                 Version = resource.Version.ToString(CultureInfo.InvariantCulture),
-                Owner = "rehearsal",
+                Owner = resource.Type.Owner,
+                Labels = { resource.Body.Labels.ToDictionary(key => key, _ => "") },
+                Finalizers = { resource.Body.Finalizers },
                 Phase = "running",
                 Created = Timestamp.FromDateTimeOffset(resource.Created),
                 Updated = Timestamp.FromDateTimeOffset(resource.Updated),

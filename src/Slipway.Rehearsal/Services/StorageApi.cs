@@ -1,5 +1,6 @@
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
+using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Nodes;
 using Slipway.Rehearsal.Serving;
 using Slipway.Talos.Wire.Storage;
@@ -12,12 +13,21 @@ internal sealed class StorageApi : StorageService.StorageServiceBase
     {
         var node = NodeCall.Create(context).Node;
         var disks = new Disks();
+        disks.Disks_.Add(
+            new Disk
+            {
+                DeviceName = DiskHardware.RootImage.Path,
+                Size = (ulong)DiskHardware.RootImage.Size,
+                BusPath = "/virtual",
+                Subsystem = "/sys/class/block",
+                Readonly = true,
+            }
+        );
         disks.Disks_.AddRange(
             node.Info.Hardware.Disks.Select(disk => new Disk
             {
                 DeviceName = disk.Path,
                 Model = disk.Model,
-                Name = disk.Model,
                 Serial = disk.Serial,
                 Wwid = disk.Wwid,
                 Size = (ulong)disk.Size,

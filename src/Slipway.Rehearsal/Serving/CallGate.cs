@@ -26,33 +26,67 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
         "/machine.LifecycleService/Upgrade",
         "/machine.ImageService/Pull",
         "/machine.MachineService/ImagePull",
+        "/cluster.ClusterService/HealthCheck",
     ];
 
-    public override Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
+    public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request,
         ServerCallContext context,
         UnaryServerMethod<TRequest, TResponse> continuation
-    ) => GuardAsync(context, () => continuation(request, context), request is ApplyConfigurationRequest { DryRun: true } ? DryRun : null);
+    )
+    {
+        var (connection, many) = await EnterAsync(context);
+        var nameForFaults = request is ApplyConfigurationRequest { DryRun: true } ? DryRun : null;
+        return await (many is null ? AskAsync(null) : ProxiedAnswers.MergeAsync(many, AskAsync));
 
-    public override Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
+        Task<TResponse> AskAsync(string? name) => GuardAsync(connection, name, context, call => continuation(request, call), nameForFaults);
+    }
+
+    public override async Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream,
         ServerCallContext context,
         ClientStreamingServerMethod<TRequest, TResponse> continuation
-    ) => GuardAsync(context, () => continuation(requestStream, context));
+    )
+    {
+        var (connection, many) = await EnterAsync(context);
+        return many is { Count: > 1 }
+            ? throw new RpcException(new Status(StatusCode.Unimplemented, "the rehearsal takes an upload for one node at a time"))
+            : await (many is null ? AskAsync(null) : ProxiedAnswers.MergeAsync(many, AskAsync));
 
-    public override Task ServerStreamingServerHandler<TRequest, TResponse>(
+        Task<TResponse> AskAsync(string? name) => GuardAsync(connection, name, context, call => continuation(requestStream, call));
+    }
+
+    public override async Task ServerStreamingServerHandler<TRequest, TResponse>(
         TRequest request,
         IServerStreamWriter<TResponse> responseStream,
         ServerCallContext context,
         ServerStreamingServerMethod<TRequest, TResponse> continuation
-    ) => GuardAsync(context, async () =>
-        {
-            await continuation(request, responseStream, context);
-            return true;
-        });
+    )
+    {
+        var (connection, many) = await EnterAsync(context);
+        await ProxiedAnswers.MergeStreamsAsync(
+            many ?? (IReadOnlyList<string?>)[null],
+            responseStream,
+            (name, stream) => GuardAsync(connection, name, context, async call =>
+                {
+                    try
+                    {
+                        await continuation(request, stream, call);
+                    }
+                    catch (OperationCanceledException) when (call is ForwardedCall { IsCut: true })
+                    {
+                        // Reported below, as for the handlers that end quietly.
+                    }
 
-    /// <param name="nameForFaults">Null for the method's own.</param>
-    private async Task<T> GuardAsync<T>(ServerCallContext context, Func<Task<T>> serve, string? nameForFaults = null)
+                    return call is ForwardedCall { IsCut: true }
+                        ? throw new Refusal(RefusalCode.Unavailable, "error reading from server: EOF")
+                        : true;
+                }),
+            context.CancellationToken
+        );
+    }
+
+    private static async Task<(NodeConnection Connection, IReadOnlyList<string>? Many)> EnterAsync(ServerCallContext context)
     {
         var http = context.GetHttpContext();
         var connection = http.Features.Get<NodeConnection>()
@@ -64,22 +98,46 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
             await CutAsync(connection);
         }
 
+        try
+        {
+            return (connection, CallRouting.ManyTargets(connection, context.Method, context.RequestHeaders));
+        }
+        catch (Refusal refusal)
+        {
+            throw ToStatus(refusal);
+        }
+    }
+
+    /// <param name="name">One of the call's many nodes; null for a call to one.</param>
+    /// <param name="nameForFaults">Null for the method's own.</param>
+    private async Task<T> GuardAsync<T>(
+        NodeConnection connection,
+        string? name,
+        ServerCallContext context,
+        Func<ServerCallContext, Task<T>> serve,
+        string? nameForFaults = null
+    )
+    {
         var (service, method) = Split(context.Method);
         try
         {
-            var node = CallRouting.Target(connection, service, context.RequestHeaders);
-            var roles = Admit(connection, service, method);
-            new NodeCall(node, roles).AttachTo(context);
+            var node = CallRouting.Target(connection, name, context.RequestHeaders);
+            var roles = Admit(connection, node.Traits, service, method);
+            using var forwarded = name is null && node == connection.Node ? null : new ForwardedCall(context, node);
+            var call = forwarded ?? context;
+            new NodeCall(node, roles).AttachTo(call);
             await CutIfOrdered(FaultKind.CutBefore, connection, nameForFaults ?? method);
-            var answer = await serve();
+            var answer = await serve(call);
             await CutIfOrdered(FaultKind.CutAfter, connection, nameForFaults ?? method);
             return answer;
         }
         catch (Refusal refusal)
         {
-            throw new RpcException(new Status((StatusCode)refusal.Code, refusal.Message));
+            throw ToStatus(refusal);
         }
     }
+
+    private static RpcException ToStatus(Refusal refusal) => new(new Status((StatusCode)refusal.Code, refusal.Message));
 
     private static void Hold(NodeConnection connection, ServerCallContext context, HttpContext http)
     {
@@ -95,9 +153,8 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
         }
     }
 
-    private static IReadOnlyList<string> Admit(NodeConnection connection, string service, string method)
+    private static IReadOnlyList<string> Admit(NodeConnection connection, TalosTraits traits, string service, string method)
     {
-        var traits = connection.Node.Traits;
         if (service is "machine.LifecycleService" or "machine.ImageService" && !traits.HasLifecycleService)
         {
             throw Refusal.NotServed($"unknown service {service}");

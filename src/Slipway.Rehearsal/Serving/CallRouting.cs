@@ -17,34 +17,45 @@ internal static class CallRouting
         "time.TimeService",
     ];
 
+    /// <summary>
+    /// The names in <c>nodes</c>, whose answers are marked and merged, also when there is only one. Null for a call that one node answers
+    /// plainly.
+    /// </summary>
     /// <exception cref="Refusal">The metadata is wrong, or this node does not forward.</exception>
-    public static RehearsedNode Target(NodeConnection connection, string service, Metadata headers)
+    public static IReadOnlyList<string>? ManyTargets(NodeConnection connection, string method, Metadata headers)
     {
-        var self = connection.Node;
+        var (self, many) = (connection.Node, Values(headers, "nodes"));
         if (connection.Api == ApiPresence.Maintenance)
         {
-            return self;
+            return null;
         }
 
-        var one = Values(headers, "node");
-        var many = Values(headers, "nodes");
-        if (many.Count > 0 && !OneToMany.Contains(service))
-        {
-            throw new Refusal(RefusalCode.InvalidArgument, $"one-to-many proxying is not supported for {service}");
-        }
-
-        if (one.Count > 1)
+        if (Values(headers, "node").Count > 1)
         {
             throw new Refusal(RefusalCode.InvalidArgument, "node metadata must be single-valued");
         }
 
-        if (many.Count > 1)
+        if (many.Count == 0 || (!self.IsControlPlane && many is [var only] && Is(self, only)))
         {
-            throw Refusal.NotServed("the rehearsal does not proxy one call to many nodes: ask one node at a time");
+            return null;
         }
 
-        return one.Concat(many).FirstOrDefault() is { } name && !Is(self, name) ? Forward(self, name) : self;
+        return !OneToMany.Any(service => method.StartsWith($"/{service}/", StringComparison.Ordinal))
+                ? throw new Refusal(RefusalCode.InvalidArgument, $"one-2-many proxying is not supported for method {method}")
+            : self.IsControlPlane ? many
+            : throw NoForwarding();
     }
+
+    /// <param name="name">One of <see cref="ManyTargets"/>; null for the node in the metadata <c>node</c>, or else this one.</param>
+    /// <exception cref="Refusal">The node is not there, or this node does not forward.</exception>
+    public static RehearsedNode Target(NodeConnection connection, string? name, Metadata headers) =>
+        connection.Api != ApiPresence.Maintenance
+        && (name ?? Values(headers, "node").FirstOrDefault()) is { } wanted
+        && !Is(connection.Node, wanted)
+            ? Forward(connection.Node, wanted)
+            : connection.Node;
+
+    private static Refusal NoForwarding() => new(RefusalCode.PermissionDenied, "no request forwarding");
 
     private static RehearsedNode Forward(RehearsedNode self, string name)
     {
@@ -52,7 +63,7 @@ internal static class CallRouting
         {
             if (!self.IsControlPlane)
             {
-                throw new Refusal(RefusalCode.PermissionDenied, "no request forwarding");
+                throw NoForwarding();
             }
 
             return self.Cluster?.Discovered.Values.FirstOrDefault(other => Is(other, name) && other.Api == ApiPresence.Cluster)

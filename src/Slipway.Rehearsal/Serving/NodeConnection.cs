@@ -23,6 +23,8 @@ internal sealed class NodeConnection(
     /// <summary>From the client's certificate; empty where none was asked for.</summary>
     public IReadOnlyList<string> Roles => roles;
 
+    public CancellationToken Closed => context.ConnectionClosed;
+
     /// <summary>Ends the connection without a word, as a power cut does, and waits until nothing can go out any more.</summary>
     public async Task CutAsync()
     {

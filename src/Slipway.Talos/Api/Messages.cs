@@ -10,6 +10,7 @@ namespace Slipway.Talos.Api;
 internal static class Messages
 {
     private const int Chunk = 256 * 1024;
+    private const int LongestError = 300;
 
     /// <summary>Responses contain one message per node; Slipway always asks one node.</summary>
     internal static T Only<T>(this IReadOnlyList<T> messages, TalosConnection connection, string call) =>
@@ -34,15 +35,26 @@ internal static class Messages
     }
 
     /// <summary>Starts a call and streams what it sends, in chunks.</summary>
+    /// <exception cref="SlipwayException">Unknown: the last message is an error. Dmesg ends so, with the status OK.</exception>
     internal static async IAsyncEnumerable<ReadOnlyMemory<byte>> PiecesAsync(
         Func<AsyncServerStreamingCall<Wire.Common.Data>> start,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
         using var call = start();
+        string? error = null;
         await foreach (var piece in call.ResponseStream.ReadAllAsync(cancellationToken))
         {
+            error = piece.Metadata?.Error;
             yield return piece.Bytes.Memory;
+        }
+
+        if (error is { Length: > 0 })
+        {
+            throw new SlipwayException(FailureReason.Unknown, "the output is incomplete: the node could not read on")
+            {
+                Found = error[..Math.Min(error.Length, LongestError)],
+            };
         }
     }
 

@@ -192,6 +192,14 @@ internal static class RpcFailures
             StatusCode.InvalidArgument or StatusCode.OutOfRange => (FailureReason.Rejected, told, null),
             // Talos reports parse errors with the code Unknown.
             StatusCode.Unknown when call == "ApplyConfiguration" => (FailureReason.Rejected, told, null),
+            // These calls pass Go's error on without a code.
+            StatusCode.Unknown
+                when (call is "List" or "Copy" && detail.EndsWith("no such file or directory", StringComparison.Ordinal))
+                    || (call == "Logs" && detail.EndsWith("was not registered", StringComparison.Ordinal)) => (
+                FailureReason.NotFound,
+                told,
+                null
+            ),
             _ => (FailureReason.Unknown, told, null),
         };
     }

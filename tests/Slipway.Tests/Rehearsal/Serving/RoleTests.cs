@@ -138,6 +138,15 @@ public sealed class RoleTests
                 )
                 .ResponseAsync);
 
+        using var followed = bench.Machine("cp1").Dmesg(new DmesgRequest { Follow = true }, Headers(("node", "w1")));
+        Assert.True(await followed.ResponseStream.MoveNext(RehearsalBench.Call.CancellationToken));
+        bench.Node("w1").Reboot();
+        await RehearsalBench.Refused(StatusCode.Unavailable, async () =>
+            await followed
+                .ResponseStream.ReadAllAsync(RehearsalBench.Call.CancellationToken)
+                .CountAsync(RehearsalBench.Call.CancellationToken)
+        );
+
         async Task<string> HostnameAsync(string node, params (string Key, string Value)[] headers) =>
             (await bench.Machine(node).HostnameAsync(new Empty(), Headers(headers))).Messages[0].Hostname_;
     }

@@ -133,6 +133,19 @@ public sealed class ApiTests
         );
     }
 
+    [Fact]
+    public async Task A_kernel_log_that_ends_with_an_error_in_its_metadata_is_not_taken_for_complete()
+    {
+        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        using var connection = Connect(server);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(async () =>
+            await new ServicesApi(connection).DmesgAsync(follow: false, onlyNew: false, Cancel).ToListAsync(Cancel)
+        );
+
+        Assert.Equal("error reading from kmsg", error.Found);
+    }
+
     private static TalosConnection Connect(FakeTalosServer server, string? node = null) =>
         new TalosChannelFactory().Connect(
             new TalosTarget

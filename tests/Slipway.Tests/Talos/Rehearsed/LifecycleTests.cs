@@ -203,7 +203,10 @@ public sealed class LifecycleTests
 
         var boots = plane.Count(LedgerKind.Booted);
         await lifecycle.InstallAsync(image, "/dev/nvme1n1", _ => { }, Cancel);
-        Assert.Equal([false, true, false], (await new HardwareApi(plane.Admin).DisksAsync(Cancel)).Select(disk => disk.IsSystemDisk));
+        Assert.Equal(
+            "/dev/nvme1n1",
+            Assert.Single(await new HardwareApi(plane.Admin).DisksAsync(Cancel), disk => disk.IsSystemDisk).Device
+        );
         Assert.Equal(boots, plane.Count(LedgerKind.Booted));
         await ControlPlane.Refused(FailureReason.AlreadyDone, () => lifecycle.InstallAsync(image, "/dev/nvme1n1", _ => { }, Cancel));
     }

@@ -78,7 +78,7 @@ public sealed class ResourceStateTests(SharedControlPlanes planes)
     {
         var state = new ResourceState((await planes.GetAsync("v1.12.6")).Reader);
         var listed = (await state.ListAsync(CosiKinds.Disk, Cancel)).Select(one => one.Id).ToList();
-        Assert.Equal(NodeHardware.Create(0).Disks.Select(disk => disk.Device), listed);
+        Assert.Equal(NodeHardware.Create(0).Disks.Select(disk => disk.Device).Prepend("loop0"), listed);
         var told = await state.WatchAsync(CosiKinds.Disk, id: null, Cancel).Take(listed.Count + 1).ToListAsync(Cancel);
         Assert.Equal(listed, told.SkipLast(1).Select(change => change.Resource!.Id));
         Assert.All(told.SkipLast(1), change => Assert.Equal(CosiEventKind.Created, change.Kind));
@@ -92,8 +92,8 @@ public sealed class ResourceStateTests(SharedControlPlanes planes)
         await using var watch = new ResourceState(plane.Reader).WatchAsync(CosiKinds.Service, "cri", Cancel).GetAsyncEnumerator(Cancel);
         Assert.Equal((CosiEventKind.Created, true), await NextAsync());
         await new ServicesApi(plane.Admin).RestartAsync("cri", Cancel);
-        Assert.Equal((CosiEventKind.Updated, false), await NextAsync());
-        Assert.Equal((CosiEventKind.Updated, true), await NextAsync());
+        Assert.Equal((CosiEventKind.Destroyed, true), await NextAsync());
+        Assert.Equal((CosiEventKind.Created, true), await NextAsync());
 
         async Task<(CosiEventKind Kind, bool? Running)> NextAsync()
         {

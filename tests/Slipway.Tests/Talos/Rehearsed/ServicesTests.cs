@@ -16,9 +16,12 @@ public sealed class ServicesTests(SharedControlPlanes planes)
     public async Task A_control_plane_runs_what_talos_runs_there(string talos)
     {
         var services = await new ServicesApi((await planes.GetAsync(talos)).Reader).ListAsync(Cancel);
-        Assert.Equal(["apid", "containerd", "cri", "etcd", "kubelet", "machined", "trustd"], services.Select(service => service.Id));
+        Assert.Equal(
+            ["apid", "auditd", "containerd", "cri", "dashboard", "etcd", "kubelet", "machined", "syslogd", "trustd", "udevd"],
+            services.Select(service => service.Id)
+        );
         Assert.All(services, service => Assert.Equal("Running", service.State));
-        Assert.Null(Assert.Single(services, service => service.Id == "machined").Healthy);
+        Assert.Null(Assert.Single(services, service => service.Id == "dashboard").Healthy);
         Assert.True(Assert.Single(services, service => service.Id == "etcd").Healthy);
     }
 

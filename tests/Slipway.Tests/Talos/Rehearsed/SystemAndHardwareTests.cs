@@ -75,9 +75,10 @@ public sealed class SystemAndHardwareTests(SharedControlPlanes planes)
         var disks = await new HardwareApi(plane.Reader).DisksAsync(Cancel);
         Assert.Equal(
             Label.Disks.Select(disk => (disk.Path, disk.Serial, disk.Wwid, disk.Model, (ulong)disk.Size)),
-            disks.Select(disk => (disk.Device, disk.Serial!, disk.Wwid!, disk.Model!, disk.Size))
+            disks.Skip(1).Select(disk => (disk.Device, disk.Serial!, disk.Wwid!, disk.Model!, disk.Size))
         );
-        Assert.Equal([true, false, false], disks.Select(disk => disk.IsSystemDisk));
+        Assert.Equal("/dev/loop0", disks[0].Device);
+        Assert.Equal([false, true, false, false], disks.Select(disk => disk.IsSystemDisk));
     }
 
     [Theory]
@@ -87,7 +88,7 @@ public sealed class SystemAndHardwareTests(SharedControlPlanes planes)
     {
         await using var plane = await ControlPlane.BlankAsync(talos);
         var disks = await new HardwareApi(plane.Insecure()).DisksAsync(Cancel);
-        Assert.Equal(Label.Disks.Select(disk => disk.Serial), disks.Select(disk => disk.Serial));
+        Assert.Equal(Label.Disks.Select(disk => disk.Serial), disks.Skip(1).Select(disk => disk.Serial));
         Assert.DoesNotContain(disks, disk => disk.IsSystemDisk);
     }
 
@@ -117,7 +118,7 @@ public sealed class SystemAndHardwareTests(SharedControlPlanes planes)
     public async Task State_and_ephemeral_are_mounted_from_the_system_disk()
     {
         var mounts = await new HardwareApi((await planes.GetAsync("v1.12.6")).Reader).MountsAsync(Cancel);
-        Assert.Equal("/dev/nvme0n1p5", Assert.Single(mounts, mount => mount.MountedOn == "/var").Filesystem);
+        Assert.Equal("/dev/nvme0n1p4", Assert.Single(mounts, mount => mount.MountedOn == "/var").Filesystem);
         var state = Assert.Single(mounts, mount => mount.MountedOn == "/system/state");
         Assert.InRange(state.Available, 1UL, state.Size);
     }

@@ -99,6 +99,13 @@ internal sealed class FakeMachine(FakeNode node) : MachineService.MachineService
         return SendAsync("line\n"u8.ToArray(), responseStream);
     }
 
+    /// <summary>As Talos ends when it cannot read on in /dev/kmsg.</summary>
+    public override async Task Dmesg(DmesgRequest request, IServerStreamWriter<Data> responseStream, ServerCallContext context)
+    {
+        await SendAsync("line\n"u8.ToArray(), responseStream);
+        await responseStream.WriteAsync(new Data { Metadata = new() { Error = "error reading from kmsg" } });
+    }
+
     public override async Task Events(EventsRequest request, IServerStreamWriter<Event> responseStream, ServerCallContext context)
     {
         node.Note(request, context);

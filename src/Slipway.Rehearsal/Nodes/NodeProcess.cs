@@ -1,0 +1,64 @@
+using Slipway.Rehearsal.Configs;
+
+namespace Slipway.Rehearsal.Nodes;
+
+/// <summary>A process: one for each running service and each control plane pod. Other pods are not known here.</summary>
+/// <param name="Namespace">containerd's, for a process in a container; null for others.</param>
+/// <param name="Id">Of its container.</param>
+/// <param name="Ports">TCP ports that it listens on.</param>
+internal sealed record NodeProcess(int Pid, string Name, string? Namespace, string Id, string Image, DateTimeOffset Started, uint[] Ports)
+{
+    /// <summary>Every process is given the same load: a hundredth of a CPU and 64 MiB.</summary>
+    public const double CpuShare = 0.01;
+
+    public const ulong Memory = 64 << 20;
+
+    private const string Pods = "k8s.io";
+
+    /// <summary>Call with the gate held.</summary>
+    public static IReadOnlyList<NodeProcess> List(RehearsedNode node) =>
+        [
+            // auditd and syslogd are parts of machined, which is the first process.
+            .. node
+                .Services.Where(service => service is { State: "Running", Id: not ("auditd" or "syslogd") })
+                .OrderBy(service => service.Id != "machined")
+                .Select(service => new NodeProcess(
+                    0,
+                    service.Id,
+                    NamespaceOf(service.Id),
+                    service.Id,
+                    service.Id == "kubelet" ? node.Active?.KubeletImage ?? "" : "",
+                    service.ChangedAt,
+                    PortsOf(service.Id)
+                ))
+                .Concat(
+                    node.StaticPods.Where(pod => pod.Started is not null)
+                        .Select(pod => new NodeProcess(
+                            0,
+                            pod.Name,
+                            Pods,
+                            $"kube-system/{pod.Name}-{node.Hostname}",
+                            StaticPodSettings.Image(pod.Name, node.Active!) ?? "",
+                            pod.Started!.Value,
+                            PortsOf(pod.Name)
+                        ))
+                )
+                .Select((process, index) => process with { Pid = index == 0 ? 1 : 2000 + index }),
+        ];
+
+    public double CpuSeconds(DateTimeOffset now) => (now - Started).TotalSeconds * CpuShare;
+
+    private static string? NamespaceOf(string service) =>
+        service is "apid" or "trustd" or "kubelet" or "etcd" || service.StartsWith("ext-", StringComparison.Ordinal) ? "system" : null;
+
+    private static uint[] PortsOf(string name) =>
+        name switch
+        {
+            "apid" => [50000],
+            "trustd" => [50001],
+            "kubelet" => [10250],
+            "etcd" => [2379, 2380],
+            "kube-apiserver" => [6443],
+            _ => [],
+        };
+}

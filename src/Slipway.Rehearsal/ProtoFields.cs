@@ -1,0 +1,25 @@
+using Google.Protobuf;
+
+namespace Slipway.Rehearsal;
+
+/// <summary>Encodes single protobuf fields, for messages that have no class here. A message is its fields one after the other.</summary>
+internal static class ProtoFields
+{
+    public static byte[] Bytes(int number, ReadOnlySpan<byte> value) =>
+        [.. Varint(((long)number << 3) | 2), .. Varint(value.Length), .. value];
+
+    public static byte[] Text(int number, string value) => Bytes(number, ByteString.CopyFromUtf8(value).Span);
+
+    public static byte[] Number(int number, long value) => [.. Varint((long)number << 3), .. Varint(value)];
+
+    private static IEnumerable<byte> Varint(long value)
+    {
+        var rest = (ulong)value;
+        for (; rest >= 0x80; rest >>= 7)
+        {
+            yield return (byte)((rest & 0x7F) | 0x80);
+        }
+
+        yield return (byte)rest;
+    }
+}

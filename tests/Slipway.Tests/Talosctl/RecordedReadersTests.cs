@@ -1,0 +1,88 @@
+using Slipway.Core.Observing;
+using Slipway.Core.Ports;
+using Slipway.Talos.Connections;
+using Slipway.Talos.Cosi;
+using Slipway.Tests.Talos.Server;
+
+namespace Slipway.Tests.Talosctl;
+
+/// <summary>Serves the resources that were recorded of real Talos to Slipway's own readers.</summary>
+[Trait("Needs", "vectors")]
+public sealed class RecordedReadersTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_blank_machine_is_read_with_its_identity_link_and_empty_disks()
+    {
+        var node = WithRecordings(FakeNode.InMaintenance(), "maintenance");
+        node.Disks =
+        [
+            new()
+            {
+                DeviceName = "/dev/nvme0n1",
+                Serial = "SYS21",
+                Size = 32_212_254_720,
+            },
+        ];
+        await using var server = await FakeTalosServer.StartAsync(node);
+        await using var fleet = new FleetOf(server.Port);
+
+        var seen = await fleet.Node.ObserveAsync(ObservationDepth.Full, Cancel);
+
+        Assert.Equal((NodeMode.Maintenance, NodeStage.Maintenance, true), (seen.Mode, seen.Stage, seen.Ready));
+        Assert.Equal(("5a11b0a7-0000-4000-8000-000000000021", "SN21", false), (seen.Uuid, seen.Serial, seen.IsRehearsed));
+        Assert.Equal(["52:54:00:00:00:21"], seen.Macs);
+        var link = Assert.Single(seen.Links);
+        // virtio tells no speed: Talos shows 4294967295.
+        Assert.Equal(("enp0s4", true, true, 1500, 0), (link.Name, link.IsPhysical, link.Up, link.Mtu, link.SpeedMbit));
+        Assert.Equal(["10.0.0.21/24", "fe80::5054:ff:fe00:21/64"], link.Addresses);
+        Assert.Equal("", Assert.Single(seen.Disks).Content);
+    }
+
+    [Fact]
+    public async Task A_worker_is_read_with_its_boot_entry_extension_and_unmet_condition()
+    {
+        var node = WithRecordings(FakeNode.Configured(), "worker");
+        await using var server = await FakeTalosServer.StartAsync(node);
+        await using var fleet = new FleetOf(server.Port);
+
+        var seen = await fleet.Node.ObserveAsync(ObservationDepth.Full, Cancel);
+
+        Assert.Equal((NodeMode.Configured, NodeStage.Running, false), (seen.Mode, seen.Stage, seen.Ready));
+        Assert.Equal(new UnmetCondition("nodeReady", "node \"worker1\" is not ready"), Assert.Single(seen.Unmet));
+        Assert.Equal("Talos-v1.13.9~1.efi", seen.Boot!.Entry);
+        Assert.Contains(" isolcpus=managed_irq,2-3 ", seen.Boot.Cmdline, StringComparison.Ordinal);
+        Assert.Equal([("slipway-xdp", "0.1.0")], seen.Boot.Extensions.Select(extension => (extension.Name, extension.Version)));
+        Assert.Null(seen.Boot.SchematicId);
+    }
+
+    [Fact]
+    public async Task The_folder_of_etcd_is_not_taken_for_a_partition_to_wipe()
+    {
+        await using var server = await FakeTalosServer.StartAsync(WithRecordings(FakeNode.InMaintenance(), "worker"));
+        using var connection = new TalosChannelFactory().Connect(
+            new TalosTarget
+            {
+                Name = "w1",
+                Host = "127.0.0.1",
+                Port = server.Port,
+            },
+            TalosCredentials.Maintenance(null)
+        );
+
+        Assert.Equal(["EPHEMERAL"], await new NodeResources(new ResourceState(connection)).DataPartitionsAsync(Cancel));
+    }
+
+    private static FakeNode WithRecordings(FakeNode node, string state)
+    {
+        var files = TalosVectors.Files("recorded", state).Where(file => file.EndsWith(".json", StringComparison.Ordinal));
+        foreach (var resource in files.SelectMany(file => Recordings.Read(state, Path.GetFileNameWithoutExtension(file))))
+        {
+            var kind = new CosiKind(resource.Metadata("namespace"), resource.Metadata("type"));
+            node.With(kind, resource.Metadata("id"), resource.GetProperty("spec").GetRawText());
+        }
+
+        return node;
+    }
+}
