@@ -40,18 +40,13 @@ internal static class ApiErrors
         };
     }
 
-    /// <param name="deadline">Deadline of the call; connecting has a separate, shorter one.</param>
+    /// <param name="deadline">The one that passed: of the call, or the shorter one of connecting.</param>
     public static SlipwayException TimedOut(Uri server, string call, TimeSpan deadline, OperationCanceledException error) =>
-        new(
-            FailureReason.TimedOut,
-            $"the Kubernetes API at {server} did not answer {call} within "
-                + $"{(error.InnerException is TimeoutException ? KubernetesDeadlines.Connect : deadline).TotalSeconds:0} s",
-            error
-        )
+        new(FailureReason.TimedOut, $"the Kubernetes API at {server} did not answer {call} within {deadline.TotalSeconds:0} s", error)
         {
             Expected = "an answer from the Kubernetes API",
             Found = "none",
-            Hint = "check that a control plane is running and that the endpoint points to it",
+            Hint = $"check that a control plane runs and the endpoint points to it; {LateAnswer.Hint}",
         };
 
     /// <param name="what">The failed operation, such as <c>applying CiliumNetworkPolicy/ns/name</c>.</param>

@@ -50,15 +50,20 @@ internal sealed class KubernetesApiClient : IDisposable
     private readonly HttpMessageInvoker _sockets;
     private readonly X509Certificate2 _client;
     private readonly TimeProvider _time;
+    private readonly TimeSpan _requestTimeout;
+    private readonly TimeSpan _connectTimeout;
 
-    public KubernetesApiClient(KubernetesAccess access, TimeProvider time)
+    /// <param name="requestTimeout">The least time that any request gets; connecting gets half of it.</param>
+    public KubernetesApiClient(KubernetesAccess access, TimeProvider time, TimeSpan requestTimeout = default)
     {
         Server = new Uri(access.Server);
         _client = X509Certificate2.CreateFromPem(access.Client.Certificate, access.Client.Key!.Reveal());
         _time = time;
+        _requestTimeout = requestTimeout;
+        _connectTimeout = requestTimeout / 2 > KubernetesDeadlines.Connect ? requestTimeout / 2 : KubernetesDeadlines.Connect;
         var handler = new SocketsHttpHandler
         {
-            ConnectTimeout = KubernetesDeadlines.Connect,
+            ConnectTimeout = _connectTimeout,
             PooledConnectionLifetime = TimeSpan.FromMinutes(10),
             AllowAutoRedirect = false,
             // Ignore proxy settings from the environment.
@@ -111,6 +116,7 @@ internal sealed class KubernetesApiClient : IDisposable
         CancellationToken cancellationToken
     )
     {
+        deadline = _requestTimeout > deadline ? _requestTimeout : deadline;
         using var timeout = StartDeadline(deadline);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         using var request = new HttpRequestMessage(method, path);
@@ -127,7 +133,12 @@ internal sealed class KubernetesApiClient : IDisposable
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
-            throw ApiErrors.TimedOut(Server, $"{method} {path}", deadline, error);
+            throw ApiErrors.TimedOut(
+                Server,
+                $"{method} {path}",
+                error.InnerException is TimeoutException ? _connectTimeout : deadline,
+                error
+            );
         }
         // A reset while connecting can surface as a plain socket error.
         catch (Exception error) when (error is HttpRequestException or IOException or System.Net.Sockets.SocketException)

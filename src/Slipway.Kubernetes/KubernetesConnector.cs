@@ -9,9 +9,12 @@ public sealed class KubernetesConnector(TimeProvider time) : IClusterConnector
 {
     private readonly ConcurrentBag<KubernetesCluster> _clusters = [];
 
+    /// <summary>The least time that any request gets; null for the defaults.</summary>
+    public TimeSpan? RequestTimeout { get; init; }
+
     public ICluster Connect(KubernetesAccess access)
     {
-        var cluster = new KubernetesCluster(new KubernetesApiClient(access, time));
+        var cluster = new KubernetesCluster(new KubernetesApiClient(access, time, RequestTimeout ?? default));
         _clusters.Add(cluster);
         return cluster;
     }

@@ -65,7 +65,7 @@ public sealed partial record ClusterSession
             TalosChannelFactory.Create(request.RequestTimeout)
         );
         // Network calls use the system clock, also in a rehearsal: virtual time could skip their deadlines.
-        var clusters = new KubernetesConnector(TimeProvider.System);
+        var clusters = new KubernetesConnector(TimeProvider.System) { RequestTimeout = request.RequestTimeout };
         return new ClusterSession
         {
             Desired = desired,

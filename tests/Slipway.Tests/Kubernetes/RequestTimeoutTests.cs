@@ -1,0 +1,35 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Time.Testing;
+using Slipway.Core.Failures;
+using Slipway.Kubernetes;
+using Slipway.Talos.Pki;
+using Slipway.Tests.Planning;
+using Slipway.Tests.Rehearsal.Nodes;
+
+namespace Slipway.Tests.Kubernetes;
+
+public sealed class RequestTimeoutTests
+{
+    [Fact]
+    public async Task A_read_of_Kubernetes_gets_the_time_that_was_asked_for()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        var (time, ca) = (new FakeTimeProvider(), ConfigText.Secrets.Kubernetes);
+        var access = Sample.Desired().Kubernetes with
+        {
+            Server = $"https://{silent.LocalEndpoint}",
+            Ca = ca.Certificate,
+            Client = ClientIdentity.MintKubernetesAdmin(ca, TimeSpan.FromHours(1), TimeProvider.System.GetUtcNow()).Pair,
+        };
+        using var connector = new KubernetesConnector(time) { RequestTimeout = TimeSpan.FromMinutes(2) };
+
+        var read = connector.Connect(access).NodesAsync(TestContext.Current.CancellationToken);
+        time.Advance(TimeSpan.FromMinutes(2));
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => read);
+        Assert.EndsWith("within 120 s", error.Message, StringComparison.Ordinal);
+        Assert.Contains("--request-timeout", error.Hint, StringComparison.Ordinal);
+    }
+}
