@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Configs;
+using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
@@ -84,11 +85,18 @@ internal static class DataDiskRefusals
                     $"the disk for the volume {volume} is too small: {disk.Device} has {has}, and the volume's minSize is {needs}",
                     $"a disk of more than {needs}",
                     $"{disk.Device} (serial {disk.Serial ?? "none"}, {has})",
-                    $"choose a larger disk, or lower provisioning.minSize of the UserVolumeConfig {volume} with a patch"
+                    wanted is null
+                        ? $"add a larger disk, or lower provisioning.minSize of the UserVolumeConfig {volume}"
+                        : $"choose a larger disk, or add this to the patches of {node.Name}: {SmallerVolume(volume, wanted, disk)}"
                 );
             }
         }
     }
+
+    /// <summary>Talos' merge drops the selector unless the patch repeats it.</summary>
+    private static string SmallerVolume(string volume, DataDiskSpec wanted, DiskObservation disk) =>
+        $"{{apiVersion: v1alpha1, kind: UserVolumeConfig, name: {volume}, provisioning: {{minSize: {disk.Size / 2_000_000}MB, "
+        + $"diskSelector: {{match: '{InstallPatch.Expression(wanted).Replace("'", "''", StringComparison.Ordinal)} && !system_disk'}}}}}}";
 
     private static string Gigabytes(decimal bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1_000_000_000:0.#} GB");
 

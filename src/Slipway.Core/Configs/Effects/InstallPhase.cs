@@ -73,7 +73,7 @@ internal sealed class InstallPhase(
     private async Task<NodeObservation> WaitAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         string? failure = null;
-        var (started, wasGone) = (clock.Time.GetTimestamp(), false);
+        var started = clock.Time.GetTimestamp();
         try
         {
             return await waiter.WaitAsync(
@@ -88,11 +88,8 @@ internal sealed class InstallPhase(
                     }
 
                     var isBlank = DeparturePlanner.IsBlank(seen) && seen.Stage is NodeStage.Maintenance or NodeStage.Unknown;
-                    wasGone |= !DeparturePlanner.IsBlank(seen) && seen.Failure?.IsLate != true;
-                    if (
-                        watch.FindFailure(node) is not null
-                        || (isBlank && (wasGone || clock.Time.GetElapsedTime(started) >= LeavesMaintenance))
-                    )
+
+                    if (watch.FindFailure(node) is not null || (isBlank && clock.Time.GetElapsedTime(started) >= LeavesMaintenance))
                     {
                         throw Failed(node, seen, isBlank);
                     }
