@@ -82,7 +82,7 @@ internal sealed class InstallPhase(
                 clock.Options.InstallTimeout,
                 seen =>
                 {
-                    if (seen is { Mode: NodeMode.Configured, Stage: NodeStage.Installing })
+                    if (seen is { Mode: NodeMode.Configured, Stage: NodeStage.Installing or NodeStage.Rebooting })
                     {
                         watch.Follow(node);
                     }

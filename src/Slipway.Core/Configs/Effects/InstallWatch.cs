@@ -25,7 +25,10 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDi
 
     private readonly ConcurrentDictionary<string, string> _failures = [];
     private readonly ConcurrentDictionary<string, string> _installerLines = [];
-    private readonly Dictionary<string, Task> _followers = [];
+    private readonly List<Task> _followers = [];
+
+    /// <summary>Nodes that are followed; true for one that was seen installing since its stream was last opened.</summary>
+    private readonly Dictionary<string, bool> _followed = [];
     private readonly Lock _gate = new();
     private CancellationTokenSource? _stop;
 
@@ -49,7 +52,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDi
         }
     }
 
-    /// <summary>For a node that was seen installing. Does nothing when it is followed already.</summary>
+    /// <summary>For a node that was seen installing. Opens no second stream beside one that is open.</summary>
     public void Follow(NodeSpec node) => Start(node, TimeSpan.Zero, new TaskCompletionSource());
 
     /// <summary>Stops following all nodes.</summary>
@@ -58,7 +61,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDi
         if (Interlocked.Exchange(ref _stop, null) is { } stop)
         {
             await stop.CancelAsync();
-            await Task.WhenAll(_followers.Values);
+            await Task.WhenAll(_followers);
             stop.Dispose();
         }
     }
@@ -67,14 +70,25 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDi
     {
         lock (_gate)
         {
-            if (_followers.GetValueOrDefault(node.Name) is { IsCompleted: false })
+            if (!_followed.TryAdd(node.Name, false))
             {
+                _followed[node.Name] = true;
                 opened.TrySetResult();
                 return;
             }
 
             _stop ??= new CancellationTokenSource();
-            _followers[node.Name] = FollowAsync(node, patience, opened, _stop.Token);
+            _followers.Add(FollowAsync(node, patience, opened, _stop.Token));
+        }
+    }
+
+    /// <summary>A node's next API may come up just as its follower gives up.</summary>
+    private bool GoesOn(NodeSpec node, bool isPatient, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            _followed.Remove(node.Name, out var wasSeen);
+            return (isPatient || wasSeen) && !cancellationToken.IsCancellationRequested && _followed.TryAdd(node.Name, false);
         }
     }
 
@@ -107,7 +121,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDi
             await ended.CancelAsync();
             await log;
             await UntilEndAsync(() => backoff.WaitAsync(cancellationToken));
-        } while (clock.Time.GetElapsedTime(started) < patience && !cancellationToken.IsCancellationRequested);
+        } while (GoesOn(node, clock.Time.GetElapsedTime(started) < patience, cancellationToken));
     }
 
     /// <summary>The installer writes to the kernel's log, as Talos does with its prefix (Talos: internal/pkg/install/install.go).</summary>
