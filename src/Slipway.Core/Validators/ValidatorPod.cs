@@ -25,7 +25,6 @@ internal static class ValidatorPod
     public static JsonObject Spec(ClusterSpec spec, NodeSpec node, ValidatorRequest request)
     {
         var volumes = ValidatorVolumes.Find(node);
-        var resources = new JsonObject { ["limits"] = Limits(node, request) };
         return new JsonObject
         {
             ["nodeSelector"] = new JsonObject { ["kubernetes.io/hostname"] = node.Name },
@@ -37,13 +36,17 @@ internal static class ValidatorPod
             // Talos mounts data disks for root alone, and capabilities reach no other user.
             ["securityContext"] = new JsonObject { ["runAsUser"] = 0 },
             ["initContainers"] = new JsonArray(
-                // With the same resources: one container without whole CPUs would take them from the other.
                 new JsonObject
                 {
                     ["name"] = "check-disks",
                     ["image"] = request.Image,
                     ["command"] = ValidatorVolumes.Check(volumes),
-                    ["resources"] = resources.DeepClone(),
+                    // Limits keep the pod Guaranteed. With whole CPUs, a kubelet with full-pcpus-only would count them as taken when it
+                    // comes to the validator, and refuse the pod (SMTAlignmentError).
+                    ["resources"] = new JsonObject
+                    {
+                        ["limits"] = new JsonObject { ["cpu"] = "500m", ["memory"] = "128Mi" },
+                    },
                     ["securityContext"] = Security([]),
                     ["volumeMounts"] = PolicyJson.List(volumes.Select(ValidatorVolumes.Mount)),
                 }
@@ -55,7 +58,7 @@ internal static class ValidatorPod
                     ["image"] = request.Image,
                     ["command"] = PolicyJson.Texts("agave-validator"),
                     ["args"] = PolicyJson.Texts([.. Arguments(spec, node, request, volumes), .. request.Arguments]),
-                    ["resources"] = resources,
+                    ["resources"] = new JsonObject { ["limits"] = Limits(node, request) },
                     ["securityContext"] = Security(Capabilities(node.Client)),
                     ["lifecycle"] = new JsonObject
                     {

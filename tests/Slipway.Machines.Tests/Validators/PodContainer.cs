@@ -20,13 +20,18 @@ internal static class PodContainer
     public const string Secret = "/run/secret";
 
     /// <param name="pod">Its spec.</param>
-    /// <param name="container">One of its containers, of which all have CPUs of their own.</param>
+    /// <param name="container">One of its containers. With a fraction of a CPU it runs on the housekeeping CPUs.</param>
     public static JsonObject Spec(TunedNode node, JsonNode pod, JsonNode container)
     {
         var (security, limits) = (container["securityContext"]!, container["resources"]!["limits"]!);
-        var workload = node.Spec.Layout!.Cpus!.Workload;
-        Assert.InRange((int)limits["cpu"]!, 1, workload.Count - 1);
-        var cpus = new CpuSet(workload.Cpus.Take((int)limits["cpu"]!));
+        var layout = node.Spec.Layout!.Cpus!;
+        var cpus = layout.Housekeeping;
+        if (limits["cpu"]!.AsValue().TryGetValue(out int whole))
+        {
+            Assert.InRange(whole, 1, layout.Workload.Count - 1);
+            cpus = new CpuSet(layout.Workload.Cpus.Take(whole));
+        }
+
         Assert.True((bool)pod["hostNetwork"]!);
         return new JsonObject
         {

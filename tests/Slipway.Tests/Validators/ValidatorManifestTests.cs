@@ -48,7 +48,8 @@ public sealed class ValidatorManifestTests
         var pod = Pod(spec, node);
 
         var limits = """{"cpu":26,"memory":"230Gi","hugepages-2Mi":"2048Mi"}""";
-        Assert.All(Containers(pod), container => Assert.Equal(limits, container["resources"]!["limits"]!.ToJsonString()));
+        Assert.Equal(limits, Limits(pod, "containers").ToJsonString());
+        Assert.Equal("""{"cpu":"500m","memory":"128Mi"}""", Limits(pod, "initContainers").ToJsonString());
         Assert.Equal("""["SYS_NICE","NET_ADMIN","NET_RAW","BPF","PERFMON"]""", Rights(pod));
         Assert.Equal("""["SYS_NICE"]""", Rights(Pod(spec, node with { Layout = node.Layout! with { Client = ValidatorClient.Agave } })));
         Assert.Equal("""{"key":"dedicated","effect":"NoSchedule","value":"solana"}""", pod["tolerations"]![0]!.ToJsonString());
@@ -72,7 +73,7 @@ public sealed class ValidatorManifestTests
         };
         var (spec, node) = Cluster(node => node with { Layout = node.Layout! with { Cpus = cpus } });
 
-        Assert.All(Containers(Pod(spec, node)), container => Assert.Equal(expected, (int?)container["resources"]!["limits"]!["cpu"]));
+        Assert.Equal(expected, (int?)Limits(Pod(spec, node), "containers")["cpu"]);
     }
 
     [Fact]
@@ -190,8 +191,7 @@ public sealed class ValidatorManifestTests
     private static JsonNode Pod(ClusterSpec spec, NodeSpec node) =>
         ValidatorManifest.Create(spec, node, Request)[^1].Content["spec"]!["template"]!["spec"]!;
 
-    private static IEnumerable<JsonNode> Containers(JsonNode pod) =>
-        pod["initContainers"]!.AsArray().Concat(pod["containers"]!.AsArray()).OfType<JsonNode>();
+    private static JsonNode Limits(JsonNode pod, string containers) => pod[containers]!.AsArray().Single()!["resources"]!["limits"]!;
 
     private static string Rights(JsonNode pod) => pod["containers"]![0]!["securityContext"]!["capabilities"]!["add"]!.ToJsonString();
 }
