@@ -66,6 +66,11 @@ internal static class ApiErrors
             403 => (FailureReason.PermissionDenied, null),
             404 => (FailureReason.NotFound, null),
             400 or 422 or 415 or 413 => (FailureReason.Rejected, null),
+            // Server-side apply reports an unknown field or a wrong type as an internal error.
+            500 when Message(answer).Contains("failed to create typed patch object", StringComparison.Ordinal) => (
+                FailureReason.Rejected,
+                null
+            ),
             _ => (FailureReason.Kubernetes, (string?)null),
         };
         return new SlipwayException(reason, $"{what}: the Kubernetes API answered {(int)answer.Status} {Reason(answer)}: {Message(answer)}")
