@@ -1,0 +1,37 @@
+using System.Net.Sockets;
+using Slipway.Rehearsal.Serving;
+
+namespace Slipway.Tests.Cli.Commands;
+
+public sealed class DiscoverCommandTests
+{
+    [Fact]
+    public async Task A_machine_that_cannot_be_read_is_shown_with_the_cause_and_not_called_configured()
+    {
+        using var block = LoopbackBlock.Claim(1, null);
+        using var listener = new TcpListener(block.Node(0), LoopbackBlock.TalosPort);
+        listener.Start();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        var serving = Record.ExceptionAsync(() => AnswerAsSshAsync(listener, stop.Token));
+
+        var run = await CliRun.At(TimeProvider.System, Path.GetTempPath(), "discover", $"{block.Node(0)}");
+        await stop.CancelAsync();
+
+        Assert.IsType<OperationCanceledException>(await serving, exactMatch: false);
+        Assert.Matches($@"Not recognized: {block.Node(0)}\b.*TLS failed: unexpected_message\(10\)", run.Out.ReplaceLineEndings(" "));
+        Assert.DoesNotContain("Configured", run.Out, StringComparison.Ordinal);
+    }
+
+    private static async Task AnswerAsSshAsync(TcpListener listener, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            using var client = await listener.AcceptSocketAsync(cancellationToken);
+            // The search for open ports sends nothing.
+            if (await client.ReceiveAsync(new byte[16_384], cancellationToken) > 0)
+            {
+                await client.SendAsync("SSH-2.0-OpenSSH_9.2\r\n"u8.ToArray(), cancellationToken);
+            }
+        }
+    }
+}
