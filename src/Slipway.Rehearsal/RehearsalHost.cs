@@ -44,9 +44,10 @@ public sealed class RehearsalHost : IAsyncDisposable
                 new PolicyTrials(options.Time, EnforcePolicies)
             )
         );
-        Endpoint = new Uri($"https://{block.VirtualAddress}:6443");
+        Endpoint = options.Site?.Endpoint ?? new Uri($"https://{block.VirtualAddress}:6443");
         _faults = new FaultsState(options.Faults);
-        _simulation = new SimulationState(options.Time, _ledger, _faults, () => _kubernetes, options.Factory, options.Installers)
+        var kubernetes = (IRehearsedKubernetes?)options.Site ?? _kubernetes;
+        _simulation = new SimulationState(options.Time, _ledger, _faults, () => kubernetes, options.Factory, options.Installers)
         {
             Agents = options.Agent is { } agent ? new NodeAgents(agent) : null,
         };
@@ -58,6 +59,7 @@ public sealed class RehearsalHost : IAsyncDisposable
                 .Select(node => (node, new NodeCertificates(node))),
         ];
         Machines = [.. _nodes.Select(pair => pair.Node)];
+        options.Site?.Attach(Machines);
     }
 
     /// <summary>All machines, control planes first.</summary>
@@ -97,7 +99,7 @@ public sealed class RehearsalHost : IAsyncDisposable
                 node.PowerOn();
             }
 
-            rehearsal._host = await TalosHost.StartAsync(rehearsal._nodes, rehearsal._faults, cancellationToken);
+            rehearsal._host = await TalosHost.StartAsync(rehearsal._nodes, rehearsal._faults, options.Site, cancellationToken);
             return rehearsal;
         }
         catch
@@ -192,7 +194,7 @@ public sealed class RehearsalHost : IAsyncDisposable
             name,
             index,
             index < options.ControlPlanes ? NodeRole.ControlPlane : NodeRole.Worker,
-            block.Node(index),
+            options.Site?.AddressOf(index) ?? block.Node(index),
             hardware,
             options.TalosByNode.GetValueOrDefault(name, options.Talos)
         );

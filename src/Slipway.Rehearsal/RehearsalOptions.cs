@@ -1,6 +1,7 @@
 using System.Net;
 using Slipway.Core.Installers;
 using Slipway.MachineConfig.Versions;
+using Slipway.Rehearsal.Clusters;
 
 namespace Slipway.Rehearsal;
 
@@ -60,4 +61,7 @@ public sealed record RehearsalOptions
 
     /// <summary>The name that <see cref="RehearsalHost.ClusterYaml"/> gives the cluster.</summary>
     public string ClusterName { get; init; } = "rehearsal";
+
+    /// <summary>Null for loopback addresses and the simulated Kubernetes API. Not disposed by the rehearsal.</summary>
+    internal IRehearsalSite? Site { get; init; }
 }

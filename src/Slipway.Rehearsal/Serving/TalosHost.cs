@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Slipway.Core.Ports;
+using Slipway.Rehearsal.Clusters;
 using Slipway.Rehearsal.Nodes;
 using Slipway.Rehearsal.Services;
 
@@ -25,6 +26,7 @@ internal sealed class TalosHost : IAsyncDisposable
     public static async Task<TalosHost> StartAsync(
         IReadOnlyList<(RehearsedNode Node, NodeCertificates Certificates)> nodes,
         FaultsState faults,
+        IRehearsalSite? site,
         CancellationToken cancellationToken
     )
     {
@@ -50,6 +52,11 @@ internal sealed class TalosHost : IAsyncDisposable
                     });
                 }
             });
+        if (site is not null)
+        {
+            builder.WebHost.UseSockets(sockets => sockets.CreateBoundListenSocket = site.Bind);
+        }
+
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton(new CallFaultsState(faults));
         builder.Services.AddSingleton<CallGate>();

@@ -9,38 +9,6 @@ public sealed class RemoveTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_removed_worker_is_blank_and_can_be_found_and_added_again()
-    {
-        await using var upgrades = await UpgradeLab.StartAsync(Cancel);
-        var lab = upgrades.Lab;
-        await upgrades.KubectlAsync("apply", "-f", upgrades.Manifest(UpgradeLab.Web));
-        await upgrades.KubectlAsync("rollout", "status", "deployment/web", "--timeout=60s");
-        var path = Path.Combine(lab.Folder, "cluster.yaml");
-        var text = await File.ReadAllTextAsync(path, Cancel);
-
-        var run = await lab.SlipwayAsync("node", "remove", "w2", "--yes", "--progress", "plain");
-
-        Assert.True(run.ExitCode == 0, run.Error);
-        Assert.Equal(text[..text.IndexOf("- name: w2\n", StringComparison.Ordinal)], await File.ReadAllTextAsync(path, Cancel));
-        Assert.DoesNotContain("w2", await upgrades.KubectlAsync("get", "nodes", "-o", "name"), StringComparison.Ordinal);
-        var plan = await lab.PlanAsync();
-        Assert.True(plan.ExitCode == 0, plan.Out);
-
-        var address = $"{lab.Host.Nodes[2].Address}";
-        var found = await lab.SlipwayAsync("discover", $"{address[..address.LastIndexOf('.')]}.0/24", "-o", "json");
-        Assert.True(found.ExitCode == 0, found.Error);
-        Assert.Contains(lab.Host.Nodes[2].MaintenanceFingerprint!, found.Out, StringComparison.Ordinal);
-        Assert.Contains("7170A0B10002", found.Out, StringComparison.Ordinal);
-
-        var added = await lab.SlipwayAsync("node", "add", address, "--profile", "agave");
-        Assert.True(added.ExitCode == 0, added.Error);
-        Assert.StartsWith(text[..text.IndexOf("- name: w2\n", StringComparison.Ordinal)], await File.ReadAllTextAsync(path, Cancel));
-        var up = await lab.UpAsync();
-        Assert.True(up.ExitCode == 0, up.Error);
-        Assert.Contains("node/w2", await upgrades.KubectlAsync("get", "nodes", "-o", "name"), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_pending_upgrade_of_other_nodes_is_left_to_up()
     {
         await using var upgrades = await UpgradeLab.StartAsync(workers: 3, Cancel);

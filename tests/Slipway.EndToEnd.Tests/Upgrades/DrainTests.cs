@@ -6,37 +6,6 @@ namespace Slipway.EndToEnd.Tests.Upgrades;
 public sealed class DrainTests
 {
     [Fact]
-    public async Task A_budget_that_denies_evictions_ends_the_run_with_6_and_once_it_is_mended_the_next_run_goes_on_and_uncordons()
-    {
-        var cancellationToken = TestContext.Current.CancellationToken;
-        await using var lab = await UpgradeLab.StartAsync(cancellationToken);
-        await lab.KubectlAsync("apply", "-f", lab.Manifest(UpgradeLab.Web + UpgradeLab.Budget));
-        await lab.KubectlAsync("rollout", "status", "deployment/web", "--timeout=60s");
-        await lab.WantNextTalosAsync(cancellationToken);
-
-        var held = await lab.Lab.UpWithAsync("--drain-timeout", "3s");
-
-        Assert.Equal(6, held.ExitCode);
-        Assert.Contains("timed out after 0.05 min draining", held.Error, StringComparison.Ordinal);
-        Assert.Contains(
-            "Cannot evict pod as it would violate the pod's disruption budget. (The disruption budget web needs 2 healthy pods and "
-                + "has 2 currently)",
-            held.Error,
-            StringComparison.Ordinal
-        );
-        var node = Assert.Single(await lab.CordonedAsync());
-        Assert.Contains($"kubectl uncordon {node}", held.Error, StringComparison.Ordinal);
-        Assert.DoesNotContain(lab.Lab.Host.Ledger, entry => entry.Kind == LedgerKind.Upgraded && entry.Node == node);
-
-        await lab.KubectlAsync("delete", "pdb", "web");
-        var next = await lab.Lab.UpAsync();
-
-        Assert.True(next.ExitCode == 0, next.Error);
-        Assert.Empty(await lab.CordonedAsync());
-        Assert.Equal(0, (await lab.Lab.PlanAsync()).ExitCode);
-    }
-
-    [Fact]
     public async Task A_node_that_the_operator_had_cordoned_stays_so_and_one_that_we_cordoned_for_an_upgrade_that_is_off_is_given_back()
     {
         var cancellationToken = TestContext.Current.CancellationToken;

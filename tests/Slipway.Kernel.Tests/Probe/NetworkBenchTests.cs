@@ -16,23 +16,6 @@ public sealed class NetworkBenchTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Every_figure_is_measured_or_says_why_not()
-    {
-        using var containers = new NamespacePods();
-        await using var rehearsed = await StartAsync(containers);
-        var figures = (await RunAsync(rehearsed, _ => { }, Token)).ToDictionary(figure => figure.Id);
-
-        Assert.True(figures["gossip-rate"].Value > 0);
-        Assert.InRange(figures["gossip-loss"].Value ?? -1, 0, 100);
-        // Nothing but Cilium and the filter brings programs that see packets, and neither is here.
-        Assert.StartsWith("no BPF program saw a packet", figures["bpf-cpu"].Unknown, StringComparison.Ordinal);
-        Assert.True(figures["service-p50"].Value <= figures["service-p99"].Value);
-        Assert.Contains("segments of 8,948 bytes", figures["throughput"].Detail, StringComparison.Ordinal);
-        Assert.StartsWith("no validator answers on the node: Connection refused", figures["rpc-p99"].Unknown, StringComparison.Ordinal);
-        Assert.All(figures.Values, figure => Assert.NotEqual(figure.Value is null, figure.Unknown is null));
-    }
-
-    [Fact]
     public async Task A_running_validator_keeps_its_ports_and_has_its_RPC_timed()
     {
         using var containers = new NamespacePods();

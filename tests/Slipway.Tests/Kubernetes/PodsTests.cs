@@ -20,39 +20,6 @@ public sealed class PodsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_command_answers_with_its_output_and_exit_code()
-    {
-        await using var rehearsed = await StartAsync();
-        using var cluster = Connect(rehearsed);
-        var pod = Assert.Single(await cluster.FindPodsAsync("default", "app=web", Token));
-
-        Assert.Equal(("worker-1", true, "example/web:1"), (pod.Node, pod.Ready, pod.Images["web"]));
-        Assert.Equal(new CommandResult(0, "a b&c", "said"), await RunAsync(cluster, pod, "echo", "a", "b&c"));
-        Assert.Equal(new CommandResult(3, "", "failed"), await RunAsync(cluster, pod, "fail", "3"));
-        Assert.Empty(await cluster.FindPodsAsync("default", "app=other", Token));
-    }
-
-    [Fact]
-    public async Task A_command_reads_as_many_bytes_as_it_asks_for()
-    {
-        await using var rehearsed = await StartAsync();
-        using var cluster = Connect(rehearsed);
-        var pod = Assert.Single(await cluster.FindPodsAsync("default", "app=web", Token));
-        var text = string.Concat(Enumerable.Range(0, 50_000).Select(number => $"{number} "));
-
-        var result = await cluster.ExecAsync(
-            pod,
-            "web",
-            ["head", "-c", $"{text.Length}"],
-            System.Text.Encoding.ASCII.GetBytes(text),
-            TimeSpan.FromSeconds(60),
-            Token
-        );
-
-        Assert.Equal(text, result.Output);
-    }
-
-    [Fact]
     public async Task What_cannot_run_is_an_error_that_names_the_reason()
     {
         await using var rehearsed = await StartAsync();
@@ -69,34 +36,6 @@ public sealed class PodsTests
             cluster.ExecAsync(pod, "web", ["cat"], "never ends"u8.ToArray(), TimeSpan.FromSeconds(1), Token)
         );
         Assert.Equal(FailureReason.TimedOut, stuck.Reason);
-    }
-
-    [Fact]
-    public async Task A_refused_command_gives_the_servers_own_reason()
-    {
-        await using var rehearsed = await RehearsedCluster.StartAsync();
-        using var cluster = Connect(rehearsed);
-        await rehearsed.PostAsync(
-            "/api/v1/namespaces/default/pods",
-            """{"metadata": {"name": "web"}, "spec": {"nodeName": "worker-1", "containers": [{"name": "web", "image": "web"}]} }"""
-        );
-        // Without Cilium it never starts.
-        var pod = Assert.Single(await cluster.FindPodsAsync("default", "", Token));
-
-        var error = await Assert.ThrowsAsync<SlipwayException>(() => RunAsync(cluster, pod, "echo"));
-
-        Assert.EndsWith("pod web does not have a host assigned or does not run", error.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Ports_and_logs_are_read_through_the_API_server()
-    {
-        await using var rehearsed = await StartAsync();
-        using var cluster = Connect(rehearsed);
-        var pod = Assert.Single(await cluster.FindPodsAsync("default", "", Token));
-
-        Assert.Equal("9962/metrics", await cluster.GetFromPodAsync(pod, 9962, "/metrics", Token));
-        Assert.Equal("second of web\n", await cluster.LogAsync(pod, "web", 1, Token));
     }
 
     [Theory]

@@ -104,6 +104,7 @@ internal static partial class CiliumDefinitions
             {
                 array["x-kubernetes-list-type"] = "map";
                 array["x-kubernetes-list-map-keys"] = new JsonArray(list.Groups[2].Value);
+                array["items"]!["required"] = new JsonArray(list.Groups[2].Value);
             }
 
             return array;

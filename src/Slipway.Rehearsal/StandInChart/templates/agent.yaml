@@ -27,7 +27,7 @@ spec:
         # The real chart's only request (its value cni.resources). The scheduler counts it for as long as the pod lives.
         - name: install-cni-binaries
           image: "slipway.invalid/stand-in/cilium:{{ .Chart.Version }}"
-          command: [/install-plugin.sh]
+          command: ["true"]
           resources:
             requests:
               cpu: 100m

@@ -1,0 +1,21 @@
+using System.Net;
+using System.Net.Sockets;
+using Slipway.Rehearsal.Nodes;
+
+namespace Slipway.Rehearsal.Clusters;
+
+/// <summary>Hosts and a Kubernetes of their own for rehearsed machines, in place of loopback addresses and the simulated API.</summary>
+internal interface IRehearsalSite : IRehearsedKubernetes
+{
+    /// <summary>Where the Kubernetes API is going to be.</summary>
+    Uri Endpoint { get; }
+
+    /// <param name="machine">Its index, control planes first.</param>
+    IPAddress AddressOf(int machine);
+
+    /// <summary>Binds a socket on the host that has this address.</summary>
+    Socket Bind(EndPoint endPoint);
+
+    /// <summary>Called once, before the machines are switched on.</summary>
+    void Attach(IReadOnlyList<RehearsedNode> machines);
+}

@@ -1,0 +1,42 @@
+using System.Diagnostics;
+
+namespace Slipway.Cluster.Tests.Real;
+
+/// <summary>A program that runs until it is disposed of, with its output in a file.</summary>
+internal sealed class Daemon(string log, params string[] command) : IDisposable
+{
+    private readonly Process _process = Process.Start(
+        new ProcessStartInfo("sh", ["-c", "exec \"$@\" >>\"$0\" 2>&1 </dev/null", log, .. command])
+        {
+            WorkingDirectory = Path.GetDirectoryName(log),
+        }
+    )!;
+
+    public int Id => _process.Id;
+
+    /// <summary>The path of a program that tests/cluster.sh has fetched.</summary>
+    public static string Tool(string name) =>
+        Path.Combine(
+            Environment.GetEnvironmentVariable("SLIPWAY_CLUSTER_TOOLS")
+                ?? throw new InvalidOperationException("the real cluster needs its programs and its own network: run tests/cluster.sh"),
+            name
+        );
+
+    /// <exception cref="InvalidOperationException">It has ended; the message has its last lines.</exception>
+    public void ThrowIfEnded()
+    {
+        if (_process.HasExited)
+        {
+            throw new InvalidOperationException(
+                $"{Path.GetFileName(log)}: exit code {_process.ExitCode}\n{string.Join('\n', File.ReadLines(log).TakeLast(15))}"
+            );
+        }
+    }
+
+    public void Dispose()
+    {
+        _process.Kill();
+        _process.WaitForExit();
+        _process.Dispose();
+    }
+}

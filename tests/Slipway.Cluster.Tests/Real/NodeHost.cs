@@ -1,0 +1,120 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using Slipway.Core.Access;
+using Slipway.Kernel.Tests.Machine;
+using Slipway.Rehearsal.Nodes;
+
+namespace Slipway.Cluster.Tests.Real;
+
+/// <summary>The network namespace of one rehearsed machine, and the real kubelet that runs there while the rehearsed one does.</summary>
+internal sealed class NodeHost : IDisposable
+{
+    private const string Kubelet = """
+        {"apiVersion": "kubelet.config.k8s.io/v1beta1", "kind": "KubeletConfiguration",
+         "containerRuntimeEndpoint": "unix:///run/containerd/containerd.sock",
+         "authentication": {"x509": {"clientCAFile": "/run/cluster/ca.crt"}},
+         "seccompDefault": true, "protectKernelDefaults": true, "failSwapOn": false, "oomScoreAdj": 0,
+         "cgroupsPerQOS": false, "enforceNodeAllocatable": [], "cpuManagerReconcilePeriod": "1h",
+         "localStorageCapacityIsolation": false, "imageGCHighThresholdPercent": 100, "evictionHard": {"memory.available": "100Mi"},
+         "makeIPTablesUtilChains": false, "resolvConf": "", "volumePluginDir": "/var/lib/kubelet/volume-plugins",
+         "nodeStatusUpdateFrequency": "2s"}
+        """;
+
+    private readonly NetworkNamespace _network = new();
+    private readonly string _folder;
+    private Daemon? _node;
+
+    public NodeHost(IPAddress address, string bridge, IPAddress router, string folder)
+    {
+        (Address, _folder) = (address, folder);
+        Directory.CreateDirectory(Path.Combine(folder, "cni"));
+        var link = $"node{address.GetAddressBytes()[^1]}";
+        Programs.Run("ip", $"link add {link} up mtu 9000 master {bridge} type veth peer eth0 mtu 9000 netns {_network.Path}".Split(' '));
+        _network.Ip("address", "add", $"{address}/24", "dev", "eth0");
+        _network.Ip("link", "set", "eth0", "up");
+        _network.Ip("route", "add", "default", "via", $"{router}");
+    }
+
+    public IPAddress Address { get; }
+
+    public bool IsUp => _node is not null;
+
+    public Socket Bind(EndPoint endPoint)
+    {
+        var socket = _network.Inside(() => new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp));
+        socket.Bind(endPoint);
+        return socket;
+    }
+
+    /// <param name="config">The section <c>machine</c> of its machine config.</param>
+    public void Boot(RehearsedNode machine, JsonNode config, IEnumerable<string> volumes, KubernetesAccess access)
+    {
+        var kubelet = JsonNode.Parse(Kubelet)!;
+        foreach (var (key, value) in config["kubelet"]?["extraConfig"]?.AsObject() ?? [])
+        {
+            kubelet[key] = value?.DeepClone();
+        }
+
+        File.WriteAllText(Path.Combine(_folder, "kubelet.json"), kubelet.ToJsonString());
+        File.WriteAllText(Path.Combine(_folder, "kubelet.kubeconfig"), access.ToKubeconfig().Reveal());
+        var profiles = Directory.CreateDirectory(Path.Combine(_folder, "seccomp", "profiles")).FullName;
+        foreach (var profile in config["seccompProfiles"]?.AsArray() ?? [])
+        {
+            File.WriteAllText(Path.Combine(profiles, (string)profile!["name"]!), profile["value"]!.ToJsonString());
+        }
+
+        var hardware = machine.Info.Hardware;
+        _node = new Daemon(
+            Path.Combine(_folder, "node.log"),
+            [
+                .. $"nsenter --net={_network.Path} unshare --uts --ipc --pid --fork --kill-child --mount-proc bash".Split(' '),
+                Path.Combine(AppContext.BaseDirectory, "Real", "node.sh"),
+                _folder,
+                machine.Hostname,
+                $"{Address}",
+                .. new[] { hardware.Threads, hardware.Cores, hardware.MemoryMiB }.Select(size =>
+                    size.ToString(CultureInfo.InvariantCulture)
+                ),
+                machine.BootId,
+                .. volumes,
+            ]
+        );
+    }
+
+    /// <summary>Gives pods a network, as Cilium's agent does when it starts. The kubelet turns Ready for it.</summary>
+    public void InstallCni(string podCidr)
+    {
+        var file = Path.Combine(_folder, "cni", "pods.conflist");
+        var text = $$"""
+            {"cniVersion": "1.0.0", "name": "pods", "plugins": [{"type": "ptp", "mtu": 9000,
+              "ipam": {"type": "host-local", "subnet": "{{podCidr}}", "routes": [{"dst": "0.0.0.0/0"}]} }]}
+            """;
+        if (!File.Exists(file) || File.ReadAllText(file) != text)
+        {
+            Programs.Run("ip", "route", "replace", podCidr, "via", $"{Address}");
+            File.WriteAllText($"{file}.new", text);
+            File.Move($"{file}.new", file, overwrite: true);
+        }
+    }
+
+    /// <summary>Reads a file as the node's programs see it.</summary>
+    public string Read(string path) => File.ReadAllText($"/proc/{_node!.Id}/root{path}");
+
+    public void ThrowIfEnded() => _node?.ThrowIfEnded();
+
+    /// <summary>Ends the kubelet and all containers at once.</summary>
+    public void PowerOff()
+    {
+        _node?.Dispose();
+        _node = null;
+        File.Delete(Path.Combine(_folder, "cni", "pods.conflist"));
+    }
+
+    public void Dispose()
+    {
+        PowerOff();
+        _network.Dispose();
+    }
+}

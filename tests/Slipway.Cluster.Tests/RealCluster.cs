@@ -1,0 +1,36 @@
+using Slipway.Cluster.Tests.Real;
+using Slipway.EndToEnd.Tests;
+using Slipway.Rehearsal.Clusters;
+
+namespace Slipway.Cluster.Tests;
+
+/// <summary>The one real Kubernetes of the tests.</summary>
+public sealed class RealCluster : TestCluster
+{
+    private static readonly string[] s_standIns = ["cilium", "cilium-operator", "hubble-relay", "hubble-ui"];
+
+    private readonly TemporaryFolder _programs = new();
+    private RealKubernetes? _kubernetes;
+
+    private protected override Task Running => _kubernetes!.Running;
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        await (_kubernetes?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _programs.Dispose();
+    }
+
+    internal string ReadOnNode(string node, string path) =>
+        _kubernetes!.HostAt(Host.Nodes.Single(one => one.Name == node).Address).Read(path);
+
+    private protected override IRehearsalSite CreateSite() =>
+        _kubernetes = new RealKubernetes(
+            _programs.Path,
+            Machines,
+            [Image, "slipway.invalid/sandbox:1", .. s_standIns.Select(name => $"slipway.invalid/stand-in/{name}:1.16.19")]
+        );
+}
+
+[CollectionDefinition(nameof(RealCluster))]
+public sealed class RealClusterCollection : ICollectionFixture<RealCluster>;
