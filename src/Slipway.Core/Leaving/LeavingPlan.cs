@@ -80,10 +80,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
     private static IEnumerable<string> ValidatorWarnings(Departure departure) =>
         departure.Validators is null ? [$"Kubernetes did not say whether {departure.Node.Name} has a validator"]
         : departure.IsRemoved ? []
-        : departure.Validators.Select(validator =>
-            $"the validator of {departure.Node.Name} is kept, and starts as soon as the node is back; if its identity votes elsewhere by "
-            + $"then, first run: kubectl delete statefulset -n {validator.StatefulSet.Namespace} {validator.StatefulSet.Name}"
-        );
+        : departure.Validators.Select(validator => validator.WarnOfStart(departure.Node));
 
     /// <summary>A machine that could not be installed afterwards is not wiped before, such as one without the spec's data disks.</summary>
     private static ChangeRefusal? Uninstallable(DesiredState desired, ObservedState observed, ObservedState predicted) =>

@@ -5,6 +5,7 @@ using Slipway.Core.Identity;
 using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
 using Slipway.Core.Upgrades;
+using Slipway.Core.Validators;
 
 namespace Slipway.Core.Planning;
 
@@ -27,6 +28,7 @@ public static class Planner
         BootstrapPlanner.Warnings,
         BlankMachineCheck.Warnings,
         UpgradeWarnings.Find,
+        DeployedValidator.Warnings,
     ];
 
     public static Plan Plan(DesiredState desired, ObservedState observed)

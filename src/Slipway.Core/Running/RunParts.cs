@@ -210,7 +210,8 @@ internal sealed class RunParts(RunContext run)
     public ControlPlanesPhase ControlPlanes =>
         new(Connector, ConfigGuard, new ControlPlanePreparation(Pods, Backup, BootstrapFile, State), Configurer, State);
 
-    public WorkersPhase Workers => new(Connector, ConfigGuard, Configurer, State, Clock);
+    public WorkersPhase Workers =>
+        new(Connector, ConfigGuard, Configurer, new ValidatorFacts(Kubernetes, KubernetesFacts, State), State, Clock);
 
     public InstallPhase Install => new(Waiter, Installs, Volumes, Checkups, State, Clock);
 

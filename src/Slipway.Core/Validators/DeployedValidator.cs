@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 
@@ -7,33 +9,60 @@ namespace Slipway.Core.Validators;
 /// <summary>The objects of a <see cref="ValidatorManifest"/> that an operator has applied.</summary>
 /// <param name="Secret">
 /// The Secret with its identity, which is never read and may not exist. Null when it is not this validator's alone: it has another name
-/// than the manifest gives it, or another StatefulSet mounts it too.
+/// than the manifest gives it, or another workload names it too.
 /// </param>
 public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secret)
 {
     /// <summary>Finds them by what the manifests of all versions have in common, in any namespace and under any name.</summary>
-    /// <param name="sets">All StatefulSets of the cluster.</param>
-    internal static IReadOnlyList<DeployedValidator> Find(NodeSpec node, IReadOnlyList<Manifest> sets)
+    /// <param name="workloads">All StatefulSets of the cluster, and whatever else may use a Secret.</param>
+    internal static IReadOnlyList<DeployedValidator> Find(NodeSpec node, IReadOnlyList<Manifest> workloads)
     {
         var keys = ValidatorManifest.KeysOf(node);
-        var own = sets.Where(set => IsValidatorOf(node, set)).ToList();
+        var own = workloads.Where(workload => IsValidatorOf(node, workload)).ToList();
+        var sharing = workloads
+            .Except(own)
+            .Where(other => Names(other.Content["spec"], keys) && !own.Exists(set => IsPodOf(set, other)))
+            .Select(other => other.Id.Namespace)
+            .ToHashSet();
         return
         [
             .. own.Select(set => new DeployedValidator(
                 set.Id,
-                Mounts(set, keys) && !sets.Except(own).Any(other => other.Id.Namespace == set.Id.Namespace && Mounts(other, keys))
+                Names(set.Content["spec"], keys) && !sharing.Contains(set.Id.Namespace)
                     ? new ManifestId("v1", "Secret", set.Id.Namespace, keys)
                     : null
             )),
         ];
     }
 
-    private static bool IsValidatorOf(NodeSpec node, Manifest set) =>
-        (string?)set.Content["metadata"]?["labels"]?[PolicyJson.ManagedBy] == "slipway"
-        && (string?)Pod(set)?["nodeSelector"]?["kubernetes.io/hostname"] == node.Name;
+    /// <summary>For blank machines that get the name of a node whose validator is still in Kubernetes.</summary>
+    internal static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
+        from node in desired.NodesInScope
+        where observed.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Maintenance
+        from validator in Find(node, observed.Cluster.StatefulSets)
+        select validator.WarnOfStart(node);
 
-    private static bool Mounts(Manifest set, string secret) =>
-        (Pod(set)?["volumes"] as JsonArray ?? []).Any(volume => (string?)volume?["secret"]?["secretName"] == secret);
+    internal string WarnOfStart(NodeSpec node) =>
+        $"the validator of {node.Name} is kept, and starts as soon as the node is back; if its identity votes elsewhere by "
+        + $"then, first run: kubectl delete statefulset -n {StatefulSet.Namespace} {StatefulSet.Name}";
 
-    private static JsonNode? Pod(Manifest set) => set.Content["spec"]?["template"]?["spec"];
+    private static bool IsValidatorOf(NodeSpec node, Manifest workload) =>
+        workload.Id.Kind == "StatefulSet"
+        && (string?)workload.Content["metadata"]?["labels"]?[PolicyJson.ManagedBy] == "slipway"
+        && (string?)workload.Content["spec"]?["template"]?["spec"]?["nodeSelector"]?["kubernetes.io/hostname"] == node.Name;
+
+    private static bool IsPodOf(Manifest set, Manifest other) =>
+        other.Id.Namespace == set.Id.Namespace
+        && (other.Content["metadata"]?["ownerReferences"] as JsonArray ?? []).Any(owner =>
+            (string?)owner?["kind"] == set.Id.Kind && (string?)owner?["name"] == set.Id.Name
+        );
+
+    /// <summary>In any field: volumes, projections and variables each have their own, and a needless match only keeps a Secret.</summary>
+    private static bool Names(JsonNode? node, string secret) =>
+        node switch
+        {
+            JsonObject map => map.Any(field => Names(field.Value, secret)),
+            JsonArray list => list.Any(item => Names(item, secret)),
+            _ => node?.ToString() == secret,
+        };
 }

@@ -1,7 +1,9 @@
+using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Leaving;
 using Slipway.Core.Leaving.Effects;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Running;
@@ -34,17 +36,47 @@ public sealed class LeavingValidatorTests : RunTests
         Assert.Equal(["w2", "w2-keys"], await ObjectNamesAsync());
     }
 
-    [Fact]
-    public async Task An_identity_that_a_spare_mounts_too_is_kept()
+    [Theory]
+    [InlineData("apps/v1", "StatefulSet", """{"template": {"spec": {"volumes": [{"secret": {"secretName": "w1-keys"}}]}}}""")]
+    [InlineData("apps/v1", "Deployment", """{"template": {"spec": {"containers": [{"envFrom": [{"secretRef": {"name": "w1-keys"}}]}]}}}""")]
+    [InlineData("v1", "Pod", """{"volumes": [{"projected": {"sources": [{"secret": {"name": "w1-keys"}}]}}]}""")]
+    public async Task An_identity_that_another_workload_uses_too_is_kept(string apiVersion, string kind, string spec)
     {
         await UpWithValidatorsAsync();
-        var spare = Validator("w2");
-        spare.Content["spec"]!["template"]!["spec"]!["volumes"]![0]!["secret"]!["secretName"] = "w1-keys";
-        await Fake.ApplyAsync(spare, Cancel);
+        await Fake.ApplyAsync(PolicyJson.Object(apiVersion, kind, "solana", "spare", "spec", JsonNode.Parse(spec)!.AsObject()), Cancel);
 
         await RunAsync((await PlanAsync(new Departure(Worker) { IsRemoved = true })).Run);
 
-        Assert.Equal(["w1-keys", "w2", "w2-keys"], await ObjectNamesAsync());
+        Assert.Equal(["w1-keys", "w2", "w2-keys"], (await ObjectNamesAsync()).Where(name => name != "spare"));
+    }
+
+    [Fact]
+    public async Task A_validator_that_was_moved_to_another_node_since_the_plan_is_kept()
+    {
+        await UpWithValidatorsAsync();
+        var (leaving, _) = await PlanAsync(new Departure(Worker) { IsRemoved = true });
+        var moved = Validator("w1");
+        moved.Content["spec"]!["template"]!["spec"]!["nodeSelector"]!["kubernetes.io/hostname"] = "w2";
+        await Fake.ApplyAsync(moved, Cancel);
+
+        await RunAsync(leaving);
+
+        Assert.Equal(s_all, await ObjectNamesAsync());
+    }
+
+    [Fact]
+    public async Task A_plan_that_installs_a_machine_warns_of_a_validator_that_waits_for_its_name()
+    {
+        await UpWithValidatorsAsync();
+        await RunAsync((await PlanAsync(new Departure(Worker))).Run);
+
+        var status = await ClusterStatus.GatherAsync(Fake.Context(new ReadOnlyJournal(Fake.Folder.Path)), Cancel);
+
+        Assert.EndsWith(
+            "kubectl delete statefulset -n solana w1",
+            Assert.Single(status.Pending.Warnings, warning => warning.Contains("validator of", StringComparison.Ordinal)),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using Slipway.Core.Identity.Effects;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
+using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Configs.Effects;
 
@@ -11,10 +12,13 @@ internal sealed class WorkersPhase(
     NodeConnector connector,
     ConfigChangeGuard guard,
     NodeConfigurer configurer,
+    ValidatorFacts validators,
     RunState state,
     RunClock clock
 ) : Phase
 {
+    public override ObjectFacts Objects => validators;
+
     public override Task ObserveAsync(CancellationToken cancellationToken) => connector.ReachAsync(state.Spec.Workers, cancellationToken);
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)

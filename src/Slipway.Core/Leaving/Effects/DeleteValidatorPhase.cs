@@ -2,37 +2,51 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
 using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators;
+using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Leaving.Effects;
 
-/// <summary>Deletes the validators that the plan has named, and ends the run when the node has another.</summary>
-internal sealed class DeleteValidatorPhase(Departure departure, ICluster kubernetes, KubernetesFacts facts, EffectRecorder effects) : Phase
+/// <summary>
+/// Deletes the validators that the plan has named and that are still the node's: an operator may have moved one while the node was drained
+/// and wiped. Ends the run when the node has another.
+/// </summary>
+internal sealed class DeleteValidatorPhase(
+    Departure departure,
+    ICluster kubernetes,
+    KubernetesFacts facts,
+    EffectRecorder effects,
+    RunLog log
+) : Phase
 {
-    public static async Task<IReadOnlyList<DeployedValidator>> FindAsync(
-        ICluster kubernetes,
-        NodeSpec node,
-        CancellationToken cancellationToken
-    ) => DeployedValidator.Find(node, await kubernetes.ObjectsAsync("apps/v1", "StatefulSet", cancellationToken));
-
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
-        var planned = departure.Validators ?? [];
-        foreach (var (action, validator) in actions.Zip(planned))
+        List<DeployedValidator> found = [];
+        await facts.AwaitAsync(
+            async token => found = [.. await ValidatorFacts.FindAsync(kubernetes, departure.Node, token)],
+            cancellationToken
+        );
+        foreach (var (action, planned) in actions.Zip(departure.Validators ?? []))
         {
-            await effects.EffectAsync(action, () => facts.AwaitAsync(token => DeleteAsync(validator, token), cancellationToken));
+            if (found.Find(validator => validator.StatefulSet == planned.StatefulSet) is not { } now)
+            {
+                log.Notice($"{planned.StatefulSet} is not the validator of {departure.Node.Name} any more; nothing of it is deleted");
+                continue;
+            }
+
+            found.Remove(now);
+            var agreed = now.Secret == planned.Secret ? now : now with { Secret = null };
+            await effects.EffectAsync(action, () => facts.AwaitAsync(token => DeleteAsync(agreed, token), cancellationToken));
         }
 
-        IReadOnlyList<DeployedValidator> found = [];
-        await facts.AwaitAsync(async token => found = await FindAsync(kubernetes, departure.Node, token), cancellationToken);
-        if (
-            found.Select(validator => validator.StatefulSet).Except(planned.Select(validator => validator.StatefulSet)).FirstOrDefault() is
-            { } other
-        )
+        if (found is [var other, ..])
         {
-            throw new SlipwayException(FailureReason.NotApproved, $"{departure.Node.Name}: not in the approved plan: delete {other}")
+            throw new SlipwayException(
+                FailureReason.NotApproved,
+                $"{departure.Node.Name}: not in the approved plan: delete {other.StatefulSet}"
+            )
             {
                 Node = departure.Node.Name,
                 Hint = "it was created since, or Kubernetes did not answer before; run the same command again for a new plan",

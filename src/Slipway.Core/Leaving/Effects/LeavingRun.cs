@@ -5,6 +5,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Refusals;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Leaving.Effects;
 
@@ -44,7 +45,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         {
             try
             {
-                var found = await DeleteValidatorPhase.FindAsync(readOnly.Parts.Kubernetes, departure.Node, cancellationToken);
+                var found = await ValidatorFacts.FindAsync(readOnly.Parts.Kubernetes, departure.Node, cancellationToken);
                 departures.Add(departure with { Validators = found });
             }
             catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
@@ -196,7 +197,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                 DeparturePlanner.ValidatorId,
                 $"Delete the validator of {name}, if it has one",
                 (_, seen) => DeparturePlanner.DeleteValidators(departure, seen),
-                run => new DeleteValidatorPhase(departure, run.Kubernetes, run.KubernetesFacts, run.Effects)
+                run => new DeleteValidatorPhase(departure, run.Kubernetes, run.KubernetesFacts, run.Effects, run.Log)
             );
 
         DepartureFacts Facts(RunParts run) => new(departure, run.LocalFacts, run.NodeFacts, run.KubernetesFacts, run.Waiter, run.Options);
