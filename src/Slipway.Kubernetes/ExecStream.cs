@@ -31,6 +31,7 @@ internal sealed class ExecStream(KubernetesApiClient api, string what)
         CancellationToken cancellationToken
     )
     {
+        deadline = api.Extend(deadline);
         using var timeout = api.StartDeadline(deadline);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         using var socket = new ClientWebSocket();

@@ -85,6 +85,9 @@ internal sealed class KubernetesApiClient : IDisposable
 
     public DateTimeOffset Now => _time.GetUtcNow();
 
+    /// <summary>A call's own deadline, or the request timeout where that is longer.</summary>
+    public TimeSpan Extend(TimeSpan deadline) => _requestTimeout > deadline ? _requestTimeout : deadline;
+
     /// <summary>Counts by the clock of this client.</summary>
     public CancellationTokenSource StartDeadline(TimeSpan deadline) => new(deadline, _time);
 
@@ -116,7 +119,7 @@ internal sealed class KubernetesApiClient : IDisposable
         CancellationToken cancellationToken
     )
     {
-        deadline = _requestTimeout > deadline ? _requestTimeout : deadline;
+        deadline = Extend(deadline);
         using var timeout = StartDeadline(deadline);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         using var request = new HttpRequestMessage(method, path);

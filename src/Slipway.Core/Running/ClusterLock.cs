@@ -200,7 +200,10 @@ internal sealed class ClusterLock(ICluster kubernetes, StateFolder folder, RunSt
         while (!_stop.IsCancellationRequested && _successor is null)
         {
             await Task.Delay(RenewEvery, clock.Time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await TryRenewAsync(_stop.Token);
+            // Whatever --request-timeout allows: one call that hangs must leave time for another before the lease ends.
+            using var limit = new CancellationTokenSource(RenewEvery, clock.Time);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stop.Token);
+            await TryRenewAsync(either.Token);
         }
     }
 

@@ -11,8 +11,10 @@ namespace Slipway.Tests.Kubernetes;
 
 public sealed class RequestTimeoutTests
 {
-    [Fact]
-    public async Task A_read_of_Kubernetes_gets_the_time_that_was_asked_for()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_read_of_Kubernetes_and_a_command_in_a_pod_get_the_time_that_was_asked_for(bool exec)
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
@@ -24,8 +26,11 @@ public sealed class RequestTimeoutTests
             Client = ClientIdentity.MintKubernetesAdmin(ca, TimeSpan.FromHours(1), TimeProvider.System.GetUtcNow()).Pair,
         };
         using var connector = new KubernetesConnector(time) { RequestTimeout = TimeSpan.FromMinutes(2) };
+        var (cluster, cancel) = (connector.Connect(access), TestContext.Current.CancellationToken);
 
-        var read = connector.Connect(access).NodesAsync(TestContext.Current.CancellationToken);
+        Task read = exec
+            ? cluster.ExecAsync(new("default", "web", "w1", "", true), "web", ["true"], default, TimeSpan.FromSeconds(20), cancel)
+            : cluster.NodesAsync(cancel);
         time.Advance(TimeSpan.FromMinutes(2));
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => read);

@@ -167,10 +167,19 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
 
     public Action? OnLeaseRead { get; set; }
 
-    public Task<SharedLease> LeaseAsync(CancellationToken cancellationToken)
+    /// <summary>So many of the next reads of the lease get no answer.</summary>
+    public int HangingLeaseReads { get; set; }
+
+    public async Task<SharedLease> LeaseAsync(CancellationToken cancellationToken)
     {
         OnLeaseRead?.Invoke();
-        return Task.FromResult(Lease);
+        if (HangingLeaseReads > 0)
+        {
+            HangingLeaseReads--;
+            await Task.Delay(Timeout.Infinite, cancellationToken);
+        }
+
+        return Lease;
     }
 
     public Task<bool> TryHoldAsync(SharedLease seen, string? holder, TimeSpan duration, CancellationToken cancellationToken)

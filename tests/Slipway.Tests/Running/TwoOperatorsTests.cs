@@ -132,6 +132,27 @@ public sealed class TwoOperatorsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_renewal_that_hangs_is_given_up_so_that_the_next_one_can_keep_the_lease()
+    {
+        string? held = null;
+        _world.Work.Put("w1", "web");
+        // The drain lasts until the lease has been renewed after a call that got no answer.
+        _world.Work.Denied["web"] = () =>
+        {
+            if (held is null)
+            {
+                (held, _world.HangingLeaseReads) = (_world.Lease.Version, 1);
+            }
+
+            return _world.HangingLeaseReads > 0 || _world.Lease.Version == held ? "not yet" : null;
+        };
+
+        await _world.UpAsync(Cancel);
+
+        Assert.Contains("web evicted", _world.Work.Log);
+    }
+
+    [Fact]
     public async Task A_run_that_began_without_the_api_changes_nothing_more_once_it_hears_of_another_run()
     {
         var renewals = 0;
