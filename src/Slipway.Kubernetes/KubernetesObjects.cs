@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Draining;
@@ -58,6 +59,9 @@ internal static class KubernetesObjects
                 && (string?)pod["metadata"]?["labels"]?["app.kubernetes.io/part-of"] == CiliumPlanner.Release,
             IsFinished = (string?)pod["status"]?["phase"] is "Succeeded" or "Failed",
             IsTerminating = pod["metadata"]?["deletionTimestamp"] is not null,
+            GraceEnds = DateTimeOffset.TryParse((string?)pod["metadata"]?["deletionTimestamp"], CultureInfo.InvariantCulture, out var end)
+                ? end
+                : null,
             // Whoever deletes a pod may give it another period than its own.
             GracePeriod = TimeSpan.FromSeconds(
                 Math.Clamp(
@@ -119,5 +123,5 @@ internal static class KubernetesObjects
 
     private static int Number(JsonNode? node) => node is JsonValue value && value.TryGetValue<int>(out var number) ? number : 0;
 
-    private static IEnumerable<JsonObject> Items(JsonNode? list) => (list as JsonArray ?? []).OfType<JsonObject>();
+    public static IEnumerable<JsonObject> Items(JsonNode? list) => (list as JsonArray ?? []).OfType<JsonObject>();
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Slipway.MachineConfig.Diagnostics;
+using static Slipway.Kubernetes.KubernetesObjects;
 
 namespace Slipway.Kubernetes;
 
@@ -60,6 +61,4 @@ internal static class PodProblems
         PlainText.Escape((text.Length > MostCharacters ? $"{text[..MostCharacters]}…" : text).ReplaceLineEndings(" ").Trim());
 
     private static string Text(JsonNode? node) => ApiErrors.Text(node);
-
-    private static IEnumerable<JsonObject> Items(JsonNode? list) => (list as JsonArray ?? []).OfType<JsonObject>();
 }

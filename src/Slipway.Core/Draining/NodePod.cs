@@ -28,6 +28,9 @@ public sealed record NodePod
     /// <summary>How long its containers may take to end before kubelet kills them.</summary>
     public TimeSpan GracePeriod { get; init; }
 
+    /// <summary>When the grace period of a pod that is terminating ends, by the API server's clock.</summary>
+    public DateTimeOffset? GraceEnds { get; init; }
+
     /// <summary>They keep a pod that has ended from being deleted.</summary>
     public IReadOnlyList<string> Finalizers { get; init; } = [];
 

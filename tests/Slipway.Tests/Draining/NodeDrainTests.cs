@@ -140,6 +140,18 @@ public sealed class NodeDrainTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_pod_whose_grace_period_ended_long_ago_does_not_extend_the_timeout()
+    {
+        var pod = Work.Put("w1", "stuck") with { IsTerminating = true, GracePeriod = TimeSpan.FromHours(1) };
+        Work.Pods["w1"] = [pod with { GraceEnds = _world.Time.GetUtcNow().AddDays(-1) }];
+        Work.Ended["stuck"] = () => false;
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Contains("timed out after 5 min draining", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_pod_that_comes_back_to_the_cordoned_node_does_not_hold_it_up()
     {
         Work.Put("w1", "tolerant");

@@ -59,10 +59,16 @@ internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunS
         var (started, backoff) = (clock.Time.GetTimestamp(), clock.StartBackoff());
         var deadlines = new Dictionary<string, TimeSpan>();
         HashSet<string>? wanted = null;
-        var (limit, told) = (Options.Timeout, "");
+        var (limit, elapsed, told) = (Options.Timeout, TimeSpan.Zero, "");
         while (true)
         {
-            var (left, reason) = await RoundAsync(node, name, wanted, cancellationToken);
+            var (left, reason) = await RoundAsync(
+                node,
+                name,
+                wanted,
+                evicts: elapsed < Options.Timeout || wanted is null,
+                cancellationToken
+            );
 
             // Those that are there now, and no others: a pod that tolerates the cordon may come back to the very node.
             wanted ??= left?.Select(pod => pod.Uid).ToHashSet();
@@ -77,11 +83,11 @@ internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunS
                 return;
             }
 
-            var elapsed = clock.Time.GetElapsedTime(started);
+            elapsed = clock.Time.GetElapsedTime(started);
             if (left is not null)
             {
                 var ending = left.Where(pod => pod.IsTerminating).ToList();
-                ending.ForEach(pod => deadlines.TryAdd(pod.Uid, elapsed + pod.GracePeriod + s_killTime));
+                ending.ForEach(pod => deadlines.TryAdd(pod.Uid, elapsed + GraceLeft(pod) + s_killTime));
                 limit = ending.Select(pod => deadlines[pod.Uid]).Append(Options.Timeout).Max();
             }
 
@@ -94,12 +100,18 @@ internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunS
         }
     }
 
+    /// <summary>Negative for a pod that has been stuck since before this drain.</summary>
+    private TimeSpan GraceLeft(NodePod pod) =>
+        pod.GraceEnds - clock.Time.GetUtcNow() is { } left && left < pod.GracePeriod ? left : pod.GracePeriod;
+
     /// <summary>Asks once more for the eviction of every pod that is left.</summary>
+    /// <param name="evicts">False after the timeout, when only pods that are ending are still waited for.</param>
     /// <returns>The remaining pods (null when Kubernetes did not answer) and the reason why they remain.</returns>
     private async Task<(IReadOnlyList<NodePod>? Left, string Reason)> RoundAsync(
         NodeSpec node,
         string name,
         HashSet<string>? wanted,
+        bool evicts,
         CancellationToken cancellationToken
     )
     {
@@ -113,7 +125,10 @@ internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunS
             var reasons = new List<string>();
             foreach (var (index, pod) in left.ToList().Index())
             {
-                var denied = pod.IsTerminating ? null : await kubernetes.EvictAsync(pod, cancellationToken);
+                var denied =
+                    pod.IsTerminating ? null
+                    : evicts ? await kubernetes.EvictAsync(pod, cancellationToken)
+                    : "its eviction was denied until the timeout";
                 left[index] = pod with { IsTerminating = denied is null };
                 reasons.Add($"{pod}: {(denied is null ? Ending(pod) : pod.Problem is null ? denied : $"{denied} ({pod.Problem})")}");
             }
