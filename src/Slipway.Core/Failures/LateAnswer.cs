@@ -3,5 +3,5 @@ namespace Slipway.Core.Failures;
 /// <summary>The only advice for a machine that did not answer in time: it may be slow, so nothing that destroys is suggested.</summary>
 public static class LateAnswer
 {
-    public const string Hint = "it may only be slow: try again, or wait longer with --request-timeout 1m";
+    public const string Hint = "it may only be slow: try again, or wait longer with a larger --request-timeout";
 }

@@ -4,7 +4,7 @@ namespace Slipway.Core.Ports;
 /// Notices that a command talks to a simulated cluster. Simulated nodes and their Kubernetes API say so in a header of every answer.
 /// The watch follows the command's asynchronous flow, so that no connection and no output can be left out by mistake.
 /// </summary>
-/// <remarks>Any server can send the header: it may change the wording of a result, never what is done.</remarks>
+/// <remarks>Any server can send the header: it may change how a result is worded and filed, never what is done to a cluster.</remarks>
 public sealed class SimulationWatch
 {
     /// <summary>Name of the HTTP header; its value does not matter.</summary>

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
 
@@ -27,6 +28,10 @@ public sealed record RunReport
 
     /// <summary>Things an operator should know although the run succeeded.</summary>
     public required IReadOnlyList<string> Warnings { get; init; }
+
+    /// <summary>True when simulated machines answered; left out of JSON otherwise.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Simulated { get; init; }
 }
 
 public sealed record PhaseReport(string Phase, string Title, PhaseOutcome Outcome, int Effects, TimeSpan Elapsed);

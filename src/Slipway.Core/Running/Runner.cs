@@ -5,6 +5,7 @@ using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Spec;
@@ -102,7 +103,10 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
                 Phase = Core.Planning.PhaseIds.Connect,
                 Expected = "every node answers on its Talos API",
                 Found = $"no answer within {run.Options.ConnectTimeout.TotalMinutes:0.#} minutes",
-                Hint = "check the machine's console and the network, then run the same command again, or remove the node from the spec",
+                Hint = run.Desired.Spec.ControlPlanes.All(node => _parts.State.Blank.Contains(node.Name))
+                    ? "run the same command again: a worker that has its config from an earlier run is silent until a control plane runs. "
+                        + "If it stays silent, check the machine's console and the network"
+                    : "check the machine's console and the network, then run the same command again, or remove the node from the spec",
             };
         }
     }
@@ -194,6 +198,7 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
             Kubeconfig = run.Folder.Kubeconfig,
             Talosconfig = run.Folder.Talosconfig,
             JournalFolder = run.Journal.Folder,
+            Simulated = SimulationWatch.IsSimulated,
             Warnings =
             [
                 .. left.Warnings,

@@ -1,6 +1,8 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json.Nodes;
+using Slipway.Core.Benchmarks.Effects;
+using Slipway.Core.Journal;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 
@@ -61,6 +63,9 @@ public sealed class SimulationMarkTests(StandingCluster cluster)
         var history = Path.Combine(cluster.Folder, ".slipway", "rehearsal", "bench");
         var kept = await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(history, "*.json")), Cancel);
         Assert.True((bool?)JsonNode.Parse(kept)!["simulated"]);
+        Assert.Empty(new BenchHistory(new StateFolder(Path.GetDirectoryName(history)!)).Read(simulated: false));
+        var report = Directory.GetFiles(Path.Combine(history, "..", "runs"), "report.json", SearchOption.AllDirectories)[0];
+        Assert.True((bool?)JsonNode.Parse(await File.ReadAllTextAsync(report, Cancel))!["simulated"]);
         var page = await File.ReadAllTextAsync(folder.At("verify.html"), Cancel);
         Assert.All([bench.Out, verify.Out, page, await File.ReadAllTextAsync(Path.Combine(history, "network.html"), Cancel)], text =>
             Assert.Contains(Mark, text, StringComparison.Ordinal)

@@ -22,6 +22,7 @@ public sealed class SilentNodesTests : IDisposable
         Assert.Equal((FailureReason.Unreachable, "w2", PhaseIds.Connect), (error.Reason, error.Node, error.Phase));
         Assert.All(_world.Nodes.Values, node => Assert.Equal(node.IsDead ? 0 : 1, node.Applies));
         Assert.True(_world.CiliumRuns);
+        Assert.Contains("silent until a control plane runs", error.Hint, StringComparison.Ordinal);
         Assert.Contains(_world.Reporter.Events.OfType<ConditionChanged>(), waiting =>
             waiting is { Phase: PhaseIds.Connect, Reason: "no answer from w2; waiting 4.7 more minutes" }
         );

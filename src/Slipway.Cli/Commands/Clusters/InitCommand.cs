@@ -88,7 +88,7 @@ internal sealed class InitCommand : SlipwayCommand
             {
                 Expected = "machines in maintenance mode, reachable on port 50000",
                 Found = seen[0].Failure?.Message,
-                Hint = "boot them from a Talos image; their consoles show the address and 'maintenance'",
+                Hint = "boot them from a Talos image; their consoles show the address and 'maintenance'. Slow ones need --request-timeout",
             };
         }
 

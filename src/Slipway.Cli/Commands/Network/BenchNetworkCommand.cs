@@ -50,7 +50,7 @@ internal sealed class BenchNetworkCommand : SlipwayCommand
 
         var history = new BenchHistory(session.Folder);
         var simulated = SimulationWatch.IsSimulated;
-        List<NetworkBenchReport> earlier = [.. history.Read().Where(run => run.Simulated == simulated)];
+        var earlier = history.Read(simulated);
         var report = new NetworkBenchReport(session.Time.GetUtcNow(), from.Name, to.Name, NetworkFigures.Create(measured))
         {
             Simulated = simulated,

@@ -22,6 +22,9 @@ public sealed class BenchHistory(StateFolder folder)
     public IReadOnlyList<NetworkBenchReport> Read() =>
         [.. Files().TakeLast(Kept).Select(Read).OfType<NetworkBenchReport>().Where(run => run.Figures is not null)];
 
+    /// <summary>Only runs of this kind: a simulated measurement says nothing about a real cluster.</summary>
+    public IReadOnlyList<NetworkBenchReport> Read(bool simulated) => [.. Read().Where(run => run.Simulated == simulated)];
+
     public void Add(NetworkBenchReport report)
     {
         var name = report.Time.UtcDateTime.ToString("'network-'yyyyMMdd'T'HHmmss'Z.json'", CultureInfo.InvariantCulture);

@@ -61,7 +61,7 @@ public static class EvidenceGatherer
                 : new("slipway status", null, "the Kubernetes API is not ready"),
             Probes = probes,
             Suite = suite,
-            Bench = new BenchHistory(run.Folder).Read() is [.., var last] ? last : null,
+            Bench = new BenchHistory(run.Folder).Read(SimulationWatch.IsSimulated) is [.., var last] ? last : null,
         };
         return new EvidenceReport
         {

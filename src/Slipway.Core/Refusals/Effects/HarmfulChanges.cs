@@ -6,6 +6,8 @@ namespace Slipway.Core.Refusals.Effects;
 /// <summary>Ends a run before it makes a change that the cluster would not survive.</summary>
 internal static class HarmfulChanges
 {
+    private const int MostHints = 4;
+
     /// <exception cref="SlipwayException">Unsafe: the first of them; its message has the others too.</exception>
     public static void ThrowIfAny(RunState state) => ThrowIfAny(ChangeRefusals.Find(state.Desired, state.Snapshot()));
 
@@ -23,7 +25,8 @@ internal static class HarmfulChanges
             Node = first.Nodes.Count > 0 ? first.Nodes[0] : null,
             Expected = first.Expected,
             Found = first.Found,
-            Hint = $"{first.Hint}; nothing was changed",
+            // A hint may end with a patch that is to be copied.
+            Hint = $"nothing was changed; {string.Join(" And: ", refusals.Select(refusal => refusal.Hint).Distinct().Take(MostHints))}",
         };
     }
 }

@@ -20,6 +20,11 @@ public static class SpecWriter
     {
         var lines = new DraftLines();
         lines.Comment(0, "Created by 'slipway init' from the nodes' hardware. Review it, then run: slipway plan -f cluster.yaml");
+        if (draft.Nodes.Any(node => node.Observation?.IsRehearsed == true))
+        {
+            lines.Comment(0, "These machines are simulated.");
+        }
+
         lines.Comment(
             0,
             "For completion in your editor: run 'slipway schema > cluster.schema.json' and configure it as the schema of this file."
