@@ -8,6 +8,8 @@ prepare_dotnet
 prepare_tools
 prepare_kernel_tests
 prepare_cluster
+# Slipway.Kernel.Tests builds it.
+export SLIPWAY_PROBE="$SLIPWAY_ROOT/artifacts/probe/slipway-probe"
 # The first process there is a shell: it reaps orphans, and everything ends when it does.
 # shellcheck disable=SC2016  # the inner shell's variables
 TMPDIR=/dev/shm exec unshare --net --pid --fork --kill-child --mount-proc bash -ec '

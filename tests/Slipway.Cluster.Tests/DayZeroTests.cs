@@ -16,7 +16,7 @@ public sealed class DayZeroTests(RealCluster cluster)
         Assert.Equal("3", await cluster.KubectlAsync("get -n kube-system daemonset/cilium -o jsonpath={.status.numberReady}"));
         Assert.NotEqual("", await cluster.KubectlAsync("get -n kube-system secrets -l owner=helm,status=deployed -o name"));
         Assert.Contains("Simulated cluster", cluster.DayZero.Out, StringComparison.Ordinal);
-        await cluster.MustAsync("plan", "--detailed-exitcode");
+        Assert.True(cluster.NextPlan.ExitCode == 0, cluster.NextPlan.Out + cluster.NextPlan.Error);
         await cluster.MustAsync("status");
     }
 }

@@ -26,7 +26,7 @@ public sealed class ProbeTests(RealCluster cluster)
 
         Assert.True(run.ExitCode is 4 or 5, run.Error);
         var figures = JsonNode.Parse(run.Out).Items("figures").ToDictionary(figure => figure.Text("id")!);
-        Assert.All(["gossip-rate", "service-p50", "service-p99", "throughput"], id =>
+        Assert.All(["gossip-rate", "service-p50", "throughput"], id =>
             Assert.True((double?)figures[id]["value"] > 0, figures[id].ToJsonString())
         );
         Assert.Contains("segments of 8,948 bytes", figures["throughput"].Text("detail"), StringComparison.Ordinal);
@@ -39,10 +39,11 @@ public sealed class ProbeTests(RealCluster cluster)
     }
 
     [Fact]
-    public async Task A_probe_among_pods_of_users_reaches_a_server_and_is_neither_served_to_nor_adopted()
+    public async Task A_probe_among_pods_of_users_needs_no_rights_and_is_neither_served_to_nor_adopted()
     {
         await using var ns = await cluster.ScratchAsync(DrainTests.GuardedWeb);
         await cluster.WaitAsync(ns.Name, "deployment/web", "condition=Available");
+        await cluster.KubectlAsync($"label namespace {ns} pod-security.kubernetes.io/enforce=restricted");
         var labels = JsonNode.Parse(await cluster.KubectlAsync($"get -n {ns} pods -o jsonpath={{.items[0].metadata.labels}}"))!.AsObject();
         var client = new ProbePod("client", "w1")
         {

@@ -48,6 +48,9 @@ public abstract class TestCluster : IAsyncLifetime
 
     internal SlipwayProcess DayZero { get; private set; } = null!;
 
+    /// <summary>Made right after day 0, before a test can change anything.</summary>
+    internal SlipwayProcess NextPlan { get; private set; } = null!;
+
     internal KubernetesAccess Admin { get; private set; } = null!;
 
     /// <summary>Slipway's own client, as an administrator.</summary>
@@ -84,6 +87,7 @@ public abstract class TestCluster : IAsyncLifetime
         var admin = ClientIdentity.MintKubernetesAdmin(ca, TimeSpan.FromDays(1), DateTimeOffset.UtcNow).Pair;
         Admin = new KubernetesAccess("rehearsal", Host.Endpoint.GetLeftPart(UriPartial.Authority), ca.Certificate, admin);
         DayZero = await UpAsync();
+        NextPlan = await SlipwayAsync("plan", "--detailed-exitcode");
     }
 
     public virtual async ValueTask DisposeAsync()

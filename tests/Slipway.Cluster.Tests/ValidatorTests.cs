@@ -81,16 +81,19 @@ public sealed class ValidatorTests(RealCluster cluster)
         await cluster.WaitAsync(ns.Name, "pod/w2-0", Ready);
         var spec = await File.ReadAllTextAsync(cluster.Folder.At("cluster.yaml"), Cancel);
 
+        var kept = await cluster.MustAsync("reprovision", "w2", "--no-drain", "--dry-run");
         // The stand-in has no RPC that could tell its leader slots.
         var removed = await cluster.MustAsync("node", "remove", "w2", "--yes", "--skip-restart-window");
 
+        Assert.DoesNotContain("cordon", kept.Out, StringComparison.Ordinal);
+        Assert.Contains("the validator of w2 is kept", kept.Out + kept.Error, StringComparison.Ordinal);
         Assert.Contains("StatefulSet/leaving/w2 and Secret/leaving/w2-keys", removed.Out + removed.Error, StringComparison.Ordinal);
         Assert.Equal("node/cp1\nnode/w1", await cluster.KubectlAsync("get nodes -o name"));
         var rest = spec[..spec.IndexOf("- name: w2\n", StringComparison.Ordinal)];
         Assert.Equal(rest, await File.ReadAllTextAsync(cluster.Folder.At("cluster.yaml"), Cancel));
 
         var blank = cluster.Host.Nodes[2];
-        var found = await cluster.MustAsync("discover", $"{blank.Address}", "-o", "json");
+        var found = await cluster.MustAsync("discover", "10.77.0.0/28", "-o", "json");
         Assert.Contains(blank.MaintenanceFingerprint!, found.Out, StringComparison.Ordinal);
         await cluster.MustAsync("node", "add", $"{blank.Address}", "--profile", "agave");
         await cluster.UpAsync();

@@ -111,7 +111,10 @@ public sealed class UpgradePathTests
             var (part, version) = (entry.Detail.Split(' ')[0], ReleaseVersion.Parse(entry.Detail.Split(' ')[1]));
             running[(entry.Node, part)] = version;
             var servers = running.Where(pair => pair.Key.Part == "kube-apiserver").Select(pair => pair.Value).ToList();
-            Assert.True(part == "kube-apiserver" || servers.Count == 0 || version <= servers.Min()!, $"{entry}");
+            if (part != "kube-apiserver" && servers.Count > 0 && version > servers.Min()!)
+            {
+                Assert.Fail($"{entry} after:\n{string.Join('\n', ledger.TakeWhile(other => other != entry).TakeLast(60))}");
+            }
         }
     }
 }

@@ -11,7 +11,7 @@ internal sealed class TalosctlProgram(string folder, string? talosconfig = null)
 
     public static string Path =>
         ToolLocator.Find("talosctl", "SLIPWAY_TALOSCTL", Environment.GetEnvironmentVariable, AppContext.BaseDirectory)
-        ?? throw new FileNotFoundException("no talosctl: set SLIPWAY_TALOSCTL, or put it into .tools/bin");
+        ?? throw new FileNotFoundException("no talosctl: set SLIPWAY_TALOSCTL, or put it on the PATH");
 
     public async Task<(int Exit, string Out, string Error)> RunAsync(params string[] arguments)
     {

@@ -18,7 +18,7 @@ public sealed class DiscoverCommandTests
         await stop.CancelAsync();
 
         Assert.IsType<OperationCanceledException>(await serving, exactMatch: false);
-        Assert.Matches($@"Not recognized: {block.Node(0)}\b.*TLS failed: unexpected_message\(10\)", run.Out.ReplaceLineEndings(" "));
+        Assert.Matches($@"Not recognized: {block.Node(0)}\b.*TLS failed: .*corrupted frame", run.Out.ReplaceLineEndings(" "));
         Assert.DoesNotContain("Configured", run.Out, StringComparison.Ordinal);
     }
 
