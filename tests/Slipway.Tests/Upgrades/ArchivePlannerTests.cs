@@ -85,6 +85,30 @@ public sealed class ArchivePlannerTests
     }
 
     [Theory]
+    [InlineData(NodeMode.Unreachable, true, Stock, true)]
+    [InlineData(NodeMode.Configured, true, Stock, true)]
+    [InlineData(NodeMode.Unreachable, true, Digest, false)]
+    [InlineData(NodeMode.Unreachable, false, Stock, false)]
+    public void A_resumed_day_0_plans_it_for_a_node_that_is_silent_or_installs(NodeMode mode, bool isDayZero, string noted, bool isPlanned)
+    {
+        var spec = Desired().Spec;
+        var seen = new NodeObservation
+        {
+            Name = "cp1",
+            Mode = mode,
+            Stage = mode == NodeMode.Configured ? NodeStage.Installing : NodeStage.Unknown,
+        };
+        var local = Local() with
+        {
+            Bootstrap = new BootstrapRecord(null, Confirmed: !isDayZero),
+            Upgraded = new Dictionary<string, UpgradeRecord> { ["cp1"] = new(noted, null) },
+        };
+
+        Assert.Null(UpgradePlanner.ForNode(UpgradeStage.BeforeConfig, spec, spec.Nodes[0], seen, local));
+        Assert.Equal(isPlanned, UpgradePlanner.ForNode(UpgradeStage.AfterConfig, spec, spec.Nodes[0], seen, local) is not null);
+    }
+
+    [Theory]
     [InlineData(null, null, null)]
     // no run here knows the node, and it shows no difference
     [InlineData(Digest, null, null)]

@@ -29,9 +29,11 @@ public sealed class PlanIsKeptTests : IDisposable
         await _world.UpAsync(cancellationToken);
         var node = _world.Nodes["w2"];
         var config = _world.Desired.Configs["w2"].Reveal() + "---\napiVersion: v1alpha1\nkind: TimeSyncConfig\nenabled: true\n";
+        // Changed before the run stops, so that there is something to undo.
+        var other = _world.Desired.Configs["cp1"].Reveal() + "---\napiVersion: v1alpha1\nkind: KmsgLogConfig\nname: a\nurl: tcp://a:1\n";
         _world.Desired = _world.Desired with
         {
-            Configs = new Dictionary<string, Sensitive>(_world.Desired.Configs) { ["w2"] = new Sensitive(config) },
+            Configs = new Dictionary<string, Sensitive>(_world.Desired.Configs) { ["w2"] = new(config), ["cp1"] = new(other) },
         };
         await node.RebootAsync(cancellationToken);
         var (sent, printed) = (node.Applies, "");
@@ -45,6 +47,8 @@ public sealed class PlanIsKeptTests : IDisposable
             printed.IndexOf("TimeSyncConfig", StringComparison.Ordinal)
         );
         Assert.True(first >= 0 && last > first, printed);
+        Assert.Contains("The new plan", printed, StringComparison.Ordinal);
+        Assert.DoesNotContain("to undo this run", printed, StringComparison.Ordinal);
     }
 
     private async Task UpAsync(CancellationToken cancellationToken)

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
-using System.Text.Json;
 using Slipway.Core.Doctor;
 using Slipway.Core.Ports;
 using Slipway.Talos.Adapters;
@@ -12,6 +10,7 @@ using Slipway.Talos.Wire.Machine;
 using Slipway.Talos.Wire.Storage;
 using Slipway.Tests.Doctor;
 using Slipway.Tests.Talos.Server;
+using Slipway.Tests.Talosctl;
 
 namespace Slipway.Tests.Talos.Adapters;
 
@@ -25,16 +24,9 @@ public sealed class RealTalosOdditiesTests
     public async Task Doctor_fails_the_recorded_volumes_with_Talos_reason_and_one_that_is_ready_but_not_mounted()
     {
         var node = FakeNode.Configured();
-        using var recorded = new MemoryStream(Encoding.UTF8.GetBytes(TalosVectors.Read("recorded", "worker", "volumestatus.json")));
-        await foreach (
-            var volume in JsonSerializer.DeserializeAsyncEnumerable<JsonElement>(recorded, topLevelValues: true, cancellationToken: Cancel)
-        )
+        foreach (var volume in Recordings.Read("worker", "volumestatus"))
         {
-            node.With(
-                CosiKinds.VolumeStatus,
-                volume.GetProperty("metadata").GetProperty("id").GetString()!,
-                volume.GetProperty("spec").GetRawText()
-            );
+            node.With(CosiKinds.VolumeStatus, volume.Metadata("id"), volume.GetProperty("spec").GetRawText());
         }
 
         node.With(CosiKinds.VolumeStatus, "u-logs", "phase: ready").With(CosiKinds.VolumeStatus, "u-snapshots", "phase: ready");
