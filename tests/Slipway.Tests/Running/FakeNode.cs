@@ -322,6 +322,10 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         return RebootAsync(cancellationToken);
     }
 
+    public Func<IReadOnlyList<VolumeObservation>?> Volumes { get; set; } = () => null;
+
+    public Task<IReadOnlyList<VolumeObservation>?> VolumesAsync(CancellationToken cancellationToken) => Task.FromResult(Volumes());
+
     public IReadOnlyList<ServiceObservation> Services { get; set; } = [];
 
     public Task<IReadOnlyList<ServiceObservation>> ServicesAsync(CancellationToken cancellationToken) => Task.FromResult(Services);

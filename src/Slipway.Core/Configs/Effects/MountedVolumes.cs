@@ -12,6 +12,9 @@ namespace Slipway.Core.Configs.Effects;
 /// </summary>
 internal sealed class MountedVolumes(ITalosFleet fleet, RunState state, RunLog log, RunClock clock)
 {
+    /// <summary>Talos tries a failed volume again every 30 seconds (Talos: controllers/block/volume_manager.go).</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
     /// <exception cref="SlipwayException">Unfit: Talos says that one failed. TimedOut.</exception>
     public Task AwaitAsync(CancellationToken cancellationToken) =>
         new ConditionPoller(log, clock.Time, clock.Options).WaitAsync(log.Phase, Create(), clock.Options.VerifyTimeout, cancellationToken);
@@ -43,11 +46,9 @@ internal sealed class MountedVolumes(ITalosFleet fleet, RunState state, RunLog l
                 .ToList();
             var reason = $"{node.Name}: {string.Join("; ", problems)}";
 
-            // Talos tries again when a disk appears late.
             failing = volumes.Any(volume => volume.Phase == "failed") ? failing ?? clock.Time.GetTimestamp() : null;
             return problems.Count == 0 ? Verdict.Met
-                : failing is { } since && clock.Time.GetElapsedTime(since) >= clock.Options.CheckupTime
-                    ? Verdict.Failed(reason, cause: FailureReason.Unfit)
+                : failing is { } since && clock.Time.GetElapsedTime(since) >= Patience ? Verdict.Failed(reason, cause: FailureReason.Unfit)
                 : Verdict.Waiting(reason);
         }
     }
