@@ -59,6 +59,13 @@ public sealed record ServiceObservation(string Id, string State, bool? Healthy, 
     /// <summary>Its newest event, such as what it waits for.</summary>
     public string? LastEvent { get; init; }
 
+    /// <summary>True when it has failed or was stopped; false while it runs or is on its way up.</summary>
+    public bool HasStopped() =>
+        State != "Running"
+        // A bootstrap stops the etcd that waits, and starts another (Talos: system/services/etcd.go).
+        && LastEvent != "Bootstrap requested"
+        && (Failure is not null || State is "Failed" or "Finished" or "Stopping" or "Skipped");
+
     /// <summary>Its state with its own last words, fit for a message; null when it is well.</summary>
     internal string? Problem =>
         this is { State: "Running", Healthy: not false } or { State: "Finished" } ? null

@@ -19,12 +19,15 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
     public bool HasQuorum => Members is not null && MayFail >= 0;
 
     /// <summary>
-    /// True only on evidence: a control plane says that its etcd is down or has no leader, none sees a leader, and none is late. With
-    /// neither this nor <see cref="HasQuorum"/> the quorum is unknown.
+    /// True only on evidence: a control plane says that its etcd has stopped or has no leader, none sees a leader, and none is late or
+    /// starting. With neither this nor <see cref="HasQuorum"/> the quorum is unknown.
     /// </summary>
     public bool HasLostQuorum =>
-        Nodes.All(node => !node.IsLate && node.Status?.LeaderId is null)
-        && Nodes.Any(node => node.Status is not null || node.Cause is FailureReason.NotYet or FailureReason.Unknown);
+        Nodes.All(node => !node.IsLate && !node.IsStarting && node.Status?.LeaderId is null)
+        && Nodes.Any(node => node.Status is not null || node.HasStopped);
+
+    /// <summary>True when the etcd of a control plane is on its way up, or waits for a cluster to join.</summary>
+    public bool IsStarting => Nodes.Any(node => node.IsStarting);
 
     /// <summary>True when a control plane gave no answer in time.</summary>
     public bool IsLate => Nodes.Any(node => node.IsLate);
@@ -45,6 +48,13 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
                             + $"'slipway etcd restore FILE{Dead()}' starts again from a snapshot"
                 );
         }
+        else if (!HasQuorum && Nodes.FirstOrDefault(node => node.IsStarting) is { } starting)
+        {
+            // One that has lost its data looks the same, until Talos gives up joining (Talos: EtcdJoinTimeout).
+            yield return "the state of etcd is unknown: it is starting. On a new cluster 'slipway up' continues. If it stays so, "
+                + $"'slipway dmesg {starting.Node}' tells what it waits for; if that is members or data that are gone for good, "
+                + "see 'Going back' in the manual";
+        }
         else if (!HasQuorum)
         {
             yield return "the state of etcd is unknown: too few control planes answered";
@@ -58,7 +68,7 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
         {
             if (node.Problem is { } problem)
             {
-                yield return $"{node.Node}: {problem}{(node.IsLate ? $"; {LateAnswer.Hint}" : "")}";
+                yield return $"{node.Node}: {LateAnswer.Describe(problem, node.IsLate)}";
             }
 
             foreach (var error in node.Status?.Errors ?? [])
@@ -85,6 +95,11 @@ public sealed record EtcdNode(string Node, EtcdStatus? Status, string? Problem)
     internal FailureReason? Cause { get; init; }
 
     internal bool IsLate => Cause == FailureReason.TimedOut;
+
+    /// <summary>The node says that its etcd service has failed or was stopped.</summary>
+    internal bool HasStopped { get; init; }
+
+    internal bool IsStarting => Cause == FailureReason.NotYet && !HasStopped;
 
     public string Role =>
         Status is null ? "unknown"

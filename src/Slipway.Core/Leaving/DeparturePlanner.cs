@@ -113,8 +113,7 @@ public static class DeparturePlanner
         departure.IsDead && departure.Node.Client.Votes() && !IsBack(departure, observed);
 
     /// <summary>In maintenance mode, whatever its fingerprint is.</summary>
-    public static bool IsBlank(NodeObservation? seen) =>
-        seen is { Mode: NodeMode.Maintenance } or { Mode: NodeMode.Unreachable, Fingerprint: not null };
+    public static bool IsBlank(NodeObservation? seen) => seen is { IsBlank: true };
 
     /// <summary>Whether a machine runs that Kubernetes may have given pods.</summary>
     internal static bool HasPods(Departure departure, ObservedState observed) =>

@@ -23,7 +23,7 @@ public sealed record LocalObservation
     public BootstrapRecord? Bootstrap { get; init; }
 
     /// <summary>A run of this folder began a new cluster, and none has finished it.</summary>
-    internal bool IsDayZero => Bootstrap is { Confirmed: false } or { AwaitsCilium: true };
+    internal bool IsDayZero => Bootstrap is { IsDayZero: true };
 
     /// <summary>Why the record of the bootstrap cannot be used; null when it can, or when there is none.</summary>
     public string? BootstrapProblem { get; init; }
@@ -62,4 +62,7 @@ public sealed record BootstrapRecord(string? Node, bool Confirmed)
     /// <summary>True from the bootstrap until a run of this folder has brought Cilium and the policies into the new cluster.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AwaitsCilium { get; init; }
+
+    /// <inheritdoc cref="LocalObservation.IsDayZero"/>
+    internal bool IsDayZero => !Confirmed || AwaitsCilium;
 }

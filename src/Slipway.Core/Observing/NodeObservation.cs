@@ -103,6 +103,9 @@ public sealed record NodeObservation
 
     /// <summary>Why the last attempt to install failed, in the node's words; it tries again by itself. Told from Talos 1.14 on.</summary>
     public string? InstallFailure { get; init; }
+
+    /// <summary>In maintenance mode, whatever its fingerprint is.</summary>
+    internal bool IsBlank => this is { Mode: NodeMode.Maintenance } or { Mode: NodeMode.Unreachable, Fingerprint: not null };
 }
 
 public sealed record NodeFailure(FailureReason Reason, string Message)

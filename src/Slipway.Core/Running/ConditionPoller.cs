@@ -92,7 +92,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
         }
         catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))
         {
-            return Verdict.Waiting(error.IsLate ? $"{error.Message}; {LateAnswer.Hint}" : error.Message);
+            return Verdict.Waiting(LateAnswer.Describe(error));
         }
         finally
         {

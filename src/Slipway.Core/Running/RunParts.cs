@@ -39,7 +39,7 @@ internal sealed class RunParts(RunContext run)
 
     public EffectRecorder Effects => field ??= new(run.Journal, Log, run.Ports.Time, run.Approved, Windows, Lock);
 
-    public InstallWatch Installs => field ??= new(Fleet, Clock);
+    public InstallWatch Installs => field ??= new(Fleet, Log, Clock);
 
     public FailingServices Services => field ??= new(Fleet, State, Log, Clock);
 
@@ -213,7 +213,7 @@ internal sealed class RunParts(RunContext run)
     public WorkersPhase Workers =>
         new(Connector, ConfigGuard, Configurer, new ValidatorFacts(Kubernetes, KubernetesFacts, State), State, Clock);
 
-    public InstallPhase Install => new(Waiter, Installs, Volumes, Checkups, State, Clock);
+    public InstallPhase Install => new(Waiter, Installs, Volumes, Checkups, State, Log, Clock);
 
     public BootstrapPhase Bootstrap =>
         new(LocalFacts, new BootstrapFacts(Connector, NodeFacts, BootstrapFile, State, Clock), EtcdStarter, Effects);

@@ -68,7 +68,7 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
         }
         finally
         {
-            await _parts.Installs.DisposeAsync();
+            await _parts.Installs.StopAsync();
             await _parts.Lock.DisposeAsync();
         }
 

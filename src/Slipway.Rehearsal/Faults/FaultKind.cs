@@ -21,7 +21,7 @@ public enum FaultKind
     /// <summary>The install fails for want of space, and so does a config applied to an installed node.</summary>
     DiskFull,
 
-    /// <summary>The node's first installs fail, as when a registry is away; the next one goes well.</summary>
+    /// <summary>The node's first installs fail, as when the disk is busy; the next one goes well.</summary>
     InstallFails,
 
     /// <summary>The machine says another SMBIOS UUID than the one on its label: from a phase on, as if it had been swapped.</summary>

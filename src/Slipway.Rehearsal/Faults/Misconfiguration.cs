@@ -98,4 +98,13 @@ public enum Misconfiguration
 
     /// <summary>etcd runs and has its quorum, and answers no question about its members or its status in time.</summary>
     SlowEtcd,
+
+    /// <summary>The node says that etcd exits at each start, and its etcd answers no question.</summary>
+    EtcdExits,
+
+    /// <summary>The registry of the installer does not answer.</summary>
+    RegistryAway,
+
+    /// <summary>The registry of the kubelet's image does not answer.</summary>
+    KubeletRegistryAway,
 }

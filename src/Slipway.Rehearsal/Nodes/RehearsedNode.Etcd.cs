@@ -76,9 +76,18 @@ internal sealed partial class RehearsedNode
         }
     }
 
+    /// <summary>By a fault, or since its member was removed while it ran.</summary>
+    public bool EtcdExits => _etcd is { } etcd && (!etcd.Running.Contains(this) || _simulation.Has(Misconfiguration.EtcdExits, Info.Name));
+
+    /// <summary>Talos waits for an etcd that does not run until the call's deadline, which passes at once here.</summary>
     public EtcdState RunningEtcd() =>
         !IsControlPlane ? throw Refusal.NotServed("member list is only available on control plane nodes")
-        : _etcd is not { } etcd || !etcd.Running.Contains(this) ? throw Refusal.NotNow("etcd service is not running")
+        : !_services.ContainsKey("etcd")
+            ? throw new Refusal(
+                RefusalCode.Unknown,
+                "error building etcd client TLS config: open /system/secrets/etcd/admin.crt: no such file or directory"
+            )
+        : _etcd is not { } etcd || EtcdExits ? throw new Refusal(RefusalCode.DeadlineExceeded, "context deadline exceeded")
         // Talos hands the call's deadline on to etcd, and passes the error back without its code.
         : _simulation.Has(Misconfiguration.SlowEtcd, Info.Name) ? throw new Refusal(RefusalCode.Unknown, "context deadline exceeded")
         : etcd;

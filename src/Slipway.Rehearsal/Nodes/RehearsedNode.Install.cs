@@ -18,6 +18,8 @@ internal sealed partial class RehearsedNode
     /// <summary>From 0 to 100 while an install runs.</summary>
     public int InstallPercent { get; private set; }
 
+    public KernelLogState KernelLog => field ??= new(_simulation.Clock);
+
     private int _failedInstalls;
 
     /// <summary>Up to 1.13: the install sequence owns the machine, and a reboot ends it.</summary>
@@ -67,6 +69,12 @@ internal sealed partial class RehearsedNode
         (Install, InstallPercent, InstallError) = (InstallPhase.Installing, 0, null);
         Write(LedgerKind.InstallStarted, image);
         Changed(ResourceTypes.UnattendedInstallStatus);
+        if (_simulation.Has(Misconfiguration.RegistryAway, Info.Name))
+        {
+            RetryPull(image, problem => InstallFailed(problem, () => RunInstall(_active ?? config, then)));
+            return;
+        }
+
         var step = Takes(45, 90, "install") / 10;
         After(step, () => InstallStep(
                 step,
@@ -93,6 +101,14 @@ internal sealed partial class RehearsedNode
             ));
     }
 
+    /// <summary>For 20 minutes, without an event; the same error is logged once (Talos: internal/pkg/containers/image/image.go).</summary>
+    private void RetryPull(string image, Action<string> giveUp)
+    {
+        var problem = $"failed to pull image \"{image}\": failed to resolve reference \"{image}\": 503 Service Unavailable";
+        After(TimeSpan.FromSeconds(5), () => KernelLog.Write($"retrying error: {problem}"));
+        AfterLimit(TimeSpan.FromMinutes(20), () => giveUp($"2 error(s) occurred:\n\t{problem}\n\ttimeout"));
+    }
+
     private void InstallStep(TimeSpan step, Action again, Action done)
     {
         InstallPercent += 10;
@@ -116,7 +132,7 @@ internal sealed partial class RehearsedNode
     private string? InstallProblem() =>
         _simulation.FaultOn(FaultKind.DiskFull, Info.Name) is not null ? "failed to copy installer assets: no space left on device"
         : _simulation.FaultOn(FaultKind.InstallFails, Info.Name) is { } fault && _failedInstalls++ < fault.Times
-            ? "failed to pull the installer: 503 Service Unavailable"
+            ? "failed to open the install disk: device or resource busy"
         : null;
 
     private void InstallFailed(string problem, Action again)

@@ -105,6 +105,7 @@ internal sealed partial class RehearsedNode
         Stage = MachineStage.Unknown;
         SetApi(ApiPresence.Away);
         _events.Clear();
+        KernelLog.Clear();
         CloseWatches();
         if (_simulation.FaultOn(FaultKind.NeverBack, Info.Name) is not null)
         {

@@ -58,6 +58,15 @@ internal sealed partial class RehearsedNode
             return;
         }
 
+        if (_simulation.Has(Misconfiguration.KubeletRegistryAway, Info.Name))
+        {
+            Service("kubelet", "Preparing", "Running pre state", null);
+            RetryPull(_kubeletImage ?? "ghcr.io/siderolabs/kubelet:latest", problem =>
+                Service("kubelet", "Failed", $"Failed to run pre stage: {problem}", null)
+            );
+            return;
+        }
+
         Up("kubelet");
         Write(LedgerKind.KubernetesPartStarted, $"kubelet {StaticPodSettings.VersionOf(_kubeletImage)}");
         Cluster!.KubeletUp(this, _active);

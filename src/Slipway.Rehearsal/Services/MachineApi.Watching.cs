@@ -19,6 +19,19 @@ internal sealed partial class MachineApi
         lock (node.Simulation.Gate)
         {
             list.Services.AddRange(node.Services.Select(Describe));
+            if (node.EtcdExits && list.Services.FirstOrDefault(service => service.Id == "etcd") is { } etcd)
+            {
+                const string Exit = "Error running Containerd(etcd), going to restart forever: task \"etcd\" failed: exit code 1";
+                (etcd.State, etcd.Health.Healthy) = ("Waiting", false);
+                etcd.Events.Events.Add(
+                    new ServiceEvent
+                    {
+                        State = etcd.State,
+                        Msg = Exit,
+                        Ts = etcd.Health.LastChange,
+                    }
+                );
+            }
         }
 
         if (
@@ -116,15 +129,43 @@ internal sealed partial class MachineApi
         await Lines(request.TailLines < 0 ? lines : lines.TakeLast(request.TailLines), request.Follow, responseStream, context);
     }
 
-    public override Task Dmesg(DmesgRequest request, IServerStreamWriter<Data> responseStream, ServerCallContext context)
+    public override async Task Dmesg(DmesgRequest request, IServerStreamWriter<Data> responseStream, ServerCallContext context)
     {
         var node = NodeCall.Create(context).Node;
-        string[] lines =
+        List<string> lines =
         [
             $"kern:  notice: [{node.BootedAt:yyyy-MM-ddTHH:mm:ss.fffffffZ}]: Linux version {ProcFiles.Kernel(node)}\n",
             $"kern:    info: [{node.BootedAt:yyyy-MM-ddTHH:mm:ss.fffffffZ}]: Command line: {NodeFiles.Cmdline(node)}\n",
         ];
-        return Lines(request.Tail ? [] : lines, request.Follow, responseStream, context);
+        Listener<string> listener;
+        lock (node.Simulation.Gate)
+        {
+            lines.AddRange(node.KernelLog.Past);
+            listener = node.KernelLog.Listen();
+        }
+
+        try
+        {
+            await Lines(request.Tail ? [] : lines, follow: false, responseStream, context);
+            if (request.Follow)
+            {
+                await foreach (var line in listener.ReadAllAsync(context.CancellationToken))
+                {
+                    await Lines([line], follow: false, responseStream, context);
+                }
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The caller has heard enough, or its connection is gone.
+        }
+        finally
+        {
+            lock (node.Simulation.Gate)
+            {
+                node.KernelLog.Leave(listener);
+            }
+        }
     }
 
     public override Task<LogsContainersResponse> LogsContainers(Google.Protobuf.WellKnownTypes.Empty request, ServerCallContext context)

@@ -259,43 +259,33 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
         };
 
     /// <summary>
-    /// Talos waits for an etcd that does not run as for one that is slow, until the call's deadline (internal/pkg/etcd). The state of the
-    /// service tells them apart.
+    /// Talos waits for an etcd that does not run as for one that is slow, until the call's deadline, and fails without a code before it has
+    /// written etcd's certificates (internal/pkg/etcd). The state of the service tells them apart.
     /// </summary>
-    private async Task<T> QueryEtcdAsync<T>(Func<EtcdApi, Task<T>> query, CancellationToken cancellationToken)
-    {
-        try
+    private Task<T> QueryEtcdAsync<T>(Func<EtcdApi, Task<T>> query, CancellationToken cancellationToken) =>
+        QueryAsync(maintenance: false, async connection =>
         {
-            return await CallAsync(maintenance: false, connection => query(new EtcdApi(connection)));
-        }
-        catch (SlipwayException error) when (error.IsLate)
-        {
-            if (error.Reason == FailureReason.TimedOut && await FindStoppedEtcdAsync(cancellationToken) is { } etcd)
+            try
             {
-                var found = $"etcd does not run: {etcd.Failure ?? etcd.LastEvent ?? etcd.State}";
-                throw new SlipwayException(FailureReason.NotYet, $"{connections.Get(maintenance: false).Target}: {found}", error)
+                return await query(new EtcdApi(connection));
+            }
+            catch (SlipwayException error) when (error.Reason is FailureReason.TimedOut or FailureReason.Unknown)
+            {
+                var etcd = (await ServicesAsync(connection, cancellationToken)).FirstOrDefault(service => service.Id == "etcd");
+                if (etcd?.State == "Running")
+                {
+                    throw;
+                }
+
+                var words = etcd?.Failure ?? etcd?.LastEvent ?? etcd?.State ?? "the node boots";
+                var found = etcd?.HasStopped() == true ? $"etcd does not run: {words}" : $"etcd is starting: {words}";
+                throw new SlipwayException(FailureReason.NotYet, $"{connection.Target}: {found}", error)
                 {
                     Node = Spec.Name,
                     Found = found,
                 };
             }
-
-            return await CallAsync(maintenance: false, connection => query(new EtcdApi(connection)));
-        }
-    }
-
-    private async Task<ServiceObservation?> FindStoppedEtcdAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            var services = await CallAsync(maintenance: false, connection => ServicesAsync(connection, cancellationToken));
-            return services.FirstOrDefault(service => service is { Id: "etcd", State: not "Running" });
-        }
-        catch (SlipwayException)
-        {
-            return null;
-        }
-    }
+        });
 
     /// <summary>For calls that change nothing: one that got no answer in time is made once more.</summary>
     private async Task<T> QueryAsync<T>(bool maintenance, Func<TalosConnection, Task<T>> query)

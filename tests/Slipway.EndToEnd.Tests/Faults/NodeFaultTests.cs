@@ -42,6 +42,20 @@ public sealed class NodeFaultTests
         Assert.DoesNotContain("not answering", run.Process.Out, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("registry-away@cp1", "cp1", "cp1: Talos retries: failed to pull image")]
+    [InlineData("kubelet-registry-away@w1", "w1", "w1: service kubelet: Preparing, failed: failed to pull image")]
+    public async Task A_pull_that_Talos_repeats_is_told_once_during_the_wait_and_at_its_end(string fault, string node, string warning)
+    {
+        var run = await RehearsedRun.SmallAsync("--fault", $"misconfig:{fault}");
+
+        Assert.Equal(node, run.Result.GetProperty("node").GetString());
+        Assert.Contains("503 Service Unavailable", run.Result.GetProperty("found").GetString(), StringComparison.Ordinal);
+        Assert.Single(run.Events, line =>
+            line.TryGetProperty("message", out var text) && text.GetString()?.StartsWith(warning, StringComparison.Ordinal) == true
+        );
+    }
+
     [Fact]
     public async Task A_kubelet_that_exits_at_each_start_is_told_in_its_own_words_during_the_wait_and_at_its_end()
     {
@@ -93,7 +107,7 @@ public sealed class NodeFaultTests
         );
 
         run.AssertConverged();
-        Assert.Contains("installation failed, Talos retries: failed to pull the installer", run.Process.Out, StringComparison.Ordinal);
+        Assert.Contains("installation failed, Talos retries: failed to open the install disk", run.Process.Out, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.Rehearsal;
 
@@ -9,9 +10,10 @@ public sealed class UnwellClusterTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_slow_etcd_is_unknown_and_a_lost_volume_is_shown()
+    public async Task A_slow_etcd_is_unknown_a_stopped_one_is_lost_and_a_lost_volume_is_shown()
     {
-        Fault[] faults = [FaultText.Parse("misconfig:slow-etcd@cp1!verify"), FaultText.Parse("misconfig:volume-fails@w1!verify")];
+        string[] texts = ["slow-etcd@cp1!verify", "volume-fails@w1!verify", "etcd-exits@cp1!rollback"];
+        Fault[] faults = [.. texts.Select(text => FaultText.Parse($"misconfig:{text}"))];
         await using var lab = await Lab.StartAsync(1, 1, faults, Cancel);
         var up = await lab.UpAsync();
         Assert.True(up.ExitCode == 0, up.Error);
@@ -28,5 +30,17 @@ public sealed class UnwellClusterTests
                 Assert.Contains("failed: error formatting XFS", said, StringComparison.Ordinal);
             }
         }
+
+        Assert.Equal("unknown", (await EtcdStatusAsync(lab)).Quorum);
+        lab.Host.BeginPhase("rollback");
+        var stopped = await EtcdStatusAsync(lab);
+        Assert.Equal("lost", stopped.Quorum);
+        Assert.Matches("(?s)etcd restore.*etcd does not run: task", stopped.Said);
+    }
+
+    private static async Task<(string Quorum, string Said)> EtcdStatusAsync(Lab lab)
+    {
+        var run = await lab.SlipwayAsync("etcd", "status", "-o", "json");
+        return (Regex.Match(run.Out, "\"quorum\": *\"(\\w+)\"").Groups[1].Value, run.Out);
     }
 }

@@ -43,7 +43,38 @@ public sealed class FailedInstallTests : RunTests
         var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
 
         Assert.Equal("task \"upgrade\" failed: exit code 1 (last log: failed to probe /dev/sda: device is busy)", error.Found);
+        Assert.Contains("If the machine comes back in maintenance mode", error.Hint, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_pull_that_Talos_repeats_is_one_warning_and_its_last_error_is_what_the_timeout_found()
+    {
+        const string Retry = "user: warning: [2026-12-26T10:00:00Z]: [talos] retrying error: failed to pull image \"r/installer:v1\": ";
+        var node = Fake.Nodes["cp1"];
+        (node.Talos, node.InstallsUntil) = (new(1, 13, 9), DateTimeOffset.MaxValue);
+        Fake.OnApply = _ => (node.Events, node.KernelLog) = ([new(null, "", "sequence", "")], [Retry + "no such host", Retry + "refused"]);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Equal(FailureReason.TimedOut, error.Reason);
+        Assert.EndsWith("failed to pull image \"r/installer:v1\": refused", error.Found, StringComparison.Ordinal);
+        Assert.Single(Notices(), notice => notice.Contains("failed to pull", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_worker_that_stays_silent_before_the_bootstrap_is_told_its_way_to_a_certificate_and_etcd_is_not_blamed()
+    {
+        Fake.OnApply = node => node.IsDead = node.Spec.Name == "w1";
+        Fake.Nodes["cp1"].Services = [new("etcd", "Preparing", null, ""), new("cri", "Failed", null, "") { Failure = "no space" }];
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Equal("not answering; cp1: service cri: Failed, failed: no space", error.Found);
+        Assert.Matches("port 50001.*discovery service.*virtual IP", error.Hint);
+        Assert.Single(Notices(), notice => notice.Contains("port 50001", StringComparison.Ordinal));
+    }
+
+    private IEnumerable<string> Notices() => Fake.Reporter.Events.OfType<Notice>().Select(notice => notice.Message);
 
     private IEnumerable<string> Progress() => Fake.Reporter.Events.OfType<NodeProgress>().Select(progress => progress.State);
 }

@@ -72,6 +72,7 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
                 Found = string.Join("; ", health.Problems()),
                 Hint =
                     health.IsLate ? LateAnswer.Hint
+                    : health.IsStarting ? "try again when 'slipway etcd status' shows a leader"
                     : !health.HasLostQuorum ? "check that the control planes are on and reachable"
                     : "without a quorum, copy the database itself: 'talosctl -n ADDRESS cp /var/lib/etcd/member/snap/db .'; "
                         + "restoring a copy needs 'talosctl bootstrap --recover-skip-hash-check'",

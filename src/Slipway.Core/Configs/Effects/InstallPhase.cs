@@ -2,9 +2,9 @@ using Slipway.Core.Doctor;
 using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
@@ -20,6 +20,7 @@ internal sealed class InstallPhase(
     MountedVolumes volumes,
     CheckupConditions checkups,
     RunState state,
+    RunLog log,
     RunClock clock
 ) : Phase
 {
@@ -28,9 +29,14 @@ internal sealed class InstallPhase(
     /// <summary>A machine stays in maintenance mode for a moment after it took its config, and not for this long.</summary>
     private static readonly TimeSpan LeavesMaintenance = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long workers may be silent beside control planes that have booted, before the way between them is doubted.</summary>
+    private static readonly TimeSpan WorkersFollow = TimeSpan.FromMinutes(5);
+
+    private int _hasWarned;
+
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
-        await using (watch)
+        try
         {
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             await NodeTasks.WhenAllAsync(state.Spec.Nodes, async node =>
@@ -51,6 +57,10 @@ internal sealed class InstallPhase(
                     throw;
                 }
             });
+        }
+        finally
+        {
+            await watch.StopAsync();
         }
 
         // In a cluster that runs, one broken disk must not hold up changes of Cilium and policies: the last phase waits for volumes.
@@ -73,6 +83,7 @@ internal sealed class InstallPhase(
     private async Task<NodeObservation> WaitAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         string? failure = null;
+        long? alone = null;
         var started = clock.Time.GetTimestamp();
         try
         {
@@ -82,16 +93,30 @@ internal sealed class InstallPhase(
                 clock.Options.InstallTimeout,
                 seen =>
                 {
-                    if (seen is { Mode: NodeMode.Configured, Stage: NodeStage.Installing or NodeStage.Rebooting })
+                    if (
+                        seen
+                        is { Mode: NodeMode.Configured, Stage: NodeStage.Installing or NodeStage.Rebooting }
+                            or { Boot.Installing: true }
+                    )
                     {
                         watch.Follow(node);
                     }
 
-                    var isBlank = DeparturePlanner.IsBlank(seen) && seen.Stage is NodeStage.Maintenance or NodeStage.Unknown;
+                    var isBlank = seen.IsBlank && seen.Stage is NodeStage.Maintenance or NodeStage.Unknown;
 
                     if (watch.FindFailure(node) is not null || (isBlank && clock.Time.GetElapsedTime(started) >= LeavesMaintenance))
                     {
                         throw Failed(node, seen, isBlank);
+                    }
+
+                    alone = MayLackCertificate(node) ? alone ?? clock.Time.GetTimestamp() : null;
+                    if (
+                        alone is { } since
+                        && clock.Time.GetElapsedTime(since) >= WorkersFollow
+                        && Interlocked.Exchange(ref _hasWarned, 1) == 0
+                    )
+                    {
+                        log.Notice($"{node.Name} is still silent: {DescribeWayToCertificate()}", warning: true);
                     }
 
                     // Told between two attempts only. A node that went away has installed at last, and reboots.
@@ -119,11 +144,50 @@ internal sealed class InstallPhase(
                     + "have the image?), then run the same command to continue",
             };
         }
+        catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && watch.FindPullFailure(node) is { } pull)
+        {
+            throw Explain(
+                error,
+                $"{error.Found}; last error of a pull: {pull}",
+                "check that the machine reaches the registry (DNS, proxy, mirrors, credentials), then run the same command to continue"
+            );
+        }
+        catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && MayLackCertificate(node))
+        {
+            throw Explain(error, error.Found, $"{error.Hint}. If the machine runs: {DescribeWayToCertificate()}");
+        }
     }
+
+    private static SlipwayException Explain(SlipwayException timeout, string? found, string hint) =>
+        new(timeout.Reason, timeout.Message, timeout)
+        {
+            Node = timeout.Node,
+            Expected = timeout.Expected,
+            Found = found,
+            Hint = hint,
+        };
+
+    /// <summary>
+    /// A worker asks trustd for its certificate at the endpoint and at addresses from discovery (Talos: controllers/secrets/api.go), and a
+    /// virtual IP is raised only once etcd is healthy (controllers/network/operator/vip.go).
+    /// </summary>
+    private bool MayLackCertificate(NodeSpec node) =>
+        node.Role == NodeRole.Worker
+        && state.Nodes.GetValueOrDefault(node.Name) is { } worker
+        && NodeDescription.Describe(worker) == NodeDescription.Silent
+        && state.Spec.ControlPlanes.All(other =>
+            state.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: null } seen && HasBooted(seen)
+        );
+
+    private string DescribeWayToCertificate() =>
+        $"a worker answers only with a certificate from a control plane, which it asks for at port 50001 of {state.Spec.Endpoint.Host} "
+        + "and of addresses from the discovery service. A virtual IP is not up before etcd, whose bootstrap waits for the workers. Let "
+        + "all nodes reach the discovery service, or forward port 50001 at the endpoint, or run 'slipway up' first without workers in "
+        + "the spec";
 
     private static string DescribeSilence(NodeSpec node) =>
         node.Role == NodeRole.Worker
-            ? "has its config; a worker is silent until a control plane runs and gives it a certificate, and while it reboots"
+            ? "has its config; silent while it reboots, and until a control plane, found by endpoint or discovery, certifies it"
             : "has its config; silent while it installs and reboots";
 
     private SlipwayException Failed(NodeSpec node, NodeObservation seen, bool isBlank)
@@ -137,9 +201,11 @@ internal sealed class InstallPhase(
             Expected = Booted,
             Found = found,
             Hint =
-                "the machine's console has the installer's output, up to the line 'task install (1/1): failed'. Fix the cause (is the disk "
-                + "full? does the registry have the image?), then run the same command again. The machine comes back with a new key: "
-                + $"compare its fingerprint with the console, and add --trust-fingerprint {node.Name}={key}",
+                "the machine's console has the installer's output, up to a line with 'failed'. Fix the cause (is the disk full? does the "
+                + "registry have the image?), then run the same command again. "
+                // The sequence has phases after the one that writes the disk.
+                + (isBlank ? "The machine has a new key" : "If the machine comes back in maintenance mode, it has a new key")
+                + $": compare its fingerprint with the console, and add --trust-fingerprint {node.Name}={key}",
         };
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Yaml;
@@ -12,7 +13,7 @@ namespace Slipway.Core.Configs.Effects;
 /// Follows the events of nodes while they install. Talos tells why an installation failed in one event, stops its API at once and reboots
 /// without any record of it: whoever asks afterwards is too late. Up to 1.12 no API runs during an installation, and nothing is followed.
 /// </summary>
-internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDisposable
+internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock)
 {
     /// <summary>
     /// The API of maintenance mode serves an open stream for 10 seconds after the config came, and the next API starts after that (Talos:
@@ -25,12 +26,13 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDi
 
     private readonly ConcurrentDictionary<string, string> _failures = [];
     private readonly ConcurrentDictionary<string, string> _installerLines = [];
-    private readonly List<Task> _followers = [];
+    private readonly ConcurrentDictionary<string, string> _pullFailures = [];
+    private readonly List<(CancellationTokenSource Stop, Task Done)> _followers = [];
 
     /// <summary>Nodes that are followed; true for one that was seen installing since its stream was last opened.</summary>
     private readonly Dictionary<string, bool> _followed = [];
+    private readonly ConcurrentDictionary<string, bool> _warned = [];
     private readonly Lock _gate = new();
-    private CancellationTokenSource? _stop;
 
     /// <returns>Talos' reason; null when none was heard.</returns>
     public string? FindFailure(NodeSpec node) =>
@@ -39,6 +41,9 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDi
         : failure.Contains("exit code", StringComparison.Ordinal) && _installerLines.TryGetValue(node.Name, out var line)
             ? $"{failure} (last log: {line})"
         : failure;
+
+    /// <returns>The last error of a pull that Talos repeats; null when none was heard, or the installer ran since.</returns>
+    public string? FindPullFailure(NodeSpec node) => _pullFailures.GetValueOrDefault(node.Name);
 
     /// <summary>Before a blank machine gets its config. Returns when the stream is open, or cannot be opened.</summary>
     public async Task BeginAsync(NodeSpec node, NodeObservation blank, CancellationToken cancellationToken)
@@ -55,15 +60,19 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDi
     /// <summary>For a node that was seen installing. Opens no second stream beside one that is open.</summary>
     public void Follow(NodeSpec node) => Start(node, TimeSpan.Zero, new TaskCompletionSource());
 
-    /// <summary>Stops following all nodes.</summary>
-    public async ValueTask DisposeAsync()
+    /// <summary>Stops following all nodes. What was heard is kept, and nodes can be followed again.</summary>
+    public async Task StopAsync()
     {
-        if (Interlocked.Exchange(ref _stop, null) is { } stop)
+        List<(CancellationTokenSource Stop, Task Done)> followers;
+        lock (_gate)
         {
-            await stop.CancelAsync();
-            await Task.WhenAll(_followers);
-            stop.Dispose();
+            followers = [.. _followers];
+            _followers.Clear();
         }
+
+        await Task.WhenAll(followers.Select(follower => follower.Stop.CancelAsync()));
+        await Task.WhenAll(followers.Select(follower => follower.Done));
+        followers.ForEach(follower => follower.Stop.Dispose());
     }
 
     private void Start(NodeSpec node, TimeSpan patience, TaskCompletionSource opened)
@@ -77,8 +86,8 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDi
                 return;
             }
 
-            _stop ??= new CancellationTokenSource();
-            _followers.Add(FollowAsync(node, patience, opened, _stop.Token));
+            var stop = new CancellationTokenSource();
+            _followers.Add((stop, FollowAsync(node, patience, opened, stop.Token)));
         }
     }
 
@@ -99,7 +108,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDi
         do
         {
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            var log = Task.CompletedTask;
+            var kernelLog = Task.CompletedTask;
             await UntilEndAsync(async () =>
             {
                 var isFirst = true;
@@ -107,7 +116,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDi
                 {
                     if (isFirst)
                     {
-                        (isFirst, log) = (false, UntilEndAsync(() => ReadKernelLogAsync(node, ended.Token)));
+                        (isFirst, kernelLog) = (false, UntilEndAsync(() => ReadKernelLogAsync(node, ended.Token)));
                         opened.TrySetResult();
                     }
 
@@ -119,24 +128,30 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunClock clock) : IAsyncDi
             });
             opened.TrySetResult();
             await ended.CancelAsync();
-            await log;
+            await kernelLog;
             await UntilEndAsync(() => backoff.WaitAsync(cancellationToken));
         } while (GoesOn(node, clock.Time.GetElapsedTime(started) < patience, cancellationToken));
     }
 
-    /// <summary>The installer writes to the kernel's log, as Talos does with its prefix (Talos: internal/pkg/install/install.go).</summary>
     private async Task ReadKernelLogAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        await foreach (var line in fleet.Node(node).LogAsync(service: null, past: 0, follow: true, cancellationToken))
+        await foreach (var line in fleet.Node(node).LogAsync(service: null, Past, follow: true, cancellationToken))
         {
-            // "user: warning: [TIME]: TEXT"
-            if (
-                line.StartsWith("user:", StringComparison.Ordinal)
-                && line.Split("]: ", 2)[^1].Trim() is { Length: > 0 } text
-                && !text.StartsWith("[talos]", StringComparison.Ordinal)
-            )
+            if (KernelLine.FindPullFailure(line) is { } failure)
             {
-                _installerLines[node.Name] = Excerpt.Clean(text, 400);
+                _pullFailures[node.Name] = failure;
+                if (_warned.TryAdd(node.Name, true))
+                {
+                    log.Notice($"{node.Name}: Talos retries: {failure}", warning: true);
+                }
+            }
+            else if (KernelLine.FindInstallerText(line) is { } text)
+            {
+                _installerLines[node.Name] = text;
+                if (text.Contains("running Talos installer", StringComparison.Ordinal))
+                {
+                    _pullFailures.TryRemove(node.Name, out _);
+                }
             }
         }
     }

@@ -49,14 +49,7 @@ public sealed class NodeExaminer(ITalosFleet fleet)
             return Checkup(
                 subject.Node,
                 subject.Seen,
-                [
-                    Silent(
-                        subject.Seen with
-                        {
-                            Failure = new NodeFailure(error.Reason, error.IsLate ? $"{error.Message}; {LateAnswer.Hint}" : error.Message),
-                        }
-                    ),
-                ]
+                [Silent(subject.Seen with { Failure = new NodeFailure(error.Reason, LateAnswer.Describe(error)) })]
             );
         }
     }

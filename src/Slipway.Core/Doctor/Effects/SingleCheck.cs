@@ -53,12 +53,7 @@ internal sealed class SingleCheck(Func<PhaseDefinition, Phase> create, bool chec
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
         {
-            return new UnmetVerification(
-                phase,
-                condition.Description,
-                condition.Node ?? error.Node,
-                error.IsLate ? $"{error.Message}; {LateAnswer.Hint}" : error.Message
-            )
+            return new UnmetVerification(phase, condition.Description, condition.Node ?? error.Node, LateAnswer.Describe(error))
             {
                 IsUnknown = error.IsLate,
             };

@@ -90,7 +90,7 @@ internal sealed class EtcdStarter(
             reason => OutOfTime(node, reason, answer),
             cancellationToken
         );
-        var isNew = file.Read() is { Confirmed: false } or { AwaitsCilium: true };
+        var isNew = file.Read() is { IsDayZero: true };
         file.Write(new BootstrapRecord(node.Name, Confirmed: true) { AwaitsCilium = isNew });
     }
 
@@ -145,7 +145,6 @@ internal sealed class EtcdStarter(
                 when (TransientFailures.IsTransient(error.Reason) || error.Reason is FailureReason.NotSupported or FailureReason.Unknown)
             {
                 // A second member that goes away right after it joined takes the quorum with it, and no list comes: the node still knows
-
                 // its own id.
                 if ((await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken)).EtcdMemberId is not null)
                 {

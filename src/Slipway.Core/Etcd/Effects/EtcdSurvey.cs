@@ -36,8 +36,25 @@ public static class EtcdSurvey
                 // The caller adds the node's name when it prints the problem.
                 var names = error.Message.StartsWith($"{node.Name} (", StringComparison.Ordinal);
                 var problem = names ? error.Message.Split("): ", 2)[^1] : error.Message;
-                return (new EtcdNode(node.Name, status, problem) { Cause = error.IsLate ? FailureReason.TimedOut : error.Reason }, null);
+                var answer = new EtcdNode(node.Name, status, problem)
+                {
+                    Cause = error.IsLate ? FailureReason.TimedOut : error.Reason,
+                    HasStopped = error.Reason == FailureReason.NotYet && await HasStoppedAsync(fleet.Node(node), token),
+                };
+                return (answer, null);
             }
+        }
+    }
+
+    private static async Task<bool> HasStoppedAsync(ITalosNode node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await node.ServicesAsync(cancellationToken)).Any(service => service.Id == "etcd" && service.HasStopped());
+        }
+        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        {
+            return false;
         }
     }
 }

@@ -17,6 +17,8 @@ internal sealed class FailingServices(ITalosFleet fleet, RunState state, RunLog 
 {
     private const int MostNamed = 4;
 
+    private const int KernelLines = 5000;
+
     /// <summary>Before the first look, since most waits are over by then, and between two looks.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
@@ -45,7 +47,10 @@ internal sealed class FailingServices(ITalosFleet fleet, RunState state, RunLog 
         var found = await InParallel.SelectAsync(
             [.. Suspects(timeout.Node).Union(state.Spec.ControlPlanes)],
             async (NodeSpec node, CancellationToken token) =>
-                (await FindAsync(node, token)).Select(service => (Node: node, Service: service)),
+                (await FindAsync(node, token))
+                    // Services of other nodes may wait for this one, as etcd does for its bootstrap.
+                    .Where(service => service.Failure is not null || timeout.Node is null || timeout.Node == node.Name)
+                    .Select(service => (Node: node, Service: service)),
             cancellationToken
         );
         List<string> lines =
@@ -83,13 +88,45 @@ internal sealed class FailingServices(ITalosFleet fleet, RunState state, RunLog 
     {
         try
         {
-            return state.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured
-                ? [.. (await fleet.Node(node).ServicesAsync(cancellationToken)).Where(service => service.Problem is not null)]
-                : [];
+            if (state.Nodes.GetValueOrDefault(node.Name)?.Mode != NodeMode.Configured)
+            {
+                return [];
+            }
+
+            var unwell = (await fleet.Node(node).ServicesAsync(cancellationToken)).Where(service => service.Problem is not null).ToList();
+            var pulls = unwell.Exists(IsPreparing) ? await ReadPullFailuresAsync(node, cancellationToken) : [];
+            return
+            [
+                .. unwell.Select(service =>
+                    // The images of etcd and the kubelet have their service's name.
+                    IsPreparing(service) && pulls.FindLast(pull => pull.Contains($"/{service.Id}:", StringComparison.Ordinal)) is { } pull
+                        ? service with
+                        {
+                            Failure = pull,
+                        }
+                        : service
+                ),
+            ];
         }
         catch (SlipwayException)
         {
             // The wait itself tells of a node that does not answer.
+            return [];
+        }
+    }
+
+    private static bool IsPreparing(ServiceObservation service) => service is { State: "Preparing", Failure: null };
+
+    /// <summary>A service whose image does not come stays in Preparing without an event.</summary>
+    private async Task<List<string>> ReadPullFailuresAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var lines = fleet.Node(node).LogAsync(service: null, KernelLines, follow: false, cancellationToken);
+            return await lines.Select(KernelLine.FindPullFailure).OfType<string>().ToListAsync(cancellationToken);
+        }
+        catch (SlipwayException)
+        {
             return [];
         }
     }

@@ -40,7 +40,7 @@ internal sealed class NodeFacts(ITalosFleet fleet, RunState state, RunClock cloc
             catch (SlipwayException error)
             {
                 // etcd does not run there (yet); another control plane may know.
-                problem = error.IsLate ? $"{error.Message}; {LateAnswer.Hint}" : problem ?? error.Message;
+                problem = error.IsLate || problem is null ? LateAnswer.Describe(error) : problem;
                 isLate |= error.IsLate;
             }
         }

@@ -77,9 +77,10 @@ public sealed class EtcdTests(SharedControlPlanes planes)
     {
         await using var plane = await ControlPlane.BlankAsync("v1.13.2");
         await plane.Bench.ConfigureAsync("cp1", plane.Bench.ControlPlaneConfig("cp1"));
+        await plane.Bench.Until(() => plane.Node.WaitsForEtcd);
         var etcd = new EtcdApi(plane.Admin);
-        await ControlPlane.Refused(FailureReason.NotYet, () => etcd.StatusAsync(Cancel));
-        await ControlPlane.Refused(FailureReason.NotYet, () => etcd.MembersAsync(local: false, Cancel));
+        await ControlPlane.Refused(FailureReason.TimedOut, () => etcd.StatusAsync(Cancel));
+        await ControlPlane.Refused(FailureReason.TimedOut, () => etcd.MembersAsync(local: false, Cancel));
         await etcd.BootstrapAsync(Cancel);
         Assert.Equal(1, plane.Count(LedgerKind.BootstrapRequested));
         await plane.Bench.Until(() => plane.Node.Stage == MachineStage.Running);

@@ -1,0 +1,33 @@
+namespace Slipway.Rehearsal.Nodes;
+
+/// <summary>What Talos wrote to the kernel's log in one boot, and those who follow it. Guarded by the world's lock.</summary>
+internal sealed class KernelLogState(VirtualClock clock)
+{
+    private readonly List<string> _past = [];
+    private readonly List<Listener<string>> _listeners = [];
+
+    public IReadOnlyList<string> Past => _past;
+
+    public void Write(string text)
+    {
+        var line = $"user: warning: [{clock.GetUtcNow():yyyy-MM-ddTHH:mm:ss.fffffffZ}]: [talos] {text}\n";
+        _past.Add(line);
+        _listeners.ForEach(listener => listener.Notify(line));
+    }
+
+    public Listener<string> Listen()
+    {
+        var listener = new Listener<string>(clock);
+        _listeners.Add(listener);
+        return listener;
+    }
+
+    public void Leave(Listener<string> listener)
+    {
+        _listeners.Remove(listener);
+        listener.Abandon();
+    }
+
+    /// <summary>A boot forgets. Its listeners end with their connections.</summary>
+    public void Clear() => _past.Clear();
+}
