@@ -55,6 +55,7 @@ internal sealed partial class RehearsedNode
                 changed.Add(
                     _staticPods[name] = new StaticPod(name, settings, (former?.Revision ?? 0) + 1, _simulation.Clock.GetUtcNow())
                     {
+                        Image = StaticPodSettings.Image(name, _active!),
                         Started = former?.Started,
                     }
                 );

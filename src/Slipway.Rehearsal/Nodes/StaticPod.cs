@@ -5,6 +5,9 @@ namespace Slipway.Rehearsal.Nodes;
 /// <param name="Defined">When Talos last changed the definition.</param>
 internal sealed record StaticPod(string Name, string Settings, int Revision, DateTimeOffset Defined)
 {
+    /// <summary>As of this definition: the node's config may be ahead of it for a moment.</summary>
+    public string? Image { get; init; }
+
     /// <summary>When its container started; null while none runs.</summary>
     public DateTimeOffset? Started { get; init; }
 

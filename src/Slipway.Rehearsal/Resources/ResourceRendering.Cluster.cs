@@ -76,7 +76,7 @@ internal static partial class ResourceRendering
                 spec:
                     containers:
                         - name: {pod.Name}
-                          image: {Quote(StaticPodSettings.Image(pod.Name, node.Active!) ?? "")}
+                          image: {Quote(pod.Image ?? "")}
 
                 """
             ),
