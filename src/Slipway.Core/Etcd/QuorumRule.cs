@@ -80,7 +80,7 @@ internal static class QuorumRule
     }
 
     private static string? Problem(EtcdNode node, string? leader, ulong newest) =>
-        node.Status is not { } status ? LateAnswer.Describe(node.Problem, node.IsLate)
+        node is not { Status: { } status, Problem: null } ? LateAnswer.Describe(node.Problem, node.IsLate)
         : status.LeaderId is null ? "its etcd has no leader"
         : status.Errors is [var error, ..] ? error
         : newest - status.RaftIndex > MostEntriesBehind ? $"its etcd is {newest - status.RaftIndex} entries behind"

@@ -182,13 +182,16 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 
     public Task<IReadOnlyList<EtcdMember>> EtcdMembersAsync(bool local, CancellationToken cancellationToken)
     {
-        ThrowUnless(!Away && EtcdMember && world.Time.GetUtcNow() >= world.EtcdLeaderFrom);
+        ThrowUnless(!Away && EtcdMember && world.Time.GetUtcNow() >= world.EtcdLeaderFrom && ListsMembers);
         return Task.FromResult<IReadOnlyList<EtcdMember>>([
             .. world
                 .Nodes.Values.Where(node => node.EtcdMember || node.StillListed)
                 .Select(node => new EtcdMember("1", node.Spec.Name, [], false)),
         ]);
     }
+
+    /// <summary>False for an etcd that tells its status and then fails.</summary>
+    public bool ListsMembers { get; set; } = true;
 
     /// <summary>How far its clock is ahead; null for a node that does not tell its time.</summary>
     public TimeSpan? ClockAhead { get; set; } = TimeSpan.Zero;

@@ -101,6 +101,17 @@ public sealed class UpgradeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_control_plane_is_not_taken_down_while_the_etcd_of_another_answers_only_in_part()
+    {
+        _world.Nodes["cp3"].ListsMembers = false;
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Equal((FailureReason.Unsafe, "cp1"), (error.Reason, error.Node));
+        Assert.All(_world.Nodes.Values, node => Assert.Empty(node.UpgradedTo));
+    }
+
+    [Fact]
     public async Task Etcd_is_saved_for_the_owner_alone_before_the_first_control_plane_goes_down()
     {
         var (path, saved) = ("", false);
