@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Slipway.Core.ControlPlane;
-using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;

@@ -24,7 +24,7 @@ public sealed class EventsApi(TalosConnection connection)
 
     private readonly MachineService.MachineServiceClient _machine = new(connection.Invoker);
 
-    /// <summary>Returns past events, then new ones. Unknown event types are skipped.</summary>
+    /// <summary>Returns past events, then new ones. Events of unknown types and damaged ones are skipped.</summary>
     /// <param name="past">Number of past events; -1 for all.</param>
     /// <param name="actorId">Only events caused by one call; null for all.</param>
     public async IAsyncEnumerable<NodeEvent> WatchAsync(
@@ -40,10 +40,26 @@ public sealed class EventsApi(TalosConnection connection)
         await foreach (var wire in call.ResponseStream.ReadAllAsync(cancellationToken))
         {
             // The first event is empty. Compare only the part of the type after the slash.
-            if (wire.Data is { } data && Parsers.TryGetValue(data.TypeUrl[(data.TypeUrl.LastIndexOf('/') + 1)..], out var parser))
+            if (
+                wire.Data is { } data
+                && Parsers.TryGetValue(data.TypeUrl[(data.TypeUrl.LastIndexOf('/') + 1)..], out var parser)
+                && TryParse(parser, data.Value) is { } payload
+            )
             {
-                yield return new NodeEvent(wire.Id, wire.ActorId, parser.ParseFrom(data.Value));
+                yield return new NodeEvent(wire.Id, wire.ActorId, payload);
             }
+        }
+    }
+
+    private static IMessage? TryParse(MessageParser parser, ByteString data)
+    {
+        try
+        {
+            return parser.ParseFrom(data);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return null;
         }
     }
 }
