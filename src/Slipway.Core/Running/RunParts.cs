@@ -77,7 +77,7 @@ internal sealed class RunParts(RunContext run)
 
     private RegisteredNodes RegisteredNodes => new(Kubernetes, State);
 
-    public MountedVolumes Volumes => new(Fleet, State, Log, Clock);
+    public MountedVolumes Volumes => new(Fleet, State, Clock);
 
     public NodeWaiter Waiter => new(Fleet, Services, State, Log, Clock);
 
@@ -213,7 +213,7 @@ internal sealed class RunParts(RunContext run)
     public WorkersPhase Workers =>
         new(Connector, ConfigGuard, Configurer, new ValidatorFacts(Kubernetes, KubernetesFacts, State), State, Clock);
 
-    public InstallPhase Install => new(Waiter, Installs, Volumes, Checkups, State, Log, Clock);
+    public InstallPhase Install => new(Waiter, Installs, Checkups, State, Log, Clock);
 
     public BootstrapPhase Bootstrap =>
         new(LocalFacts, new BootstrapFacts(Connector, NodeFacts, BootstrapFile, State, Clock), EtcdStarter, Effects);

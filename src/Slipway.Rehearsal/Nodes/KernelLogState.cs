@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal.Nodes;
 
-/// <summary>What Talos wrote to the kernel's log in one boot, and those who follow it. Guarded by the world's lock.</summary>
+/// <summary>Lines that Talos and its installer write to the kernel's log during a boot.</summary>
 internal sealed class KernelLogState(VirtualClock clock)
 {
     private readonly List<string> _past = [];

@@ -17,7 +17,6 @@ namespace Slipway.Core.Configs.Effects;
 internal sealed class InstallPhase(
     NodeWaiter waiter,
     InstallWatch watch,
-    MountedVolumes volumes,
     CheckupConditions checkups,
     RunState state,
     RunLog log,
@@ -61,12 +60,6 @@ internal sealed class InstallPhase(
         finally
         {
             await watch.StopAsync();
-        }
-
-        // In a cluster that runs, one broken disk must not hold up changes of Cilium and policies: the last phase waits for volumes.
-        if (state.Cluster.Release is null)
-        {
-            await volumes.AwaitAsync(cancellationToken);
         }
     }
 

@@ -10,20 +10,20 @@ namespace Slipway.Core.Configs.Effects;
 /// <summary>
 /// Whether the user volumes of the nodes are mounted. Talos calls a node ready without them, and pods that need one wait without an end.
 /// </summary>
-internal sealed class MountedVolumes(ITalosFleet fleet, RunState state, RunLog log, RunClock clock)
+internal sealed class MountedVolumes(ITalosFleet fleet, RunState state, RunClock clock)
 {
     /// <summary>Talos tries a failed volume again every 30 seconds (Talos: controllers/block/volume_manager.go).</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
-    /// <exception cref="SlipwayException">Unfit: Talos says that one failed. TimedOut.</exception>
-    public Task AwaitAsync(CancellationToken cancellationToken) =>
-        new ConditionPoller(log, clock.Time, clock.Options).WaitAsync(log.Phase, Create(), clock.Options.VerifyTimeout, cancellationToken);
-
-    /// <summary>One condition for each node whose config has user volumes.</summary>
+    /// <summary>
+    /// One condition for each node whose config has user volumes. A run of chosen steps, such as the replacement of a node, answers only
+    /// for the machines that it installs.
+    /// </summary>
     public IReadOnlyList<Condition> Create() =>
         [
             .. state
-                .Desired.NodesInScope.Select(node => (Node: node, Names: UserVolumes.Names(state.Nodes.GetValueOrDefault(node.Name))))
+                .Desired.NodesInScope.Where(node => state.Desired.Steps is null || state.Blank.Contains(node.Name))
+                .Select(node => (Node: node, Names: UserVolumes.Names(state.Nodes.GetValueOrDefault(node.Name))))
                 .Where(wanted => wanted.Names.Count > 0)
                 .Select(wanted => Create(wanted.Node, wanted.Names)),
         ];

@@ -27,13 +27,17 @@ internal sealed class VerifyPhase(
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
         bootstrap.EndDayZero();
-        return volumes.AwaitAsync(cancellationToken);
+        return Task.CompletedTask;
     }
 
     public override Verification Verify() =>
         Verify(converged.ObserveAsync) with
         {
-            Then = new Verification([.. checkups.CreateForAll().Conditions, .. evidence.Create()], options.VerifyTimeout),
+            // Last but for the checkup, so that one broken disk holds up neither etcd nor Cilium nor policies.
+            Then = new Verification(volumes.Create(), options.VerifyTimeout)
+            {
+                Then = new Verification([.. checkups.CreateForAll().Conditions, .. evidence.Create()], options.VerifyTimeout),
+            },
         };
 
     /// <summary>For somebody who has just observed everything.</summary>
