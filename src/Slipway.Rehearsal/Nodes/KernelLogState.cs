@@ -1,6 +1,6 @@
 namespace Slipway.Rehearsal.Nodes;
 
-/// <summary>Lines that Talos and its installer write to the kernel's log during a boot.</summary>
+/// <summary>Lines that Talos and its installer write to the kernel's log during a boot. Guarded by the world's lock.</summary>
 internal sealed class KernelLogState(VirtualClock clock)
 {
     private readonly List<string> _past = [];

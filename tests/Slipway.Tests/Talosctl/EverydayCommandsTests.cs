@@ -133,8 +133,15 @@ public sealed class EverydayCommandsTests(TalosctlLab lab) : IClassFixture<Talos
             await ExpectAsync(0, $"-n $w2 {command}", pattern);
         }
 
+        // apply-config does not wait for the installation, and health knows nothing of a machine that has not joined yet.
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        patience.CancelAfter(TalosctlProgram.Patience);
+        while (!Regex.IsMatch((await lab.Talosctl.RunAsync("-n", lab.Expand("$w2"), "get", "machinestatus")).Out, "running +true"))
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(200), patience.Token);
+        }
+
         await ExpectAsync(0, "-n $cp1 health", "all k8s nodes to report ready: OK");
-        await ExpectAsync(0, "-n $w2 get machinestatus", "running +true");
     }
 
     [Fact]
