@@ -135,31 +135,7 @@ public sealed class WholeRunTests
         }
     }
 
-    /// <summary>Prints what it costs; the bounds only catch what is plainly wrong.</summary>
-    [Fact]
-    public async Task Sixty_nodes_come_up_together()
-    {
-        var before = GC.GetTotalMemory(forceFullCollection: true);
-        var wall = System.Diagnostics.Stopwatch.StartNew();
-        var processor = Environment.CpuUsage.TotalTime;
-        await using var bench = await RehearsalBench.StartAsync("v1.13.2", 3, 57);
-        await ConfigureAllAsync(bench);
-        await bench.Machine("cp1").BootstrapAsync(new BootstrapRequest(), RehearsalBench.Call);
-        await bench.Until(() => bench.Host.Machines.All(node => node.Stage == MachineStage.Running));
-        await Task.WhenAll(
-            bench.Host.Nodes.Select(node => bench.Machine(node.Name).VersionAsync(new Empty(), RehearsalBench.Call).ResponseAsync)
-        );
-        var used = GC.GetTotalMemory(forceFullCollection: true) - before;
-        TestContext.Current.TestOutputHelper?.WriteLine(
-            $"60 nodes: {wall.Elapsed.TotalSeconds:F1} s wall, {(Environment.CpuUsage.TotalTime - processor).TotalSeconds:F1} s "
-                + $"CPU, {bench.Clock.Elapsed} virtual, {bench.Clock.Leaps} leaps, {used / 60 / 1024} KiB managed a node with both "
-                + "ends of its connections"
-        );
-        Assert.True(bench.Clock.Elapsed < TimeSpan.FromMinutes(15), $"took {bench.Clock.Elapsed} of virtual time");
-        Assert.True(used / 60 < 2 * 1024 * 1024, $"{used / 60} bytes a node");
-    }
-
-    private static async Task ConfigureAllAsync(RehearsalBench bench) =>
+    internal static async Task ConfigureAllAsync(RehearsalBench bench) =>
         await Task.WhenAll(
             bench.Host.Nodes.Select(node =>
                 bench.ConfigureAsync(
@@ -186,5 +162,35 @@ public sealed class WholeRunTests
             CertificatePem.Read(ConfigText.Secrets.Kubernetes.Certificate, "the test CA")
         );
         return new HttpClient(handler);
+    }
+}
+
+/// <summary>Runs alone: it weighs the heap of the whole process.</summary>
+[Collection(nameof(SixtyNodesTests))]
+[CollectionDefinition(nameof(SixtyNodesTests), DisableParallelization = true)]
+public sealed class SixtyNodesTests
+{
+    /// <summary>Prints what it costs; the bounds only catch what is plainly wrong.</summary>
+    [Fact]
+    public async Task Sixty_nodes_come_up_together()
+    {
+        var before = GC.GetTotalMemory(forceFullCollection: true);
+        var wall = System.Diagnostics.Stopwatch.StartNew();
+        var processor = Environment.CpuUsage.TotalTime;
+        await using var bench = await RehearsalBench.StartAsync("v1.13.2", 3, 57);
+        await WholeRunTests.ConfigureAllAsync(bench);
+        await bench.Machine("cp1").BootstrapAsync(new BootstrapRequest(), RehearsalBench.Call);
+        await bench.Until(() => bench.Host.Machines.All(node => node.Stage == MachineStage.Running));
+        await Task.WhenAll(
+            bench.Host.Nodes.Select(node => bench.Machine(node.Name).VersionAsync(new Empty(), RehearsalBench.Call).ResponseAsync)
+        );
+        var used = GC.GetTotalMemory(forceFullCollection: true) - before;
+        TestContext.Current.TestOutputHelper?.WriteLine(
+            $"60 nodes: {wall.Elapsed.TotalSeconds:F1} s wall, {(Environment.CpuUsage.TotalTime - processor).TotalSeconds:F1} s "
+                + $"CPU, {bench.Clock.Elapsed} virtual, {bench.Clock.Leaps} leaps, {used / 60 / 1024} KiB managed a node with both "
+                + "ends of its connections"
+        );
+        Assert.True(bench.Clock.Elapsed < TimeSpan.FromMinutes(15), $"took {bench.Clock.Elapsed} of virtual time");
+        Assert.True(used / 60 < 2 * 1024 * 1024, $"{used / 60} bytes a node");
     }
 }
