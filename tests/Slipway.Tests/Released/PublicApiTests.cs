@@ -1,0 +1,97 @@
+using System.Reflection;
+using Slipway.Tests.Architecture;
+
+namespace Slipway.Tests.Released;
+
+/// <summary>Holds the public types and members in the files of <c>Api</c>. <see cref="Snapshot"/> says how to record a new one.</summary>
+public sealed class PublicApiTests
+{
+    // slipway-probe is shipped as native code only, so nothing can reference it.
+    public static TheoryData<string> Projects =>
+        [.. SourceTree.References(Path.Combine(SourceTree.Root, "src")).Keys.Where(project => project != "Slipway.Probe")];
+
+    [Theory]
+    [MemberData(nameof(Projects))]
+    public void The_public_api_is_the_recorded_one(string project)
+    {
+        var assembly = project switch
+        {
+            "Slipway.Agent" => "xdp-agent",
+            "Slipway.Cli" => "slipway",
+            "Slipway.Rehearsal" => "slipway-rehearsal",
+            _ => project,
+        };
+
+        Snapshot.AssertHolds($"Api/{project}.txt", PublicApi.Lines(Assembly.Load(assembly)));
+    }
+
+    [Theory]
+    [InlineData(typeof(RenamedParameter), "gone: T: Drain(String node, Int32 seconds = 30) -> Void")]
+    [InlineData(typeof(OtherDefault), "gone: T: Drain(String node, Int32 seconds = 30) -> Void")]
+    [InlineData(typeof(NoInit), "gone: T: Name.init -> String")]
+    [InlineData(typeof(NowRequired), "new demand: T: requires Name")]
+    public void A_change_that_breaks_a_caller_is_found(Type changed, string expected) =>
+        Assert.Equal([expected], Snapshot.Compare(Lines(typeof(Original)), Lines(changed)).Breaks);
+
+    [Fact]
+    public void A_member_that_is_no_longer_required_breaks_nothing() =>
+        Assert.Empty(Snapshot.Compare(Lines(typeof(NowRequired)), Lines(typeof(Original))).Breaks);
+
+    [Fact]
+    public void A_new_member_of_an_interface_breaks_unless_it_has_a_default()
+    {
+        var (breaks, added) = Snapshot.Compare(Lines(typeof(IEmpty)), Lines(typeof(IGrown)));
+
+        Assert.Equal(["new demand: T: requires Without()"], breaks);
+        Assert.Contains("T: WithDefault() -> Int32", added);
+    }
+
+    [Fact]
+    public void A_new_type_may_require_members() => Assert.Empty(Snapshot.Compare([], Lines(typeof(NowRequired))).Breaks);
+
+    private static List<string> Lines(Type type) => [.. new PublicApi(type).Facts().Select(fact => $"T: {fact}")];
+
+    private interface IEmpty;
+
+    private interface IGrown
+    {
+        int Without();
+
+        int WithDefault() => 0;
+    }
+
+    private sealed class Original
+    {
+        public string? Name { get; init; }
+
+        public void Drain(string node, int seconds = 30) => _ = (Name, node, seconds);
+    }
+
+    private sealed class RenamedParameter
+    {
+        public string? Name { get; init; }
+
+        public void Drain(string host, int seconds = 30) => _ = (Name, host, seconds);
+    }
+
+    private sealed class OtherDefault
+    {
+        public string? Name { get; init; }
+
+        public void Drain(string node, int seconds = 60) => _ = (Name, node, seconds);
+    }
+
+    private sealed class NoInit
+    {
+        public string? Name { get; }
+
+        public void Drain(string node, int seconds = 30) => _ = (Name, node, seconds);
+    }
+
+    private sealed class NowRequired
+    {
+        public required string? Name { get; init; }
+
+        public void Drain(string node, int seconds = 30) => _ = (Name, node, seconds);
+    }
+}
