@@ -58,7 +58,7 @@ public sealed class TalosConnection : IDisposable
     public string? Fingerprint => _dialer.Fingerprint;
 
     /// <summary>For the generated clients.</summary>
-    public CallInvoker Invoker { get; }
+    public CallInvoker Invoker { get; internal set; }
 
     public void Dispose() => _channel.Dispose();
 }

@@ -97,15 +97,20 @@ internal sealed class Lab : IAsyncDisposable
             },
             TalosCredentials.Cluster(secrets.Os.Certificate, TlsIdentity.FromPem(identity, "the operator"), Host.Time)
         );
-        await new LifecycleApi(connection).ResetAsync(
-            new ResetOptions
-            {
-                Graceful = false,
-                Reboot = true,
-                Partitions = ["STATE", "EPHEMERAL"],
-            },
-            cancellationToken
-        );
+        // Or the node may go down before its answer has arrived.
+        using (_clock.Busy())
+        {
+            await new LifecycleApi(connection).ResetAsync(
+                new ResetOptions
+                {
+                    Graceful = false,
+                    Reboot = true,
+                    Partitions = ["STATE", "EPHEMERAL"],
+                },
+                cancellationToken
+            );
+        }
+
         while (Host.Nodes[node].MaintenanceFingerprint is null)
         {
             await PassAsync(TimeSpan.FromSeconds(10), cancellationToken);

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal;
@@ -146,6 +147,6 @@ internal sealed class RehearsalBench : IAsyncDisposable
             new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true }
         );
         _channels.Add(channel);
-        return channel.CreateCallInvoker();
+        return channel.Intercept(new BusyCalls(Clock));
     }
 }

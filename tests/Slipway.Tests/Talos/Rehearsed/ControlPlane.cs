@@ -1,3 +1,4 @@
+using Grpc.Core.Interceptors;
 using Slipway.Core.Failures;
 using Slipway.Core.Secrets;
 using Slipway.Rehearsal;
@@ -107,6 +108,7 @@ internal sealed class ControlPlane : IAsyncDisposable
     {
         var target = new TalosTarget { Name = name, Host = Bench.Node(name).Info.Address.ToString() };
         var connection = new TalosChannelFactory { ConnectTimeout = TimeSpan.FromSeconds(30) }.Connect(target, credentials);
+        connection.Invoker = connection.Invoker.Intercept(new BusyCalls(Bench.Clock));
         _connections.Add(connection);
         return connection;
     }

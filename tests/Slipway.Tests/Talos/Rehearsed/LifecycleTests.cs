@@ -84,7 +84,10 @@ public sealed class LifecycleTests
                 Install = new InstallSpec(),
             }
         );
-        await (everything ? node.ResetAsync(Cancel) : node.WipeDataAsync(Cancel));
+        using (plane.Bench.Clock.Busy())
+        {
+            await (everything ? node.ResetAsync(Cancel) : node.WipeDataAsync(Cancel));
+        }
 
         await plane.Bench.Until(() => everything ? plane.Node.Stage == MachineStage.Maintenance : plane.Node.WaitsForEtcd);
         Assert.Equal(wiped, Assert.Single(plane.Ledger, entry => entry.Kind == LedgerKind.Reset).Detail);
