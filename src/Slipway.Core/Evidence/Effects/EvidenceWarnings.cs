@@ -17,16 +17,17 @@ internal sealed class EvidenceWarnings(ICluster kubernetes, RunState state, Effe
     {
         if (state.Desired.Concerns(CiliumPlanner.Target))
         {
-            long? firstFailure = null;
+            long? started = null;
             yield return new Condition("Cilium and Hubble are checked by the criteria of 'slipway verify'", null, CheckAsync);
 
             async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
             {
+                // From before the first check: after a slow one, the wait would outlast the phase and turn a warning into a timeout.
+                started ??= clock.Time.GetTimestamp();
                 var failed = await FindFailedAsync(cancellationToken);
-                firstFailure ??= clock.Time.GetTimestamp();
                 // Components that this run just started may need a moment; in a cluster that it did not touch nothing gets better by
                 // waiting.
-                if (failed.Count > 0 && !effects.Done.IsEmpty && clock.Time.GetElapsedTime(firstFailure.Value) < clock.Options.CheckupTime)
+                if (failed.Count > 0 && !effects.Done.IsEmpty && clock.Time.GetElapsedTime(started.Value) < clock.Options.CheckupTime)
                 {
                     return Verdict.Waiting(string.Join("; ", failed));
                 }

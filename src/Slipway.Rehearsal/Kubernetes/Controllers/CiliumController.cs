@@ -7,7 +7,7 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>
-/// The part of the Cilium operator that others see: once its Deployment is available it registers the CRDs, and it marks each policy Valid
+/// The part of the Cilium operator that others see: once one of its pods runs it registers the CRDs, and it marks each policy Valid
 /// or not.
 /// As in 1.16 it refuses a port that is a range in a string, and lets much pass that the agents would refuse.
 /// </summary>
@@ -47,7 +47,9 @@ internal sealed partial class CiliumController(ObjectAccess objects, WorkQueue q
     private bool OperatorRuns() =>
         objects.Store.List(BuiltInResources.Deployments).Items.Any(item => item.Name == Operator && IsAvailable(item));
 
-    private static bool IsAvailable(StoredObject deployment) => !deployment.IsDeleting && Conditions.IsTrue(deployment.Json, "Available");
+    // The replicas elect a leader, so one is enough, even if the Deployment does not count as available.
+    private static bool IsAvailable(StoredObject deployment) =>
+        !deployment.IsDeleting && deployment.Json.Number("status", "availableReplicas") > 0;
 
     private void Register()
     {

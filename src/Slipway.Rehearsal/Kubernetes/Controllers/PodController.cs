@@ -216,7 +216,7 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
             {
                 reasons.ForEach(reason => misfits[reason] = misfits.GetValueOrDefault(reason) + 1);
             }
-            else if (best is null || index.CountOn(node.Name) < index.CountOn(best))
+            else if (best is null || Rank(pod, node.Name).CompareTo(Rank(pod, best)) < 0)
             {
                 best = node.Name;
             }
@@ -255,28 +255,27 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
             .Select(pod => pod.At("spec"));
 
     /// <summary>Required anti-affinity by hostname: at most one such pod a node. Other topologies are not looked at.</summary>
-    private string? Repelled(StoredObject pod, string node)
-    {
-        foreach (
-            var term in pod
-                .Json.Items("spec", "affinity", "podAntiAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
-                .Where(term => term.Text("topologyKey") == "kubernetes.io/hostname")
-        )
-        {
-            var wanted = term.At("labelSelector", "matchLabels") as JsonObject ?? [];
-            foreach (var (ns, name) in index.On(node).Where(other => other.Namespace == pod.Namespace))
-            {
-                if (
-                    objects.Find(BuiltInResources.Pods, ns, name) is { } other
-                    && wanted.All(label => other.Json.Text("metadata", "labels", label.Key) == label.Value.Text())
-                )
-                {
-                    return "node(s) didn't match pod anti-affinity rules";
-                }
-            }
-        }
+    private string? Repelled(StoredObject pod, string node) =>
+        AntiAffinity(pod, "required").Any(term => HasMatch(term, pod, node)) ? "node(s) didn't match pod anti-affinity rules" : null;
 
-        return null;
+    /// <summary>The lowest wins: first a node without pods that this one would rather avoid, then the emptier one.</summary>
+    private (bool, int) Rank(StoredObject pod, string node) =>
+        (AntiAffinity(pod, "preferred").Any(term => HasMatch(term["podAffinityTerm"], pod, node)), index.CountOn(node));
+
+    private static IEnumerable<JsonObject> AntiAffinity(StoredObject pod, string strength) =>
+        pod.Json.Items("spec", "affinity", "podAntiAffinity", $"{strength}DuringSchedulingIgnoredDuringExecution");
+
+    private bool HasMatch(JsonNode? term, StoredObject pod, string node)
+    {
+        var wanted = term.At("labelSelector", "matchLabels") as JsonObject ?? [];
+        return term.Text("topologyKey") == "kubernetes.io/hostname"
+            && index
+                .On(node)
+                .Any(key =>
+                    key.Namespace == pod.Namespace
+                    && objects.Find(BuiltInResources.Pods, key.Namespace, key.Name) is { } other
+                    && wanted.All(label => other.Json.Text("metadata", "labels", label.Key) == label.Value.Text())
+                );
     }
 
     private Run RunOf(StoredObject pod, NodeState? node)

@@ -16,6 +16,16 @@ spec:
         name: cilium-operator
     spec:
       hostNetwork: true
+      # So that one lost node does not take all operators with it.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    name: cilium-operator
       tolerations:
         - operator: Exists
       containers:

@@ -75,6 +75,25 @@ public sealed class CiliumTests
     }
 
     [Fact]
+    public async Task Operators_spread_over_nodes_and_one_is_enough_to_judge_policies()
+    {
+        var time = new FakeTimeProvider();
+        await using var cluster = await RehearsedCluster.StartAsync(time);
+        Pass(time, seconds: 5);
+        await InstallAsync(cluster, operators: 3);
+        Pass(time, seconds: 20);
+        cluster.Api.SetNodeDown("worker-1");
+        cluster.Api.SetNodeDown("worker-2");
+        Pass(time, seconds: 60);
+        Assert.Equal(1, await AvailableAsync(cluster, "cilium-operator"));
+
+        await cluster.PostAsync(Policies, """{"metadata":{"name":"late"},"spec":{"endpointSelector":{},"ingress":[{}]}}""");
+        Pass(time, seconds: 5);
+
+        Assert.Equal("True", (await cluster.GetAsync($"{Policies}/late")).Body.Items("status", "conditions").Single().Text("status"));
+    }
+
+    [Fact]
     public async Task Five_hundred_nodes_become_ready_and_their_status_is_written_a_few_times_each()
     {
         var time = new FakeTimeProvider();
@@ -119,11 +138,13 @@ public sealed class CiliumTests
         }
     }
 
-    private static async Task InstallAsync(RehearsedCluster cluster)
+    private static async Task InstallAsync(RehearsedCluster cluster, int operators = 1)
     {
         string Template(string app) =>
             $$$"""
                 {"metadata":{"labels":{"k8s-app":"{{{app}}}"}},"spec":{"hostNetwork":true,"tolerations":[{"operator":"Exists"}],
+                  "affinity":{"podAntiAffinity":{"preferredDuringSchedulingIgnoredDuringExecution":[{"weight":100,"podAffinityTerm":
+                    {"topologyKey":"kubernetes.io/hostname","labelSelector":{"matchLabels":{"k8s-app":"operator"} } } }] } },
                   "containers":[{"name":"c","image":"i"}]}}
                 """;
         foreach (
@@ -131,10 +152,11 @@ public sealed class CiliumTests
                 [("daemonsets", "cilium", "cilium"), ("deployments", "cilium-operator", "operator")]
         )
         {
+            var replicas = app == "operator" ? $"\"replicas\":{operators}," : "";
             var (code, body) = await cluster.PostAsync(
                 $"/apis/apps/v1/namespaces/kube-system/{plural}",
                 $$$"""
-                {"metadata":{"name":"{{{name}}}"},"spec":{"selector":{"matchLabels":{"k8s-app":"{{{app}}}"}},
+                {"metadata":{"name":"{{{name}}}"},"spec":{ {{{replicas}}} "selector":{"matchLabels":{"k8s-app":"{{{app}}}"}},
                   "template":{{{Template(app)}}}}}
                 """
             );
