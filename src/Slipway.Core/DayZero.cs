@@ -1,15 +1,32 @@
 using Slipway.Core.Access;
+using Slipway.Core.Access.Effects;
 using Slipway.Core.Cilium;
+using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Configs;
+using Slipway.Core.Configs.Effects;
+using Slipway.Core.ControlPlane.Effects;
+using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Draining;
+using Slipway.Core.Draining.Effects;
 using Slipway.Core.Etcd;
+using Slipway.Core.Etcd.Effects;
+using Slipway.Core.Identity.Effects;
+using Slipway.Core.Installers.Effects;
 using Slipway.Core.KubernetesUpgrades;
+using Slipway.Core.KubernetesUpgrades.Effects;
+using Slipway.Core.Maintenance.Effects;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
+using Slipway.Core.Policies.Effects;
+using Slipway.Core.Refusals.Effects;
 using Slipway.Core.Registration;
+using Slipway.Core.Registration.Effects;
 using Slipway.Core.Running;
 using Slipway.Core.Secrets;
+using Slipway.Core.Secrets.Effects;
 using Slipway.Core.Upgrades;
+using Slipway.Core.Upgrades.Effects;
 
 namespace Slipway.Core;
 
@@ -21,27 +38,52 @@ internal static class DayZero
 {
     public static IReadOnlyList<PhaseDefinition> Phases { get; } =
     [
-        new(PhaseIds.Connect, "Connect and identify nodes", null, run => run.Connect),
-        new(PhaseIds.Preflight, "Preflight", null, run => run.Preflight),
-        new(PhaseIds.Secrets, "Secrets", SecretsPlanner.Plan, run => run.Secrets),
-        new(PhaseIds.Registration, "Register nodes missing in Kubernetes", RegistrationPlanner.Plan, run => run.Registration),
-        new(PhaseIds.Upgrade, "Upgrade installed nodes", UpgradePlanner.BeforeConfig, run => run.Upgrade),
-        new(PhaseIds.Kubernetes, "Upgrade Kubernetes", KubernetesPlanner.Plan, run => run.KubernetesUpgrade),
-        new(PhaseIds.Firewalls, "Open the firewalls of other nodes", FirewallPlanner.Plan, run => run.Firewalls) { ReachesOthers = true },
-        new(PhaseIds.ControlPlanes, "Configure control planes one at a time", ConfigPlanner.ControlPlanes, run => run.ControlPlanes),
-        new(PhaseIds.Workers, "Configure workers", ConfigPlanner.Workers, run => run.Workers),
-        new(PhaseIds.Install, "Install and reboot", null, run => run.Install),
-        new(PhaseIds.UpgradeInstalled, "Upgrade nodes that needed a new config first", UpgradePlanner.AfterConfig, run =>
-            run.UpgradeInstalled
+        new(PhaseIds.Connect, "Connect and identify nodes", null, run => new ConnectPhase(run)),
+        new(PhaseIds.Preflight, "Preflight", null, Preflight),
+        new(PhaseIds.Secrets, "Secrets", SecretsPlanner.Plan, SecretsPhase.For),
+        new(PhaseIds.Registration, "Register nodes missing in Kubernetes", RegistrationPlanner.Plan, RegistrationPhase.For),
+        new(PhaseIds.Upgrade, "Upgrade installed nodes", UpgradePlanner.BeforeConfig, run =>
+            UpgradePhase.For(run, UpgradeStage.BeforeConfig)
         ),
-        new(PhaseIds.Bootstrap, "Bootstrap etcd", BootstrapPlanner.Plan, run => run.Bootstrap),
-        new(PhaseIds.Etcd, "etcd members", null, run => run.Etcd),
-        new(PhaseIds.Access, "Write talosconfig and kubeconfig", AccessPlanner.Plan, run => run.Access),
-        new(PhaseIds.ControlPlane, "Kubernetes control plane", null, run => run.ControlPlane),
-        new(PhaseIds.Uncordon, "Uncordon nodes left by an interrupted run", UncordonPlanner.Plan, run => run.Uncordon),
-        new(PhaseIds.Cilium, "Install Cilium", CiliumPlanner.Plan, run => run.Cilium),
-        new(PhaseIds.Nodes, "Nodes ready", null, run => run.Nodes),
-        new(PhaseIds.Policies, "Network policies", PolicyPlanner.Plan, run => run.Policies),
-        new(PhaseIds.Verify, "Verify", null, run => run.Verify),
+        new(PhaseIds.Kubernetes, "Upgrade Kubernetes", KubernetesPlanner.Plan, KubernetesPhase.For),
+        new(PhaseIds.Firewalls, "Open the firewalls of other nodes", FirewallPlanner.Plan, FirewallsPhase.For) { ReachesOthers = true },
+        new(PhaseIds.ControlPlanes, "Configure control planes one at a time", ConfigPlanner.ControlPlanes, ControlPlanesPhase.For),
+        new(PhaseIds.Workers, "Configure workers", ConfigPlanner.Workers, WorkersPhase.For),
+        new(PhaseIds.Install, "Install and reboot", null, InstallPhase.For),
+        new(PhaseIds.UpgradeInstalled, "Upgrade nodes that needed a new config first", UpgradePlanner.AfterConfig, run =>
+            UpgradePhase.For(run, UpgradeStage.AfterConfig)
+        ),
+        new(PhaseIds.Bootstrap, "Bootstrap etcd", BootstrapPlanner.Plan, BootstrapPhase.For),
+        new(PhaseIds.Etcd, "etcd members", null, EtcdPhase.For),
+        new(PhaseIds.Access, "Write talosconfig and kubeconfig", AccessPlanner.Plan, AccessPhase.For),
+        new(PhaseIds.ControlPlane, "Kubernetes control plane", null, ControlPlanePhase.For),
+        new(PhaseIds.Uncordon, "Uncordon nodes left by an interrupted run", UncordonPlanner.Plan, UncordonPhase.For),
+        new(PhaseIds.Cilium, "Install Cilium", CiliumPlanner.Plan, CiliumPhase.For),
+        new(PhaseIds.Nodes, "Nodes ready", null, NodesPhase.For),
+        new(PhaseIds.Policies, "Network policies", PolicyPlanner.Plan, PoliciesPhase.For),
+        new(PhaseIds.Verify, "Verify", null, VerifyPhase.For),
     ];
+
+    /// <summary>Checks before the first change, in their order.</summary>
+    public static PreflightPhase Preflight(RunContext run) =>
+        new(
+            LocalFacts.For(run),
+            [
+                HarmfulChangesCheck.For(run),
+                MaintenanceCheck.For(run),
+                .. InstallChecks(run),
+                ClockComparison.For(run),
+                PreflightCheckup.For(run),
+                ConfigDryRun.For(run),
+            ]
+        );
+
+    /// <summary>Checks of the files and services that an installation needs.</summary>
+    public static IReadOnlyList<IPreflightCheck> InstallChecks(RunContext run) =>
+        [ArchiveCheck.For(run), HelmCheck.For(run), SchematicRegistration.For(run)];
+
+    /// <summary>Gathers the facts that the planners of all phases need.</summary>
+    public static FactGatherer Gatherer(RunContext run) =>
+        // Lazy, because the last phase has a gatherer itself.
+        FactGatherer.For(run, Phases.Select(phase => phase.Create(run).Objects).OfType<ObjectFacts>());
 }

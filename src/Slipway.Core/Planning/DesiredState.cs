@@ -47,6 +47,18 @@ public sealed record DesiredState
     /// <summary>Its content, made for this run when the file is not there yet.</summary>
     public required Sensitive SecretsYaml { get; init; }
 
+    /// <summary>As if the spec did not name these nodes. Policies and Cilium's values still know them.</summary>
+    internal DesiredState Without(IReadOnlyList<NodeSpec> nodes) =>
+        this with
+        {
+            Spec = Spec with { Nodes = [.. Spec.Nodes.Except(nodes)] },
+            LeftOut = [.. LeftOut, .. nodes],
+        };
+
+    /// <summary>One broken worker keeps nobody from bringing back another. Nodes that an earlier run left out do not count.</summary>
+    internal DesiredState WithoutWorkersOutOfScope() =>
+        (this with { LeftOut = [] }).Without([.. Spec.Workers.Where(worker => !Concerns(worker.Name))]);
+
     public bool Concerns(string target) => Scope?.Contains(target) != false;
 
     /// <summary>Violations of policies are counted and let through.</summary>

@@ -5,6 +5,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 
@@ -14,7 +15,8 @@ namespace Slipway.Core.Running;
 /// Lets one run at a time change a cluster, wherever it was started: a lock in the state folder is seen by that folder's runs alone.
 /// The lease of a run that died is free once nobody has renewed it for <see cref="Duration"/>.
 /// </summary>
-internal sealed class ClusterLock(ICluster kubernetes, StateFolder folder, RunState state, RunLog log, RunClock clock) : IAsyncDisposable
+internal sealed class ClusterLock(ICluster kubernetes, StateFolder folder, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan Duration = TimeSpan.FromMinutes(1);
 
@@ -50,7 +52,7 @@ internal sealed class ClusterLock(ICluster kubernetes, StateFolder folder, RunSt
     /// <exception cref="SlipwayException">Unsafe: another run has it.</exception>
     public async Task<bool> AcquireAsync(CancellationToken cancellationToken)
     {
-        if (_renewal is not null || EtcdBootstrap.HasHappened(state.Spec, state.Snapshot()) != true)
+        if (_renewal is not null || EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) != true)
         {
             return false;
         }

@@ -15,7 +15,7 @@ internal sealed record PhaseDefinition(
     string Id,
     string Title,
     Func<DesiredState, ObservedState, IReadOnlyList<PlannedAction>>? Planner,
-    Func<RunParts, Phase> Create
+    Func<RunContext, Phase> Create
 )
 {
     /// <summary>True when a run for some nodes may change others here.</summary>

@@ -1,6 +1,10 @@
+using Slipway.Core.Configs.Effects;
 using Slipway.Core.Journal;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Spec;
 
 namespace Slipway.Core.Running;
 
@@ -20,5 +24,38 @@ public sealed class RunContext
     /// <summary>The plan that the operator approved; null approves whatever the run finds to do.</summary>
     public Plan? Approved { get; init; }
 
-    internal RunParts Parts => field ??= new RunParts(this);
+    // The engine's own objects, one of each for the run. Parts take them in their static For(run) and pass them on by constructor.
+
+    /// <summary><see cref="Desired"/> without the nodes that the run leaves out.</summary>
+    internal DesiredState Wanted
+    {
+        get => field ??= Desired.WithoutWorkersOutOfScope();
+        private set;
+    }
+
+    internal FactStore Facts { get; } = new();
+
+    internal RunLog Log => field ??= new(new CompositeReporter(Ports.Reporter, new JournalReporter(Journal)), Ports.Time);
+
+    internal RunClock Clock => new(Ports.Time, Options);
+
+    internal ICluster Kubernetes => field ??= Ports.Clusters.Connect(Desired.Kubernetes);
+
+    internal ClusterLock Lock => field ??= new(Kubernetes, Folder, Desired, Facts, Log, Clock);
+
+    internal EffectRecorder Effects => field ??= new(Journal, Log, Ports.Time, Approved, new(Desired.Spec.MaintenanceWindows, Clock), Lock);
+
+    internal InstallWatch Installs => field ??= new(Ports.Fleet, Log, Clock);
+
+    internal FailingServices Services => field ??= new(Ports.Fleet, Desired, Facts, Log, Clock);
+
+    /// <summary>Goes on as if the spec did not name these nodes. Objects that were made before this call still know them.</summary>
+    internal void LeaveOut(IReadOnlyList<NodeSpec> nodes)
+    {
+        Wanted = Wanted.Without(nodes);
+        foreach (var node in nodes)
+        {
+            Facts.Nodes.TryRemove(node.Name, out _);
+        }
+    }
 }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity;
 using Slipway.Core.Journal;
+using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
@@ -19,8 +20,6 @@ namespace Slipway.Core.Running;
 /// <param name="other">Phases of another kind of run; null for those of day 0.</param>
 public sealed class Runner(RunContext run, RunPhases? other = null)
 {
-    private readonly RunParts _parts = run.Parts;
-
     private readonly IReadOnlyList<PhaseDefinition> _definitions = other?.All ?? DayZero.Phases;
 
     private readonly List<PhaseReport> _phases = [];
@@ -32,7 +31,7 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
     public async Task<RunReport> RunAsync(CancellationToken cancellationToken)
     {
         var (started, clock) = (run.Ports.Time.GetUtcNow(), run.Ports.Time.GetTimestamp());
-        _parts.Log.Report(new RunStarted(_parts.State.Spec.Name, _parts.State.Spec.Nodes.Count, run.Journal.Folder) { Time = started });
+        run.Log.Report(new RunStarted(run.Wanted.Spec.Name, run.Wanted.Spec.Nodes.Count, run.Journal.Folder) { Time = started });
         try
         {
             if (other is null)
@@ -41,7 +40,7 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
                 Rollback.Continue(run);
             }
 
-            other?.Begin?.Invoke(_parts.Effects);
+            other?.Begin?.Invoke(run.Effects);
             for (var i = 0; i < _definitions.Count; i++)
             {
                 await PhaseAsync(_definitions[i], i + 1, cancellationToken);
@@ -53,8 +52,8 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
         catch (Exception error)
         {
             var ended = Explain(error, cancellationToken);
-            _parts.Log.Report(
-                new RunFinished(false, _parts.Effects.Done.Count, run.Ports.Time.GetElapsedTime(clock), ended.Message)
+            run.Log.Report(
+                new RunFinished(false, run.Effects.Done.Count, run.Ports.Time.GetElapsedTime(clock), ended.Message)
                 {
                     Time = run.Ports.Time.GetUtcNow(),
                 }
@@ -68,13 +67,13 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
         }
         finally
         {
-            await _parts.Installs.StopAsync();
-            await _parts.Lock.DisposeAsync();
+            await run.Installs.StopAsync();
+            await run.Lock.DisposeAsync();
         }
 
         var report = Report(started, run.Ports.Time.GetElapsedTime(clock));
         run.Journal.Keep("report.json", JsonSerializer.Serialize(report, FileJournal.Json));
-        _parts.Log.Report(new RunFinished(true, _parts.Effects.Done.Count, report.Elapsed) { Time = run.Ports.Time.GetUtcNow() });
+        run.Log.Report(new RunFinished(true, run.Effects.Done.Count, report.Elapsed) { Time = run.Ports.Time.GetUtcNow() });
         return report;
     }
 
@@ -84,17 +83,17 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
     private void ForgetWipes()
     {
         var wiped = _definitions.Any(phase => phase.Id == Core.Planning.PhaseIds.Verify)
-            ? _parts.Resets.FindUnfinished(run.Ports.Time.GetUtcNow())
+            ? new ResetFile(run.Folder).FindUnfinished(run.Ports.Time.GetUtcNow())
             : new HashSet<string>();
-        foreach (var name in wiped.Where(name => _parts.State.Nodes.GetValueOrDefault(name) is { Mode: NodeMode.Configured }))
+        foreach (var name in wiped.Where(name => run.Facts.Nodes.GetValueOrDefault(name) is { Mode: NodeMode.Configured }))
         {
-            _parts.Resets.Note(name, wiped: null);
+            new ResetFile(run.Folder).Note(name, wiped: null);
         }
     }
 
     private void ThrowIfLeftOut()
     {
-        if (_parts.State.LeftOut.Where(node => run.Desired.Concerns(node.Name)).ToList() is [var first, ..] silent)
+        if (run.Wanted.LeftOut.Where(node => run.Desired.Concerns(node.Name)).ToList() is [var first, ..] silent)
         {
             var names = $"{UnreachableNodes.Names(silent)} did not answer and {(silent.Count == 1 ? "was" : "were")} skipped";
             throw new SlipwayException(FailureReason.Unreachable, $"{names}; all other nodes match the spec")
@@ -103,7 +102,7 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
                 Phase = Core.Planning.PhaseIds.Connect,
                 Expected = "every node answers on its Talos API",
                 Found = $"no answer within {run.Options.ConnectTimeout.TotalMinutes:0.#} minutes",
-                Hint = run.Desired.Spec.ControlPlanes.All(node => _parts.State.Blank.Contains(node.Name))
+                Hint = run.Desired.Spec.ControlPlanes.All(node => run.Facts.Blank.Contains(node.Name))
                     ? "run the same command again: a worker that has its config from an earlier run is silent until a control plane runs. "
                         + "If it stays silent, check the machine's console and the network"
                     : "check the machine's console and the network, then run the same command again, or remove the node from the spec",
@@ -113,15 +112,15 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
 
     private async Task PhaseAsync(PhaseDefinition phase, int number, CancellationToken cancellationToken)
     {
-        var (started, before) = (run.Ports.Time.GetTimestamp(), _parts.Effects.Done.Count);
-        _parts.Log.Report(new PhaseStarted(phase.Id, phase.Title, number, _definitions.Count) { Time = run.Ports.Time.GetUtcNow() });
+        var (started, before) = (run.Ports.Time.GetTimestamp(), run.Effects.Done.Count);
+        run.Log.Report(new PhaseStarted(phase.Id, phase.Title, number, _definitions.Count) { Time = run.Ports.Time.GetUtcNow() });
         try
         {
             cancellationToken.ThrowIfCancellationRequested();
-            _parts.Log.Phase = phase.Id;
-            var carrier = phase.Create(_parts);
+            run.Log.Phase = phase.Id;
+            var carrier = phase.Create(run);
             var actions = await PlanAsync(phase, carrier, cancellationToken);
-            if (new Plan(actions, []).ChangesCluster && await _parts.Lock.AcquireAsync(cancellationToken))
+            if (new Plan(actions, []).ChangesCluster && await run.Lock.AcquireAsync(cancellationToken))
             {
                 // Another run may have done some of it before it gave the lock back.
                 actions = await PlanAsync(phase, carrier, cancellationToken);
@@ -130,11 +129,11 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
             foreach (var action in actions)
             {
                 // Before the first of them: a phase is not left half done for the sake of one node.
-                _parts.Effects.ThrowIfNotApproved(action);
+                run.Effects.ThrowIfNotApproved(action);
             }
 
             await carrier.ApplyAsync(actions, cancellationToken);
-            var poller = new ConditionPoller(_parts.Log, run.Ports.Time, run.Options, _parts.Services);
+            var poller = new ConditionPoller(run.Log, run.Ports.Time, run.Options, run.Services);
             for (var verification = carrier.Verify(); verification is not null; verification = verification.Then)
             {
                 await poller.WaitAsync(phase.Id, verification.Conditions, verification.Timeout, cancellationToken);
@@ -144,13 +143,13 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
         }
         catch (Exception error)
         {
-            Finish(phase, PhaseOutcome.Failed, _parts.Effects.Done.Count - before, started, EffectRecorder.Describe(error));
+            Finish(phase, PhaseOutcome.Failed, run.Effects.Done.Count - before, started, EffectRecorder.Describe(error));
             if (error is SlipwayException failure)
             {
                 failure.Phase ??= phase.Id;
                 if (failure.Reason == FailureReason.TimedOut && !cancellationToken.IsCancellationRequested)
                 {
-                    throw await _parts.Services.ExplainAsync(failure, cancellationToken);
+                    throw await run.Services.ExplainAsync(failure, cancellationToken);
                 }
             }
 
@@ -161,14 +160,14 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
     private async Task<IReadOnlyList<PlannedAction>> PlanAsync(PhaseDefinition phase, Phase carrier, CancellationToken cancellationToken)
     {
         await carrier.ObserveAsync(cancellationToken);
-        return phase.Plan(_parts.State.Desired, _parts.State.Snapshot());
+        return phase.Plan(run.Wanted, run.Facts.Snapshot());
     }
 
     private void Finish(PhaseDefinition phase, PhaseOutcome outcome, int effects, long started, string? message)
     {
         var elapsed = run.Ports.Time.GetElapsedTime(started);
         _phases.Add(new PhaseReport(phase.Id, phase.Title, outcome, effects, elapsed));
-        _parts.Log.Report(new PhaseFinished(phase.Id, outcome, elapsed, message) { Time = run.Ports.Time.GetUtcNow() });
+        run.Log.Report(new PhaseFinished(phase.Id, outcome, elapsed, message) { Time = run.Ports.Time.GetUtcNow() });
     }
 
     private Exception Explain(Exception error, CancellationToken cancellationToken) =>
@@ -176,7 +175,7 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
         cancellationToken.IsCancellationRequested && error is (OperationCanceledException or SlipwayException)
             ? new SlipwayException(
                 FailureReason.Interrupted,
-                $"interrupted after {Changes(_parts.Effects.Done.Count)}; run the same command to continue",
+                $"interrupted after {Changes(run.Effects.Done.Count)}; run the same command to continue",
                 error
             )
             {
@@ -186,15 +185,15 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
 
     private RunReport Report(DateTimeOffset started, TimeSpan elapsed)
     {
-        var left = other is null ? Planner.Plan(_parts.State.Desired, _parts.State.Snapshot()) : new Plan([], []);
+        var left = other is null ? Planner.Plan(run.Wanted, run.Facts.Snapshot()) : new Plan([], []);
         return new RunReport
         {
-            Cluster = _parts.State.Spec.Name,
+            Cluster = run.Wanted.Spec.Name,
             Started = started,
             Elapsed = elapsed,
             Phases = _phases,
-            Done = [.. _parts.Effects.Done],
-            Nodes = [.. _parts.State.Spec.Nodes.Select(node => Row(node, _parts.State.Nodes.GetValueOrDefault(node.Name)))],
+            Done = [.. run.Effects.Done],
+            Nodes = [.. run.Wanted.Spec.Nodes.Select(node => Row(node, run.Facts.Nodes.GetValueOrDefault(node.Name)))],
             Kubeconfig = run.Folder.Kubeconfig,
             Talosconfig = run.Folder.Talosconfig,
             JournalFolder = run.Journal.Folder,

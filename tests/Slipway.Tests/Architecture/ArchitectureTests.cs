@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
+using Slipway.Core.Running;
 
 namespace Slipway.Tests.Architecture;
 
@@ -58,32 +59,19 @@ public sealed class ArchitectureTests
         Assert.DoesNotContain(files, file => File.ReadLines(Path.Combine(Sources, file)).Count() > LongestFile);
     }
 
+    /// <summary>A class takes its parts from the run in its static For(run); it does not keep the object that has everything.</summary>
     [Fact]
-    public void Only_the_entry_points_of_runs_can_reach_all_parts()
+    public void Only_classes_that_narrow_or_carry_a_run_keep_it()
     {
-        string[] wiring = ["PhaseDefinition", "RunContext", "RunParts"];
-        string[] entryPoints =
-        [
-            "ClusterExaminer",
-            "ClusterStatus",
-            "EnforcementStop",
-            "EtcdRestore",
-            "EvidenceGatherer",
-            "FilterSettingsChange",
-            "LeavingRun",
-            "NodeOverview",
-            "NodeReboots",
-            "RefusedPlan",
-            "Rollback",
-            "Runner",
-        ];
-        var core = Path.Combine(Sources, "Slipway.Core");
+        var keepers = typeof(RunContext)
+            .Assembly.GetTypes()
+            .Where(type => !type.IsDefined(typeof(CompilerGeneratedAttribute)))
+            .Where(type =>
+                type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+                    .Any(field => field.FieldType == typeof(RunContext))
+            );
 
-        var found = SourceTree
-            .Files(core)
-            .Where(file => Regex.IsMatch(File.ReadAllText(Path.Combine(core, file)), @"\bRun(Context|Parts)\b"));
-
-        Assert.Equal(wiring.Concat(entryPoints).Order(), found.Select(file => Path.GetFileNameWithoutExtension(file)).Order());
+        Assert.Equal(["ConnectPhase", "ReinstallCheck", "Runner"], keepers.Select(type => type.Name).Order());
     }
 
     /// <summary>A plan and a run must see a cluster by the same code, or they come to two opinions about it.</summary>
@@ -92,7 +80,7 @@ public sealed class ArchitectureTests
     {
         var writers = SourceTree
             .Files(Sources)
-            .Where(file => Regex.IsMatch(File.ReadAllText(Path.Combine(Sources, file)), @"[sS]tate\.(Cluster|Nodes\[.+\]) = "))
+            .Where(file => Regex.IsMatch(File.ReadAllText(Path.Combine(Sources, file)), @"[lL]atest\.(Cluster|Nodes\[.+\]) = "))
             .ToList();
 
         Assert.NotEmpty(writers);

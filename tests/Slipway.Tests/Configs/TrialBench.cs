@@ -1,4 +1,5 @@
 using Slipway.Core.Configs;
+using Slipway.Core.Configs.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
@@ -89,10 +90,10 @@ internal sealed class TrialBench : IAsyncDisposable
             Folder = _others.Folder,
             Journal = journal?.Invoke(file) ?? file,
         };
-        var phase = run.Parts.Workers;
+        var phase = WorkersPhase.For(run);
         var cancel = TestContext.Current.CancellationToken;
         await phase.ObserveAsync(cancel);
-        await phase.ApplyAsync(ConfigPlanner.Workers(_desired, run.Parts.State.Snapshot()), cancel);
+        await phase.ApplyAsync(ConfigPlanner.Workers(_desired, run.Facts.Snapshot()), cancel);
     }
 
     /// <summary>Modes of the configs that a worker took, without that of its install.</summary>

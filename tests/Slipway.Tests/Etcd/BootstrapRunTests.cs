@@ -149,14 +149,14 @@ public sealed class BootstrapRunTests : RunTests
     [Fact]
     public async Task Control_planes_that_do_not_answer_are_no_reason_to_restore_etcd()
     {
-        var parts = Fake.Context(new ReadOnlyJournal("")).Parts;
-        parts.State.Local = new LocalObservation { Bootstrap = new BootstrapRecord("cp1", Confirmed: true) };
+        var run = Fake.Context(new ReadOnlyJournal(""));
+        run.Facts.Local = new LocalObservation { Bootstrap = new BootstrapRecord("cp1", Confirmed: true) };
         foreach (var node in Fake.Nodes.Values)
         {
             node.IsDead = true;
         }
 
-        var verdict = await Assert.Single(parts.Etcd.Verify().Conditions).Check(Cancel);
+        var verdict = await Assert.Single(EtcdPhase.For(run).Verify().Conditions).Check(Cancel);
 
         Assert.Contains("check power and network", verdict.Reason, StringComparison.Ordinal);
         Assert.DoesNotContain("restore", verdict.Reason, StringComparison.Ordinal);

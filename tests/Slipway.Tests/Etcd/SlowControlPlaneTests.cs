@@ -1,6 +1,7 @@
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Leaving;
+using Slipway.Core.Observing.Effects;
 using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Etcd;
@@ -36,8 +37,8 @@ public sealed class SlowControlPlaneTests : RunTests
         var restore = await EtcdRestore.PrepareAsync(run, new EtcdSnapshot("etcd.db", 0, "", "today", []), [], Cancel);
         var worker = new Departure(Fake.Desired.Spec.Workers.First()) { IsDead = true, Returns = true };
         Fake.Nodes["cp2"].IsDead = false;
-        await run.Parts.NodeFacts.ObserveAsync(Fake.Desired.Spec.ControlPlanes, Core.Ports.ObservationDepth.Full, Cancel);
-        var refusal = DepartureRefusals.Find(worker, Fake.Desired.Spec, Fake.Desired.Spec, run.Parts.State.Snapshot());
+        await NodeFacts.For(run).ObserveAsync(Fake.Desired.Spec.ControlPlanes, Core.Ports.ObservationDepth.Full, Cancel);
+        var refusal = DepartureRefusals.Find(worker, Fake.Desired.Spec, Fake.Desired.Spec, run.Facts.Snapshot());
 
         Assert.Contains(restore.Plan.Warnings, warning => warning.EndsWith("--dead cp2", StringComparison.Ordinal));
         Assert.DoesNotContain(restore.Plan.Warnings, warning => warning.Contains("--dead cp3", StringComparison.Ordinal));

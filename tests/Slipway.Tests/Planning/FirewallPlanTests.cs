@@ -92,7 +92,7 @@ public sealed class FirewallPlanTests
         var desired = Desired(Spec(policies => policies)) with { Scope = new HashSet<string> { "w1" } };
         var open = Desired(Spec(policies => policies with { HostFirewall = false }));
 
-        var action = Assert.Single(Planner.Plan(new RunState(desired).Desired, Sample.Converged(open)).Actions);
+        var action = Assert.Single(Planner.Plan(desired.WithoutWorkersOutOfScope(), Sample.Converged(open)).Actions);
 
         Assert.Contains("  operators, nodes: 50000-50001/tcp", action.Consequences);
     }

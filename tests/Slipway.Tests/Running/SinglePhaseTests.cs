@@ -19,27 +19,24 @@ public sealed class SinglePhaseTests : IDisposable
     [Fact]
     public async Task Secrets_are_written_once_and_recorded_before()
     {
-        var state = new RunState(Sample.Desired() with { SecretsPath = Path.Combine(_folder.Path, "secrets.yaml") });
+        var (desired, state) = (Sample.Desired() with { SecretsPath = Path.Combine(_folder.Path, "secrets.yaml") }, new FactStore());
         using var journal = FileJournal.Start(_folder, TimeProvider.System);
         var effects = new EffectRecorder(journal, new RunLog(new JournalReporter(journal), TimeProvider.System), TimeProvider.System);
-        var phase = new SecretsPhase(new LocalFacts(_folder, state, TimeProvider.System), state, effects);
+        var phase = new SecretsPhase(new LocalFacts(_folder, desired, state, TimeProvider.System), desired, effects);
 
         await phase.ObserveAsync(TestContext.Current.CancellationToken);
-        await phase.ApplyAsync(SecretsPlanner.Plan(state.Desired, state.Snapshot()), TestContext.Current.CancellationToken);
+        await phase.ApplyAsync(SecretsPlanner.Plan(desired, state.Snapshot()), TestContext.Current.CancellationToken);
         await phase.ObserveAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal(
-            state.Desired.SecretsYaml.Reveal(),
-            await File.ReadAllTextAsync(state.Desired.SecretsPath, TestContext.Current.CancellationToken)
-        );
+        Assert.Equal(desired.SecretsYaml.Reveal(), await File.ReadAllTextAsync(desired.SecretsPath, TestContext.Current.CancellationToken));
         Assert.Single(effects.Done);
-        Assert.Empty(SecretsPlanner.Plan(state.Desired, state.Snapshot()));
+        Assert.Empty(SecretsPlanner.Plan(desired, state.Snapshot()));
     }
 
     [Fact]
     public async Task An_installer_archive_that_cannot_be_used_ends_a_run_before_its_first_change()
     {
-        var state = new RunState(Sample.Desired())
+        var state = new FactStore
         {
             Local = new LocalObservation
             {

@@ -7,8 +7,10 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Access.Effects;
 
 /// <summary>Puts a talosconfig and a kubeconfig into the state folder.</summary>
-internal sealed class AccessPhase(LocalFacts local, RunState state, StateFolder folder, EffectRecorder effects) : Phase
+internal sealed class AccessPhase(LocalFacts local, DesiredState desired, StateFolder folder, EffectRecorder effects) : Phase
 {
+    public static AccessPhase For(RunContext run) => new(LocalFacts.For(run), run.Wanted, run.Folder, run.Effects);
+
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
         local.Observe();
@@ -21,8 +23,8 @@ internal sealed class AccessPhase(LocalFacts local, RunState state, StateFolder 
         {
             var (path, content) =
                 action.Target == "talosconfig"
-                    ? (folder.Talosconfig, state.Desired.Talosconfig)
-                    : (folder.Kubeconfig, state.Desired.Kubernetes.ToKubeconfig());
+                    ? (folder.Talosconfig, desired.Talosconfig)
+                    : (folder.Kubeconfig, desired.Kubernetes.ToKubeconfig());
             await effects.EffectAsync(action, () =>
             {
                 SecretFiles.Replace(path, content);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -9,9 +10,12 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>Installs and upgrades the release by helm.</summary>
-internal sealed class CiliumInstaller(IHelm helm, CiliumFacts facts, RunState state, RunLog log, RunClock clock)
+internal sealed class CiliumInstaller(IHelm helm, CiliumFacts facts, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
-    private HelmTarget Release => new(CiliumPlanner.Release, CiliumPlanner.ReleaseNamespace, state.Desired.Kubernetes);
+    public static CiliumInstaller For(RunContext run) =>
+        new(run.Ports.Helm, CiliumFacts.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
+
+    private HelmTarget Release => new(CiliumPlanner.Release, CiliumPlanner.ReleaseNamespace, desired.Kubernetes);
 
     public CiliumFacts Facts => facts;
 
@@ -43,19 +47,19 @@ internal sealed class CiliumInstaller(IHelm helm, CiliumFacts facts, RunState st
 
     private async Task UpgradeAsync(HelmTarget target, CancellationToken cancellationToken)
     {
-        if (state.Cluster.Release is { } release && release.Status.StartsWith("pending", StringComparison.Ordinal))
+        if (latest.Cluster.Release is { } release && release.Status.StartsWith("pending", StringComparison.Ordinal))
         {
             log.Notice($"the release is {release.Status}: an earlier helm run was interrupted; repairing it");
             await helm.ClearPendingAsync(target, release, cancellationToken);
         }
 
-        var cilium = state.Spec.Cilium;
+        var cilium = desired.Spec.Cilium;
         await helm.UpgradeAsync(
             target,
             new HelmUpgrade(
                 cilium.Chart,
                 cilium.Version.ToString()[1..],
-                new Sensitive(CiliumValues.ToYaml(state.Desired.CiliumValues)),
+                new Sensitive(CiliumValues.ToYaml(desired.CiliumValues)),
                 clock.Options.CiliumTimeout,
                 ReportProgress
             ),
@@ -73,7 +77,7 @@ internal sealed class CiliumInstaller(IHelm helm, CiliumFacts facts, RunState st
 
     public void WarnAboutBootTimeout()
     {
-        if (state.FirstBoot is not { } booted)
+        if (latest.FirstBoot is not { } booted)
         {
             return;
         }

@@ -15,10 +15,14 @@ internal sealed class CiliumPhase(
     CiliumInstaller installer,
     PolicyModeChange mode,
     CiliumStatus status,
-    RunState state,
+    DesiredState desired,
+    IFacts latest,
     EffectRecorder effects
 ) : Phase
 {
+    public static CiliumPhase For(RunContext run) =>
+        new(CiliumInstaller.For(run), PolicyModeChange.For(run), CiliumStatus.For(run), run.Wanted, run.Facts, run.Effects);
+
     public override ObjectFacts Objects => installer.Facts;
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
@@ -28,10 +32,10 @@ internal sealed class CiliumPhase(
             return;
         }
 
-        HarmfulChanges.ThrowIfAny(state);
+        HarmfulChanges.ThrowIfAny(desired, latest);
         installer.WarnAboutBootTimeout();
-        FormerFiles.KeepRelease(effects, state.Cluster.Release);
-        effects.Keep("configs/cilium-values.yaml", ConfigRedactor.RedactOther(CiliumValues.ToYaml(state.Desired.CiliumValues)));
+        FormerFiles.KeepRelease(effects, latest.Cluster.Release);
+        effects.Keep("configs/cilium-values.yaml", ConfigRedactor.RedactOther(CiliumValues.ToYaml(desired.CiliumValues)));
         await mode.PrepareUpgradeAsync(cancellationToken);
 
         await effects.EffectAsync(actions[0], () => installer.UpgradeAsync(cancellationToken));

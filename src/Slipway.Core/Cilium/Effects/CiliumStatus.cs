@@ -1,4 +1,5 @@
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -7,7 +8,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>Whether Cilium runs.</summary>
-internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, RunState state, RunOptions options)
+internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, DesiredState desired, IFacts latest, RunOptions options)
 {
     /// <summary>For one agent to restart: 12 s were measured, without the pull of a new image.</summary>
     private static readonly TimeSpan s_restart = TimeSpan.FromSeconds(30);
@@ -15,11 +16,13 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, R
     /// <summary>Parts of kubelet's reasons, such as ImagePullBackOff, ErrImagePull and RunContainerError.</summary>
     private static readonly string[] s_failures = ["BackOff", "Err", "exit code"];
 
+    public static CiliumStatus For(RunContext run) => new(run.Kubernetes, RegisteredNodes.For(run), run.Wanted, run.Facts, run.Options);
+
     public Verification Verify() =>
         new(
             [new Condition("Cilium's agents and operator are ready", null, CheckReadyAsync)],
             // They restart one after the other.
-            options.CiliumTimeout + (s_restart * state.Spec.Nodes.Count)
+            options.CiliumTimeout + (s_restart * desired.Spec.Nodes.Count)
         );
 
     private async Task<Verdict> CheckReadyAsync(CancellationToken cancellationToken)
@@ -27,16 +30,16 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, R
         var workloads = (await kubernetes.WorkloadsAsync(CiliumPlanner.ReleaseNamespace, cancellationToken))
             .Where(workload =>
                 workload.Name is "cilium" or "cilium-operator" or "cilium-envoy"
-                || (workload.Name is "hubble-relay" or "hubble-ui" && TakesOrdinaryPods(state.Spec))
+                || (workload.Name is "hubble-relay" or "hubble-ui" && TakesOrdinaryPods(desired.Spec))
             )
             .ToList();
 
         // A worker that is left out may be a node already, and its agent is then counted.
         var dead =
-            state.LeftOut.Count == 0
+            desired.LeftOut.Count == 0
                 ? 0
                 : (await kubernetes.NodesAsync(cancellationToken)).Count(node =>
-                    !node.Ready && state.LeftOut.Any(worker => state.Cluster.NodeFor(worker)?.Name == node.Name)
+                    !node.Ready && desired.LeftOut.Any(worker => latest.Cluster.NodeFor(worker)?.Name == node.Name)
                 );
         var waiting = workloads
             .Where(workload => !workload.Current || workload.Ready < workload.Desired - (workload.Kind == "DaemonSet" ? dead : 0))

@@ -11,6 +11,8 @@ internal sealed class ReplacedNetworking(ICluster kubernetes)
 {
     private static readonly string[] s_leftovers = ["kube-flannel", "kube-proxy"];
 
+    public static ReplacedNetworking For(RunContext run) => new(run.Kubernetes);
+
     public Condition IsGone() => new("flannel and kube-proxy are absent; Cilium replaces both", null, CheckAsync);
 
     private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)

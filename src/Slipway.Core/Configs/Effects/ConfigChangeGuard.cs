@@ -1,14 +1,15 @@
 using Slipway.Core.Draining.Effects;
 using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Configs.Effects;
 
 /// <summary>Checks preconditions before the first node gets a config.</summary>
-internal sealed class ConfigChangeGuard(NodeDrain drain, RunState state, RunOptions options)
+internal sealed class ConfigChangeGuard(NodeDrain drain, DesiredState desired, RunOptions options)
 {
+    public static ConfigChangeGuard For(RunContext run) => new(NodeDrain.For(run), run.Wanted, run.Options);
+
     /// <exception cref="SlipwayException">Unsafe: nothing was sent to any node.</exception>
     public async Task CheckAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
@@ -18,6 +19,6 @@ internal sealed class ConfigChangeGuard(NodeDrain drain, RunState state, RunOpti
         }
 
         var rebooting = actions.Where(action => action.Cost == ActionCost.Reboot).Select(action => action.Target).ToHashSet();
-        await drain.CheckAsync([.. state.Spec.Nodes.Where(node => rebooting.Contains(node.Name))], cancellationToken);
+        await drain.CheckAsync([.. desired.Spec.Nodes.Where(node => rebooting.Contains(node.Name))], cancellationToken);
     }
 }

@@ -3,6 +3,7 @@ using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reboots.Effects;
 using Slipway.Core.Reporting;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Core.Upgrades.Effects;
 using Slipway.MachineConfig;
@@ -12,6 +13,9 @@ namespace Slipway.Core.Configs.Effects;
 /// <summary>Brings one config onto a node, with the reboot that it needs. A node that has to reboot is drained first.</summary>
 internal sealed class ConfigDelivery(NetworkChanger network, DrainedReboot drained, ConfigSender sender, NodeReboot reboot, RunLog log)
 {
+    public static ConfigDelivery For(RunContext run) =>
+        new(NetworkChanger.For(run), DrainedReboot.For(run), ConfigSender.For(run), NodeReboot.For(run), run.Log);
+
     public async Task DeliverAsync(
         NodeSpec node,
         Sensitive config,

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -14,16 +15,18 @@ namespace Slipway.Core.Configs.Effects;
 /// A node that will run another Talos by the time it gets its config cannot know, and is not asked. Nor is one whose config in force is
 /// not the saved one: if it is on trial, Talos would end the trial at the question, and never go back.
 /// </summary>
-internal sealed class ConfigDryRun(ITalosFleet fleet, RunState state, RunLog log, RunClock clock) : IPreflightCheck
+internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock) : IPreflightCheck
 {
+    public static ConfigDryRun For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Log, run.Clock);
+
     /// <exception cref="SlipwayException">Preflight: at least one node refuses its config.</exception>
     public Task RunAsync(CancellationToken cancellationToken)
     {
         ThrowIfRefused();
-        return RunAsync(state.Spec.Nodes, cancellationToken);
+        return RunAsync(desired.Spec.Nodes, cancellationToken);
     }
 
-    public void ThrowIfRefused() => UntestedNetwork.ThrowIfAny(state, clock.Options);
+    public void ThrowIfRefused() => UntestedNetwork.ThrowIfAny(desired, latest, clock.Options);
 
     /// <summary>Asks some nodes, whatever way the config will take to them.</summary>
     /// <inheritdoc cref="RunAsync(CancellationToken)"/>
@@ -48,33 +51,35 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, RunState state, RunLog log
         });
         if (!refusals.IsEmpty)
         {
-            throw Refused([.. state.Spec.Nodes.Where(node => refusals.ContainsKey(node.Name)).Select(node => (node, refusals[node.Name]))]);
+            throw Refused([
+                .. desired.Spec.Nodes.Where(node => refusals.ContainsKey(node.Name)).Select(node => (node, refusals[node.Name])),
+            ]);
         }
     }
 
     private IEnumerable<NodeSpec> Due(IReadOnlyList<NodeSpec> nodes)
     {
-        var seen = state.Snapshot();
+        var seen = latest.Snapshot();
         var due = ConfigPlanner
-            .ControlPlanes(state.Desired, seen)
-            .Concat(ConfigPlanner.Workers(state.Desired, seen))
+            .ControlPlanes(desired, seen)
+            .Concat(ConfigPlanner.Workers(desired, seen))
             .Select(action => action.Target)
             .ToHashSet();
         return nodes.Where(node =>
             due.Contains(node.Name)
             && seen.Nodes[node.Name] is { ActiveConfig: null } found
-            && (found.Mode == NodeMode.Maintenance || found.Talos == state.Spec.TalosOf(node))
+            && (found.Mode == NodeMode.Maintenance || found.Talos == desired.Spec.TalosOf(node))
         );
     }
 
     private async Task AskAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        var seen = state.Nodes[node.Name];
+        var seen = latest.Nodes[node.Name];
         await fleet
             .Node(node)
             .ApplyConfigurationAsync(
                 new ApplyRequest(
-                    state.Desired.Configs[node.Name],
+                    desired.Configs[node.Name],
                     ApplyMode.Auto,
                     seen.Mode == NodeMode.Maintenance,
                     DryRun: true,

@@ -14,8 +14,10 @@ namespace Slipway.Core.Configs.Effects;
 /// Sends one machine config. When the connection is lost around the call nobody knows whether it arrived: the node is asked,
 /// and gets the config again only if it still needs it. A config sent twice to a blank node would be two installs.
 /// </summary>
-internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, RunState state, RunLog log, RunClock clock)
+internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, IFacts latest, RunLog log, RunClock clock)
 {
+    public static ConfigSender For(RunContext run) => new(run.Ports.Fleet, NodeConnector.For(run), run.Facts, run.Log, run.Clock);
+
     /// <summary>The node's response; null when the answer was lost but the node has the config.</summary>
     /// <param name="apply">How, at the first attempt and at any other.</param>
     public async Task<ApplyOutcome?> SendAsync(
@@ -37,7 +39,7 @@ internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, R
                 config,
                 isBlank ? ApplyMode.Auto : apply,
                 isBlank,
-                Fingerprint: state.Nodes[node.Name].Fingerprint
+                Fingerprint: latest.Nodes[node.Name].Fingerprint
             );
             // Not cancelled by Ctrl-C: a config that is half-way on the wire is the one thing nobody wants.
             outcome = await fleet.Node(node).ApplyConfigurationAsync(request, CancellationToken.None);

@@ -4,14 +4,25 @@ using Slipway.Core.Draining.Effects;
 using Slipway.Core.Etcd;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Configs.Effects;
 
 /// <summary>Waits until a node that runs serves again after its config has changed.</summary>
-internal sealed class ConfiguredNode(NodeWaiter waiter, ControlPlanePods pods, NodeDrain drain, RunState state, RunOptions options)
+internal sealed class ConfiguredNode(
+    NodeWaiter waiter,
+    ControlPlanePods pods,
+    NodeDrain drain,
+    DesiredState desired,
+    IFacts latest,
+    RunOptions options
+)
 {
+    public static ConfiguredNode For(RunContext run) =>
+        new(NodeWaiter.For(run), ControlPlanePods.For(run), NodeDrain.For(run), run.Wanted, run.Facts, run.Options);
+
     /// <returns>The node's part of Kubernetes' control plane before the change.</returns>
     public async Task<IReadOnlyList<ControlPlanePod>> BeginAsync(
         NodeSpec node,
@@ -34,7 +45,7 @@ internal sealed class ConfiguredNode(NodeWaiter waiter, ControlPlanePods pods, N
             var wasReady =
                 (reboots || podsBefore.Count == 0)
                 && before is { Ready: true, Stage: NodeStage.Running or NodeStage.Booting }
-                && EtcdBootstrap.HasHappened(state.Desired.Spec, state.Snapshot()) == true;
+                && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true;
             await waiter.WaitAsync(
                 node,
                 "the node is running with its new config",

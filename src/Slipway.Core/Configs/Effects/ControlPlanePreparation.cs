@@ -3,12 +3,22 @@ using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Configs.Effects;
 
 /// <summary>Steps that run before control planes get their configs.</summary>
-internal sealed class ControlPlanePreparation(ControlPlanePods pods, EtcdBackup backup, BootstrapFile file, RunState state)
+internal sealed class ControlPlanePreparation(
+    ControlPlanePods pods,
+    EtcdBackup backup,
+    BootstrapFile file,
+    DesiredState desired,
+    FactStore latest
+)
 {
+    public static ControlPlanePreparation For(RunContext run) =>
+        new(ControlPlanePods.For(run), EtcdBackup.For(run), new(run.Folder), run.Wanted, run.Facts);
+
     /// <returns>The same actions in the order in which they are to be done.</returns>
     public async Task<IReadOnlyList<PlannedAction>> PrepareAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
@@ -24,11 +34,11 @@ internal sealed class ControlPlanePreparation(ControlPlanePods pods, EtcdBackup 
     /// <summary>Once the first of them has a config, nothing else tells a new cluster from one that lost its etcd.</summary>
     private void NoteBlank()
     {
-        if (state.Local.Bootstrap is null && state.Spec.Nodes.All(node => state.Blank.Contains(node.Name)))
+        if (latest.Local.Bootstrap is null && desired.Spec.Nodes.All(node => latest.Blank.Contains(node.Name)))
         {
             var record = new BootstrapRecord(Node: null, Confirmed: false);
             file.Write(record);
-            state.Local = state.Local with { Bootstrap = record };
+            latest.Local = latest.Local with { Bootstrap = record };
         }
     }
 }

@@ -1,5 +1,4 @@
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
 
@@ -13,11 +12,14 @@ internal sealed class ControlPlanesPhase(
     ConfigChangeGuard guard,
     ControlPlanePreparation preparation,
     NodeConfigurer configurer,
-    RunState state
+    DesiredState desired
 ) : Phase
 {
+    public static ControlPlanesPhase For(RunContext run) =>
+        new(NodeConnector.For(run), ConfigChangeGuard.For(run), ControlPlanePreparation.For(run), NodeConfigurer.For(run), run.Wanted);
+
     public override Task ObserveAsync(CancellationToken cancellationToken) =>
-        connector.ReachAsync(state.Spec.ControlPlanes, cancellationToken);
+        connector.ReachAsync(desired.Spec.ControlPlanes, cancellationToken);
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
@@ -33,7 +35,7 @@ internal sealed class ControlPlanesPhase(
             )
         )
         {
-            await configurer.ConfigureAsync(state.Spec.Nodes.First(node => node.Name == action.Target), action, cancellationToken);
+            await configurer.ConfigureAsync(desired.Spec.Nodes.First(node => node.Name == action.Target), action, cancellationToken);
         }
     }
 }

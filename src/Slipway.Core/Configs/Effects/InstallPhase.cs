@@ -4,6 +4,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -18,7 +19,8 @@ internal sealed class InstallPhase(
     NodeWaiter waiter,
     InstallWatch watch,
     CheckupConditions checkups,
-    RunState state,
+    DesiredState desired,
+    FactStore latest,
     RunLog log,
     RunClock clock
 ) : Phase
@@ -33,12 +35,15 @@ internal sealed class InstallPhase(
 
     private int _hasWarned;
 
+    public static InstallPhase For(RunContext run) =>
+        new(NodeWaiter.For(run), run.Installs, CheckupConditions.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
+
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
         try
         {
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            await NodeTasks.WhenAllAsync(state.Spec.Nodes, async node =>
+            await NodeTasks.WhenAllAsync(desired.Spec.Nodes, async node =>
             {
                 try
                 {
@@ -46,7 +51,7 @@ internal sealed class InstallPhase(
                     NodeConnector.Identify(node, seen);
                     if (!seen.Ready)
                     {
-                        state.FirstBoot ??= clock.Time.GetUtcNow();
+                        latest.FirstBoot ??= clock.Time.GetUtcNow();
                     }
                 }
                 catch (SlipwayException error) when (error.Reason == FailureReason.MaintenanceMode)
@@ -70,7 +75,7 @@ internal sealed class InstallPhase(
         checkups.Create(
             CheckStages.AfterInstall,
             "CPUs and NICs of the installed machines match their profiles",
-            [.. state.Spec.Nodes.Where(node => node.Layout?.Cpus is not null && state.Blank.Contains(node.Name))]
+            [.. desired.Spec.Nodes.Where(node => node.Layout?.Cpus is not null && latest.Blank.Contains(node.Name))]
         );
 
     private async Task<NodeObservation> WaitAsync(NodeSpec node, CancellationToken cancellationToken)
@@ -117,7 +122,7 @@ internal sealed class InstallPhase(
                     return HasBooted(seen);
                 },
                 cancellationToken,
-                silence: state.Blank.Contains(node.Name) ? DescribeSilence(node) : null
+                silence: latest.Blank.Contains(node.Name) ? DescribeSilence(node) : null
             );
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && failure is not null)
@@ -166,14 +171,14 @@ internal sealed class InstallPhase(
     /// </summary>
     private bool MayLackCertificate(NodeSpec node) =>
         node.Role == NodeRole.Worker
-        && state.Nodes.GetValueOrDefault(node.Name) is { } worker
+        && latest.Nodes.GetValueOrDefault(node.Name) is { } worker
         && NodeDescription.Describe(worker) == NodeDescription.Silent
-        && state.Spec.ControlPlanes.All(other =>
-            state.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: null } seen && HasBooted(seen)
+        && desired.Spec.ControlPlanes.All(other =>
+            latest.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: null } seen && HasBooted(seen)
         );
 
     private string DescribeWayToCertificate() =>
-        $"a worker answers only with a certificate from a control plane, which it asks for at port 50001 of {state.Spec.Endpoint.Host} "
+        $"a worker answers only with a certificate from a control plane, which it asks for at port 50001 of {desired.Spec.Endpoint.Host} "
         + "and of addresses from the discovery service. A virtual IP is not up before etcd, whose bootstrap waits for the workers. Let "
         + "all nodes reach the discovery service, or forward port 50001 at the endpoint, or run 'slipway up' first without workers in "
         + "the spec";

@@ -1,5 +1,6 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -10,10 +11,12 @@ namespace Slipway.Core.Configs.Effects;
 /// <summary>
 /// Whether the user volumes of the nodes are mounted. Talos calls a node ready without them, and pods that need one wait without an end.
 /// </summary>
-internal sealed class MountedVolumes(ITalosFleet fleet, RunState state, RunClock clock)
+internal sealed class MountedVolumes(ITalosFleet fleet, DesiredState desired, IFacts latest, RunClock clock)
 {
     /// <summary>Talos tries a failed volume again every 30 seconds (Talos: controllers/block/volume_manager.go).</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
+    public static MountedVolumes For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Clock);
 
     /// <summary>
     /// One condition for each node whose config has user volumes. A run of chosen steps, such as the replacement of a node, answers only
@@ -21,9 +24,9 @@ internal sealed class MountedVolumes(ITalosFleet fleet, RunState state, RunClock
     /// </summary>
     public IReadOnlyList<Condition> Create() =>
         [
-            .. state
-                .Desired.NodesInScope.Where(node => state.Desired.Steps is null || state.Blank.Contains(node.Name))
-                .Select(node => (Node: node, Names: UserVolumes.Names(state.Nodes.GetValueOrDefault(node.Name))))
+            .. desired
+                .NodesInScope.Where(node => desired.Steps is null || latest.Blank.Contains(node.Name))
+                .Select(node => (Node: node, Names: UserVolumes.Names(latest.Nodes.GetValueOrDefault(node.Name))))
                 .Where(wanted => wanted.Names.Count > 0)
                 .Select(wanted => Create(wanted.Node, wanted.Names)),
         ];

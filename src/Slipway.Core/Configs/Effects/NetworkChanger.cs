@@ -1,5 +1,5 @@
 using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -8,12 +8,14 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Configs.Effects;
 
 /// <summary>Changes a node's network before the rest of its config.</summary>
-internal sealed class NetworkChanger(NetworkTrialRunner trials, ConfigSender sender, RunState state, EffectRecorder effects)
+internal sealed class NetworkChanger(NetworkTrialRunner trials, ConfigSender sender, DesiredState desired, EffectRecorder effects)
 {
+    public static NetworkChanger For(RunContext run) => new(NetworkTrialRunner.For(run), ConfigSender.For(run), run.Wanted, run.Effects);
+
     /// <summary>Tries the new network and, where the rest needs a reboot, keeps it before that.</summary>
     public async Task ChangeAsync(NodeSpec node, NodeObservation before, NetworkTrial trial, CancellationToken cancellationToken)
     {
-        var wanted = state.Desired.Configs[node.Name];
+        var wanted = desired.Configs[node.Name];
 
         // The node may have been upgraded since the plan was made, but not since it was observed.
         var first =

@@ -4,6 +4,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -16,8 +17,10 @@ namespace Slipway.Core.Configs.Effects;
 /// Tries a node's new network: the config is in force for a while, and whoever kills this run loses nothing, for Talos goes back by
 /// itself. Returns once the node has answered over a new connection with the new settings; then it can be sent for good.
 /// </summary>
-internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, RunState state, RunLog log, RunClock clock)
+internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, DesiredState desired, RunLog log, RunClock clock)
 {
+    public static NetworkTrialRunner For(RunContext run) => new(run.Ports.Fleet, NodeWaiter.For(run), run.Wanted, run.Log, run.Clock);
+
     /// <exception cref="SlipwayException">Unsafe: it did not answer and went back; TimedOut: it did not even come back.</exception>
     /// <param name="config">The one whose network is tried.</param>
     public async Task RunAsync(NodeSpec node, Sensitive config, NetworkTrial trial, CancellationToken cancellationToken)
@@ -94,7 +97,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, R
     /// <summary>New settings that a reachable node still lacks; null when it has them all.</summary>
     private string? Shortfall(NodeSpec node, NodeObservation seen)
     {
-        var wanted = NodeIntentReader.Read(state.Desired.Configs[node.Name].Reveal()).Links;
+        var wanted = NodeIntentReader.Read(desired.Configs[node.Name].Reveal()).Links;
         return seen
             .Links.Where(link => wanted.GetValueOrDefault(link.Name)?.Mtu is { } mtu && mtu != link.Mtu)
             .Select(link => $"an answer, but {link.Name} still has MTU {link.Mtu} instead of {wanted[link.Name].Mtu}")

@@ -16,6 +16,9 @@ internal sealed class NodeConfigurer(
     EffectRecorder effects
 )
 {
+    public static NodeConfigurer For(RunContext run) =>
+        new(NodeConnector.For(run), ConfigRecord.For(run), ConfigDelivery.For(run), ConfiguredNode.For(run), run.Installs, run.Effects);
+
     public async Task ConfigureAsync(NodeSpec node, PlannedAction action, CancellationToken cancellationToken)
     {
         // Asked again right before the effect: a machine may have been swapped, or configured by someone, since the plan.

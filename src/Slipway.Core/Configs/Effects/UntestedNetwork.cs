@@ -10,9 +10,9 @@ internal static class UntestedNetwork
 {
     /// <summary>Known before the first change, so that no node is changed beside one that is refused.</summary>
     /// <exception cref="SlipwayException">Unsafe: a node's network would change untried, and nobody allowed it.</exception>
-    public static void ThrowIfAny(RunState state, RunOptions options)
+    public static void ThrowIfAny(DesiredState desired, IFacts latest, RunOptions options)
     {
-        if (!options.MayLoseNodes && ConfigPlanner.Untried(state.Desired, state.Snapshot()).FirstOrDefault() is { } action)
+        if (!options.MayLoseNodes && ConfigPlanner.Untried(desired, latest.Snapshot()).FirstOrDefault() is { } action)
         {
             throw Refuse(action);
         }

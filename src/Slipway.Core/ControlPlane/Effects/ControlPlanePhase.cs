@@ -1,6 +1,7 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -9,11 +10,15 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.ControlPlane.Effects;
 
 /// <summary>The Kubernetes API answers at the cluster's endpoint.</summary>
-internal sealed class ControlPlanePhase(KubernetesFacts api, ITalosFleet fleet, RunState state, RunOptions options) : Phase
+internal sealed class ControlPlanePhase(KubernetesFacts api, ITalosFleet fleet, DesiredState desired, IFacts latest, RunOptions options)
+    : Phase
 {
+    public static ControlPlanePhase For(RunContext run) =>
+        new(KubernetesFacts.For(run), run.Ports.Fleet, run.Wanted, run.Facts, run.Options);
+
     public override Verification Verify() =>
         new(
-            [new Condition($"the Kubernetes API is ready at {state.Spec.Endpoint.Authority}", null, CheckReadyAsync)],
+            [new Condition($"the Kubernetes API is ready at {desired.Spec.Endpoint.Authority}", null, CheckReadyAsync)],
             options.ControlPlaneTimeout
         );
 
@@ -25,8 +30,8 @@ internal sealed class ControlPlanePhase(KubernetesFacts api, ITalosFleet fleet, 
         }
 
         var failing = await Task.WhenAll(
-            state
-                .Spec.ControlPlanes.Where(node => state.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured })
+            desired
+                .Spec.ControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured })
                 .Select(node => FindFailingPodAsync(node, cancellationToken))
         );
         return Verdict.Waiting(ShortList.Sentences([reason, .. failing.OfType<string>()], 4));

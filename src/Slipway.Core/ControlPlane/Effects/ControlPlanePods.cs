@@ -13,10 +13,12 @@ namespace Slipway.Core.ControlPlane.Effects;
 /// Keeps API servers from being changed together. The next control plane is touched only when API server, controller manager and
 /// scheduler of every other one run with the settings that Talos has for them: what they refuse then costs one of them, and not all.
 /// </summary>
-internal sealed class ControlPlanePods(ITalosFleet fleet, RunState state, RunLog log, RunClock clock)
+internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
     /// <summary>Settings that are older than this have long reached kubelet, whatever the clocks say.</summary>
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(5);
+
+    public static ControlPlanePods For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Log, run.Clock);
 
     /// <summary>Those that need the change most come first: a control plane that does not work can only gain by it.</summary>
     public async Task<IReadOnlyList<PlannedAction>> BrokenFirstAsync(
@@ -26,7 +28,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, RunState state, RunLog
     {
         var broken = new HashSet<string>();
         foreach (
-            var node in state.Spec.ControlPlanes.Where(node => IsConfigured(node) && actions.Any(action => action.Target == node.Name))
+            var node in desired.Spec.ControlPlanes.Where(node => IsConfigured(node) && actions.Any(action => action.Target == node.Name))
         )
         {
             if (Problem(await fleet.Node(node).ControlPlanePodsAsync(cancellationToken)) is not null)
@@ -49,7 +51,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, RunState state, RunLog
             return own;
         }
 
-        foreach (var other in state.Spec.ControlPlanes.Where(other => other != node && IsConfigured(other)))
+        foreach (var other in desired.Spec.ControlPlanes.Where(other => other != node && IsConfigured(other)))
         {
             await UntilServesAsync(
                 other,
@@ -189,5 +191,5 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, RunState state, RunLog
     private static bool IsAmong(IReadOnlyList<ControlPlanePod> before, ControlPlanePod pod) =>
         before.Any(old => (old.Name, old.Revision) == (pod.Name, pod.Revision));
 
-    private bool IsConfigured(NodeSpec node) => state.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured };
+    private bool IsConfigured(NodeSpec node) => latest.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured };
 }

@@ -1,5 +1,6 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -12,19 +13,18 @@ namespace Slipway.Core.Doctor.Effects;
 /// The doctor's list as a condition of a run. A state that settles by itself, such as a service that has just started, gets a moment to do
 /// so; after that a failure is final. Warnings are told once it is met, nodes with the same one together.
 /// </summary>
-internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, RunState state, RunLog log, RunClock clock)
+internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
     private const int NamedNodes = 3;
 
     private const int NamedFailures = 5;
 
+    public static CheckupConditions For(RunContext run) =>
+        new(run.Ports.Fleet, NodeFacts.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
+
     /// <summary>Creates the final verification of a run.</summary>
     public Verification CreateForAll() =>
-        Create(
-            CheckStages.AfterRun,
-            $"all checks of 'slipway doctor' pass on {state.Desired.NodesInScope.Count} nodes",
-            state.Desired.NodesInScope
-        );
+        Create(CheckStages.AfterRun, $"all checks of 'slipway doctor' pass on {desired.NodesInScope.Count} nodes", desired.NodesInScope);
 
     public Verification Create(CheckStages stage, string description, IReadOnlyList<NodeSpec> nodes)
     {
@@ -35,8 +35,8 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, RunS
 
         async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
         {
-            var seen = nodes.Select(node => (node, state.Nodes[node.Name])).ToList();
-            var checkups = await Checkup.RunAsync(fleet, state.Desired, seen, stage, cancellationToken);
+            var seen = nodes.Select(node => (node, latest.Nodes[node.Name])).ToList();
+            var checkups = await Checkup.RunAsync(fleet, desired, seen, stage, cancellationToken);
             var failed = Failures(checkups);
             if (failed.Count == 0)
             {

@@ -2,6 +2,7 @@ using System.Globalization;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -13,7 +14,7 @@ namespace Slipway.Core.Doctor.Effects;
 /// Compares the nodes' clocks with this machine's. Certificates are made here and judged there: a machine whose clock is too far off
 /// refuses us as soon as it has its config, and etcd waits for its time server.
 /// </summary>
-internal sealed class ClockComparison(ITalosFleet fleet, RunState state, RunLog log, RunClock clock) : IPreflightCheck
+internal sealed class ClockComparison(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock) : IPreflightCheck
 {
     /// <summary>More than a call and an NTP server take to answer.</summary>
     private static readonly TimeSpan Tolerable = TimeSpan.FromSeconds(30);
@@ -21,17 +22,19 @@ internal sealed class ClockComparison(ITalosFleet fleet, RunState state, RunLog 
     /// <summary>Our client certificates begin this much in the past.</summary>
     private static readonly TimeSpan TooFar = TimeSpan.FromHours(1);
 
+    public static ClockComparison For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Log, run.Clock);
+
     /// <exception cref="SlipwayException">Preflight: a blank machine would not accept our certificate.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await Parallel.ForEachAsync(state.Spec.Nodes, clock.Parallel(cancellationToken), async (node, token) =>
+        await Parallel.ForEachAsync(desired.Spec.Nodes, clock.Parallel(cancellationToken), async (node, token) =>
         {
-            if (state.Nodes.GetValueOrDefault(node.Name) is not { Mode: not NodeMode.Unreachable } seen)
+            if (latest.Nodes.GetValueOrDefault(node.Name) is not { Mode: not NodeMode.Unreachable } seen)
             {
                 return;
             }
 
-            if (seen.IsRehearsed && state.Spec.Endpoint.IsLoopback && clock.Time == TimeProvider.System)
+            if (seen.IsRehearsed && desired.Spec.Endpoint.IsLoopback && clock.Time == TimeProvider.System)
             {
                 // Rehearsed machines of another process live in a time of their own.
                 return;

@@ -9,8 +9,10 @@ using Slipway.Core.Upgrades;
 namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>Whether the plan from here is empty and every node reports that it is ready.</summary>
-internal sealed class ConvergedCheck(FactGatherer facts, RunState state)
+internal sealed class ConvergedCheck(FactGatherer facts, DesiredState desired, IFacts latest)
 {
+    public static ConvergedCheck For(RunContext run) => new(DayZero.Gatherer(run), run.Wanted, run.Facts);
+
     public async Task<Verdict> ObserveAsync(CancellationToken cancellationToken)
     {
         await facts.ObserveAllAsync(cancellationToken);
@@ -20,8 +22,8 @@ internal sealed class ConvergedCheck(FactGatherer facts, RunState state)
     /// <summary>For somebody who has just observed everything.</summary>
     public Verdict Evaluate()
     {
-        var observed = state.Snapshot();
-        foreach (var node in state.Spec.Nodes)
+        var observed = latest.Snapshot();
+        foreach (var node in desired.Spec.Nodes)
         {
             if (observed.Nodes.TryGetValue(node.Name, out var seen))
             {
@@ -30,7 +32,7 @@ internal sealed class ConvergedCheck(FactGatherer facts, RunState state)
             }
         }
 
-        var plan = Planner.Plan(state.Desired, observed);
+        var plan = Planner.Plan(desired, observed);
         if (plan.HasBlockingUnknown)
         {
             var reason = $"unknown: {string.Join("; ", plan.Unknown.Take(3))}";
@@ -51,8 +53,8 @@ internal sealed class ConvergedCheck(FactGatherer facts, RunState state)
             );
         }
 
-        var missing = state
-            .Desired.NodesInScope.Select(node => KernelArgumentCheck.Describe(state.Spec, node, observed.Nodes[node.Name]))
+        var missing = desired
+            .NodesInScope.Select(node => KernelArgumentCheck.Describe(desired.Spec, node, observed.Nodes[node.Name]))
             .OfType<string>()
             .ToList();
         if (missing.Count > 0)
@@ -61,8 +63,8 @@ internal sealed class ConvergedCheck(FactGatherer facts, RunState state)
             return Verdict.Failed(string.Join("; ", missing));
         }
 
-        var waiting = state
-            .Desired.NodesInScope.Select(node => observed.Nodes.GetValueOrDefault(node.Name))
+        var waiting = desired
+            .NodesInScope.Select(node => observed.Nodes.GetValueOrDefault(node.Name))
             .OfType<NodeObservation>()
             .Where(node => !(node is { Mode: NodeMode.Configured, Stage: NodeStage.Running, Ready: true }))
             .OrderBy(node => node.Name, StringComparer.Ordinal)

@@ -1,6 +1,7 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -11,19 +12,21 @@ namespace Slipway.Core.Doctor.Effects;
 /// The doctor's list, as far as it applies before a change. Most of it judges what the run has seen already; nodes whose profile
 /// divides CPUs are asked for those, as far as their mode and version tell.
 /// </summary>
-internal sealed class PreflightCheckup(ITalosFleet fleet, RunState state, RunLog log) : IPreflightCheck
+internal sealed class PreflightCheckup(ITalosFleet fleet, DesiredState desired, FactStore latest, RunLog log) : IPreflightCheck
 {
+    public static PreflightCheckup For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Log);
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var nodes = state
-            .Spec.Nodes.Select(node => (Node: node, Seen: state.Nodes.GetValueOrDefault(node.Name)))
+        var nodes = desired
+            .Spec.Nodes.Select(node => (Node: node, Seen: latest.Nodes.GetValueOrDefault(node.Name)))
             .Where(pair => pair.Seen is { Mode: not NodeMode.Unreachable })
             .Select(pair => (pair.Node, pair.Seen!))
             .ToList();
-        state.Blank.UnionWith(nodes.Where(pair => pair.Item2.Mode == NodeMode.Maintenance).Select(pair => pair.Node.Name));
+        latest.Blank.UnionWith(nodes.Where(pair => pair.Item2.Mode == NodeMode.Maintenance).Select(pair => pair.Node.Name));
         var endsRun = NodeChecks.All.ToDictionary(check => check.Id, check => check.EndsRun);
         var failed = new List<(string Node, CheckLine Line)>();
-        foreach (var checkup in await Checkup.RunAsync(fleet, state.Desired, nodes, CheckStages.BeforeChange, cancellationToken))
+        foreach (var checkup in await Checkup.RunAsync(fleet, desired, nodes, CheckStages.BeforeChange, cancellationToken))
         {
             foreach (
                 var line in checkup.Checks.Where(line => line.Outcome is CheckOutcome.Warn or CheckOutcome.Fail or CheckOutcome.Unknown)

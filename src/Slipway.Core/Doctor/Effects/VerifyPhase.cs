@@ -24,6 +24,19 @@ internal sealed class VerifyPhase(
     RunOptions options
 ) : Phase
 {
+    public static VerifyPhase For(RunContext run) =>
+        new(
+            ConvergedCheck.For(run),
+            ReplacedNetworking.For(run),
+            PoliciesInForce.For(run),
+            FilterConditions.For(run),
+            CheckupConditions.For(run),
+            EvidenceWarnings.For(run),
+            MountedVolumes.For(run),
+            new(run.Folder),
+            run.Options
+        );
+
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
         bootstrap.EndDayZero();

@@ -1,11 +1,14 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Draining.Effects;
 
 /// <summary>The Kubernetes API, as far as nodes are drained through it.</summary>
-internal sealed class DrainingApi(KubernetesFacts facts, RunState state)
+internal sealed class DrainingApi(KubernetesFacts facts, IFacts latest)
 {
+    public static DrainingApi For(RunContext run) => new(KubernetesFacts.For(run), run.Facts);
+
     /// <summary>Waits for the API where it is away, and tells an operator who upgrades for that very reason how to do it without.</summary>
     public async Task AwaitAsync(Func<CancellationToken, Task> ask, CancellationToken cancellationToken)
     {
@@ -13,7 +16,7 @@ internal sealed class DrainingApi(KubernetesFacts facts, RunState state)
         {
             await facts.AwaitAsync(ask, cancellationToken);
         }
-        catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && !state.Cluster.ApiReady)
+        catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && !latest.Cluster.ApiReady)
         {
             throw new SlipwayException(error.Reason, error.Message, error)
             {

@@ -10,10 +10,12 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Draining.Effects;
 
 /// <summary>Cordons and uncordons a node and evicts its pods.</summary>
-internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunState state, RunLog log, RunClock clock)
+internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, IFacts latest, RunLog log, RunClock clock)
 {
     /// <summary>For kubelet to kill a pod whose grace period is over, and to report that.</summary>
     private static readonly TimeSpan s_killTime = TimeSpan.FromMinutes(1);
+
+    public static KubernetesDrain For(RunContext run) => new(run.Kubernetes, DrainingApi.For(run), run.Facts, run.Log, run.Clock);
 
     private DrainOptions Options => clock.Options.Drain;
 
@@ -46,7 +48,7 @@ internal sealed class KubernetesDrain(ICluster kubernetes, DrainingApi api, RunS
 
     /// <summary>Only what carries our mark is uncordoned.</summary>
     public Task UncordonAsync(NodeSpec node, CancellationToken cancellationToken) =>
-        api.AwaitAsync(token => kubernetes.UncordonAsync(state.Cluster.NodeFor(node)?.Name ?? node.Name, token), cancellationToken);
+        api.AwaitAsync(token => kubernetes.UncordonAsync(latest.Cluster.NodeFor(node)?.Name ?? node.Name, token), cancellationToken);
 
     /// <summary>
     /// Returns when every pod that can run elsewhere has left. An eviction cannot be taken back, so a pod that is ending is waited for

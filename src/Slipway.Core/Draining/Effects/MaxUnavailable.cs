@@ -1,4 +1,3 @@
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -16,29 +15,29 @@ internal static class MaxUnavailable
     /// <param name="work">Returns when the node is back.</param>
     public static async Task ForWorkersAsync(
         IEnumerable<PlannedAction> actions,
-        RunState state,
+        DesiredState desired,
         RunOptions options,
         Func<PlannedAction, CancellationToken, ValueTask> work,
         CancellationToken cancellationToken
     )
     {
-        var validators = state.Spec.Workers.Where(node => node.Client != ValidatorClient.None).Select(node => node.Name).ToHashSet();
+        var validators = desired.Spec.Workers.Where(node => node.Client != ValidatorClient.None).Select(node => node.Name).ToHashSet();
         var groups = actions.ToLookup(action => validators.Contains(action.Target));
-        await Parallel.ForEachAsync(groups[false], AtMost(options.AtOnce ?? Others, state, cancellationToken), work);
-        await Parallel.ForEachAsync(groups[true], AtMost(options.AtOnce ?? Validators, state, cancellationToken), work);
+        await Parallel.ForEachAsync(groups[false], AtMost(options.AtOnce ?? Others, desired, cancellationToken), work);
+        await Parallel.ForEachAsync(groups[true], AtMost(options.AtOnce ?? Validators, desired, cancellationToken), work);
     }
 
     /// <summary>
     /// At most half of the workers, with those that do not answer: what is drained from one must have somewhere to go, or its budget
     /// holds up the next for ever.
     /// </summary>
-    private static ParallelOptions AtMost(int nodes, RunState state, CancellationToken cancellationToken)
+    private static ParallelOptions AtMost(int nodes, DesiredState desired, CancellationToken cancellationToken)
     {
-        var silent = state.LeftOut.Count(node => state.Desired.Concerns(node.Name));
+        var silent = desired.LeftOut.Count(node => desired.Concerns(node.Name));
         return new ParallelOptions
         {
             MaxDegreeOfParallelism = Math.Clamp(
-                ((state.Spec.Workers.Count() + state.LeftOut.Count(node => node.Role == NodeRole.Worker)) / 2) - silent,
+                ((desired.Spec.Workers.Count() + desired.LeftOut.Count(node => node.Role == NodeRole.Worker)) / 2) - silent,
                 1,
                 nodes
             ),

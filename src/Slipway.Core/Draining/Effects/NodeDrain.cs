@@ -1,6 +1,7 @@
 using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators.Effects;
@@ -16,13 +17,17 @@ internal sealed class NodeDrain(
     RegisteredName names,
     KubernetesDrain kubernetes,
     ValidatorGate validators,
-    RunState state,
+    DesiredState desired,
+    IFacts latest,
     EffectRecorder effects,
     RunOptions options
 )
 {
+    public static NodeDrain For(RunContext run) =>
+        new(RegisteredName.For(run), KubernetesDrain.For(run), ValidatorGate.For(run), run.Wanted, run.Facts, run.Effects, run.Options);
+
     /// <summary>False while there is no Kubernetes, and where the operator said so.</summary>
-    private bool IsWanted => !options.Drain.Skip && EtcdBootstrap.HasHappened(state.Spec, state.Snapshot()) == true;
+    private bool IsWanted => !options.Drain.Skip && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true;
 
     /// <summary>Refuses, before any of the nodes is touched, when a pod must not be evicted without the operator's word.</summary>
     /// <exception cref="SlipwayException">Unsafe.</exception>

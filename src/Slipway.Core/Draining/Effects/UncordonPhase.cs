@@ -8,18 +8,21 @@ namespace Slipway.Core.Draining.Effects;
 /// <summary>
 /// Gives back nodes that an earlier run cordoned for a reboot and, cut off, left so. Before Cilium, which needs room for its pods.
 /// </summary>
-internal sealed class UncordonPhase(KubernetesFacts facts, ICluster kubernetes, RunState state, EffectRecorder effects) : Phase
+internal sealed class UncordonPhase(KubernetesFacts facts, ICluster kubernetes, DesiredState desired, IFacts latest, EffectRecorder effects)
+    : Phase
 {
+    public static UncordonPhase For(RunContext run) => new(KubernetesFacts.For(run), run.Kubernetes, run.Wanted, run.Facts, run.Effects);
+
     public override Task ObserveAsync(CancellationToken cancellationToken) => facts.AwaitAsync(_ => Task.CompletedTask, cancellationToken);
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         foreach (var action in actions)
         {
-            var node = state.Spec.Nodes.First(node => node.Name == action.Target);
+            var node = desired.Spec.Nodes.First(node => node.Name == action.Target);
             await effects.EffectAsync(action, () =>
                 facts.AwaitAsync(
-                    token => kubernetes.UncordonAsync(state.Cluster.NodeFor(node)?.Name ?? node.Name, token),
+                    token => kubernetes.UncordonAsync(latest.Cluster.NodeFor(node)?.Name ?? node.Name, token),
                     cancellationToken
                 )
             );

@@ -2,23 +2,34 @@ using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>Finds out whether etcd was ever bootstrapped, and writes it down.</summary>
-internal sealed class BootstrapFacts(NodeConnector connector, NodeFacts nodeFacts, BootstrapFile file, RunState state, RunClock clock)
+internal sealed class BootstrapFacts(
+    NodeConnector connector,
+    NodeFacts nodeFacts,
+    BootstrapFile file,
+    DesiredState desired,
+    FactStore latest,
+    RunClock clock
+)
 {
     /// <summary>Members may be on their way back from a reboot, or another operator's run is about to bootstrap.</summary>
     private static readonly TimeSpan MemberTimeout = TimeSpan.FromMinutes(2);
 
+    public static BootstrapFacts For(RunContext run) =>
+        new(NodeConnector.For(run), NodeFacts.For(run), new(run.Folder), run.Wanted, run.Facts, run.Clock);
+
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
         // All of them must answer: one that is silent may be a member, and all who ask must choose the same.
-        await connector.ReachAsync(state.Spec.ControlPlanes, cancellationToken);
+        await connector.ReachAsync(desired.Spec.ControlPlanes, cancellationToken);
         await nodeFacts.ObserveEtcdAsync(cancellationToken);
-        if (EtcdBootstrap.HasHappened(state.Spec, state.Snapshot()) is null)
+        if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) is null)
         {
             await AwaitMemberAsync(cancellationToken);
         }
@@ -29,17 +40,17 @@ internal sealed class BootstrapFacts(NodeConnector connector, NodeFacts nodeFact
     /// <summary>Writes down that etcd lives, wherever the record of it went.</summary>
     private void Remember()
     {
-        if (state.Local.Bootstrap is not { Confirmed: true } && EtcdBootstrap.HasHappened(state.Spec, state.Snapshot()) == true)
+        if (latest.Local.Bootstrap is not { Confirmed: true } && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true)
         {
-            var member = state.Spec.ControlPlanes.FirstOrDefault(node =>
-                state.Nodes.GetValueOrDefault(node.Name)?.EtcdMemberId is not null
+            var member = desired.Spec.ControlPlanes.FirstOrDefault(node =>
+                latest.Nodes.GetValueOrDefault(node.Name)?.EtcdMemberId is not null
             );
-            var record = new BootstrapRecord(state.Local.Bootstrap?.Node ?? member?.Name, Confirmed: true)
+            var record = new BootstrapRecord(latest.Local.Bootstrap?.Node ?? member?.Name, Confirmed: true)
             {
-                AwaitsCilium = state.Local.IsDayZero,
+                AwaitsCilium = latest.Local.IsDayZero,
             };
             file.Write(record);
-            state.Local = state.Local with { Bootstrap = record };
+            latest.Local = latest.Local with { Bootstrap = record };
         }
     }
 
@@ -49,16 +60,18 @@ internal sealed class BootstrapFacts(NodeConnector connector, NodeFacts nodeFact
             MemberTimeout,
             async token =>
             {
-                await nodeFacts.ObserveAsync(state.Spec.ControlPlanes, ObservationDepth.Full, token);
+                await nodeFacts.ObserveAsync(desired.Spec.ControlPlanes, ObservationDepth.Full, token);
                 await nodeFacts.ObserveEtcdAsync(token);
-                return EtcdBootstrap.HasHappened(state.Spec, state.Snapshot()) == true ? null : "no control plane reports an etcd member";
+                return EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true
+                    ? null
+                    : "no control plane reports an etcd member";
             },
             reason =>
-                state.Cluster.IsEtcdLate
+                latest.Cluster.IsEtcdLate
                     ? new SlipwayException(FailureReason.TimedOut, "the state of etcd is unknown: a control plane gave no answer in time")
                     {
                         Expected = "a control plane that lists the members of etcd",
-                        Found = state.Cluster.Gaps.Etcd ?? "no answer in time",
+                        Found = latest.Cluster.Gaps.Etcd ?? "no answer in time",
                         Hint = LateAnswer.Hint,
                     }
                     : new SlipwayException(
@@ -68,7 +81,7 @@ internal sealed class BootstrapFacts(NodeConnector connector, NodeFacts nodeFact
                     )
                     {
                         Expected = "an etcd member, or a state folder from the run that installed these machines",
-                        Found = $"{reason}, and {state.Local.BootstrapProblem ?? $"{file.Path} does not exist"}",
+                        Found = $"{reason}, and {latest.Local.BootstrapProblem ?? $"{file.Path} does not exist"}",
                         Hint =
                             "start the control planes again; only if they are lost for good, restore a snapshot ('slipway etcd restore'); "
                             + "if this cluster never ran, add --bootstrap-etcd",

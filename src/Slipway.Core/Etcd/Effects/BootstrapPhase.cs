@@ -7,6 +7,9 @@ namespace Slipway.Core.Etcd.Effects;
 /// <summary>Bootstraps etcd exactly once in the cluster's life.</summary>
 internal sealed class BootstrapPhase(LocalFacts local, BootstrapFacts facts, EtcdStarter starter, EffectRecorder effects) : Phase
 {
+    public static BootstrapPhase For(RunContext run) =>
+        new(LocalFacts.For(run), BootstrapFacts.For(run), EtcdStarter.For(run), run.Effects);
+
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
         local.Observe();

@@ -1,6 +1,7 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -10,20 +11,29 @@ namespace Slipway.Core.Etcd.Effects;
 /// <summary>
 /// Saves etcd into the run's folder before the run touches control planes: what goes wrong there can cost all of Kubernetes.
 /// </summary>
-internal sealed class EtcdBackup(ITalosFleet fleet, IJournal journal, RunState state, EffectRecorder effects, RunLog log)
+internal sealed class EtcdBackup(
+    ITalosFleet fleet,
+    IJournal journal,
+    DesiredState desired,
+    IFacts latest,
+    EffectRecorder effects,
+    RunLog log
+)
 {
+    public static EtcdBackup For(RunContext run) => new(run.Ports.Fleet, run.Journal, run.Wanted, run.Facts, run.Effects, run.Log);
+
     /// <summary>Once for each phase. Does nothing where no cluster stands yet.</summary>
     /// <exception cref="SlipwayException">Unsafe: no member gives a whole snapshot.</exception>
     public async Task SaveAsync(CancellationToken cancellationToken)
     {
         var path = Path.Combine(journal.Folder, FileJournal.FormerFolder, $"etcd-{log.Phase}.db");
-        if (EtcdBootstrap.HasHappened(state.Spec, state.Snapshot()) == false || File.Exists(path))
+        if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false || File.Exists(path))
         {
             return;
         }
 
         SlipwayException? first = null;
-        foreach (var node in state.Spec.ControlPlanes.Where(node => state.Nodes.GetValueOrDefault(node.Name)?.EtcdMemberId is not null))
+        foreach (var node in desired.Spec.ControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.EtcdMemberId is not null))
         {
             try
             {

@@ -10,6 +10,8 @@ namespace Slipway.Core.Etcd.Effects;
 /// <summary>Deletes etcd's data on one control plane, and waits until it has rebooted.</summary>
 internal sealed class EtcdDataWipe(ITalosFleet fleet, DownRequest request, NodeWaiter waiter, RunLog log, RunOptions options)
 {
+    public static EtcdDataWipe For(RunContext run) => new(run.Ports.Fleet, DownRequest.For(run), NodeWaiter.For(run), run.Log, run.Options);
+
     public async Task RunAsync(NodeSpec node, NodeObservation before, CancellationToken cancellationToken)
     {
         log.Report(node, "deleting etcd's data");

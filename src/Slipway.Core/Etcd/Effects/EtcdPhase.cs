@@ -1,17 +1,20 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>Every control plane is a voting member of one etcd cluster.</summary>
-internal sealed class EtcdPhase(NodeFacts nodes, RunState state, RunOptions options) : Phase
+internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts latest, RunOptions options) : Phase
 {
+    public static EtcdPhase For(RunContext run) => new(NodeFacts.For(run), run.Wanted, run.Facts, run.Options);
+
     public override Verification Verify()
     {
-        var expected = state.Spec.ControlPlanes.Count();
+        var expected = desired.Spec.ControlPlanes.Count();
         return new Verification(
             [
                 new Condition($"etcd has {expected} voting {(expected == 1 ? "member" : "members")}", null, token =>
@@ -25,8 +28,8 @@ internal sealed class EtcdPhase(NodeFacts nodes, RunState state, RunOptions opti
     private async Task<Verdict> CheckHealthAsync(int expected, CancellationToken cancellationToken)
     {
         await nodes.ObserveEtcdAsync(cancellationToken);
-        var voting = (state.Cluster.Etcd ?? []).Where(member => !member.IsLearner).ToList();
-        var missing = state.Spec.ControlPlanes.Where(node => !voting.Exists(member => member.IsOn(node))).ToList();
+        var voting = (latest.Cluster.Etcd ?? []).Where(member => !member.IsLearner).ToList();
+        var missing = desired.Spec.ControlPlanes.Where(node => !voting.Exists(member => member.IsOn(node))).ToList();
         if (missing.Count == 0)
         {
             // Members that the spec does not have any more are told at the end of the run. It ends here only when they carry the quorum:
@@ -34,7 +37,7 @@ internal sealed class EtcdPhase(NodeFacts nodes, RunState state, RunOptions opti
             return expected > voting.Count / 2
                 ? Verdict.Met
                 : Verdict.Failed(
-                    string.Join("; ", Leftovers.Find(state.Spec, state.Cluster with { Nodes = null })),
+                    string.Join("; ", Leftovers.Find(desired.Spec, latest.Cluster with { Nodes = null })),
                     cause: FailureReason.Unsafe
                 );
         }
@@ -46,25 +49,25 @@ internal sealed class EtcdPhase(NodeFacts nodes, RunState state, RunOptions opti
 
     private Verdict Missing(List<string> voting)
     {
-        if (state.Cluster.IsEtcdLate)
+        if (latest.Cluster.IsEtcdLate)
         {
-            var late = state
-                .Spec.ControlPlanes.Select(node => state.Nodes.GetValueOrDefault(node.Name))
+            var late = desired
+                .Spec.ControlPlanes.Select(node => latest.Nodes.GetValueOrDefault(node.Name))
                 .FirstOrDefault(seen => seen?.Failure?.IsLate == true);
-            var reason = late?.Failure!.Message ?? state.Cluster.Gaps.Etcd ?? "no answer in time";
+            var reason = late?.Failure!.Message ?? latest.Cluster.Gaps.Etcd ?? "no answer in time";
             return Verdict.Waiting($"the members are unknown: {reason}", late?.Name, FailureReason.TimedOut);
         }
 
         var found = voting.Count == 0 ? NoMember() : $"so far {string.Join(", ", voting)}";
-        var away = state.Spec.ControlPlanes.FirstOrDefault(node =>
-            state.Nodes.GetValueOrDefault(node.Name) is not { Mode: NodeMode.Configured }
+        var away = desired.Spec.ControlPlanes.FirstOrDefault(node =>
+            latest.Nodes.GetValueOrDefault(node.Name) is not { Mode: NodeMode.Configured }
         );
         if (away is null)
         {
             return Verdict.Waiting(found);
         }
 
-        var seen = state.Nodes.GetValueOrDefault(away.Name);
+        var seen = latest.Nodes.GetValueOrDefault(away.Name);
         return Verdict.Waiting(
             $"{found}; {away.Name} is {(seen is null ? "unreachable" : NodeDescription.Describe(seen))}",
             away.Name,
@@ -74,13 +77,13 @@ internal sealed class EtcdPhase(NodeFacts nodes, RunState state, RunOptions opti
 
     private string NoMember()
     {
-        if (state.Local.Bootstrap is not { Confirmed: true } record)
+        if (latest.Local.Bootstrap is not { Confirmed: true } record)
         {
             return "no member yet";
         }
 
         // etcd may be healthy behind a network fault, and a restore would lose all that is newer than the snapshot.
-        return state.Spec.ControlPlanes.Any(node => state.Nodes.GetValueOrDefault(node.Name) is null or { Mode: NodeMode.Unreachable })
+        return desired.Spec.ControlPlanes.Any(node => latest.Nodes.GetValueOrDefault(node.Name) is null or { Mode: NodeMode.Unreachable })
             ? "the members are unknown, and etcd may still be running: check power and network of the unreachable control planes"
             : $"no control plane lists a member, although etcd was bootstrapped{(record.Node is null ? "" : $" on {record.Node}")}: "
                 + "run 'slipway etcd status'; only if the members are lost for good, run 'slipway etcd restore' "

@@ -14,16 +14,20 @@ internal sealed class EtcdRecovery(
     EtcdDataWipe wipe,
     ClusterLock held,
     EtcdStarter starter,
-    RunState state,
+    DesiredState desired,
+    IFacts latest,
     EffectRecorder effects
 )
 {
+    public static EtcdRecovery For(RunContext run, string snapshot) =>
+        new(snapshot, EtcdDataWipe.For(run), run.Lock, EtcdStarter.For(run), run.Wanted, run.Facts, run.Effects);
+
     public async Task RunAsync(ILookup<string, PlannedAction> planned, CancellationToken cancellationToken)
     {
-        await NodeTasks.WhenAllAsync([.. state.Spec.ControlPlanes], node =>
-            effects.EffectAsync(planned[node.Name].First(), () => wipe.RunAsync(node, state.Nodes[node.Name], cancellationToken))
+        await NodeTasks.WhenAllAsync([.. desired.Spec.ControlPlanes], node =>
+            effects.EffectAsync(planned[node.Name].First(), () => wipe.RunAsync(node, latest.Nodes[node.Name], cancellationToken))
         );
-        if (state.Spec.ControlPlanes.FirstOrDefault(node => state.Nodes[node.Name].EtcdMemberId is not null) is { } member)
+        if (desired.Spec.ControlPlanes.FirstOrDefault(node => latest.Nodes[node.Name].EtcdMemberId is not null) is { } member)
         {
             throw new SlipwayException(FailureReason.Unsafe, $"{member.Name} still is a member of etcd, so no other cluster was started")
             {
@@ -33,7 +37,7 @@ internal sealed class EtcdRecovery(
         }
 
         held.ExpectFormerData();
-        var first = EtcdBootstrap.Choose(state.Spec, state.Nodes);
+        var first = EtcdBootstrap.Choose(desired.Spec, latest.Nodes);
         await effects.EffectAsync(planned[RestorePlanner.Target].First(), () => starter.RecoverAsync(first, snapshot, cancellationToken));
     }
 }

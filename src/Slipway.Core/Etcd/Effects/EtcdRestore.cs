@@ -1,6 +1,8 @@
+using Slipway.Core.ControlPlane.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
@@ -26,14 +28,13 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         CancellationToken cancellationToken
     )
     {
-        var (parts, state) = (run.Parts, run.Parts.State);
         ThrowIfOfOther(run.Desired, snapshot);
-        await parts.NodeFacts.ObserveAsync(state.Spec.Nodes, ObservationDepth.Full, cancellationToken);
-        var gone = state.Spec.Nodes.Where(node => dead.Contains(node.Name)).ToList();
-        ThrowIfAlive(gone, state.Snapshot());
-        var blank = state.Spec.Nodes.Except(gone).Where(node => DeparturePlanner.IsBlank(state.Nodes[node.Name])).ToList();
-        state.LeaveOut([.. gone, .. blank]);
-        if (!state.Spec.ControlPlanes.Any())
+        await NodeFacts.For(run).ObserveAsync(run.Wanted.Spec.Nodes, ObservationDepth.Full, cancellationToken);
+        var gone = run.Wanted.Spec.Nodes.Where(node => dead.Contains(node.Name)).ToList();
+        ThrowIfAlive(gone, run.Facts.Snapshot());
+        var blank = run.Wanted.Spec.Nodes.Except(gone).Where(node => DeparturePlanner.IsBlank(run.Facts.Nodes[node.Name])).ToList();
+        run.LeaveOut([.. gone, .. blank]);
+        if (!run.Wanted.Spec.ControlPlanes.Any())
         {
             throw new SlipwayException(FailureReason.Unsafe, "no control plane is left on which etcd could start")
             {
@@ -46,18 +47,18 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
             };
         }
 
-        var health = await EtcdSurvey.AskAsync(run.Ports.Fleet, [.. state.Spec.ControlPlanes], cancellationToken);
-        var planned = new PlannedEtcd(state.Snapshot().Nodes, health.HasQuorum);
+        var health = await EtcdSurvey.AskAsync(run.Ports.Fleet, [.. run.Wanted.Spec.ControlPlanes], cancellationToken);
+        var planned = new PlannedEtcd(run.Facts.Snapshot().Nodes, health.HasQuorum);
         var phases = new RunPhases(
             new PhaseDefinition(
                 RestorePlanner.Phase,
                 "Start etcd from the snapshot",
                 (desired, observed) => RestorePlanner.Plan(snapshot.Age, desired, observed),
-                run => run.RestoreEtcd(snapshot.Path, planned)
+                run => EtcdRestorePhase.For(run, planned, snapshot.Path)
             ),
-            new PhaseDefinition(PhaseIds.Etcd, "etcd members", null, run => run.Etcd),
-            new PhaseDefinition(PhaseIds.ControlPlane, "Kubernetes control plane", null, run => run.ControlPlane),
-            new PhaseDefinition(PhaseIds.Nodes, "Nodes ready", null, run => run.Nodes)
+            new PhaseDefinition(PhaseIds.Etcd, "etcd members", null, EtcdPhase.For),
+            new PhaseDefinition(PhaseIds.ControlPlane, "Kubernetes control plane", null, ControlPlanePhase.For),
+            new PhaseDefinition(PhaseIds.Nodes, "Nodes ready", null, NodesPhase.For)
         );
         string[] warnings =
         [
@@ -66,21 +67,25 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
                 ? [$"the state of etcd is unknown, and it may be well{(health.IsLate ? $"; {LateAnswer.Hint}" : "")}"]
                 : (string[])[],
             .. snapshot.IsOf(run.Desired.Kubernetes.Ca) is null
-                ? [$"{snapshot.Path} does not name its cluster: make sure that it is {state.Spec.Name}"]
+                ? [$"{snapshot.Path} does not name its cluster: make sure that it is {run.Wanted.Spec.Name}"]
                 : (string[])[],
             .. gone.Where(node => node.Role == NodeRole.ControlPlane)
                 .Select(node =>
                     $"keep {node.Name} switched off until its disk is wiped: with other old members it would start the old cluster again"
                 ),
             .. blank.Select(node => $"{node.Name} is in maintenance mode and left as it is: 'slipway up' installs it afterwards"),
-            .. state
-                .Spec.Nodes.Where(node => state.Nodes[node.Name].Mode == NodeMode.Unreachable)
+            .. run
+                .Wanted.Spec.Nodes.Where(node => run.Facts.Nodes[node.Name].Mode == NodeMode.Unreachable)
                 .Select(node =>
                     $"{node.Name} does not answer, and the run waits for it; "
-                    + (state.Nodes[node.Name].Failure?.IsLate == true ? LateAnswer.Hint : $"if it is gone for good, add --dead {node.Name}")
+                    + (
+                        run.Facts.Nodes[node.Name].Failure?.IsLate == true
+                            ? LateAnswer.Hint
+                            : $"if it is gone for good, add --dead {node.Name}"
+                    )
                 ),
         ];
-        return new EtcdRestore(phases, new Plan(phases.Plan(state.Desired, state.Snapshot()), warnings), state.Desired);
+        return new EtcdRestore(phases, new Plan(phases.Plan(run.Wanted, run.Facts.Snapshot()), warnings), run.Wanted);
     }
 
     private static void ThrowIfOfOther(DesiredState desired, EtcdSnapshot snapshot)

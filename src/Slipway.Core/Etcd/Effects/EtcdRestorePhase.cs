@@ -12,13 +12,23 @@ internal sealed class EtcdRestorePhase(
     RestoreGuard guard,
     EtcdRecovery recovery,
     KubeletRestart kubelet,
-    RunState state
+    DesiredState desired
 ) : Phase
 {
+    public static EtcdRestorePhase For(RunContext run, PlannedEtcd planned, string snapshot) =>
+        new(
+            LocalFacts.For(run),
+            NodeConnector.For(run),
+            RestoreGuard.For(run, planned),
+            EtcdRecovery.For(run, snapshot),
+            KubeletRestart.For(run),
+            run.Wanted
+        );
+
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
         local.Observe();
-        return connector.ReachAsync(state.Spec.Nodes, cancellationToken);
+        return connector.ReachAsync(desired.Spec.Nodes, cancellationToken);
     }
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
@@ -27,7 +37,7 @@ internal sealed class EtcdRestorePhase(
         await guard.ThrowIfChangedAsync(cancellationToken);
         var planned = actions.ToLookup(action => action.Target);
         await recovery.RunAsync(planned, cancellationToken);
-        await NodeTasks.WhenAllAsync([.. state.Spec.Workers], node =>
+        await NodeTasks.WhenAllAsync([.. desired.Spec.Workers], node =>
             kubelet.RunAsync(node, planned[node.Name].First(), cancellationToken)
         );
     }

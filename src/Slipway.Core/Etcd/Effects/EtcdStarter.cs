@@ -2,6 +2,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -17,12 +18,16 @@ internal sealed class EtcdStarter(
     ITalosFleet fleet,
     BootstrapFile file,
     FailingServices services,
-    RunState state,
+    DesiredState desired,
+    IFacts latest,
     RunLog log,
     RunClock clock
 )
 {
     private static readonly TimeSpan ConfirmWithin = TimeSpan.FromMinutes(2);
+
+    public static EtcdStarter For(RunContext run) =>
+        new(run.Ports.Fleet, new(run.Folder), run.Services, run.Wanted, run.Facts, run.Log, run.Clock);
 
     /// <summary>Chooses the node, or the one that an earlier run chose, and writes it down.</summary>
     public NodeSpec Choose()
@@ -36,10 +41,10 @@ internal sealed class EtcdStarter(
     {
         if (record?.Node is not { } wanted)
         {
-            return EtcdBootstrap.Choose(state.Spec, state.Nodes);
+            return EtcdBootstrap.Choose(desired.Spec, latest.Nodes);
         }
 
-        return state.Spec.ControlPlanes.FirstOrDefault(node => node.Name == wanted)
+        return desired.Spec.ControlPlanes.FirstOrDefault(node => node.Name == wanted)
             ?? throw new SlipwayException(
                 FailureReason.Unsafe,
                 $"an earlier run started to bootstrap etcd on {wanted}, which is no longer in the spec"

@@ -9,6 +9,8 @@ namespace Slipway.Core.Etcd.Effects;
 /// <summary>Restarts a worker's kubelet after etcd was restored.</summary>
 internal sealed class KubeletRestart(ITalosFleet fleet, EffectRecorder effects, RunClock clock)
 {
+    public static KubeletRestart For(RunContext run) => new(run.Ports.Fleet, run.Effects, run.Clock);
+
     public Task RunAsync(NodeSpec node, PlannedAction action, CancellationToken cancellationToken) =>
         effects.EffectAsync(action, () => RestartKubeletAsync(node, cancellationToken));
 

@@ -1,5 +1,6 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -11,8 +12,10 @@ namespace Slipway.Core.Etcd.Effects;
 /// No control plane goes down while another is away: since 1.13 Talos does not look after that itself. A cluster without
 /// etcd members has nothing to lose, and one with a single member has no other way.
 /// </summary>
-internal sealed class QuorumGuard(NodeFacts nodeFacts, RunState state, RunLog log, RunClock clock)
+internal sealed class QuorumGuard(NodeFacts nodeFacts, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
+    public static QuorumGuard For(RunContext run) => new(NodeFacts.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
+
     /// <summary>Returns when every other member is up; refuses when that does not come true in time.</summary>
     /// <exception cref="SlipwayException">Unsafe.</exception>
     public Task AwaitAsync(NodeSpec node, CancellationToken cancellationToken) =>
@@ -44,15 +47,15 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, RunState state, RunLog lo
     /// <summary>After a node has come back: returns when its etcd has caught up with the others.</summary>
     /// <exception cref="SlipwayException">TimedOut: it does not.</exception>
     public Task AwaitReturnAsync(NodeSpec node, CancellationToken cancellationToken) =>
-        state.Nodes.GetValueOrDefault(node.Name)?.EtcdMemberId is null
+        latest.Nodes.GetValueOrDefault(node.Name)?.EtcdMemberId is null
             ? Task.CompletedTask
             : clock.RetryUntilAsync(
                 clock.Options.EtcdTimeout,
                 async token =>
                 {
-                    await nodeFacts.ObserveEtcdHealthAsync(state.Spec.ControlPlanes, token);
-                    return state.Cluster.Etcd is { Count: > 0 }
-                        ? QuorumRule.FindUnwell(state.Spec.ControlPlanes, state.Snapshot())
+                    await nodeFacts.ObserveEtcdHealthAsync(desired.Spec.ControlPlanes, token);
+                    return latest.Cluster.Etcd is { Count: > 0 }
+                        ? QuorumRule.FindUnwell(desired.Spec.ControlPlanes, latest.Snapshot())
                         : "no control plane lists etcd's members";
                 },
                 reason => new SlipwayException(FailureReason.TimedOut, $"{node.Name} ({node.Address}) is back, but etcd is not whole")
@@ -70,10 +73,10 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, RunState state, RunLog lo
     /// <summary>Why not; null when the node may go down.</summary>
     private async Task<string?> ReasonAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        await nodeFacts.ObserveAsync(state.Spec.ControlPlanes, ObservationDepth.Full, cancellationToken);
-        await nodeFacts.ObserveEtcdHealthAsync(state.Spec.ControlPlanes, cancellationToken);
-        var seen = state.Snapshot();
-        return seen.Cluster.Etcd is { Count: > 0 } ? QuorumRule.FindForReboot(state.Spec.ControlPlanes, seen, node)
+        await nodeFacts.ObserveAsync(desired.Spec.ControlPlanes, ObservationDepth.Full, cancellationToken);
+        await nodeFacts.ObserveEtcdHealthAsync(desired.Spec.ControlPlanes, cancellationToken);
+        var seen = latest.Snapshot();
+        return seen.Cluster.Etcd is { Count: > 0 } ? QuorumRule.FindForReboot(desired.Spec.ControlPlanes, seen, node)
             : seen.Nodes.Values.Any(other => other.EtcdMemberId is not null) || seen.Local.Bootstrap is { Confirmed: true }
                 ? "no control plane lists etcd's members"
             : null;

@@ -1,7 +1,9 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Etcd.Effects;
 
@@ -10,11 +12,21 @@ namespace Slipway.Core.Etcd.Effects;
 /// run: that one may have restored etcd since.
 /// </summary>
 /// <param name="planned">etcd as the plan showed it.</param>
-internal sealed class RestoreGuard(PlannedEtcd planned, NodeFacts nodes, ITalosFleet fleet, EtcdBackup backup, RunState state)
+internal sealed class RestoreGuard(
+    PlannedEtcd planned,
+    NodeFacts nodes,
+    ITalosFleet fleet,
+    EtcdBackup backup,
+    DesiredState desired,
+    IFacts latest
+)
 {
+    public static RestoreGuard For(RunContext run, PlannedEtcd planned) =>
+        new(planned, NodeFacts.For(run), run.Ports.Fleet, EtcdBackup.For(run), run.Wanted, run.Facts);
+
     public async Task BackUpAsync(CancellationToken cancellationToken)
     {
-        if ((await EtcdSurvey.AskAsync(fleet, [.. state.Spec.ControlPlanes], cancellationToken)).HasQuorum)
+        if ((await EtcdSurvey.AskAsync(fleet, [.. desired.Spec.ControlPlanes], cancellationToken)).HasQuorum)
         {
             // This snapshot undoes a restore from the wrong file.
             await backup.SaveAsync(cancellationToken);
@@ -24,9 +36,9 @@ internal sealed class RestoreGuard(PlannedEtcd planned, NodeFacts nodes, ITalosF
     /// <exception cref="SlipwayException">Unsafe.</exception>
     public async Task ThrowIfChangedAsync(CancellationToken cancellationToken)
     {
-        await nodes.ObserveAsync(state.Spec.ControlPlanes, ObservationDepth.Full, cancellationToken);
-        var changed = state.Spec.ControlPlanes.FirstOrDefault(node => HasChanged(planned.Nodes[node.Name], state.Nodes[node.Name]));
-        var hasQuorum = (await EtcdSurvey.AskAsync(fleet, [.. state.Spec.ControlPlanes], cancellationToken)).HasQuorum;
+        await nodes.ObserveAsync(desired.Spec.ControlPlanes, ObservationDepth.Full, cancellationToken);
+        var changed = desired.Spec.ControlPlanes.FirstOrDefault(node => HasChanged(planned.Nodes[node.Name], latest.Nodes[node.Name]));
+        var hasQuorum = (await EtcdSurvey.AskAsync(fleet, [.. desired.Spec.ControlPlanes], cancellationToken)).HasQuorum;
         if (changed is not null || (hasQuorum && !planned.HasQuorum))
         {
             throw new SlipwayException(FailureReason.Unsafe, "etcd has changed since the plan was made, so no data were deleted")

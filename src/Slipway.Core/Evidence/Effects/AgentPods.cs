@@ -2,15 +2,18 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Evidence.Effects;
 
 /// <summary>The Cilium agents of a cluster, by the spec's names of their nodes.</summary>
-internal sealed class AgentPods(IPods kubernetes, RunState state)
+internal sealed class AgentPods(IPods kubernetes, IFacts latest)
 {
     /// <summary>Why a node without an agent does not answer.</summary>
     public const string Missing = "no Cilium agent runs on the node";
+
+    public static AgentPods For(RunContext run) => new(run.Kubernetes, run.Facts);
 
     /// <summary>The agent of each node that has one, by Kubernetes' names of the nodes.</summary>
     public static async Task<Dictionary<string, ClusterPod>> FindByNodeAsync(IPods kubernetes, CancellationToken cancellationToken) =>
@@ -40,7 +43,7 @@ internal sealed class AgentPods(IPods kubernetes, RunState state)
         [
             .. nodes.Select(node =>
             {
-                var name = state.Cluster.NodeFor(node)?.Name ?? node.Name;
+                var name = latest.Cluster.NodeFor(node)?.Name ?? node.Name;
                 return (node, new AgentQueries(kubernetes, pods.GetValueOrDefault(name), silent ?? Missing));
             }),
         ];

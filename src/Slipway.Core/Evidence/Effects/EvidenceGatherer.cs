@@ -6,6 +6,7 @@ using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Failures;
 using Slipway.Core.Layouts;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
@@ -27,9 +28,8 @@ public static class EvidenceGatherer
         CancellationToken cancellationToken
     )
     {
-        var parts = run.Parts;
         var status = await ClusterStatus.JudgeAsync(run, checkups: false, cancellationToken);
-        var agents = await new AgentPods(parts.Kubernetes, parts.State).FindAsync(run.Desired.Spec.Nodes, cancellationToken);
+        var agents = await new AgentPods(run.Kubernetes, run.Facts).FindAsync(run.Desired.Spec.Nodes, cancellationToken);
         var filters = await FilterStatusSampler.BeginAsync(
             run.Ports.Fleet,
             [.. run.Desired.Spec.Nodes.Where(node => AgentConfigJson.IsWanted(run.Desired.Spec, node))],
@@ -39,8 +39,8 @@ public static class EvidenceGatherer
         // Before agents are asked, so that the flows of these attempts are there.
         var probes = program is null
             ? null
-            : await new ProbeRound(parts.Kubernetes, parts.State, run.Ports.Time).RunAsync(program, agents, cancellationToken);
-        var asked = AskAsync(parts.Kubernetes, parts.State, agents, cancellationToken);
+            : await new ProbeRound(run.Kubernetes, run.Wanted, run.Facts, run.Ports.Time).RunAsync(program, agents, cancellationToken);
+        var asked = AskAsync(run.Kubernetes, run.Wanted, run.Facts, agents, cancellationToken);
         var checkup = await Checkup.RunAsync(run.Ports.Fleet, run.Desired, run.Desired.Spec.Nodes, cancellationToken);
         var answers = await asked;
         var filtered = await filters.EndAsync(cancellationToken);
@@ -75,21 +75,22 @@ public static class EvidenceGatherer
     /// <summary>Runs the queries that Cilium's agents, Hubble and Kubernetes answer immediately.</summary>
     internal static async Task<ClusterAnswers> AskAsync(
         ICluster kubernetes,
-        RunState state,
+        DesiredState desired,
+        IFacts latest,
         IReadOnlyList<(NodeSpec Node, AgentQueries Agent)> agents,
         CancellationToken cancellationToken
     )
     {
-        var exportFile = ExportFile(state.Desired.CiliumValues);
+        var exportFile = ExportFile(desired.CiliumValues);
         return new ClusterAnswers
         {
-            Desired = state.Desired,
+            Desired = desired,
             Nodes = await InParallel.SelectAsync(
                 agents,
                 (pair, token) => pair.Agent.AskAllAsync(new NodeAnswers { Node = pair.Node.Name }, exportFile, token),
                 cancellationToken
             ),
-            Release = new("helm -n kube-system status cilium", state.Cluster.Release, state.Cluster.Gaps.Release ?? "no such release"),
+            Release = new("helm -n kube-system status cilium", latest.Cluster.Release, latest.Cluster.Gaps.Release ?? "no such release"),
             Workloads = await AskAsync<IReadOnlyList<Component>>("kubectl -n kube-system get ds,deploy", async () =>
                 [
                     .. (await kubernetes.WorkloadsAsync(CiliumPlanner.ReleaseNamespace, cancellationToken)).Select(

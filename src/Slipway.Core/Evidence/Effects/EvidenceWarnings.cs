@@ -1,5 +1,6 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -10,12 +11,21 @@ namespace Slipway.Core.Evidence.Effects;
 /// The criteria of 'slipway verify' that need no probe pods, at the end of a run. One that fails is a warning: the cluster works, but not
 /// as it was asked for.
 /// </summary>
-internal sealed class EvidenceWarnings(ICluster kubernetes, RunState state, EffectRecorder effects, RunLog log, RunClock clock)
+internal sealed class EvidenceWarnings(
+    ICluster kubernetes,
+    DesiredState desired,
+    IFacts latest,
+    EffectRecorder effects,
+    RunLog log,
+    RunClock clock
+)
 {
+    public static EvidenceWarnings For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Effects, run.Log, run.Clock);
+
     /// <summary>Empty for a run that leaves Cilium alone.</summary>
     public IEnumerable<Condition> Create()
     {
-        if (state.Desired.Concerns(CiliumPlanner.Target))
+        if (desired.Concerns(CiliumPlanner.Target))
         {
             long? started = null;
             yield return new Condition("Cilium and Hubble are checked by the criteria of 'slipway verify'", null, CheckAsync);
@@ -44,8 +54,8 @@ internal sealed class EvidenceWarnings(ICluster kubernetes, RunState state, Effe
 
     private async Task<List<string>> FindFailedAsync(CancellationToken cancellationToken)
     {
-        var agents = await new AgentPods(kubernetes, state).FindAsync(state.Desired.NodesInScope, cancellationToken);
-        var answers = await EvidenceGatherer.AskAsync(kubernetes, state, agents, cancellationToken);
+        var agents = await new AgentPods(kubernetes, latest).FindAsync(desired.NodesInScope, cancellationToken);
+        var answers = await EvidenceGatherer.AskAsync(kubernetes, desired, latest, agents, cancellationToken);
         return
         [
             .. from line in CriteriaList.Evaluate(answers)

@@ -11,9 +11,11 @@ namespace Slipway.Core.Evidence.Effects;
 /// Run condition: policies are enforced on the nodes that they select. Ready agents and valid policies do not show it:
 /// a node is open to all for some seconds longer.
 /// </summary>
-internal sealed class PoliciesInForce(ICluster kubernetes, RunState state)
+internal sealed class PoliciesInForce(ICluster kubernetes, DesiredState desired, IFacts latest)
 {
     private const int Named = 3;
+
+    public static PoliciesInForce For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts);
 
     /// <summary>Empty when there is no node to guard.</summary>
     public IEnumerable<Condition> Create() => Create(Expected);
@@ -23,7 +25,7 @@ internal sealed class PoliciesInForce(ICluster kubernetes, RunState state)
     /// </summary>
     public IEnumerable<Condition> CreateForLive(Plan pending)
     {
-        if (state.Cluster.DeployedRelease is not { } release || CiliumPlanner.IsAudit(release.Values) != state.Desired.IsAudit)
+        if (latest.Cluster.DeployedRelease is not { } release || CiliumPlanner.IsAudit(release.Values) != desired.IsAudit)
         {
             return [];
         }
@@ -37,11 +39,11 @@ internal sealed class PoliciesInForce(ICluster kubernetes, RunState state)
             )
             .Select(action => action.Target)
             .ToHashSet();
-        var ready = state.Spec.Nodes.Where(node => state.Cluster.NodeFor(node) is { Ready: true } && !relabelled.Contains(node.Name));
-        var live = state.Desired with
+        var ready = desired.Spec.Nodes.Where(node => latest.Cluster.NodeFor(node) is { Ready: true } && !relabelled.Contains(node.Name));
+        var live = desired with
         {
-            Spec = state.Spec with { Nodes = [.. ready] },
-            Policies = [.. state.Desired.Policies.Where(policy => state.Cluster.Objects.ContainsKey(policy.Id))],
+            Spec = desired.Spec with { Nodes = [.. ready] },
+            Policies = [.. desired.Policies.Where(policy => latest.Cluster.Objects.ContainsKey(policy.Id))],
         };
         return Create(() => live);
     }
@@ -60,17 +62,17 @@ internal sealed class PoliciesInForce(ICluster kubernetes, RunState state)
     /// A run does not wait for what it leaves alone: a policy that is not there yet, and a mode that the release does not have yet.
     /// </summary>
     private DesiredState Expected() =>
-        state.Desired with
+        desired with
         {
             Policies =
             [
-                .. state.Desired.Policies.Where(policy =>
-                    state.Desired.Concerns(policy.Id.ToString()) || state.Cluster.Objects.ContainsKey(policy.Id)
+                .. desired.Policies.Where(policy =>
+                    desired.Concerns(policy.Id.ToString()) || latest.Cluster.Objects.ContainsKey(policy.Id)
                 ),
             ],
-            CiliumValues = state.Desired.Concerns(CiliumPlanner.Target)
-                ? state.Desired.CiliumValues
-                : state.Cluster.Release?.Values ?? state.Desired.CiliumValues,
+            CiliumValues = desired.Concerns(CiliumPlanner.Target)
+                ? desired.CiliumValues
+                : latest.Cluster.Release?.Values ?? desired.CiliumValues,
         };
 
     private async Task<Verdict> CheckAsync(DesiredState expected, CancellationToken cancellationToken)
@@ -82,7 +84,7 @@ internal sealed class PoliciesInForce(ICluster kubernetes, RunState state)
         }
 
         var audit = expected.IsAudit;
-        var agents = await new AgentPods(kubernetes, state).FindAsync(GuardedNodes.Find(expected), cancellationToken);
+        var agents = await new AgentPods(kubernetes, latest).FindAsync(GuardedNodes.Find(expected), cancellationToken);
         var open = await InParallel.SelectAsync(
             agents,
             async (pair, token) =>

@@ -3,6 +3,7 @@ using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Failures;
 using Slipway.Core.Flows;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Probes;
@@ -16,7 +17,7 @@ namespace Slipway.Core.Evidence.Effects;
 /// <summary>
 /// Places three small pods, lets them try the network, and removes them: a client, a server on another node, and one with Jupiter's labels.
 /// </summary>
-internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvider time)
+internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFacts latest, TimeProvider time)
 {
     private const int ServerPort = 8001;
 
@@ -35,12 +36,12 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
         CancellationToken cancellationToken
     )
     {
-        var spec = state.Spec;
+        var spec = desired.Spec;
         // The server stands where a validator would; the others come from elsewhere, if there is an elsewhere.
         var target = ValidatorNodes.Find(spec) is [var validator, ..] ? validator : spec.Nodes[^1];
         var origin = spec.Nodes.Where(node => node != target).OrderBy(ValidatorNodes.Contains).FirstOrDefault() ?? target;
         // Audit mode refuses nobody. To try all the same would only add to the violations that operators wait to see end.
-        var guarded = spec.Policies.Enabled && !state.Desired.IsAudit;
+        var guarded = spec.Policies.Enabled && !desired.IsAudit;
         try
         {
             var program = await readProgram(cancellationToken);
@@ -83,7 +84,7 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
         }
 
         var (server, service) = (probes.Address("server"), probes.ServiceAddress("server"));
-        var clusterName = $"kubernetes.default.svc.{state.Spec.Network.DnsDomain}";
+        var clusterName = $"kubernetes.default.svc.{desired.Spec.Network.DnsDomain}";
         return new ProbeAnswers
         {
             Pod = await AskAsync(probes, "client", ProbeCommand.Connect(server, ServerPort, s_timeout), cancellationToken),
@@ -93,7 +94,7 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
                 ProbeCommand.Connect(service, ServerPort, s_timeout, wait: s_settling),
                 cancellationToken
             ),
-            LargePacket = await AskAsync(probes, "client", ProbeCommand.Datagram(server, state.Spec.Network.Mtu), cancellationToken),
+            LargePacket = await AskAsync(probes, "client", ProbeCommand.Datagram(server, desired.Spec.Network.Mtu), cancellationToken),
             ClusterName = await AskAsync(probes, "client", ProbeCommand.Resolve(clusterName), cancellationToken),
             Outside = outside,
         };
@@ -106,7 +107,7 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
         CancellationToken cancellationToken
     )
     {
-        var rpc = new IPEndPoint(IPAddress.Parse(target.Node.Address), state.Spec.Policies.Rpc.First);
+        var rpc = new IPEndPoint(IPAddress.Parse(target.Node.Address), desired.Spec.Policies.Rpc.First);
         var jupiter = await TryRpcAsync(probes, "jupiter", rpc, target.Agent, cancellationToken);
         var stranger = await TryRpcAsync(probes, "client", rpc, target.Agent, cancellationToken);
         answers = answers with
@@ -118,11 +119,11 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
         };
         // Gives every other validator's node a packet to drop, which its flow log has to show.
         await InParallel.SelectAsync(
-            [.. ValidatorNodes.Find(state.Spec).Where(node => node != target.Node)],
+            [.. ValidatorNodes.Find(desired.Spec).Where(node => node != target.Node)],
             (node, token) => AskAsync(probes, "client", ProbeCommand.Connect(IPAddress.Parse(node.Address), rpc.Port, s_knock), token),
             cancellationToken
         );
-        if (ForbiddenName.Find(state.Desired) is { } name)
+        if (ForbiddenName.Find(desired) is { } name)
         {
             var lookup = ProbeCommand.Resolve(name);
             answers = answers with
@@ -169,5 +170,5 @@ internal sealed class ProbeRound(ICluster kubernetes, RunState state, TimeProvid
         }
     }
 
-    private string NameOf(NodeSpec node) => state.Cluster.NodeFor(node)?.Name ?? node.Name;
+    private string NameOf(NodeSpec node) => latest.Cluster.NodeFor(node)?.Name ?? node.Name;
 }

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Slipway.Core.Failures;
 using Slipway.Core.Installers;
 using Slipway.Core.Layouts;
-using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -14,19 +14,21 @@ namespace Slipway.Core.Filter.Effects;
 /// Verifies that the filter runs where it should: its extension in the image that the node booted, its service up, and by the agent's own
 /// report attached to the NICs and in the wanted mode.
 /// </summary>
-internal sealed class FilterConditions(ITalosFleet fleet, RunState state, RunClock clock)
+internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, RunClock clock)
 {
     /// <summary>Nodes that are told by name; beyond that, how many there are.</summary>
     private const int Named = 3;
 
+    public static FilterConditions For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Clock);
+
     /// <summary>Empty when no node shall have the filter.</summary>
     public IEnumerable<Condition> Create()
     {
-        var guarded = state.Desired.NodesInScope.Where(node => AgentConfigJson.IsWanted(state.Spec, node)).ToList();
+        var guarded = desired.NodesInScope.Where(node => AgentConfigJson.IsWanted(desired.Spec, node)).ToList();
         if (guarded.Count > 0)
         {
             var nodes = guarded.Count > Named ? $"{guarded.Count} nodes" : string.Join(", ", guarded.Select(node => node.Name));
-            var mode = state.Spec.Xdp.Mode == FilterMode.Enforce ? "enforce" : "observe";
+            var mode = desired.Spec.Xdp.Mode == FilterMode.Enforce ? "enforce" : "observe";
             yield return new Condition($"XDP filter active on {nodes} (mode: {mode})", null, token => CheckAsync(guarded, token));
         }
     }
@@ -56,10 +58,10 @@ internal sealed class FilterConditions(ITalosFleet fleet, RunState state, RunClo
         {
             var port = fleet.Node(node);
             var detail = await port.DetailAsync(cancellationToken);
-            if (FilterJudge.ImageProblem(state.Spec.Xdp.Version, detail.Extensions) is { } missing)
+            if (FilterJudge.ImageProblem(desired.Spec.Xdp.Version, detail.Extensions) is { } missing)
             {
                 // All upgrades are done: waiting brings nothing into an image.
-                var image = NodeImage.Select(state.Spec, node);
+                var image = NodeImage.Select(desired.Spec, node);
                 return Verdict.Failed($"{node.Name}: {missing}; it was installed from {image.Name}: {image.Anew}, with the extension") with
                 {
                     Node = node.Name,
@@ -72,8 +74,8 @@ internal sealed class FilterConditions(ITalosFleet fleet, RunState state, RunClo
             return
                 FilterJudge.Problems(
                     node,
-                    state.Spec.Xdp.Mode,
-                    state.Spec.Xdp.Version,
+                    desired.Spec.Xdp.Mode,
+                    desired.Spec.Xdp.Version,
                     detail.Extensions,
                     detail.Services,
                     files[FilterExtension.StatusFile],

@@ -1,4 +1,5 @@
 using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
@@ -29,7 +30,7 @@ public sealed class FilterSettingsChange
     public static async Task<FilterSettingsChange?> PrepareAsync(RunContext run, CancellationToken cancellationToken)
     {
         var guarded = run.Desired.Spec.Nodes.Where(node => FilterSettings.AreIn(run.Desired.Configs[node.Name])).ToList();
-        await run.Parts.NodeFacts.ObserveAsync(guarded, ObservationDepth.Full, cancellationToken);
+        await NodeFacts.For(run).ObserveAsync(guarded, ObservationDepth.Full, cancellationToken);
         var (nodes, actions, unknown) = (
             new Dictionary<string, (NodeObservation, Sensitive)>(StringComparer.Ordinal),
             new List<PlannedAction>(),
@@ -37,7 +38,7 @@ public sealed class FilterSettingsChange
         );
         foreach (var node in guarded)
         {
-            var seen = run.Parts.State.Nodes[node.Name];
+            var seen = run.Facts.Nodes[node.Name];
             if (seen.Config is not { } live || FilterSettings.PutInto(live, run.Desired.Configs[node.Name]) is not { } config)
             {
                 unknown.Add(new UnknownPart(node.Name, seen.Failure?.Message ?? "cannot read the filter settings from its machine config"));
@@ -57,7 +58,7 @@ public sealed class FilterSettingsChange
     /// <summary>Sends them to all nodes at once: one that fails keeps none from the others.</summary>
     /// <returns>The errors, by node.</returns>
     public Task<IReadOnlyDictionary<string, string>> SendAsync(RunContext run, CancellationToken cancellationToken) =>
-        run.Parts.FilterSender.SendAsync(Plan, _nodes, cancellationToken);
+        FilterSettingsSender.For(run).SendAsync(Plan, _nodes, cancellationToken);
 
     private static PlannedAction Action(NodeSpec node, IReadOnlyList<ConfigChange> changes) =>
         new()

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
@@ -12,8 +11,10 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Filter.Effects;
 
 /// <summary>Applies the configs of a <see cref="FilterSettingsChange"/>, and records them in the journal.</summary>
-internal sealed class FilterSettingsSender(ITalosFleet fleet, RunState state, EffectRecorder effects, RunLog log, RunClock clock)
+internal sealed class FilterSettingsSender(ITalosFleet fleet, DesiredState desired, EffectRecorder effects, RunLog log, RunClock clock)
 {
+    public static FilterSettingsSender For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Effects, run.Log, run.Clock);
+
     public async Task<IReadOnlyDictionary<string, string>> SendAsync(
         Plan plan,
         IReadOnlyDictionary<string, (NodeObservation Before, Sensitive Config)> nodes,
@@ -25,7 +26,7 @@ internal sealed class FilterSettingsSender(ITalosFleet fleet, RunState state, Ef
         {
             try
             {
-                var node = state.Spec.Nodes.First(node => node.Name == action.Target);
+                var node = desired.Spec.Nodes.First(node => node.Name == action.Target);
                 var (before, config) = nodes[node.Name];
                 FormerFiles.KeepConfig(effects, before);
                 var request = new ApplyRequest(config, ApplyMode.NoReboot, Maintenance: false);

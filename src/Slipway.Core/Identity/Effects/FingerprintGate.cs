@@ -2,21 +2,25 @@ using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Identity.Effects;
 
 /// <summary>Stops a run before a config goes to a blank machine that nobody vouched for.</summary>
-internal sealed class FingerprintGate(KubernetesFacts facts, RunState state)
+internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desired, IFacts latest)
 {
+    public static FingerprintGate For(RunContext run) => new(KubernetesFacts.For(run), run.Wanted, run.Facts);
+
     /// <summary>As <see cref="ThrowIfUnproven"/>, after asking Kubernetes whether a blank worker was a node before.</summary>
     public async Task ThrowIfUnprovenAsync(IReadOnlyCollection<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         if (
             nodes.Any(node =>
-                node is { Role: NodeRole.Worker, MaintenanceFingerprint: null } && state.Nodes[node.Name].Mode == NodeMode.Maintenance
+                node is { Role: NodeRole.Worker, MaintenanceFingerprint: null } && latest.Nodes[node.Name].Mode == NodeMode.Maintenance
             )
-            && EtcdBootstrap.HasHappened(state.Spec, state.Snapshot()) == true
+            && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true
         )
         {
             await facts.ObserveAsync(cancellationToken);
@@ -28,7 +32,7 @@ internal sealed class FingerprintGate(KubernetesFacts facts, RunState state)
     /// <exception cref="SlipwayException">Unsafe, with the fingerprints to compare and how to confirm them.</exception>
     public void ThrowIfUnproven(IReadOnlyCollection<NodeSpec> nodes)
     {
-        var unproven = BlankMachineCheck.Find(state.Spec, nodes, state.Snapshot());
+        var unproven = BlankMachineCheck.Find(desired.Spec, nodes, latest.Snapshot());
         if (unproven.Count == 0)
         {
             return;

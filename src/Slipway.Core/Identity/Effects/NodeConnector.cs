@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -9,10 +10,20 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Identity.Effects;
 
 /// <summary>Makes sure that nodes answer, and that each is the machine which the spec names.</summary>
-internal sealed class NodeConnector(NodeWaiter waiter, FingerprintGate gate, RunState state, RunLog log, RunClock clock)
+internal sealed class NodeConnector(
+    NodeWaiter waiter,
+    FingerprintGate gate,
+    DesiredState desired,
+    IFacts latest,
+    RunLog log,
+    RunClock clock
+)
 {
     /// <summary>For a node whose turn comes when others have used up the time: those that answer do so at once.</summary>
     private static readonly TimeSpan LeastTime = TimeSpan.FromSeconds(30);
+
+    public static NodeConnector For(RunContext run) =>
+        new(NodeWaiter.For(run), FingerprintGate.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
 
     /// <summary>
     /// Observes nodes, waiting for those that do not answer: what a silent node needs is not known, which is not the same as nothing.
@@ -28,7 +39,7 @@ internal sealed class NodeConnector(NodeWaiter waiter, FingerprintGate gate, Run
     public async Task<NodeObservation> ReachAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         await ReachAsync([node], cancellationToken);
-        return state.Nodes[node.Name];
+        return latest.Nodes[node.Name];
     }
 
     /// <summary>Observes all nodes as <see cref="ReachAsync(IEnumerable{NodeSpec}, CancellationToken)"/> does.</summary>
@@ -36,8 +47,8 @@ internal sealed class NodeConnector(NodeWaiter waiter, FingerprintGate gate, Run
     public async Task<IReadOnlyList<NodeSpec>> FindSilentWorkersAsync(CancellationToken cancellationToken)
     {
         var silent = new ConcurrentBag<NodeSpec>();
-        await ReachAsync(state.Spec.Nodes, silent.Add, cancellationToken);
-        return [.. state.Spec.Nodes.Where(silent.Contains)];
+        await ReachAsync(desired.Spec.Nodes, silent.Add, cancellationToken);
+        return [.. desired.Spec.Nodes.Where(silent.Contains)];
     }
 
     /// <param name="leaveOut">Gets workers that stay silent; null when the phase cannot do without them.</param>
@@ -105,7 +116,7 @@ internal sealed class NodeConnector(NodeWaiter waiter, FingerprintGate gate, Run
 
     /// <summary>Without its secrets every node of a running cluster looks like a stranger.</summary>
     private SlipwayException SecretsMissing(NodeSpec node, NodeFailure failure) =>
-        new(failure.Reason, $"{state.Spec.SecretsFile} does not exist, but {node.Name} ({node.Address}) already belongs to a cluster")
+        new(failure.Reason, $"{desired.Spec.SecretsFile} does not exist, but {node.Name} ({node.Address}) already belongs to a cluster")
         {
             Node = node.Name,
             Expected = "the secrets of the node's cluster",
@@ -115,7 +126,7 @@ internal sealed class NodeConnector(NodeWaiter waiter, FingerprintGate gate, Run
 
     /// <summary>A node of another cluster, or one that shows another fingerprint, will not change by waiting.</summary>
     private bool Answers(NodeSpec node, NodeObservation seen) =>
-        seen.Failure is { IsOfOtherCluster: true } failure && !File.Exists(state.Desired.SecretsPath)
+        seen.Failure is { IsOfOtherCluster: true } failure && !File.Exists(desired.SecretsPath)
             ? throw SecretsMissing(node, failure)
             :
             // A blank machine with another fingerprint has answered: all of them are told together.

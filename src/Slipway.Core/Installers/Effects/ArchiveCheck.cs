@@ -5,11 +5,13 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Installers.Effects;
 
 /// <summary>Refuses installer archives that cannot be used: they are sent to nodes half-way through the run.</summary>
-internal sealed class ArchiveCheck(RunState state) : IPreflightCheck
+internal sealed class ArchiveCheck(IFacts latest) : IPreflightCheck
 {
+    public static ArchiveCheck For(RunContext run) => new(run.Facts);
+
     public Task RunAsync(CancellationToken cancellationToken)
     {
-        if (state.Local.Archives.FirstOrDefault(archive => archive.Value.Problem is not null) is { Key: { } path } archive)
+        if (latest.Local.Archives.FirstOrDefault(archive => archive.Value.Problem is not null) is { Key: { } path } archive)
         {
             throw new SlipwayException(FailureReason.Preflight, $"the installer archive {path}: {archive.Value.Problem}")
             {

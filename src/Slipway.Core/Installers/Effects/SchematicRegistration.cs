@@ -1,5 +1,6 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -10,25 +11,27 @@ namespace Slipway.Core.Installers.Effects;
 /// Tells the image factory what the nodes' installers have to carry. It makes images only of schematics that it knows, and a node that asks
 /// for another one waits for its installer for ever.
 /// </summary>
-internal sealed class SchematicRegistration(IImageFactory? factory, RunState state, RunLog log) : IPreflightCheck
+internal sealed class SchematicRegistration(IImageFactory? factory, DesiredState desired, IFacts latest, RunLog log) : IPreflightCheck
 {
     private const string PublicFactory = "factory.talos.dev";
+
+    public static SchematicRegistration For(RunContext run) => new(run.Ports.Factory, run.Wanted, run.Facts, run.Log);
 
     /// <exception cref="SlipwayException">Preflight: the factory refuses a schematic.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         // Rehearsed machines have a factory of their own.
-        var isRehearsal = state.Spec.Endpoint.IsLoopback && state.Nodes.Values.Any(seen => seen.IsRehearsed);
-        if (factory is null || (isRehearsal && state.Spec.ImageFactory == PublicFactory))
+        var isRehearsal = desired.Spec.Endpoint.IsLoopback && latest.Nodes.Values.Any(seen => seen.IsRehearsed);
+        if (factory is null || (isRehearsal && desired.Spec.ImageFactory == PublicFactory))
         {
             return;
         }
 
-        var needed = state
-            .Spec.Nodes.Select(node => (node.Name, Image: NodeImage.Select(state.Spec, node)))
+        var needed = desired
+            .Spec.Nodes.Select(node => (node.Name, Image: NodeImage.Select(desired.Spec, node)))
             .Where(node =>
                 node.Image.Schematic is { IsEmpty: false }
-                && state.Nodes.GetValueOrDefault(node.Name)?.Boot?.SchematicId != node.Image.SchematicId
+                && latest.Nodes.GetValueOrDefault(node.Name)?.Boot?.SchematicId != node.Image.SchematicId
             )
             .GroupBy(node => node.Image.SchematicId!, node => (node.Name, node.Image.Schematic!));
         foreach (var same in needed)
@@ -39,7 +42,7 @@ internal sealed class SchematicRegistration(IImageFactory? factory, RunState sta
 
     private async Task ReportAsync(string id, Schematic schematic, string node, CancellationToken cancellationToken)
     {
-        var host = state.Spec.ImageFactory;
+        var host = desired.Spec.ImageFactory;
         try
         {
             var given = await factory!.RegisterAsync(host, schematic.ToYaml(), cancellationToken);

@@ -1,5 +1,4 @@
 using Slipway.Core.Failures;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
@@ -12,14 +11,16 @@ namespace Slipway.Core.KubernetesUpgrades.Effects;
 /// Gets images onto all nodes before anything is replaced. An image that cannot be had then costs nothing, and no kubelet is away for as
 /// long as a download takes.
 /// </summary>
-internal sealed class ImageDistribution(ITalosFleet fleet, RunState state, RunLog log, RunClock clock)
+internal sealed class ImageDistribution(ITalosFleet fleet, DesiredState desired, RunLog log, RunClock clock)
 {
+    public static ImageDistribution For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Log, run.Clock);
+
     /// <exception cref="SlipwayException">An image cannot be had on one of the nodes. Nothing was replaced.</exception>
     public async Task PullAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         var images = actions.ToLookup(action => action.Target, action => action.Changes);
         await Parallel.ForEachAsync(
-            state.Spec.Nodes.Where(node => images.Contains(node.Name)),
+            desired.Spec.Nodes.Where(node => images.Contains(node.Name)),
             clock.Parallel(cancellationToken),
             async (node, token) =>
             {

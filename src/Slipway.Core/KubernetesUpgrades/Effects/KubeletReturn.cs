@@ -2,6 +2,7 @@ using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -10,18 +11,28 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Core.KubernetesUpgrades.Effects;
 
 /// <summary>Waits until Kubernetes itself says that a node's kubelet runs in its new version.</summary>
-internal sealed class KubeletReturn(KubernetesFacts facts, FailingServices services, RunState state, RunLog log, RunClock clock)
+internal sealed class KubeletReturn(
+    KubernetesFacts facts,
+    FailingServices services,
+    DesiredState desired,
+    IFacts latest,
+    RunLog log,
+    RunClock clock
+)
 {
+    public static KubeletReturn For(RunContext run) =>
+        new(KubernetesFacts.For(run), run.Services, run.Wanted, run.Facts, run.Log, run.Clock);
+
     /// <returns>The node before its kubelet is replaced; null where no cluster stands yet.</returns>
     public async Task<KubernetesNode?> ObserveAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        if (EtcdBootstrap.HasHappened(state.Spec, state.Snapshot()) == false)
+        if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false)
         {
             return null;
         }
 
         await facts.AwaitAsync(_ => Task.CompletedTask, cancellationToken);
-        return state.Cluster.NodeFor(node);
+        return latest.Cluster.NodeFor(node);
     }
 
     /// <param name="image">The kubelet's new image.</param>
@@ -58,7 +69,7 @@ internal sealed class KubeletReturn(KubernetesFacts facts, FailingServices servi
             );
 
     private string? Problem(NodeSpec node, KubernetesNode before, string image) =>
-        state.Cluster.NodeFor(node) is not { } now ? "Kubernetes does not list the node"
+        latest.Cluster.NodeFor(node) is not { } now ? "Kubernetes does not list the node"
         : !IsFrom(image, now.KubeletVersion) ? $"its kubelet still reports {now.KubeletVersion}"
         : !now.Ready && before.Ready ? now.NotReadyReason ?? "the node is not ready"
         : null;

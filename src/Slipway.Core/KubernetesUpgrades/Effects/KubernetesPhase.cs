@@ -19,16 +19,29 @@ internal sealed class KubernetesPhase(
     KubernetesReplacement replacement,
     ControlPlanePods pods,
     KubeletReturn kubelets,
-    RunState state
+    DesiredState desired,
+    IFacts latest
 ) : Phase
 {
+    public static KubernetesPhase For(RunContext run) =>
+        new(
+            NodeConnector.For(run),
+            ImageDistribution.For(run),
+            EtcdBackup.For(run),
+            KubernetesReplacement.For(run),
+            ControlPlanePods.For(run),
+            KubeletReturn.For(run),
+            run.Wanted,
+            run.Facts
+        );
+
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
         // Another run may have done some of it. Where nothing is to be done, nodes are not asked again.
-        var targets = KubernetesPlanner.Plan(state.Desired, state.Snapshot()).Select(action => action.Target).ToHashSet();
+        var targets = KubernetesPlanner.Plan(desired, latest.Snapshot()).Select(action => action.Target).ToHashSet();
         return targets.Count == 0
             ? Task.CompletedTask
-            : connector.ReachAsync(state.Spec.Nodes.Where(node => targets.Contains(node.Name)), cancellationToken);
+            : connector.ReachAsync(desired.Spec.Nodes.Where(node => targets.Contains(node.Name)), cancellationToken);
     }
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
@@ -38,7 +51,7 @@ internal sealed class KubernetesPhase(
             return;
         }
 
-        var nodes = state.Spec.Nodes.ToDictionary(node => node.Name);
+        var nodes = desired.Spec.Nodes.ToDictionary(node => node.Name);
         await images.PullAsync(actions, cancellationToken);
         if (!actions.All(KubernetesStep.Kubelets.Contains))
         {

@@ -1,7 +1,6 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Identity.Effects;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
@@ -16,11 +15,14 @@ namespace Slipway.Core.KubernetesUpgrades.Effects;
 internal sealed class KubernetesReplacement(
     NodeConnector connector,
     ConfigSender sender,
-    RunState state,
+    DesiredState desired,
     EffectRecorder effects,
     RunLog log
 )
 {
+    public static KubernetesReplacement For(RunContext run) =>
+        new(NodeConnector.For(run), ConfigSender.For(run), run.Wanted, run.Effects, run.Log);
+
     /// <param name="settled">Returns when the node serves with the new images.</param>
     public async Task RunAsync(
         NodeSpec node,
@@ -31,14 +33,14 @@ internal sealed class KubernetesReplacement(
     )
     {
         var seen = await connector.ReachAsync(node, cancellationToken);
-        var changes = KubernetesPlanner.Changes(state.Desired, node, seen).Where(change => step.Parts.Contains(change.Part)).ToList();
+        var changes = KubernetesPlanner.Changes(desired, node, seen).Where(change => step.Parts.Contains(change.Part)).ToList();
         if (changes.Count == 0)
         {
             log.Notice($"{node.Name}: the {step.Title} was already upgraded by somebody else; skipping it");
             return;
         }
 
-        var config = KubernetesImages.Replace(ConfigPlanner.Start(seen, state.Desired.Configs[node.Name])!, changes);
+        var config = KubernetesImages.Replace(ConfigPlanner.Start(seen, desired.Configs[node.Name])!, changes);
         FormerFiles.KeepConfig(effects, seen);
         effects.Keep($"configs/{node.Name}.kubernetes.yaml", ConfigRedactor.Redact(config));
         await effects.EffectAsync(action, async () =>

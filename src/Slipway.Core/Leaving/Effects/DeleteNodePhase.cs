@@ -11,7 +11,7 @@ internal sealed class DeleteNodePhase(
     Departure departure,
     ICluster kubernetes,
     KubernetesFacts facts,
-    RunState state,
+    IFacts latest,
     EffectRecorder effects
 ) : Phase
 {
@@ -21,7 +21,7 @@ internal sealed class DeleteNodePhase(
     {
         foreach (var action in actions)
         {
-            var name = DeparturePlanner.FindNode(departure, state.Snapshot())!.Name;
+            var name = DeparturePlanner.FindNode(departure, latest.Snapshot())!.Name;
             await effects.EffectAsync(action, () =>
                 facts.AwaitAsync(token => kubernetes.DeleteAsync(new ManifestId("v1", "Node", "", name), token), cancellationToken)
             );

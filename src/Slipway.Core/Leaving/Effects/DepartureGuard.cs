@@ -17,7 +17,7 @@ internal sealed class DepartureGuard(
     ClusterSpec wanted,
     NodeFacts nodes,
     EtcdBackup backup,
-    RunState state
+    IFacts latest
 )
 {
     private readonly NodeSpec _node = departure.Node;
@@ -45,7 +45,7 @@ internal sealed class DepartureGuard(
     {
         await nodes.ObserveAsync(Others, ObservationDepth.Full, cancellationToken);
         await nodes.ObserveEtcdHealthAsync(Others, cancellationToken);
-        if (find(departure, before, wanted, state.Snapshot()) is { } refusal)
+        if (find(departure, before, wanted, latest.Snapshot()) is { } refusal)
         {
             throw LeavingRun.Refuse(
                 refusal,

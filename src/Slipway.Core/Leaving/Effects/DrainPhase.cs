@@ -20,10 +20,10 @@ internal sealed class DrainPhase(NodeSpec node, NodeDrain drain, EffectRecorder 
 }
 
 /// <summary>Stands in the place of a drain that was turned off: a validator is still not stopped before it is idle.</summary>
-internal sealed class RestartWindowPhase(Departure departure, NodeDrain drain, RunState state) : Phase
+internal sealed class RestartWindowPhase(Departure departure, NodeDrain drain, IFacts latest) : Phase
 {
     public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) =>
-        DeparturePlanner.HasPods(departure, state.Snapshot())
+        DeparturePlanner.HasPods(departure, latest.Snapshot())
             ? drain.AwaitValidatorAsync(departure.Node, cancellationToken)
             : Task.CompletedTask;
 }

@@ -15,18 +15,18 @@ internal sealed class FindPhase(
     ClusterSpec wanted,
     DepartureFacts facts,
     ReinstallCheck reinstall,
-    RunState state
+    IFacts latest
 ) : Phase
 {
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
         await facts.ObserveAsync(before, cancellationToken);
-        if (DepartureRefusals.Find(departure, before, wanted, state.Snapshot()) is { } refusal)
+        if (DepartureRefusals.Find(departure, before, wanted, latest.Snapshot()) is { } refusal)
         {
             throw LeavingRun.Refuse(refusal);
         }
 
-        if (departure.Returns && DeparturePlanner.Reset(departure, state.Snapshot()).Count > 0)
+        if (departure.Returns && DeparturePlanner.Reset(departure, latest.Snapshot()).Count > 0)
         {
             await reinstall.RunAsync(departure.Node, cancellationToken);
         }
@@ -34,17 +34,17 @@ internal sealed class FindPhase(
 }
 
 /// <summary>The preflight comes after the wipe, when it is too late to find that the machine cannot be installed again.</summary>
-internal sealed class ReinstallCheck(ConnectPhase connect, IReadOnlyList<IPreflightCheck> checks, ConfigDryRun dryRun)
+internal sealed class ReinstallCheck(RunContext run)
 {
     public async Task RunAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         // 'up' needs every control plane.
-        await connect.ObserveAsync(cancellationToken);
-        foreach (var check in checks)
+        await new ConnectPhase(run).ObserveAsync(cancellationToken);
+        foreach (var check in DayZero.InstallChecks(run))
         {
             await check.RunAsync(cancellationToken);
         }
 
-        await dryRun.RunAsync([node], cancellationToken);
+        await ConfigDryRun.For(run).RunAsync([node], cancellationToken);
     }
 }

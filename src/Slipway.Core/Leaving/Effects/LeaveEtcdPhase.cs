@@ -14,7 +14,7 @@ internal sealed class LeaveEtcdPhase(
     Departure departure,
     DepartureGuard guard,
     ITalosFleet fleet,
-    RunState state,
+    IFacts latest,
     EffectRecorder effects,
     RunClock clock
 ) : Phase
@@ -40,19 +40,19 @@ internal sealed class LeaveEtcdPhase(
         try
         {
             await guard.ObserveMembersAsync(cancellationToken);
-            if (state.Cluster.Etcd is null)
+            if (latest.Cluster.Etcd is null)
             {
-                return state.Cluster.Gaps.Etcd ?? "no control plane lists the members of etcd";
+                return latest.Cluster.Gaps.Etcd ?? "no control plane lists the members of etcd";
             }
 
-            if (DeparturePlanner.FindMember(departure, state.Snapshot()) is not { } member)
+            if (DeparturePlanner.FindMember(departure, latest.Snapshot()) is not { } member)
             {
                 return null;
             }
 
             await RemoveAsync(member, cancellationToken);
             await guard.ObserveMembersAsync(cancellationToken);
-            return DeparturePlanner.FindMember(departure, state.Snapshot()) is null ? null : "etcd still lists the member";
+            return DeparturePlanner.FindMember(departure, latest.Snapshot()) is null ? null : "etcd still lists the member";
         }
         catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))
         {
@@ -61,10 +61,10 @@ internal sealed class LeaveEtcdPhase(
     }
 
     private Task RemoveAsync(EtcdMember member, CancellationToken cancellationToken) =>
-        !departure.IsDead && state.Nodes.GetValueOrDefault(_node.Name) is { Mode: NodeMode.Configured, EtcdMemberId: not null }
+        !departure.IsDead && latest.Nodes.GetValueOrDefault(_node.Name) is { Mode: NodeMode.Configured, EtcdMemberId: not null }
             ? fleet.Node(_node).EtcdLeaveAsync(cancellationToken)
             : fleet
-                .Node(guard.Others.First(other => state.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null }))
+                .Node(guard.Others.First(other => latest.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null }))
                 .EtcdRemoveMemberAsync(
                     ulong.Parse(member.Id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture),
                     cancellationToken

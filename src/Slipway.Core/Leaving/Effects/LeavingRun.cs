@@ -1,5 +1,8 @@
+using Slipway.Core.Draining.Effects;
+using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Refusals;
@@ -29,12 +32,12 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
             return known;
         }
 
-        if (readOnly.Parts.State.Nodes.IsEmpty)
+        if (readOnly.Facts.Nodes.IsEmpty)
         {
-            await readOnly.Parts.Facts.ObserveAllAsync(cancellationToken);
+            await DayZero.Gatherer(readOnly).ObserveAllAsync(cancellationToken);
         }
 
-        return Leftovers.FindNode(readOnly.Parts.State.Cluster, name);
+        return Leftovers.FindNode(readOnly.Facts.Cluster, name);
     }
 
     /// <summary>The same run with each node's validators, for its plan and its phases.</summary>
@@ -45,7 +48,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         {
             try
             {
-                var found = await ValidatorFacts.FindAsync(readOnly.Parts.Kubernetes, departure.Node, cancellationToken);
+                var found = await ValidatorFacts.FindAsync(readOnly.Kubernetes, departure.Node, cancellationToken);
                 departures.Add(departure with { Validators = found });
             }
             catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
@@ -64,18 +67,19 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     /// <param name="before">The cluster as its spec wants it now.</param>
     public async Task<LeavingPlan> PlanAsync(RunContext readOnly, DesiredState before, CancellationToken cancellationToken)
     {
-        var parts = readOnly.Parts;
-        await parts.Facts.ObserveAllAsync(cancellationToken);
-        await parts.NodeFacts.ObserveAsync(
-            before
-                .Spec.ControlPlanes.Concat(Departures.Select(departure => departure.Node))
-                .DistinctBy(node => node.Name)
-                .Where(node => !parts.State.Nodes.ContainsKey(node.Name)),
-            ObservationDepth.Full,
-            cancellationToken
-        );
-        await parts.NodeFacts.ObserveEtcdHealthAsync(before.Spec.ControlPlanes, cancellationToken);
-        return LeavingPlan.Create(Departures, readOnly.Desired, before, parts.State.Snapshot(), GoesOn);
+        await DayZero.Gatherer(readOnly).ObserveAllAsync(cancellationToken);
+        await NodeFacts
+            .For(readOnly)
+            .ObserveAsync(
+                before
+                    .Spec.ControlPlanes.Concat(Departures.Select(departure => departure.Node))
+                    .DistinctBy(node => node.Name)
+                    .Where(node => !readOnly.Facts.Nodes.ContainsKey(node.Name)),
+                ObservationDepth.Full,
+                cancellationToken
+            );
+        await NodeFacts.For(readOnly).ObserveEtcdHealthAsync(before.Spec.ControlPlanes, cancellationToken);
+        return LeavingPlan.Create(Departures, readOnly.Desired, before, readOnly.Facts.Snapshot(), GoesOn);
     }
 
     /// <param name="now">The spec as the run reads it.</param>
@@ -139,13 +143,20 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         var name = departure.Node.Name;
         return
         [
-            new("look", $"Find {name}", null, run => new FindPhase(departure, before, wanted, Facts(run), run.Reinstall, run.State)),
+            new("look", $"Find {name}", null, run => new FindPhase(
+                departure,
+                before,
+                wanted,
+                Facts(run),
+                new ReinstallCheck(run),
+                run.Facts
+            )),
             .. departure.SkipsDrain ? RestartWindow() : [Drain()],
             new(
                 DeparturePlanner.EtcdId,
                 $"Take {name} out of etcd",
                 (_, seen) => DeparturePlanner.LeaveEtcd(departure, seen),
-                run => new LeaveEtcdPhase(departure, Guard(run), run.Fleet, run.State, run.Effects, run.Clock)
+                run => new LeaveEtcdPhase(departure, Guard(run), run.Ports.Fleet, run.Facts, run.Effects, run.Clock)
             ),
             new(
                 DeparturePlanner.ResetId,
@@ -154,11 +165,11 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                 run => new ResetPhase(
                     departure,
                     Guard(run),
-                    run.Fleet,
-                    run.DownRequest,
-                    run.Waiter,
-                    run.Resets,
-                    run.State,
+                    run.Ports.Fleet,
+                    DownRequest.For(run),
+                    NodeWaiter.For(run),
+                    new ResetFile(run.Folder),
+                    run.Facts,
                     run.Effects,
                     run.Clock
                 )
@@ -168,7 +179,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                 DeparturePlanner.DeleteId,
                 $"Delete {name} from Kubernetes",
                 (_, seen) => DeparturePlanner.DeleteNode(departure, seen),
-                run => new DeleteNodePhase(departure, run.Kubernetes, run.KubernetesFacts, run.State, run.Effects)
+                run => new DeleteNodePhase(departure, run.Kubernetes, KubernetesFacts.For(run), run.Facts, run.Effects)
             ),
         ];
 
@@ -177,7 +188,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                 DeparturePlanner.DrainId,
                 $"Drain {name}",
                 (_, seen) => DeparturePlanner.Drain(departure, seen),
-                run => new DrainPhase(departure.Node, run.Drain, run.Effects)
+                run => new DrainPhase(departure.Node, NodeDrain.For(run), run.Effects)
             );
 
         PhaseDefinition[] RestartWindow() =>
@@ -186,8 +197,8 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                 [
                     new("restart-window", $"Wait until the validator of {name} may stop", null, run => new RestartWindowPhase(
                         departure,
-                        run.Drain,
-                        run.State
+                        NodeDrain.For(run),
+                        run.Facts
                     )),
                 ]
                 : [];
@@ -197,12 +208,13 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                 DeparturePlanner.ValidatorId,
                 $"Delete the validator of {name}, if it has one",
                 (_, seen) => DeparturePlanner.DeleteValidators(departure, seen),
-                run => new DeleteValidatorPhase(departure, run.Kubernetes, run.KubernetesFacts, run.Effects, run.Log)
+                run => new DeleteValidatorPhase(departure, run.Kubernetes, KubernetesFacts.For(run), run.Effects, run.Log)
             );
 
-        DepartureFacts Facts(RunParts run) => new(departure, run.LocalFacts, run.NodeFacts, run.KubernetesFacts, run.Waiter, run.Options);
+        DepartureFacts Facts(RunContext run) =>
+            new(departure, LocalFacts.For(run), NodeFacts.For(run), KubernetesFacts.For(run), NodeWaiter.For(run), run.Options);
 
-        DepartureGuard Guard(RunParts run) => new(departure, before, wanted, run.NodeFacts, run.Backup, run.State);
+        DepartureGuard Guard(RunContext run) => new(departure, before, wanted, NodeFacts.For(run), EtcdBackup.For(run), run.Facts);
     }
 
     /// <summary>

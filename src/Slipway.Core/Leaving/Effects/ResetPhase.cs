@@ -16,7 +16,7 @@ internal sealed class ResetPhase(
     DownRequest request,
     NodeWaiter waiter,
     ResetFile resets,
-    RunState state,
+    IFacts latest,
     EffectRecorder effects,
     RunClock clock
 ) : Phase
@@ -33,7 +33,7 @@ internal sealed class ResetPhase(
             await effects.EffectAsync(action, () => WipeAsync(cancellationToken));
         }
 
-        if (departure.Returns && DeparturePlanner.IsBlank(state.Nodes.GetValueOrDefault(_node.Name)))
+        if (departure.Returns && DeparturePlanner.IsBlank(latest.Nodes.GetValueOrDefault(_node.Name)))
         {
             resets.Note(_node.Name, clock.Time.GetUtcNow());
         }
@@ -41,7 +41,7 @@ internal sealed class ResetPhase(
 
     private async Task WipeAsync(CancellationToken cancellationToken)
     {
-        var before = state.Nodes[_node.Name];
+        var before = latest.Nodes[_node.Name];
         await request.SendAsync(_node, before, () => fleet.Node(_node).ResetAsync(CancellationToken.None), cancellationToken);
         var seen = await waiter.WaitAsync(
             _node,

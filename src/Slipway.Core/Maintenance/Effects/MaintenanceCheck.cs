@@ -5,15 +5,17 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Maintenance.Effects;
 
 /// <summary>Ends a run before its first change when it would have to stop at a closed maintenance window later.</summary>
-internal sealed class MaintenanceCheck(MaintenanceGate gate, RunState state) : IPreflightCheck
+internal sealed class MaintenanceCheck(MaintenanceGate gate, DesiredState desired, IFacts latest) : IPreflightCheck
 {
+    public static MaintenanceCheck For(RunContext run) => new(new(run.Desired.Spec.MaintenanceWindows, run.Clock), run.Wanted, run.Facts);
+
     public Task RunAsync(CancellationToken cancellationToken)
     {
         ThrowIfRefused();
         return Task.CompletedTask;
     }
 
-    public void ThrowIfRefused() => ThrowIfClosed(Planner.Plan(state.Desired, state.Snapshot()));
+    public void ThrowIfRefused() => ThrowIfClosed(Planner.Plan(desired, latest.Snapshot()));
 
     public void ThrowIfClosed(Plan plan)
     {

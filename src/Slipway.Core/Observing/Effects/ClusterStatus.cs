@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Slipway.Core.Configs.Effects;
 using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Etcd;
 using Slipway.Core.Identity;
@@ -56,7 +57,7 @@ public sealed record ClusterStatus
         var seen = await GatherAsync(run, cancellationToken);
         // The nodes tell of their volumes with or without an API, and whatever is pending.
         var volumes = await InParallel.SelectAsync(
-            checkups ? run.Parts.Volumes.Create() : [],
+            checkups ? MountedVolumes.For(run).Create() : [],
             (condition, token) => SingleCheck.CheckAsync(PhaseIds.Verify, condition, token),
             cancellationToken
         );
@@ -68,7 +69,7 @@ public sealed record ClusterStatus
             return seen;
         }
 
-        var check = new SingleCheck(phase => phase.Create(run.Parts), checkups);
+        var check = new SingleCheck(phase => phase.Create(run), checkups);
         var problems = await check.FindUnmetAsync(seen.Pending, cancellationToken);
         return seen with
         {
@@ -90,15 +91,15 @@ public sealed record ClusterStatus
     /// <summary>Looks at everything once, as far as a plan needs it.</summary>
     public static async Task<ClusterStatus> GatherAsync(RunContext run, CancellationToken cancellationToken)
     {
-        var state = run.Parts.State;
-        await run.Parts.Facts.ObserveAllAsync(cancellationToken);
-        var observed = WrongMachines.Exclude(state.Desired, state.Snapshot());
+        var desired = run.Wanted;
+        await DayZero.Gatherer(run).ObserveAllAsync(cancellationToken);
+        var observed = WrongMachines.Exclude(desired, run.Facts.Snapshot());
         return new ClusterStatus
         {
-            Cluster = state.Spec.Name,
+            Cluster = desired.Spec.Name,
             Nodes =
             [
-                .. state.Spec.Nodes.Select(node =>
+                .. desired.Spec.Nodes.Select(node =>
                 {
                     var seen = observed.Nodes[node.Name];
                     var row = Runner.Row(node, seen);
@@ -126,11 +127,11 @@ public sealed record ClusterStatus
             ApiReady = observed.Cluster.ApiReady,
             Release = observed.Cluster.Release is { } release ? $"{release.Chart}, {release.Status}, revision {release.Revision}" : null,
             IsReleaseUnfinished = observed.Cluster.Release is { Status: not "deployed" },
-            Gaps = UnknownParts.Gaps(state.Desired, observed),
-            Bootstrapped = EtcdBootstrap.HasHappened(state.Spec, observed) != false,
+            Gaps = UnknownParts.Gaps(desired, observed),
+            Bootstrapped = EtcdBootstrap.HasHappened(desired.Spec, observed) != false,
             PoliciesPresent = observed.Cluster.Objects.Keys.Count(PolicySet.IsPolicy),
-            PoliciesWanted = state.Desired.Policies.Count(manifest => PolicySet.IsPolicy(manifest.Id)),
-            Pending = Planner.Plan(state.Desired, observed),
+            PoliciesWanted = desired.Policies.Count(manifest => PolicySet.IsPolicy(manifest.Id)),
+            Pending = Planner.Plan(desired, observed),
         };
     }
 }

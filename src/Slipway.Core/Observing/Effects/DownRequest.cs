@@ -10,6 +10,8 @@ namespace Slipway.Core.Observing.Effects;
 /// </summary>
 internal sealed class DownRequest(NodeWaiter waiter, RunClock clock)
 {
+    public static DownRequest For(RunContext run) => new(NodeWaiter.For(run), run.Clock);
+
     /// <param name="before">The node before the call.</param>
     /// <param name="ask">Not to be cancelled by Ctrl-C: a drained node that waits for its reboot helps nobody.</param>
     public Task SendAsync(NodeSpec node, NodeObservation before, Func<Task> ask, CancellationToken cancellationToken) =>

@@ -1,6 +1,8 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Observing.Effects;
 
@@ -11,16 +13,20 @@ internal sealed class FactGatherer(
     NodeFacts nodes,
     KubernetesFacts kubernetes,
     IEnumerable<ObjectFacts> objects,
-    RunState state
+    DesiredState desired,
+    IFacts latest
 )
 {
+    public static FactGatherer For(RunContext run, IEnumerable<ObjectFacts> objects) =>
+        new(LocalFacts.For(run), NodeFacts.For(run), KubernetesFacts.For(run), objects, run.Wanted, run.Facts);
+
     /// <summary>Everything, once: what a plan and a status are made of.</summary>
     public async Task ObserveAllAsync(CancellationToken cancellationToken)
     {
         local.Observe();
-        await nodes.ObserveAsync(state.Spec.Nodes.Union(FirewallPlanner.Others(state.Desired)), ObservationDepth.Full, cancellationToken);
+        await nodes.ObserveAsync(desired.Spec.Nodes.Union(FirewallPlanner.Others(desired)), ObservationDepth.Full, cancellationToken);
         await nodes.ObserveEtcdAsync(cancellationToken);
-        if (EtcdBootstrap.HasHappened(state.Spec, state.Snapshot()) == false)
+        if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false)
         {
             // Nobody would answer.
             return;

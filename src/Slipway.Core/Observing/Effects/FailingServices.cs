@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -13,7 +14,7 @@ namespace Slipway.Core.Observing.Effects;
 /// Gives a wait the last words of the Talos service that holds it up. What is waited for only shows a symptom, such as a node that does
 /// not register; the cause is in the events of a service that exits at each start.
 /// </summary>
-internal sealed class FailingServices(ITalosFleet fleet, RunState state, RunLog log, RunClock clock)
+internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
     private const int MostNamed = 4;
 
@@ -45,7 +46,7 @@ internal sealed class FailingServices(ITalosFleet fleet, RunState state, RunLog 
     public async Task<SlipwayException> ExplainAsync(SlipwayException timeout, CancellationToken cancellationToken)
     {
         var found = await InParallel.SelectAsync(
-            [.. Suspects(timeout.Node).Union(state.Spec.ControlPlanes)],
+            [.. Suspects(timeout.Node).Union(desired.Spec.ControlPlanes)],
             async (NodeSpec node, CancellationToken token) =>
                 (await FindAsync(node, token))
                     // Services of other nodes may wait for this one, as etcd does for its bootstrap.
@@ -75,7 +76,7 @@ internal sealed class FailingServices(ITalosFleet fleet, RunState state, RunLog 
     private static string Describe(NodeSpec node, ServiceObservation service) => $"{node.Name}: service {service.Id}: {service.Problem}";
 
     private IEnumerable<NodeSpec> Suspects(string? name) =>
-        name is null ? state.Spec.ControlPlanes : state.Spec.Nodes.Where(node => node.Name == name);
+        name is null ? desired.Spec.ControlPlanes : desired.Spec.Nodes.Where(node => node.Name == name);
 
     private bool IsDue(NodeSpec node)
     {
@@ -88,7 +89,7 @@ internal sealed class FailingServices(ITalosFleet fleet, RunState state, RunLog 
     {
         try
         {
-            if (state.Nodes.GetValueOrDefault(node.Name)?.Mode != NodeMode.Configured)
+            if (latest.Nodes.GetValueOrDefault(node.Name)?.Mode != NodeMode.Configured)
             {
                 return [];
             }

@@ -1,12 +1,15 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>Reads whether the Kubernetes API is ready, and its nodes. Changes nothing.</summary>
-internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunClock clock)
+internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired, FactStore latest, RunClock clock)
 {
+    public static KubernetesFacts For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Clock);
+
     /// <summary>An API that does not answer, or refuses us, is an observation too.</summary>
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
@@ -45,7 +48,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunCl
     public async Task<string?> ObserveReadinessAsync(CancellationToken cancellationToken)
     {
         var reason = await kubernetes.NotReadyReasonAsync(cancellationToken);
-        SetKubernetes(state.Cluster.Nodes, reason);
+        SetKubernetes(latest.Cluster.Nodes, reason);
         return reason;
     }
 
@@ -57,11 +60,11 @@ internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunCl
     }
 
     private void SetKubernetes(IReadOnlyList<KubernetesNode>? nodes, string? reason) =>
-        state.Cluster = state.Cluster with
+        latest.Cluster = latest.Cluster with
         {
             ApiReady = reason is null,
             Nodes = nodes,
-            Gaps = state.Cluster.Gaps with { Kubernetes = reason },
+            Gaps = latest.Cluster.Gaps with { Kubernetes = reason },
         };
 
     /// <returns>Null when the API was ready and looked at, else why it was not.</returns>
@@ -76,18 +79,18 @@ internal sealed class KubernetesFacts(ICluster kubernetes, RunState state, RunCl
             SetKubernetes(null, error.Message);
         }
 
-        if (state.Cluster.ApiReady)
+        if (latest.Cluster.ApiReady)
         {
             await gather(cancellationToken);
         }
 
-        return state.Cluster.Gaps.Kubernetes;
+        return latest.Cluster.Gaps.Kubernetes;
     }
 
     private SlipwayException Silent(string reason) =>
         new(
             FailureReason.TimedOut,
-            $"the Kubernetes API at {state.Spec.Endpoint.Authority} was not ready for "
+            $"the Kubernetes API at {desired.Spec.Endpoint.Authority} was not ready for "
                 + $"{clock.Options.ControlPlaneTimeout.TotalMinutes:0.#} minutes"
         )
         {

@@ -5,22 +5,25 @@ using Slipway.Core.Files;
 using Slipway.Core.Installers.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Leaving.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Running;
 using Slipway.Core.Upgrades.Effects;
 
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>Gathers facts from this machine's files. Changes nothing.</summary>
-internal sealed class LocalFacts(StateFolder folder, RunState state, TimeProvider time)
+internal sealed class LocalFacts(StateFolder folder, DesiredState desired, FactStore latest, TimeProvider time)
 {
+    public static LocalFacts For(RunContext run) => new(run.Folder, run.Wanted, run.Facts, run.Ports.Time);
+
     public void Observe()
     {
-        var desired = state.Desired;
         var hasKubeconfig = File.Exists(folder.Kubeconfig);
         var hasTalosconfig = BelongsToCluster(folder.Talosconfig, desired.TalosCa);
         var expiry = hasTalosconfig ? OwnTalosconfig.Problem(folder.Talosconfig, desired.Talosconfig, time.GetUtcNow()) : null;
         var problem = hasKubeconfig ? KubeconfigFile.Problem(folder.Kubeconfig, desired.Kubernetes, time.GetUtcNow()) : null;
         var bootstrap = new BootstrapFile(folder).Read(out var bootstrapProblem);
-        state.Local = new LocalObservation
+        latest.Local = new LocalObservation
         {
             HasSecrets = File.Exists(desired.SecretsPath),
             HasTalosconfig = hasTalosconfig && expiry is null,

@@ -1,6 +1,7 @@
 using Slipway.Core.Etcd;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -8,17 +9,19 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>Gathers node facts over the Talos API. Changes nothing.</summary>
-internal sealed class NodeFacts(ITalosFleet fleet, RunState state, RunClock clock)
+internal sealed class NodeFacts(ITalosFleet fleet, DesiredState desired, FactStore latest, RunClock clock)
 {
+    public static NodeFacts For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Facts, run.Clock);
+
     public async Task ObserveAsync(IEnumerable<NodeSpec> nodes, ObservationDepth depth, CancellationToken cancellationToken)
     {
         await Parallel.ForEachAsync(nodes, clock.Parallel(cancellationToken), async (node, token) =>
-            state.Nodes[node.Name] = await fleet.Node(node).ObserveAsync(depth, token)
+            latest.Nodes[node.Name] = await fleet.Node(node).ObserveAsync(depth, token)
         );
     }
 
     /// <summary>Members as the first control plane that serves etcd lists them; null when none does.</summary>
-    public Task ObserveEtcdAsync(CancellationToken cancellationToken) => ObserveEtcdAsync(state.Spec.ControlPlanes, cancellationToken);
+    public Task ObserveEtcdAsync(CancellationToken cancellationToken) => ObserveEtcdAsync(desired.Spec.ControlPlanes, cancellationToken);
 
     /// <inheritdoc cref="ObserveEtcdAsync(CancellationToken)"/>
     public async Task ObserveEtcdAsync(IEnumerable<NodeSpec> controlPlanes, CancellationToken cancellationToken)
@@ -26,8 +29,8 @@ internal sealed class NodeFacts(ITalosFleet fleet, RunState state, RunClock cloc
         controlPlanes = [.. controlPlanes];
         IReadOnlyList<EtcdMember>? members = null;
         string? problem = null;
-        var isLate = controlPlanes.Any(node => state.Nodes.GetValueOrDefault(node.Name)?.Failure?.IsLate == true);
-        foreach (var node in controlPlanes.Where(node => state.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured))
+        var isLate = controlPlanes.Any(node => latest.Nodes.GetValueOrDefault(node.Name)?.Failure?.IsLate == true);
+        foreach (var node in controlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured))
         {
             try
             {
@@ -45,11 +48,11 @@ internal sealed class NodeFacts(ITalosFleet fleet, RunState state, RunClock cloc
             }
         }
 
-        state.Cluster = state.Cluster with
+        latest.Cluster = latest.Cluster with
         {
             Etcd = members,
             IsEtcdLate = isLate && members is null,
-            Gaps = state.Cluster.Gaps with { Etcd = members is null ? problem : null },
+            Gaps = latest.Cluster.Gaps with { Etcd = members is null ? problem : null },
         };
     }
 
@@ -57,9 +60,9 @@ internal sealed class NodeFacts(ITalosFleet fleet, RunState state, RunClock cloc
     public async Task ObserveEtcdHealthAsync(IEnumerable<NodeSpec> controlPlanes, CancellationToken cancellationToken)
     {
         controlPlanes = [.. controlPlanes];
-        var up = controlPlanes.Where(node => state.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured).ToList();
+        var up = controlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured).ToList();
         await ObserveEtcdAsync(controlPlanes, cancellationToken);
         var health = await EtcdSurvey.AskAsync(fleet, up, cancellationToken);
-        state.Cluster = state.Cluster with { EtcdNodes = health.Nodes };
+        latest.Cluster = latest.Cluster with { EtcdNodes = health.Nodes };
     }
 }

@@ -63,21 +63,16 @@ public sealed record NodeOverview
     )
     {
         var (spec, fleet) = (run.Desired.Spec, run.Ports.Fleet);
-        var observed = run.Parts.NodeFacts.ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
+        var observed = NodeFacts.For(run).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
         var etcd = EtcdSurvey.AskAsync(fleet, [.. nodes.Where(node => node.Role == NodeRole.ControlPlane)], cancellationToken);
         var filters = InParallel.SelectAsync(nodes, (node, token) => FilterAsync(spec, fleet, node, token), cancellationToken);
-        await run.Parts.KubernetesFacts.ObserveAsync(cancellationToken);
+        await KubernetesFacts.For(run).ObserveAsync(cancellationToken);
         await Task.WhenAll(observed, etcd, filters);
         var members = (await etcd).Nodes.ToDictionary(node => node.Node);
         return
         [
             .. nodes.Zip(await filters, (node, filter) =>
-                Describe(
-                    node,
-                    run.Parts.State.Nodes[node.Name],
-                    run.Parts.State.Cluster.NodeFor(node),
-                    members.GetValueOrDefault(node.Name)
-                ) with
+                Describe(node, run.Facts.Nodes[node.Name], run.Facts.Cluster.NodeFor(node), members.GetValueOrDefault(node.Name)) with
                 {
                     Filter = filter,
                 }

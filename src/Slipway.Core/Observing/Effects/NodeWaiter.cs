@@ -11,8 +11,10 @@ namespace Slipway.Core.Observing.Effects;
 /// Follows one node through install and reboots until it is as wanted. Stages are watched, not polled: a fleet of 500
 /// would spend more on polling than on the run.
 /// </summary>
-internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, RunState state, RunLog log, RunClock clock)
+internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, FactStore latest, RunLog log, RunClock clock)
 {
+    public static NodeWaiter For(RunContext run) => new(run.Ports.Fleet, run.Services, run.Facts, run.Log, run.Clock);
+
     /// <param name="expected">The awaited condition, as it reads in an error.</param>
     /// <param name="silence">Progress text for a node that does not answer, where that is as it should be.</param>
     /// <exception cref="SlipwayException">TimedOut; or what the node's refusal says, when it goes on refusing us.</exception>
@@ -34,7 +36,7 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Ru
             while (true)
             {
                 var seen = await fleet.Node(node).ObserveAsync(ObservationDepth.Full, either.Token);
-                state.Nodes[node.Name] = seen;
+                latest.Nodes[node.Name] = seen;
                 last = ReportProgress(node, seen, last, silence);
                 if (arrived(seen))
                 {
@@ -71,7 +73,7 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Ru
                 Expected = expected,
                 Found = last,
                 Hint =
-                    state.Nodes.GetValueOrDefault(node.Name)?.Failure?.IsLate == true
+                    latest.Nodes.GetValueOrDefault(node.Name)?.Failure?.IsLate == true
                         ? $"check the machine's console; {LateAnswer.Hint}"
                         : "check the machine's console, then run the same command to continue",
             };

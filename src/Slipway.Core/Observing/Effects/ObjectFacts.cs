@@ -4,15 +4,15 @@ namespace Slipway.Core.Observing.Effects;
 
 /// <summary>Reads the Kubernetes objects of one phase into the run's state. Changes nothing.</summary>
 /// <param name="name">Shown in a plan when the objects cannot be read.</param>
-internal abstract class ObjectFacts(string name, KubernetesFacts api, RunState state)
+internal abstract class ObjectFacts(string name, KubernetesFacts api, FactStore latest)
 {
-    protected RunState State => state;
+    protected FactStore Latest => latest;
 
     /// <summary>Reads once, if the API was ready when it was last asked.</summary>
     /// <exception cref="SlipwayException">The API refuses or does not answer.</exception>
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
-        if (state.Cluster.ApiReady)
+        if (latest.Cluster.ApiReady)
         {
             await ReadAsync(cancellationToken);
             SetGap(null);
@@ -39,10 +39,10 @@ internal abstract class ObjectFacts(string name, KubernetesFacts api, RunState s
 
     private void SetGap(string? reason)
     {
-        var others = state.Cluster.Gaps.Objects.Where(part => part.Target != name);
-        state.Cluster = state.Cluster with
+        var others = latest.Cluster.Gaps.Objects.Where(part => part.Target != name);
+        latest.Cluster = latest.Cluster with
         {
-            Gaps = state.Cluster.Gaps with { Objects = reason is null ? [.. others] : [.. others, new(name, reason)] },
+            Gaps = latest.Cluster.Gaps with { Objects = reason is null ? [.. others] : [.. others, new(name, reason)] },
         };
     }
 }

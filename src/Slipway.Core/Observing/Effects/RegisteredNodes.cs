@@ -1,15 +1,19 @@
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>The spec's nodes as Kubernetes sees them.</summary>
-internal sealed class RegisteredNodes(ICluster kubernetes, RunState state)
+internal sealed class RegisteredNodes(ICluster kubernetes, DesiredState desired, FactStore latest)
 {
     /// <summary>
     /// The node controller's message for a node without a heartbeat for 40 s (Kubernetes: pkg/controller/nodelifecycle).
     /// </summary>
     private const string KubeletIsSilent = "stopped posting node status";
+
+    public static RegisteredNodes For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts);
 
     /// <summary>Nodes that are not Ready with the reason, in the spec's order.</summary>
     public async Task<IReadOnlyList<(string Name, string Reason)>> FindNotReadyAsync(CancellationToken cancellationToken)
@@ -17,7 +21,7 @@ internal sealed class RegisteredNodes(ICluster kubernetes, RunState state)
         var cluster = await ObserveAsync(cancellationToken);
         return
         [
-            .. state
+            .. desired
                 .Spec.Nodes.Select(node => (node.Name, Reason: Reason(node, cluster.NodeFor(node))))
                 .Where(node => node.Reason is not null)
                 .Select(node => (node.Name, node.Reason!)),
@@ -28,7 +32,7 @@ internal sealed class RegisteredNodes(ICluster kubernetes, RunState state)
     public async Task<(string Name, string Reason)?> FindSilentAsync(CancellationToken cancellationToken)
     {
         var cluster = await ObserveAsync(cancellationToken);
-        return state
+        return desired
             .Spec.Nodes.Where(node =>
                 cluster.NodeFor(node) is not { } seen || seen.NotReadyReason?.Contains(KubeletIsSilent, StringComparison.Ordinal) == true
             )
@@ -39,7 +43,7 @@ internal sealed class RegisteredNodes(ICluster kubernetes, RunState state)
     private async Task<ClusterObservation> ObserveAsync(CancellationToken cancellationToken)
     {
         var nodes = await kubernetes.NodesAsync(cancellationToken);
-        return state.Cluster = state.Cluster with { Nodes = nodes };
+        return latest.Cluster = latest.Cluster with { Nodes = nodes };
     }
 
     private static string? Reason(NodeSpec node, KubernetesNode? seen) =>

@@ -4,7 +4,8 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>A run's desired state and its observations so far.</summary>
+/// <summary>A desired state and observations. Slipway does not use it; it stays for programs that do.</summary>
+[Obsolete("Use DesiredState and ObservedState.")]
 public sealed class RunState
 {
     public RunState(DesiredState desired)

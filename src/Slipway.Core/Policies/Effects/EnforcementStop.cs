@@ -37,14 +37,16 @@ public sealed class EnforcementStop
             []
         );
 
+    internal static EnforcementStop For(RunContext run) => new(run.Kubernetes, run.Effects);
+
     /// <summary>Outside of a run.</summary>
     public static async Task<StoppedEnforcement> RunAsync(RunContext run, CancellationToken cancellationToken)
     {
         var started = run.Ports.Time.GetTimestamp();
-        run.Parts.Log.Phase = PhaseIds.Cilium;
-        var stopped = await run.Parts.EnforcementStop.RunAsync(cancellationToken);
+        run.Log.Phase = PhaseIds.Cilium;
+        var stopped = await EnforcementStop.For(run).RunAsync(cancellationToken);
         // Else the next run would take this one for interrupted.
-        run.Parts.Log.Report(
+        run.Log.Report(
             new RunFinished(stopped.Problems.Count == 0, stopped.Nodes.Count, run.Ports.Time.GetElapsedTime(started))
             {
                 Time = run.Ports.Time.GetUtcNow(),

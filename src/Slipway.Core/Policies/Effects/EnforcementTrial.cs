@@ -4,6 +4,7 @@ using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -18,7 +19,7 @@ namespace Slipway.Core.Policies.Effects;
 internal sealed class EnforcementTrial(
     ITalosFleet fleet,
     AgentPods agents,
-    RunState state,
+    DesiredState desired,
     EffectRecorder effects,
     RunLog log,
     RunClock clock
@@ -32,10 +33,13 @@ internal sealed class EnforcementTrial(
     /// <summary>For how long a node has to go on answering.</summary>
     private static readonly TimeSpan s_watched = TimeSpan.FromSeconds(10);
 
+    public static EnforcementTrial For(RunContext run) =>
+        new(run.Ports.Fleet, AgentPods.For(run), run.Wanted, run.Effects, run.Log, run.Clock);
+
     /// <exception cref="SlipwayException">Unsafe: a node fell silent. The policies of all nodes only count.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var guarded = GuardedNodes.Find(state.Desired).Where(node => !state.LeftOut.Contains(node)).ToList();
+        var guarded = GuardedNodes.Find(desired).Where(node => !desired.LeftOut.Contains(node)).ToList();
         foreach (var alike in (await agents.FindAsync(guarded, cancellationToken)).GroupBy(pair => (pair.Node.Role, pair.Node.Profile)))
         {
             // The first goes alone: what cuts it off would cut off all that are like it.

@@ -8,8 +8,10 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Policies.Effects;
 
 /// <summary>Applies and deletes single objects.</summary>
-internal sealed class ManifestApplier(ICluster kubernetes, RunState state, RunClock clock)
+internal sealed class ManifestApplier(ICluster kubernetes, DesiredState desired, IFacts latest, RunClock clock)
 {
+    public static ManifestApplier For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Clock);
+
     /// <summary>Cilium's operator makes the CRDs some seconds after it starts: until then their kind is not found.</summary>
     public async Task ApplyAsync(Manifest manifest, CancellationToken cancellationToken)
     {
@@ -45,12 +47,12 @@ internal sealed class ManifestApplier(ICluster kubernetes, RunState state, RunCl
 
     /// <param name="action">The planned deletion.</param>
     public Task DeleteAsync(PlannedAction action, CancellationToken cancellationToken) =>
-        kubernetes.DeleteAsync(state.Cluster.OwnedPolicies.Keys.First(id => id.ToString() == action.Target), cancellationToken);
+        kubernetes.DeleteAsync(latest.Cluster.OwnedPolicies.Keys.First(id => id.ToString() == action.Target), cancellationToken);
 
     private async Task<JsonObject> WriteAsync(Manifest manifest, CancellationToken cancellationToken)
     {
         // All rules change in one write: a restored selector beside somebody's deny rule could cut off every node.
-        if (state.Cluster.OwnedPolicies.ContainsKey(manifest.Id) && await kubernetes.GetAsync(manifest.Id, cancellationToken) is { } own)
+        if (latest.Cluster.OwnedPolicies.ContainsKey(manifest.Id) && await kubernetes.GetAsync(manifest.Id, cancellationToken) is { } own)
         {
             await ReplaceRulesAsync(manifest, own, cancellationToken);
         }
@@ -65,7 +67,7 @@ internal sealed class ManifestApplier(ICluster kubernetes, RunState state, RunCl
             : live;
 
     private Manifest? NamespaceOf(Manifest manifest) =>
-        state.Desired.Policies.FirstOrDefault(other => other.Id.Kind == "Namespace" && other.Id.Name == manifest.Id.Namespace);
+        desired.Policies.FirstOrDefault(other => other.Id.Kind == "Namespace" && other.Id.Name == manifest.Id.Namespace);
 
     public static bool IsBeingDeleted(JsonObject live) => live["metadata"]?["deletionTimestamp"] is not null;
 }

@@ -12,21 +12,34 @@ internal sealed class PoliciesPhase(
     ManifestApplier applier,
     PolicyStatus status,
     EnforcementStop stop,
-    RunState state,
+    DesiredState desired,
+    IFacts latest,
     EffectRecorder effects,
     RunLog log
 ) : Phase
 {
+    public static PoliciesPhase For(RunContext run) =>
+        new(
+            PolicyFacts.For(run),
+            ManifestApplier.For(run),
+            PolicyStatus.For(run),
+            EnforcementStop.For(run),
+            run.Wanted,
+            run.Facts,
+            run.Effects,
+            run.Log
+        );
+
     public override ObjectFacts Objects => facts;
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         if (actions.Count > 0)
         {
-            FormerFiles.KeepPolicies(effects, state.Cluster);
+            FormerFiles.KeepPolicies(effects, latest.Cluster);
         }
 
-        var manifests = AuditedPolicies.For(state.Desired, state.Cluster).Policies.ToDictionary(manifest => manifest.Id.ToString());
+        var manifests = AuditedPolicies.For(desired, latest.Cluster).Policies.ToDictionary(manifest => manifest.Id.ToString());
         foreach (var action in actions)
         {
             await effects.EffectAsync(action, () =>
@@ -44,7 +57,7 @@ internal sealed class PoliciesPhase(
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
         await KeepAsync(cancellationToken);
-        var actions = PolicyPlanner.Plan(AuditedPolicies.For(state.Desired, state.Cluster), state.Snapshot());
+        var actions = PolicyPlanner.Plan(AuditedPolicies.For(desired, latest.Cluster), latest.Snapshot());
         await ApplyAsync([.. actions.Select(action => action with { Phase = PhaseIds.Policies })], cancellationToken);
     }
 
@@ -62,7 +75,7 @@ internal sealed class PoliciesPhase(
     private async Task KeepAsync(CancellationToken cancellationToken)
     {
         await ObserveAsync(cancellationToken);
-        FormerFiles.KeepPolicies(effects, state.Cluster);
+        FormerFiles.KeepPolicies(effects, latest.Cluster);
     }
 
     public override Verification Verify() => status.Verify();

@@ -1,19 +1,23 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Probes;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Policies.Effects;
 
 /// <summary>Reads the policies of the spec, those that Slipway applied earlier, and everybody else's.</summary>
-internal sealed class PolicyFacts(ICluster kubernetes, KubernetesFacts api, RunState state, TimeProvider time)
-    : ObjectFacts(UnknownParts.Policies, api, state)
+internal sealed class PolicyFacts(ICluster kubernetes, KubernetesFacts api, DesiredState desired, FactStore latest, TimeProvider time)
+    : ObjectFacts(UnknownParts.Policies, api, latest)
 {
+    public static PolicyFacts For(RunContext run) => new(run.Kubernetes, KubernetesFacts.For(run), run.Wanted, run.Facts, run.Ports.Time);
+
     protected override async Task ReadAsync(CancellationToken cancellationToken)
     {
         var objects = new Dictionary<ManifestId, JsonObject>();
-        foreach (var id in State.Desired.Policies.Select(manifest => manifest.Id))
+        foreach (var id in desired.Policies.Select(manifest => manifest.Id))
         {
             if (await kubernetes.GetAsync(id, cancellationToken) is { } live)
             {
@@ -46,6 +50,6 @@ internal sealed class PolicyFacts(ICluster kubernetes, KubernetesFacts api, RunS
             }
         }
 
-        State.Cluster = State.Cluster with { Objects = objects, OwnedPolicies = owned, OtherPolicies = others };
+        Latest.Cluster = Latest.Cluster with { Objects = objects, OwnedPolicies = owned, OtherPolicies = others };
     }
 }

@@ -1,5 +1,7 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Policies.Effects;
 
@@ -7,10 +9,12 @@ namespace Slipway.Core.Policies.Effects;
 /// Prepares a Cilium release change. If it starts policy enforcement, each node tests that first; if it ends enforcement,
 /// all nodes open at once.
 /// </summary>
-internal sealed class PolicyModeChange(PoliciesPhase policies, EnforcementTrial trial, RunState state)
+internal sealed class PolicyModeChange(PoliciesPhase policies, EnforcementTrial trial, DesiredState desired, IFacts latest)
 {
+    public static PolicyModeChange For(RunContext run) => new(PoliciesPhase.For(run), EnforcementTrial.For(run), run.Wanted, run.Facts);
+
     /// <summary>Whether policies only count now, and are enforced afterwards.</summary>
-    public bool EndsAudit => state.Cluster.Release is { } live && CiliumPlanner.EndsAudit(live.Values, state.Desired.CiliumValues);
+    public bool EndsAudit => latest.Cluster.Release is { } live && CiliumPlanner.EndsAudit(live.Values, desired.CiliumValues);
 
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
@@ -19,7 +23,7 @@ internal sealed class PolicyModeChange(PoliciesPhase policies, EnforcementTrial 
             await policies.PrepareAsync(cancellationToken);
             await trial.RunAsync(cancellationToken);
         }
-        else if (state.Cluster.Release is { } live && CiliumPlanner.EndsAudit(state.Desired.CiliumValues, live.Values))
+        else if (latest.Cluster.Release is { } live && CiliumPlanner.EndsAudit(desired.CiliumValues, live.Values))
         {
             await policies.StopEnforcingAsync(cancellationToken);
         }
@@ -28,7 +32,7 @@ internal sealed class PolicyModeChange(PoliciesPhase policies, EnforcementTrial 
     /// <summary>An upgrade may overwrite an edit that switched policies off, so corrected policies must be there first.</summary>
     public async Task PrepareUpgradeAsync(CancellationToken cancellationToken)
     {
-        if (state.Cluster.ReleaseDrift.TouchesEnforcement && !CiliumPlanner.IsAudit(state.Desired.CiliumValues) && !EndsAudit)
+        if (latest.Cluster.ReleaseDrift.TouchesEnforcement && !CiliumPlanner.IsAudit(desired.CiliumValues) && !EndsAudit)
         {
             await policies.PrepareAsync(cancellationToken);
         }

@@ -1,18 +1,21 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Policies.Effects;
 
 /// <summary>Whether the policies that the run applies are in force. A change that waits for another run is not waited for.</summary>
-internal sealed class PolicyStatus(ICluster kubernetes, RunState state, RunOptions options)
+internal sealed class PolicyStatus(ICluster kubernetes, DesiredState desired, IFacts latest, RunOptions options)
 {
+    public static PolicyStatus For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Options);
+
     public Verification Verify() =>
         new(
             [
                 .. AuditedPolicies
-                    .For(state.Desired, state.Cluster)
+                    .For(desired, latest.Cluster)
                     .PoliciesInScope.Select(manifest => new Condition($"{manifest.Id} is active", null, token =>
                         CheckAsync(manifest, token)
                     )),

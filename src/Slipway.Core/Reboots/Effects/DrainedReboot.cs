@@ -4,6 +4,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Reboots.Effects;
@@ -14,6 +15,8 @@ namespace Slipway.Core.Reboots.Effects;
 /// </summary>
 internal sealed class DrainedReboot(QuorumGuard quorum, NodeDrain drain, ITalosFleet fleet, RunLog log)
 {
+    public static DrainedReboot For(RunContext run) => new(QuorumGuard.For(run), NodeDrain.For(run), run.Ports.Fleet, run.Log);
+
     /// <param name="before">The node before its drain.</param>
     /// <param name="reboot">Returns when the node is on its way down.</param>
     public async Task RunAsync(NodeSpec node, NodeObservation before, Func<Task> reboot, CancellationToken cancellationToken)

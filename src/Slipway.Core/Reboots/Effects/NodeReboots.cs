@@ -1,6 +1,7 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Rollbacks.Effects;
@@ -28,7 +29,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
     public static async Task<NodeReboots> PrepareOtherEntryAsync(RunContext run, NodeSpec node, CancellationToken cancellationToken)
     {
         await ObserveAsync(run, [node], cancellationToken);
-        var seen = run.Parts.State.Nodes[node.Name];
+        var seen = run.Facts.Nodes[node.Name];
         var former = FormerTalos(run.Folder, node, seen);
         if (former is not null && Problem(seen, former) is { } problem)
         {
@@ -73,8 +74,8 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
 
     private static async Task ObserveAsync(RunContext run, IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
-        await run.Parts.NodeFacts.ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
-        var silent = nodes.Select(node => run.Parts.State.Nodes[node.Name]).Where(seen => seen.Mode != NodeMode.Configured).ToList();
+        await NodeFacts.For(run).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
+        var silent = nodes.Select(node => run.Facts.Nodes[node.Name]).Where(seen => seen.Mode != NodeMode.Configured).ToList();
         if (silent.Count > 0)
         {
             throw new SlipwayException(
@@ -97,9 +98,9 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
                 RebootPlanner.Phase,
                 entry is null ? "Reboot nodes" : "Boot the former system",
                 (desired, observed) => RebootPlanner.Plan(names, entry, !run.Options.Drain.Skip, desired, observed),
-                parts => parts.Reboot(names, entry is not null)
+                run => RebootPhase.For(run, names, entry is not null)
             )
         );
-        return new NodeReboots(phases, new Plan(phases.Plan(run.Parts.State.Desired, run.Parts.State.Snapshot()), []));
+        return new NodeReboots(phases, new Plan(phases.Plan(run.Wanted, run.Facts.Snapshot()), []));
     }
 }

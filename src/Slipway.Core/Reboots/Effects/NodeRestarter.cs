@@ -20,6 +20,17 @@ internal sealed class NodeRestarter(
     RunOptions options
 )
 {
+    public static NodeRestarter For(RunContext run) =>
+        new(
+            SettledNode.For(run),
+            NodeDrain.For(run),
+            DrainedReboot.For(run),
+            NodeReboot.For(run),
+            NodeWaiter.For(run),
+            run.Effects,
+            run.Options
+        );
+
     /// <param name="otherEntry">Boots the system from before the last upgrade.</param>
     public async Task RestartAsync(NodeSpec node, PlannedAction action, bool otherEntry, CancellationToken cancellationToken)
     {

@@ -8,11 +8,21 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Reboots.Effects;
 
 /// <summary>Reboots nodes: control planes and validators one at a time, a few of the other workers together.</summary>
-internal sealed class RebootOrder(bool otherEntry, NodeDrain drain, NodeRestarter restarter, RunState state, RunOptions options)
+internal sealed class RebootOrder(
+    bool otherEntry,
+    NodeDrain drain,
+    NodeRestarter restarter,
+    DesiredState desired,
+    IFacts latest,
+    RunOptions options
+)
 {
+    public static RebootOrder For(RunContext run, bool otherEntry) =>
+        new(otherEntry, NodeDrain.For(run), NodeRestarter.For(run), run.Wanted, run.Facts, run.Options);
+
     public async Task RunAsync(IReadOnlyList<NodeSpec> nodes, IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
-        if (!state.Cluster.ApiReady && !options.Drain.Skip)
+        if (!latest.Cluster.ApiReady && !options.Drain.Skip)
         {
             throw new SlipwayException(
                 FailureReason.Unsafe,
@@ -20,7 +30,7 @@ internal sealed class RebootOrder(bool otherEntry, NodeDrain drain, NodeRestarte
             )
             {
                 Expected = "the Kubernetes API is ready",
-                Found = state.Cluster.Gaps.Kubernetes,
+                Found = latest.Cluster.Gaps.Kubernetes,
                 Hint = "'slipway status' shows the control planes; --no-drain reboots nodes with whatever runs on them",
             };
         }
@@ -34,7 +44,7 @@ internal sealed class RebootOrder(bool otherEntry, NodeDrain drain, NodeRestarte
 
         await MaxUnavailable.ForWorkersAsync(
             actions.Where(action => chosen[action.Target].Role != NodeRole.ControlPlane),
-            state,
+            desired,
             options,
             async (action, token) => await restarter.RestartAsync(chosen[action.Target], action, otherEntry, token),
             cancellationToken

@@ -13,10 +13,13 @@ internal sealed class RebootPhase(
     KubernetesFacts kubernetes,
     NodeConnector connector,
     RebootOrder order,
-    RunState state
+    DesiredState desired
 ) : Phase
 {
-    private List<NodeSpec> Chosen => [.. state.Spec.Nodes.Where(node => nodes.Contains(node.Name))];
+    public static RebootPhase For(RunContext run, IReadOnlyCollection<string> nodes, bool otherEntry) =>
+        new(nodes, LocalFacts.For(run), KubernetesFacts.For(run), NodeConnector.For(run), RebootOrder.For(run, otherEntry), run.Wanted);
+
+    private List<NodeSpec> Chosen => [.. desired.Spec.Nodes.Where(node => nodes.Contains(node.Name))];
 
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {

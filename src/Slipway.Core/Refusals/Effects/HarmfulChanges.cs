@@ -1,5 +1,6 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 
 namespace Slipway.Core.Refusals.Effects;
 
@@ -9,9 +10,9 @@ internal static class HarmfulChanges
     private const int MostHints = 4;
 
     /// <exception cref="SlipwayException">Unsafe: the first of them; its message has the others too.</exception>
-    public static void ThrowIfAny(RunState state) => ThrowIfAny(ChangeRefusals.Find(state.Desired, state.Snapshot()));
+    public static void ThrowIfAny(DesiredState desired, IFacts latest) => ThrowIfAny(ChangeRefusals.Find(desired, latest.Snapshot()));
 
-    /// <inheritdoc cref="ThrowIfAny(RunState)"/>
+    /// <inheritdoc cref="ThrowIfAny(DesiredState, IFacts)"/>
     public static void ThrowIfAny(IReadOnlyList<ChangeRefusal> refusals)
     {
         if (refusals.Count == 0)

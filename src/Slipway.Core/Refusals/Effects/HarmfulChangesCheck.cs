@@ -1,6 +1,7 @@
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Policies.Effects;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -13,10 +14,14 @@ internal sealed class HarmfulChangesCheck(
     KubernetesFacts api,
     CiliumFacts cilium,
     PolicyFacts policies,
-    RunState state,
+    DesiredState desired,
+    IFacts latest,
     RunLog log
 ) : IPreflightCheck
 {
+    public static HarmfulChangesCheck For(RunContext run) =>
+        new(NodeFacts.For(run), KubernetesFacts.For(run), CiliumFacts.For(run), PolicyFacts.For(run), run.Wanted, run.Facts, run.Log);
+
     /// <summary>Queries etcd, Kubernetes and helm if they are reachable now; the phases that need them ask again.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -35,5 +40,5 @@ internal sealed class HarmfulChangesCheck(
         ThrowIfRefused();
     }
 
-    public void ThrowIfRefused() => HarmfulChanges.ThrowIfAny(state);
+    public void ThrowIfRefused() => HarmfulChanges.ThrowIfAny(desired, latest);
 }

@@ -1,4 +1,6 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Identity.Effects;
+using Slipway.Core.Maintenance.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
 
@@ -10,12 +12,12 @@ public static class RefusedPlan
     /// <param name="run">One whose cluster was looked at.</param>
     /// <returns>The refusal that a run would end with; null when it would go on.</returns>
     public static SlipwayException? Find(RunContext run) =>
-        Catch(PhaseIds.Connect, () => run.Parts.Gate.ThrowIfUnproven(run.Parts.State.Spec.Nodes))
-        ?? Catch(PhaseIds.Preflight, run.Parts.Preflight.ThrowIfRefused);
+        Catch(PhaseIds.Connect, () => FingerprintGate.For(run).ThrowIfUnproven(run.Wanted.Spec.Nodes))
+        ?? Catch(PhaseIds.Preflight, DayZero.Preflight(run).ThrowIfRefused);
 
     /// <returns>The refusal of a plan that has to wait for a maintenance window; null when it may begin now.</returns>
     public static SlipwayException? FindClosedWindow(RunContext run, Plan plan) =>
-        Catch(PhaseIds.Preflight, () => run.Parts.Maintenance.ThrowIfClosed(plan));
+        Catch(PhaseIds.Preflight, () => MaintenanceCheck.For(run).ThrowIfClosed(plan));
 
     private static SlipwayException? Catch(string phase, Action check)
     {

@@ -6,16 +6,24 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Registration.Effects;
 
 /// <summary>Restarts kubelets whose Node was deleted. Before upgrades, which cannot drain a node that Kubernetes does not know.</summary>
-internal sealed class RegistrationPhase(ITalosFleet fleet, KubernetesFacts facts, RunState state, EffectRecorder effects, RunClock clock)
-    : Phase
+internal sealed class RegistrationPhase(
+    ITalosFleet fleet,
+    KubernetesFacts facts,
+    DesiredState desired,
+    IFacts latest,
+    EffectRecorder effects,
+    RunClock clock
+) : Phase
 {
+    public static RegistrationPhase For(RunContext run) =>
+        new(run.Ports.Fleet, KubernetesFacts.For(run), run.Wanted, run.Facts, run.Effects, run.Clock);
+
     /// <summary>Gives a kubelet that has just started, or whose API server has, the time to register by itself.</summary>
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
         var (started, backoff) = (clock.Time.GetTimestamp(), clock.StartBackoff());
         while (
-            RegistrationPlanner.Plan(state.Desired, state.Snapshot()).Count > 0
-            && clock.Time.GetElapsedTime(started) < clock.Options.CheckupTime
+            RegistrationPlanner.Plan(desired, latest.Snapshot()).Count > 0 && clock.Time.GetElapsedTime(started) < clock.Options.CheckupTime
         )
         {
             await backoff.WaitAsync(cancellationToken);
@@ -27,7 +35,7 @@ internal sealed class RegistrationPhase(ITalosFleet fleet, KubernetesFacts facts
     {
         foreach (var action in actions)
         {
-            var node = state.Spec.Nodes.First(node => node.Name == action.Target);
+            var node = desired.Spec.Nodes.First(node => node.Name == action.Target);
             await effects.EffectAsync(action, () => fleet.Node(node).RestartKubeletAsync(cancellationToken));
         }
 

@@ -14,10 +14,14 @@ internal sealed class CiliumRollbackPhase(
     CiliumInstaller installer,
     PolicyModeChange mode,
     CiliumStatus status,
-    RunState state,
+    DesiredState desired,
+    IFacts latest,
     EffectRecorder effects
 ) : Phase
 {
+    public static CiliumRollbackPhase For(RunContext run, int revision) =>
+        new(revision, CiliumInstaller.For(run), PolicyModeChange.For(run), CiliumStatus.For(run), run.Wanted, run.Facts, run.Effects);
+
     public override ObjectFacts Objects => installer.Facts;
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
@@ -27,10 +31,10 @@ internal sealed class CiliumRollbackPhase(
             return;
         }
 
-        FormerFiles.KeepRelease(effects, state.Cluster.Release);
+        FormerFiles.KeepRelease(effects, latest.Cluster.Release);
         if (mode.EndsAudit)
         {
-            HarmfulChanges.ThrowIfAny([.. PolicyRefusals.Find(state.Desired, state.Snapshot())]);
+            HarmfulChanges.ThrowIfAny([.. PolicyRefusals.Find(desired, latest.Snapshot())]);
         }
 
         await mode.PrepareAsync(cancellationToken);

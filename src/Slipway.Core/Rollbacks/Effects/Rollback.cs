@@ -1,11 +1,16 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
+using Slipway.Core.Configs.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Identity.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.KubernetesUpgrades;
+using Slipway.Core.KubernetesUpgrades.Effects;
 using Slipway.Core.Leaving;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
+using Slipway.Core.Policies.Effects;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Rollbacks.Effects;
@@ -28,8 +33,8 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             };
         }
 
-        await run.Parts.Facts.ObserveAllAsync(cancellationToken);
-        var (now, seen) = (run.Parts.State.Desired, run.Parts.State.Snapshot());
+        await DayZero.Gatherer(run).ObserveAllAsync(cancellationToken);
+        var (now, seen) = (run.Wanted, run.Facts.Snapshot());
         // Policies of the former state may be none of the spec's.
         seen = seen with
         {
@@ -106,7 +111,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             && IsOffered(last)
         )
         {
-            FormerFiles.KeepContinued(run.Parts.Effects, last);
+            FormerFiles.KeepContinued(run.Effects, last);
         }
     }
 
@@ -116,7 +121,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
     {
         PhaseDefinition[] policies = former.Policies is null
             ? []
-            : [new(PhaseIds.Policies, "Restore network policies", PolicyPlanner.Plan, run => run.Policies)];
+            : [new(PhaseIds.Policies, "Restore network policies", PolicyPlanner.Plan, PoliciesPhase.For)];
         PhaseDefinition[] cilium = former.Release is not { } release
             ? []
             :
@@ -125,20 +130,26 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
                     PhaseIds.Cilium,
                     "Roll back Cilium",
                     (desired, observed) => RollbackPlanner.Cilium(release, desired, observed),
-                    run => run.RollBackCilium(release.Revision)
+                    run => CiliumRollbackPhase.For(run, release.Revision)
                 ),
             ];
         return new([
-            new(PhaseIds.Connect, "Connect and identify nodes", null, run => run.Connect),
-            new(PhaseIds.Preflight, "Test the former configs", null, run => run.FormerConfigs),
+            new(PhaseIds.Connect, "Connect and identify nodes", null, run => new ConnectPhase(run)),
+            new(PhaseIds.Preflight, "Test the former configs", null, run => new PreflightPhase(
+                LocalFacts.For(run),
+                [ConfigDryRun.For(run)]
+            )),
             .. enforces ? [.. cilium, .. policies] : (PhaseDefinition[])[.. policies, .. cilium],
             // A minor version stays as it is: the former config has the images that run now.
-            new(PhaseIds.Kubernetes, "Restore the patch release of Kubernetes", KubernetesPlanner.Plan, run => run.KubernetesUpgrade),
-            new(PhaseIds.ControlPlanes, "Restore configs of control planes one at a time", ConfigPlanner.ControlPlanes, run =>
-                run.ControlPlanes
+            new(PhaseIds.Kubernetes, "Restore the patch release of Kubernetes", KubernetesPlanner.Plan, KubernetesPhase.For),
+            new(
+                PhaseIds.ControlPlanes,
+                "Restore configs of control planes one at a time",
+                ConfigPlanner.ControlPlanes,
+                ControlPlanesPhase.For
             ),
-            new(PhaseIds.Workers, "Restore configs of workers", ConfigPlanner.Workers, run => run.Workers),
-            new(PhaseIds.Nodes, "Nodes ready", null, run => run.Nodes),
+            new(PhaseIds.Workers, "Restore configs of workers", ConfigPlanner.Workers, WorkersPhase.For),
+            new(PhaseIds.Nodes, "Nodes ready", null, NodesPhase.For),
         ])
         {
             Begin = begin,

@@ -6,8 +6,10 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Secrets.Effects;
 
 /// <summary>Makes the cluster's secrets durable before anything is built on them.</summary>
-internal sealed class SecretsPhase(LocalFacts local, RunState state, EffectRecorder effects) : Phase
+internal sealed class SecretsPhase(LocalFacts local, DesiredState desired, EffectRecorder effects) : Phase
 {
+    public static SecretsPhase For(RunContext run) => new(LocalFacts.For(run), run.Wanted, run.Effects);
+
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
         local.Observe();
@@ -20,7 +22,7 @@ internal sealed class SecretsPhase(LocalFacts local, RunState state, EffectRecor
         {
             await effects.EffectAsync(action, () =>
             {
-                SecretFiles.Create(state.Desired.SecretsPath, state.Desired.SecretsYaml);
+                SecretFiles.Create(desired.SecretsPath, desired.SecretsYaml);
                 return Task.CompletedTask;
             });
         }

@@ -3,6 +3,7 @@ using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Reboots.Effects;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Upgrades.Effects;
@@ -10,6 +11,9 @@ namespace Slipway.Core.Upgrades.Effects;
 /// <summary>Gets an image onto a node and reboots the node into it.</summary>
 internal sealed class ImageInstaller(NodeImages images, UpgradeRequest request, NodeDrain drain, DrainedReboot drained)
 {
+    public static ImageInstaller For(RunContext run) =>
+        new(NodeImages.For(run), UpgradeRequest.For(run), NodeDrain.For(run), DrainedReboot.For(run));
+
     /// <returns>Whether the node was ours to drain; one of Talos up to 1.12 does that itself.</returns>
     public async Task<bool> RunAsync(NodeSpec node, NodeObservation before, NodeImage image, CancellationToken cancellationToken)
     {

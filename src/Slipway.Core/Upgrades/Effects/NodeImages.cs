@@ -11,8 +11,10 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Upgrades.Effects;
 
 /// <summary>Brings images onto nodes, and remembers which node has which.</summary>
-internal sealed class NodeImages(ITalosFleet fleet, UpgradeFile file, RunState state, EffectRecorder effects, RunLog log)
+internal sealed class NodeImages(ITalosFleet fleet, UpgradeFile file, FactStore latest, EffectRecorder effects, RunLog log)
 {
+    public static NodeImages For(RunContext run) => new(run.Ports.Fleet, new(run.Folder), run.Facts, run.Effects, run.Log);
+
     /// <summary>The image comes onto the node, from wherever it is.</summary>
     public async Task<PulledImage> GetAsync(NodeSpec node, NodeImage image, CancellationToken cancellationToken)
     {
@@ -23,7 +25,7 @@ internal sealed class NodeImages(ITalosFleet fleet, UpgradeFile file, RunState s
 
         try
         {
-            await using var archive = new ArchiveReader(path, state.Local.Archives[path], Progress(node));
+            await using var archive = new ArchiveReader(path, latest.Local.Archives[path], Progress(node));
             var imported = await fleet.Node(node).ImportAsync(archive, cancellationToken);
             archive.RequireAll(node);
             return imported;
@@ -39,7 +41,7 @@ internal sealed class NodeImages(ITalosFleet fleet, UpgradeFile file, RunState s
     }
 
     /// <summary>An archive has the name that its maker gave it, which is the same for many.</summary>
-    private string Identity(NodeImage image) => image.Archive is { } path ? state.Local.Archives[path].Digest! : image.Reference;
+    private string Identity(NodeImage image) => image.Archive is { } path ? latest.Local.Archives[path].Digest! : image.Reference;
 
     public async Task WriteAsync(
         NodeSpec node,
@@ -76,7 +78,7 @@ internal sealed class NodeImages(ITalosFleet fleet, UpgradeFile file, RunState s
     public void NoteBooted(NodeSpec node, NodeImage? image)
     {
         file.Note(node.Name, new UpgradeRecord(image is null ? UpgradeRecord.Former : Identity(image), WrittenIn: null));
-        state.Local = state.Local with { Upgraded = file.Read() };
+        latest.Local = latest.Local with { Upgraded = file.Read() };
     }
 
     private Action<string> Progress(NodeSpec node) => line => log.Report(node, "upgrading", line);

@@ -10,6 +10,8 @@ namespace Slipway.Core.Upgrades.Effects;
 /// <summary>Reboots a node. Returns when it is on its way down.</summary>
 internal sealed class NodeReboot(ITalosFleet fleet, DownRequest request, EffectRecorder effects, RunLog log)
 {
+    public static NodeReboot For(RunContext run) => new(run.Ports.Fleet, DownRequest.For(run), run.Effects, run.Log);
+
     /// <param name="before">The node before the reboot.</param>
     /// <param name="step">The step's name in the journal.</param>
     /// <param name="otherEntry">Boots the system from before the last upgrade.</param>

@@ -13,21 +13,27 @@ internal sealed class NodeUpgrade(
     UpgradeStage stage,
     SettledNode settled,
     NodeUpgrader upgrader,
-    RunState state,
+    DesiredState desired,
+    IFacts latest,
     EffectRecorder effects,
     RunLog log
 )
 {
+    public static NodeUpgrade For(RunContext run, UpgradeStage stage) =>
+        new(stage, SettledNode.For(run), NodeUpgrader.For(run, stage), run.Wanted, run.Facts, run.Effects, run.Log);
+
     public async Task RunAsync(NodeSpec node, PlannedAction action, CancellationToken cancellationToken)
     {
         var before = await settled.ReachAsync(node, cancellationToken);
-        if (UpgradePlanner.ForNode(stage, state.Spec, node, before, state.Local) is null)
+        if (UpgradePlanner.ForNode(stage, desired.Spec, node, before, latest.Local) is null)
         {
             log.Notice($"{node.Name}: already upgraded by somebody else; skipping it");
             return;
         }
 
         FormerFiles.KeepTalos(effects, before);
-        await effects.EffectAsync(action, () => upgrader.UpgradeAsync(node, NodeImage.Select(state.Spec, node), before, cancellationToken));
+        await effects.EffectAsync(action, () =>
+            upgrader.UpgradeAsync(node, NodeImage.Select(desired.Spec, node), before, cancellationToken)
+        );
     }
 }

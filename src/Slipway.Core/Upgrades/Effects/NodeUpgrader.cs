@@ -11,6 +11,9 @@ namespace Slipway.Core.Upgrades.Effects;
 /// <summary>Upgrades one node and stays with it until it is back and has what it was upgraded for.</summary>
 internal sealed class NodeUpgrader(ImageInstaller installer, UpgradeResult result, NodeWaiter waiter, NodeDrain drain, RunOptions options)
 {
+    public static NodeUpgrader For(RunContext run, UpgradeStage stage) =>
+        new(ImageInstaller.For(run), UpgradeResult.For(run, stage), NodeWaiter.For(run), NodeDrain.For(run), run.Options);
+
     public async Task UpgradeAsync(NodeSpec node, NodeImage image, NodeObservation before, CancellationToken cancellationToken)
     {
         var drained = await installer.RunAsync(node, before, image, cancellationToken);

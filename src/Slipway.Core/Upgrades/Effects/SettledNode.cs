@@ -9,6 +9,8 @@ namespace Slipway.Core.Upgrades.Effects;
 /// <summary>Waits until a node finishes its current task, such as an upgrade that an earlier run began.</summary>
 internal sealed class SettledNode(NodeConnector connector, NodeWaiter waiter, RunOptions options)
 {
+    public static SettledNode For(RunContext run) => new(NodeConnector.For(run), NodeWaiter.For(run), run.Options);
+
     public Task<NodeObservation> WaitAsync(NodeSpec node, CancellationToken cancellationToken) =>
         waiter.WaitAsync(node, "the node finishes its current task", options.UpgradeTimeout, IsSettled, cancellationToken);
 

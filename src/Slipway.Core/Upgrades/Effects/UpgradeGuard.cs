@@ -1,17 +1,21 @@
 using Slipway.Core.Draining.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Upgrades.Effects;
 
 /// <summary>Checks preconditions before the first node is upgraded.</summary>
-internal sealed class UpgradeGuard(NodeDrain drain, RunState state)
+internal sealed class UpgradeGuard(NodeDrain drain, DesiredState desired, IFacts latest)
 {
+    public static UpgradeGuard For(RunContext run) => new(NodeDrain.For(run), run.Wanted, run.Facts);
+
     /// <exception cref="SlipwayException">Unsafe: an upgrade would harm the node.</exception>
     public void Refuse(NodeSpec node)
     {
-        if (UpgradeRefusals.Find(state.Spec, node, state.Nodes[node.Name]) is { } refusal)
+        if (UpgradeRefusals.Find(desired.Spec, node, latest.Nodes[node.Name]) is { } refusal)
         {
             throw new SlipwayException(FailureReason.Unsafe, $"{node.Name} ({node.Address}): {refusal.Message}")
             {
@@ -27,5 +31,5 @@ internal sealed class UpgradeGuard(NodeDrain drain, RunState state)
     public Task CheckDrainAsync(IEnumerable<NodeSpec> nodes, CancellationToken cancellationToken) =>
         drain.CheckAsync([.. nodes.Where(node => !DrainsByItself(node))], cancellationToken);
 
-    private bool DrainsByItself(NodeSpec node) => state.Nodes[node.Name].Talos is { } talos && !talos.IsAtLeast(1, 13);
+    private bool DrainsByItself(NodeSpec node) => latest.Nodes[node.Name].Talos is { } talos && !talos.IsAtLeast(1, 13);
 }

@@ -17,13 +17,25 @@ internal sealed class UpgradeOrder(
     EtcdBackup backup,
     QuorumGuard quorum,
     NodeUpgrade upgrade,
-    RunState state,
+    DesiredState desired,
+    IFacts latest,
     RunClock clock
 )
 {
+    public static UpgradeOrder For(RunContext run, UpgradeStage stage) =>
+        new(
+            UpgradeGuard.For(run),
+            EtcdBackup.For(run),
+            QuorumGuard.For(run),
+            NodeUpgrade.For(run, stage),
+            run.Wanted,
+            run.Facts,
+            run.Clock
+        );
+
     public async Task UpgradeAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
-        var nodes = state.Spec.Nodes.ToDictionary(node => node.Name);
+        var nodes = desired.Spec.Nodes.ToDictionary(node => node.Name);
         foreach (var action in actions)
         {
             guard.Refuse(nodes[action.Target]);
@@ -51,7 +63,7 @@ internal sealed class UpgradeOrder(
 
         await MaxUnavailable.ForWorkersAsync(
             actions.Where(action => nodes[action.Target].Role == NodeRole.Worker),
-            state,
+            desired,
             clock.Options,
             UpgradeNodeAsync,
             cancellationToken
@@ -63,6 +75,6 @@ internal sealed class UpgradeOrder(
 
     /// <summary>Where this run found every control plane blank there is no quorum to lose and no pod to move.</summary>
     private bool HasNoCluster() =>
-        state.Local.Bootstrap is null or { Node: null, Confirmed: false }
-        && state.Spec.ControlPlanes.All(node => state.Blank.Contains(node.Name));
+        latest.Local.Bootstrap is null or { Node: null, Confirmed: false }
+        && desired.Spec.ControlPlanes.All(node => latest.Blank.Contains(node.Name));
 }

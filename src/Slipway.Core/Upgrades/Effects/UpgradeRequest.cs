@@ -15,6 +15,8 @@ namespace Slipway.Core.Upgrades.Effects;
 /// </summary>
 internal sealed class UpgradeRequest(ITalosFleet fleet, NodeWaiter waiter, RunLog log, RunClock clock)
 {
+    public static UpgradeRequest For(RunContext run) => new(run.Ports.Fleet, NodeWaiter.For(run), run.Log, run.Clock);
+
     /// <summary>Asks the node for a part of its upgrade, again when the connection is lost on the way.</summary>
     /// <returns>True when the node turned out to be on its way to the new image already.</returns>
     public async Task<bool> SendAsync(

@@ -2,14 +2,18 @@ using Slipway.Core.Failures;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Comparing;
 
 namespace Slipway.Core.Upgrades.Effects;
 
 /// <summary>Whether a node has what it was upgraded for.</summary>
-internal sealed class UpgradeResult(UpgradeStage stage, RunState state)
+internal sealed class UpgradeResult(UpgradeStage stage, DesiredState desired, IFacts latest)
 {
+    public static UpgradeResult For(RunContext run, UpgradeStage stage) => new(stage, run.Wanted, run.Facts);
+
     /// <summary>
     /// A node that cannot boot a new image boots the former one again by itself. Where both have the same version and no schematic, only
     /// the boot entry tells.
@@ -43,7 +47,7 @@ internal sealed class UpgradeResult(UpgradeStage stage, RunState state)
             };
         }
 
-        if (hasFallenBack || UpgradePlanner.ForNode(stage, state.Spec, node, seen, state.Local) is not null)
+        if (hasFallenBack || UpgradePlanner.ForNode(stage, desired.Spec, node, seen, latest.Local) is not null)
         {
             throw new SlipwayException(FailureReason.Rejected, $"{node.Name} ({node.Address}): rebooted, but still runs the old image")
             {
@@ -75,11 +79,11 @@ internal sealed class UpgradeResult(UpgradeStage stage, RunState state)
         }
     }
 
-    private string Missing(NodeSpec node, NodeObservation seen) => KernelArgumentCheck.Describe(state.Spec, node, seen) ?? "";
+    private string Missing(NodeSpec node, NodeObservation seen) => KernelArgumentCheck.Describe(desired.Spec, node, seen) ?? "";
 
     private string Left(NodeSpec node, NodeObservation seen, bool hasFallenBack)
     {
-        var left = (UpgradePlanner.ForNode(stage, state.Spec, node, seen, state.Local)?.Changes ?? []).Select(change =>
+        var left = (UpgradePlanner.ForNode(stage, desired.Spec, node, seen, latest.Local)?.Changes ?? []).Select(change =>
             $"{change.Path}: {change.Before ?? "nothing"} instead of {change.After ?? "nothing"}"
         );
         return string.Join("; ", hasFallenBack ? left.Append($"boot entry {seen.Boot!.Entry}, as before the upgrade") : left);
@@ -92,7 +96,7 @@ internal sealed class UpgradeResult(UpgradeStage stage, RunState state)
             [
                 .. (before.Boot?.Extensions ?? [])
                     .Select(had => had.Name)
-                    .Except(state.Spec.DropExtensions)
+                    .Except(desired.Spec.DropExtensions)
                     // A factory's name for an extension may differ from the extension's own.
                     .Union(image.SchematicId is null ? image.Extensions : [])
                     .Except(boot.Extensions.Select(has => has.Name))

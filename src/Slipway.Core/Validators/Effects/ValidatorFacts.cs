@@ -2,12 +2,13 @@ using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Reads which validators operators have deployed.</summary>
-internal sealed class ValidatorFacts(ICluster kubernetes, KubernetesFacts api, RunState state) : ObjectFacts("validators", api, state)
+internal sealed class ValidatorFacts(ICluster kubernetes, KubernetesFacts api, FactStore latest) : ObjectFacts("validators", api, latest)
 {
     private static readonly (string ApiVersion, string Kind)[] s_otherWorkloads =
     [
@@ -16,6 +17,8 @@ internal sealed class ValidatorFacts(ICluster kubernetes, KubernetesFacts api, R
         ("apps/v1", "DaemonSet"),
         ("batch/v1", "CronJob"),
     ];
+
+    public static ValidatorFacts For(RunContext run) => new(run.Kubernetes, KubernetesFacts.For(run), run.Facts);
 
     public static async Task<IReadOnlyList<DeployedValidator>> FindAsync(
         ICluster kubernetes,
@@ -38,10 +41,10 @@ internal sealed class ValidatorFacts(ICluster kubernetes, KubernetesFacts api, R
     /// <summary>They matter to a plan only when it installs a machine.</summary>
     protected override async Task ReadAsync(CancellationToken cancellationToken)
     {
-        if (State.Nodes.Values.Any(seen => seen.Mode == NodeMode.Maintenance))
+        if (Latest.Nodes.Values.Any(seen => seen.Mode == NodeMode.Maintenance))
         {
             var sets = await StatefulSetsAsync(kubernetes, cancellationToken);
-            State.Cluster = State.Cluster with { StatefulSets = sets };
+            Latest.Cluster = Latest.Cluster with { StatefulSets = sets };
         }
     }
 

@@ -5,6 +5,7 @@ using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -15,8 +16,11 @@ namespace Slipway.Core.Validators.Effects;
 /// Holds a node back from going down until its validator has no leader slots for some time, as its RPC reports. A wrong answer costs
 /// at most the time that the run waits, or the slots that were to be saved.
 /// </summary>
-internal sealed class ValidatorGate(AgentPods agents, CiliumFacts facts, RunState state, RunLog log, RunClock clock)
+internal sealed class ValidatorGate(AgentPods agents, CiliumFacts facts, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
+    public static ValidatorGate For(RunContext run) =>
+        new(AgentPods.For(run), CiliumFacts.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
+
     private RestartWindowOptions Options => clock.Options.Drain.RestartWindow;
 
     /// <summary>Returns when the validator may be stopped, and at once where none runs.</summary>
@@ -59,12 +63,12 @@ internal sealed class ValidatorGate(AgentPods agents, CiliumFacts facts, RunStat
     /// <summary>False where no pod can run yet: on a machine that this run installed, and before there is a cluster with Cilium.</summary>
     private async Task<bool> MayRunAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        if (state.Blank.Contains(node.Name) || EtcdBootstrap.HasHappened(state.Spec, state.Snapshot()) == false)
+        if (latest.Blank.Contains(node.Name) || EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false)
         {
             return false;
         }
 
-        if (!state.Cluster.ApiReady || state.Cluster.Release is not null)
+        if (!latest.Cluster.ApiReady || latest.Cluster.Release is not null)
         {
             return true;
         }
@@ -72,7 +76,7 @@ internal sealed class ValidatorGate(AgentPods agents, CiliumFacts facts, RunStat
         try
         {
             await facts.ObserveReleaseAsync(cancellationToken);
-            return state.Cluster.Release is not null;
+            return latest.Cluster.Release is not null;
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
         {
@@ -84,7 +88,7 @@ internal sealed class ValidatorGate(AgentPods agents, CiliumFacts facts, RunStat
     private async Task<Problem?> AskAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         var (_, agent) = (await agents.FindAsync([node], cancellationToken))[0];
-        var rpc = new ValidatorRpc(agent, state.Spec.Policies.Rpc.First);
+        var rpc = new ValidatorRpc(agent, desired.Spec.Policies.Rpc.First);
         var identity = await rpc.AskAsync("getIdentity", "[]", ValidatorAnswers.Identity, cancellationToken);
         if (identity.Value is not { } key)
         {
@@ -129,7 +133,7 @@ internal sealed class ValidatorGate(AgentPods agents, CiliumFacts facts, RunStat
     /// <summary>A validator that starts or hangs has its sockets, and no RPC. Where nobody can tell, one may run.</summary>
     private async Task<bool> RunsAsync(ValidatorRpc rpc, CancellationToken cancellationToken)
     {
-        var ports = state.Spec.Policies.Gossip;
+        var ports = desired.Spec.Policies.Gossip;
         var sockets = await rpc.AskSocketsAsync(cancellationToken);
         return sockets.Value is null || ValidatorAnswers.HasSocket(sockets.Value, ports.First, ports.Last);
     }

@@ -1,0 +1,42 @@
+using System.Collections.Concurrent;
+
+namespace Slipway.Core.Observing.Effects;
+
+/// <summary>The latest facts of a run, to read. Only gatherers get the <see cref="FactStore"/> behind them.</summary>
+internal interface IFacts
+{
+    /// <summary>By name in the spec; a node that was not asked is missing.</summary>
+    IReadOnlyDictionary<string, NodeObservation> Nodes { get; }
+
+    ClusterObservation Cluster { get; }
+
+    LocalObservation Local { get; }
+
+    /// <summary>Machines that were blank when the run began: what they could not tell is asked after their install.</summary>
+    IReadOnlySet<string> Blank { get; }
+
+    /// <summary>When this run first saw a node boot without a CNI: Talos' boot limit counts from about here.</summary>
+    DateTimeOffset? FirstBoot { get; }
+
+    ObservedState Snapshot();
+}
+
+/// <summary>Holds what the gatherers of a run saw last, so that a plan and a run judge a cluster by the same facts.</summary>
+internal sealed class FactStore : IFacts
+{
+    public ConcurrentDictionary<string, NodeObservation> Nodes { get; } = new();
+
+    public ClusterObservation Cluster { get; set; } = ClusterObservation.Nothing;
+
+    public LocalObservation Local { get; set; } = new();
+
+    public HashSet<string> Blank { get; } = [];
+
+    public DateTimeOffset? FirstBoot { get; set; }
+
+    IReadOnlyDictionary<string, NodeObservation> IFacts.Nodes => Nodes;
+
+    IReadOnlySet<string> IFacts.Blank => Blank;
+
+    public ObservedState Snapshot() => new(new Dictionary<string, NodeObservation>(Nodes), Cluster, Local);
+}
