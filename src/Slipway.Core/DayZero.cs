@@ -58,7 +58,9 @@ internal static class DayZero
         new(PhaseIds.Access, "Write talosconfig and kubeconfig", AccessPlanner.Plan, AccessPhase.For),
         new(PhaseIds.ControlPlane, "Kubernetes control plane", null, ControlPlanePhase.For),
         new(PhaseIds.Uncordon, "Uncordon nodes left by an interrupted run", UncordonPlanner.Plan, UncordonPhase.For),
-        new(PhaseIds.Cilium, "Install Cilium", CiliumPlanner.Plan, CiliumPhase.For),
+        new(PhaseIds.Cilium, "Install Cilium", CiliumPlanner.Plan, run =>
+            CiliumPhase.For(run, () => HarmfulChanges.ThrowIfAny(run.Wanted, run.Facts))
+        ),
         new(PhaseIds.Nodes, "Nodes ready", null, NodesPhase.For),
         new(PhaseIds.Policies, "Network policies", PolicyPlanner.Plan, PoliciesPhase.For),
         new(PhaseIds.Verify, "Verify", null, VerifyPhase.For),
@@ -85,5 +87,5 @@ internal static class DayZero
     /// <summary>Gathers the facts that the planners of all phases need.</summary>
     public static FactGatherer Gatherer(RunContext run) =>
         // Lazy, because the last phase has a gatherer itself.
-        FactGatherer.For(run, Phases.Select(phase => phase.Create(run).Objects).OfType<ObjectFacts>());
+        FactGatherer.For(run, FirewallPlanner.Others(run.Wanted), Phases.Select(phase => phase.Create(run).Objects).OfType<ObjectFacts>());
 }

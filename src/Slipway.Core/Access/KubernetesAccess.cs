@@ -1,4 +1,4 @@
-using Slipway.Core.Configs.Generation;
+using System.Globalization;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
@@ -16,7 +16,7 @@ namespace Slipway.Core.Access;
 public sealed record KubernetesAccess(string Cluster, string Server, string Ca, PemPair Client)
 {
     public static KubernetesAccess To(ClusterSpec spec, string ca, PemPair client) =>
-        new(spec.Name, GeneratedParts.Endpoint(spec.Endpoint), ca, client);
+        new(spec.Name, FormatEndpoint(spec.Endpoint), ca, client);
 
     /// <summary>With the names that Talos gives, so that a context which somebody chose before still exists.</summary>
     public Sensitive ToKubeconfig() =>
@@ -44,4 +44,8 @@ public sealed record KubernetesAccess(string Cluster, string Server, string Ca, 
 
             """
         );
+
+    /// <summary>Always with the port: Talos does not add one.</summary>
+    internal static string FormatEndpoint(Uri endpoint) =>
+        string.Create(CultureInfo.InvariantCulture, $"{endpoint.Scheme}://{endpoint.Host}:{endpoint.Port}");
 }

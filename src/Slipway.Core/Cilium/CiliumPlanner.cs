@@ -10,7 +10,7 @@ namespace Slipway.Core.Cilium;
 public static class CiliumPlanner
 {
     /// <summary>Target of the actions that change the release.</summary>
-    public const string Target = $"release/{Release}";
+    public const string Target = ClusterGaps.ReleaseTarget;
 
     /// <summary>The command that restarts all agents, so that they read their settings again.</summary>
     public const string RestartAgents = "kubectl -n kube-system rollout restart ds/cilium";

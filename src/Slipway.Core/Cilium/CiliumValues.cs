@@ -39,9 +39,6 @@ public static class CiliumValues
         return new ExplainedValues(Merge(generated, reveal ? user.Values : user.Redacted()), generated, user.Places);
     }
 
-    /// <summary>The dotted form that people write for a path of keys.</summary>
-    internal static string Dotted(string path) => path.Length > 0 ? $"cilium.values.{path.Replace('/', '.')}" : "cilium.values";
-
     private static UserValues Read(ClusterSpec spec)
     {
         var findings = new List<Diagnostic>();
@@ -66,8 +63,3 @@ public static class CiliumValues
         return values;
     }
 }
-
-/// <summary>A value that Slipway sets for Cilium's chart, beside its reason.</summary>
-/// <param name="Path">Its keys, joined by '/'.</param>
-/// <param name="Reason">For operators: 'slipway cilium values' prints it above the value.</param>
-internal sealed record ChartValue(string Path, JsonNode Value, string Reason);

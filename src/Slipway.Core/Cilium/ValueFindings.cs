@@ -33,7 +33,7 @@ internal sealed class ValueFindings(
                 File = file,
                 Line = at.Line,
                 Column = at.Column,
-                Path = CiliumValues.Dotted(path),
+                Path = YamlValues.Dotted(path),
                 Message = message,
                 Expected = expected,
                 Hint = hint,

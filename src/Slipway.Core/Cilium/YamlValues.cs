@@ -157,7 +157,7 @@ internal sealed class YamlValues(string file, int lineOffset, ICollection<Diagno
                 File = file,
                 Line = (int)node.Start.Line + lineOffset,
                 Column = (int)node.Start.Column,
-                Path = CiliumValues.Dotted(path),
+                Path = Dotted(path),
                 Message = found,
                 Expected = expected,
                 Hint = hint,
@@ -171,4 +171,7 @@ internal sealed class YamlValues(string file, int lineOffset, ICollection<Diagno
             YamlSequenceNode => "list",
             _ => "scalar",
         };
+
+    /// <summary>The dotted form that people write for a path of keys.</summary>
+    internal static string Dotted(string path) => path.Length > 0 ? $"cilium.values.{path.Replace('/', '.')}" : "cilium.values";
 }

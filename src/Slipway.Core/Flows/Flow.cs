@@ -45,7 +45,7 @@ public sealed record Flow
         Verdict == FlowVerdict.Audit || Event is FlowEvent.PolicyVerdict or FlowEvent.Name || Reason is "POLICY_DENIED" or "POLICY_DENY";
 
     /// <summary>Sent by a pod that Slipway placed to try what policies refuse.</summary>
-    public bool IsProbe => Source.Pod?.StartsWith(ProbeManifests.Prefix, StringComparison.Ordinal) == true;
+    public bool IsProbe => Source.Pod?.StartsWith(ProbeMarks.Prefix, StringComparison.Ordinal) == true;
 
     /// <summary>
     /// Packets that nobody misses. IPv6 looks for a router on every link, and Cilium refuses it while its IPv6 is off. Switches send frames

@@ -1,3 +1,4 @@
+using Slipway.Core.Configs.Generation;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
@@ -17,7 +18,7 @@ internal static class KubeletRefusals
         var actions = KubernetesPlanner.Plan(desired, observed);
         var behind = actions
             .Where(action => KubernetesStep.ApiServers.Contains(action) && !desired.Concerns(action.Target))
-            .Select(action => (action.Target, Version: KubernetesPlanner.VersionOf(action.Changes[0].Before)))
+            .Select(action => (action.Target, Version: Images.VersionOf(action.Changes[0].Before)))
             .FirstOrDefault(other => other.Version is not null);
         if (behind is not { Target: { } server, Version: { } old })
         {
@@ -26,7 +27,7 @@ internal static class KubeletRefusals
 
         var upgraded = actions
             .Where(KubernetesStep.Kubelets.Contains)
-            .Select(action => (Node: action.Target, Version: KubernetesPlanner.VersionOf(action.Changes[0].After)));
+            .Select(action => (Node: action.Target, Version: Images.VersionOf(action.Changes[0].After)));
         var installed = desired
             .Spec.Nodes.Where(node => observed.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Maintenance })
             .Select(node => (Node: node.Name, Version: (ReleaseVersion?)desired.Spec.Kubernetes));

@@ -1,10 +1,10 @@
 using Slipway.Core.Configs;
+using Slipway.Core.Configs.Generation;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.KubernetesUpgrades;
 
@@ -61,16 +61,12 @@ public static class KubernetesPlanner
     private static IEnumerable<string> Consequences(KubernetesImageChange change)
     {
         if (
-            VersionOf(change.Before) is { } before
-            && VersionOf(change.After) is { } after
+            Images.VersionOf(change.Before) is { } before
+            && Images.VersionOf(change.After) is { } after
             && (after.Major, after.Minor).CompareTo((before.Major, before.Minor)) > 0
         )
         {
             yield return $"cannot be undone: Kubernetes {before} -> {after}; Kubernetes does not support downgrades";
         }
     }
-
-    /// <summary>By its tag; null for an image without one that is a version.</summary>
-    internal static ReleaseVersion? VersionOf(string? image) =>
-        image?.Split('@')[0] is { } name && ReleaseVersion.TryParse(name[(name.LastIndexOf(':') + 1)..], out var version) ? version : null;
 }

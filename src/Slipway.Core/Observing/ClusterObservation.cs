@@ -71,6 +71,9 @@ public sealed record ClusterObservation
 /// <summary>Why parts of a cluster could not be looked at; null for those that could, and for those that are not there yet.</summary>
 public sealed record ClusterGaps
 {
+    internal const string ReleaseTarget = "release/cilium";
+    internal const string PoliciesTarget = "policies";
+
     public string? Etcd { get; init; }
 
     public string? Kubernetes { get; init; }
@@ -79,9 +82,9 @@ public sealed record ClusterGaps
     [JsonIgnore]
     public IReadOnlyList<UnknownPart> Objects { get; init; } = [];
 
-    public string? Release => ReasonFor(CiliumPlanner.Target);
+    public string? Release => ReasonFor(ReleaseTarget);
 
-    public string? Policies => ReasonFor(UnknownParts.Policies);
+    public string? Policies => ReasonFor(PoliciesTarget);
 
     private string? ReasonFor(string objects) => Kubernetes ?? Objects.FirstOrDefault(part => part.Target == objects)?.Reason;
 }
@@ -124,4 +127,11 @@ public sealed record ReleaseObservation(string Name, string Namespace, int Revis
 
     /// <summary>After a failed or interrupted upgrade: the last revision that was deployed. Otherwise null.</summary>
     public ReleaseObservation? LastDeployed { get; init; }
+}
+
+/// <summary>Something that could not be looked at, so that a plan says nothing about it.</summary>
+/// <param name="Target">A node's name, <c>etcd</c>, <c>the Kubernetes API</c> …</param>
+public sealed record UnknownPart(string Target, string Reason)
+{
+    public override string ToString() => Reason.StartsWith(Target, StringComparison.Ordinal) ? Reason : $"{Target}: {Reason}";
 }

@@ -4,18 +4,11 @@ using Slipway.Core.Secrets;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>Something that could not be looked at, so that a plan says nothing about it.</summary>
-/// <param name="Target">A node's name, <c>etcd</c>, <c>the Kubernetes API</c> …</param>
-public sealed record UnknownPart(string Target, string Reason)
-{
-    public override string ToString() => Reason.StartsWith(Target, StringComparison.Ordinal) ? Reason : $"{Target}: {Reason}";
-}
-
 /// <summary>Tells what is not there from what did not answer.</summary>
 public static class UnknownParts
 {
     public const string CiliumObjects = "Cilium's objects";
-    public const string Policies = "policies";
+    public const string Policies = ClusterGaps.PoliciesTarget;
 
     private const string NoAnswer = "no answer";
 

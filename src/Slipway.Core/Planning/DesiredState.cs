@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
-using Slipway.Core.Cilium;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
@@ -60,9 +59,6 @@ public sealed record DesiredState
         (this with { LeftOut = [] }).Without([.. Spec.Workers.Where(worker => !Concerns(worker.Name))]);
 
     public bool Concerns(string target) => Scope?.Contains(target) != false;
-
-    /// <summary>Violations of policies are counted and let through.</summary>
-    internal bool IsAudit => CiliumPlanner.IsAudit(CiliumValues);
 
     /// <summary>Policies that a run applies, and so waits for.</summary>
     public IEnumerable<Manifest> PoliciesInScope => Policies.Where(manifest => Concerns(manifest.Id.ToString()));

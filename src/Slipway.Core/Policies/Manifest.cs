@@ -5,6 +5,8 @@ namespace Slipway.Core.Policies;
 /// <summary>Which Kubernetes object: <c>cilium.io/v2 CiliumNetworkPolicy ns/name</c>. The namespace is empty for cluster scope.</summary>
 public sealed record ManifestId(string ApiVersion, string Kind, string Namespace, string Name)
 {
+    internal bool IsPolicy => this is { ApiVersion: "cilium.io/v2", Kind: "CiliumClusterwideNetworkPolicy" or "CiliumNetworkPolicy" };
+
     public override string ToString() => Namespace.Length > 0 ? $"{Kind}/{Namespace}/{Name}" : $"{Kind}/{Name}";
 }
 

@@ -14,7 +14,7 @@ public static class PolicySet
     public static IReadOnlyList<(string ApiVersion, string Kind)> Kinds { get; } =
     [(PolicyJson.CiliumApi, "CiliumClusterwideNetworkPolicy"), (PolicyJson.CiliumApi, "CiliumNetworkPolicy")];
 
-    public static bool IsPolicy(ManifestId id) => Kinds.Contains((id.ApiVersion, id.Kind));
+    public static bool IsPolicy(ManifestId id) => id.IsPolicy;
 
     /// <summary>
     /// Namespace first, then what allows, then what denies. Nothing when policies are off. The same objects for the same spec.

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Slipway.Core.Policies;
 
@@ -9,43 +8,17 @@ namespace Slipway.Core.Probes;
 /// <param name="Key">Keeps strangers from using the servers.</param>
 internal sealed record ProbeManifests(string Run, ulong Key)
 {
-    public const string Label = "slipway.dev/probe";
     public const string Container = "probe";
-
-    /// <summary>Prefix of the names of pods, Services and namespaces.</summary>
-    public const string Prefix = "slipway-probe-";
 
     /// <summary>In the image's own files: on some releases of Talos nothing in a volume may be executed (siderolabs/talos#13944).</summary>
     public const string Program = "/tmp/slipway-probe";
 
-    /// <summary>After that the node ends a pod that nobody removed.</summary>
-    private const int LongestSeconds = 600;
-
     /// <summary>Kinds that carry the probe label, in deletion order: deleting a namespace deletes its contents.</summary>
     public static IReadOnlyList<string> Kinds { get; } = ["Pod", "Service", "Namespace"];
 
-    /// <summary>Matches label and name: anyone could set the label alone to make us delete an object that they may not.</summary>
-    public static bool IsOfProbes(JsonObject live) =>
-        live["metadata"]?["labels"]?[Label] is not null && Name(live)?.StartsWith(Prefix, StringComparison.Ordinal) == true;
+    public bool IsOwn(JsonObject live) => ProbeMarks.Name(live)?.StartsWith(OwnNamespace, StringComparison.Ordinal) == true;
 
-    /// <summary>Whether the nodes have ended what was created then. All times are the API server's, so no clock has to agree.</summary>
-    public static bool IsOver(JsonObject live, JsonObject now) => CreatedAt(now) is { } present && IsOver(live, present);
-
-    /// <summary>
-    /// The same for somebody who creates nothing, and so does not learn the API server's time. A clock that is minutes ahead may end a
-    /// measurement, which can be repeated.
-    /// </summary>
-    public static bool IsLeftOver(JsonObject live, DateTimeOffset now) => IsOfProbes(live) && !IsEnding(live) && IsOver(live, now);
-
-    public static bool IsEnding(JsonObject live) => live["metadata"]?["deletionTimestamp"] is not null;
-
-    /// <summary>Of two runs that start at once, one is the first.</summary>
-    public static bool IsBefore(JsonObject live, JsonObject other) =>
-        (CreatedAt(live), Name(live)).CompareTo((CreatedAt(other), Name(other))) < 0;
-
-    public bool IsOwn(JsonObject live) => Name(live)?.StartsWith(OwnNamespace, StringComparison.Ordinal) == true;
-
-    public string OwnNamespace => $"{Prefix}{Run}";
+    public string OwnNamespace => $"{ProbeMarks.Prefix}{Run}";
 
     public Manifest Namespace() =>
         Object(
@@ -54,7 +27,7 @@ internal sealed record ProbeManifests(string Run, ulong Key)
             OwnNamespace,
             new JsonObject
             {
-                [Label] = Run,
+                [ProbeMarks.Label] = Run,
                 // For real-time priority and the host's network.
                 ["pod-security.kubernetes.io/enforce"] = "privileged",
                 ["pod-security.kubernetes.io/warn"] = "privileged",
@@ -64,7 +37,8 @@ internal sealed record ProbeManifests(string Run, ulong Key)
         );
 
     /// <summary>A pod needs one, and a new namespace has its own only after a moment.</summary>
-    public Manifest ServiceAccount() => Object("ServiceAccount", OwnNamespace, Container, new JsonObject { [Label] = Run }, null);
+    public Manifest ServiceAccount() =>
+        Object("ServiceAccount", OwnNamespace, Container, new JsonObject { [ProbeMarks.Label] = Run }, null);
 
     public string Name(ProbePod pod) => $"{OwnNamespace}-{pod.Name}";
 
@@ -75,7 +49,7 @@ internal sealed record ProbeManifests(string Run, ulong Key)
     /// <param name="withResources">False leaves requests and limits to the namespace's LimitRange.</param>
     public Manifest Pod(ProbePod pod, string image, string owner, bool withResources)
     {
-        var labels = new JsonObject { [Label] = Name(pod) };
+        var labels = new JsonObject { [ProbeMarks.Label] = Name(pod) };
         foreach (var (key, value) in pod.Labels)
         {
             labels[key] = value;
@@ -106,7 +80,7 @@ internal sealed record ProbeManifests(string Run, ulong Key)
                 ["nodeName"] = pod.Node,
                 ["hostNetwork"] = pod.HostNetwork,
                 ["restartPolicy"] = "Never",
-                ["activeDeadlineSeconds"] = LongestSeconds,
+                ["activeDeadlineSeconds"] = ProbeMarks.LongestSeconds,
                 ["terminationGracePeriodSeconds"] = 1,
                 ["serviceAccountName"] = pod.Namespace is null ? Container : "default",
                 ["automountServiceAccountToken"] = false,
@@ -137,22 +111,14 @@ internal sealed record ProbeManifests(string Run, ulong Key)
             "Service",
             NamespaceOf(pod),
             Name(pod),
-            new JsonObject { [Label] = Run },
+            new JsonObject { [ProbeMarks.Label] = Run },
             new JsonObject
             {
-                ["selector"] = new JsonObject { [Label] = Name(pod) },
+                ["selector"] = new JsonObject { [ProbeMarks.Label] = Name(pod) },
                 ["ports"] = new JsonArray(Port("TCP"), Port("UDP")),
             }
         );
     }
-
-    private static bool IsOver(JsonObject live, DateTimeOffset now) =>
-        CreatedAt(live) is { } created && now - created > TimeSpan.FromSeconds(LongestSeconds);
-
-    private static string? Name(JsonObject live) => (string?)live["metadata"]?["name"];
-
-    private static DateTimeOffset? CreatedAt(JsonObject live) =>
-        DateTimeOffset.TryParse((string?)live["metadata"]?["creationTimestamp"], CultureInfo.InvariantCulture, out var time) ? time : null;
 
     /// <summary>
     /// Beside pods with the same labels: never ready, so that no Service sends users to the probe; and with an owner, so that no ReplicaSet
@@ -176,8 +142,8 @@ internal sealed record ProbeManifests(string Run, ulong Key)
     /// <summary>Waits for the program, which comes by exec, and serves or sleeps.</summary>
     private string Main(ProbePod pod) =>
         pod.Serve is { } port
-            ? $"until [ -e {Program} ]; do sleep 0.1; done; exec {Program} serve --port {port} --seconds {LongestSeconds} --key {Key}"
-            : $"exec sleep {LongestSeconds}";
+            ? $"until [ -e {Program} ]; do sleep 0.1; done; exec {Program} serve --port {port} --seconds {ProbeMarks.LongestSeconds} --key {Key}"
+            : $"exec sleep {ProbeMarks.LongestSeconds}";
 
     /// <summary>
     /// A ResourceQuota refuses a pod that declares none. The requests are zero, since kubelet refuses any other on a node that is full. A

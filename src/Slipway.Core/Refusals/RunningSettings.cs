@@ -1,3 +1,4 @@
+using Slipway.Core.Configs.Generation;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Policies;
@@ -49,7 +50,7 @@ internal sealed record RunningSettings
         return new RunningSettings
         {
             Kubernetes = Parts
-                .Select(part => (part.Name, Version: KubernetesPlanner.VersionOf(part.ImageIn(config))))
+                .Select(part => (part.Name, Version: Images.VersionOf(part.ImageIn(config))))
                 .Where(part => part.Version is not null)
                 .ToDictionary(part => part.Name, part => part.Version!),
             PodRanges = Ranges(config, "podSubnets", NetworkSpec.DefaultPodCidr),

@@ -37,7 +37,7 @@ public sealed class Runner(RunContext run, RunPhases? other = null)
             if (other is null)
             {
                 run.Journal.Note(JournalReporter.Up, true);
-                Rollback.Continue(run);
+                FormerFiles.Continue(run);
             }
 
             other?.Begin?.Invoke(run.Effects);

@@ -25,7 +25,10 @@ public static class SpecReader
     private static SpecResult Read(string file, string text, IEnumerable<ISpecRule> rules)
     {
         var findings = new SpecFindings(file);
-        if (Root(text, file, findings) is not { } root || new ShapeReader(findings).Read("", root, ClusterKeys.Root.Shape) is not { } value)
+        if (
+            Root(text, file, findings) is not { } root
+            || new ShapeReader(findings, new KeyPlaces(ClusterKeys.Root.Shape)).Read("", root, ClusterKeys.Root.Shape) is not { } value
+        )
         {
             return new SpecResult(null, findings.Sorted);
         }

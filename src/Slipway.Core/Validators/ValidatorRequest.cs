@@ -1,4 +1,4 @@
-using Slipway.Core.KubernetesUpgrades;
+using Slipway.Core.Configs.Generation;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Validators;
@@ -10,7 +10,7 @@ public sealed record ValidatorRequest
     public required string Image { get; init; }
 
     /// <summary>Version of Agave, by the image's tag; null when that is no version.</summary>
-    public ReleaseVersion? Version => KubernetesPlanner.VersionOf(Image);
+    public ReleaseVersion? Version => Images.VersionOf(Image);
 
     /// <summary>Agave 4.2 and newer; an unknown version is taken for one of these.</summary>
     internal bool HasXdpByDefault => Version?.IsAtLeast(4, 2) != false;

@@ -69,7 +69,7 @@ public sealed class KilledVerifyTests
     private static async Task<IReadOnlyList<string>> NamespacesAsync(ICluster cluster, CancellationToken cancellationToken) =>
         [
             .. (await cluster.OwnedAsync("v1", "Namespace", cancellationToken))
-                .Where(found => ProbeManifests.IsOfProbes(found.Live) && !ProbeManifests.IsEnding(found.Live))
+                .Where(found => ProbeMarks.IsOfProbes(found.Live) && !ProbeMarks.IsEnding(found.Live))
                 .Select(found => found.Id.Name),
         ];
 }

@@ -12,7 +12,12 @@ public sealed class AgentQueriesTests
     {
         var agent = new AgentQueries(new LegacyTables(), new ClusterPod("kube-system", "cilium-1", "w1", "", true), null);
 
-        var answers = await agent.AskAllAsync(new NodeAnswers { Node = "w1" }, null, TestContext.Current.CancellationToken);
+        var answers = await EvidenceGatherer.AskAllAsync(
+            agent,
+            new NodeAnswers { Node = "w1" },
+            null,
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Contains(answers.Iptables.Value!, rule => rule.Target == "MASQUERADE");
     }

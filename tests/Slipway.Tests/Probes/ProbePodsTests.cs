@@ -71,13 +71,13 @@ public sealed class ProbePodsTests : IAsyncLifetime
         var metadata = new JsonObject
         {
             ["name"] = "slipway-probe-0a1b2c3d",
-            ["labels"] = new JsonObject { [ProbeManifests.Label] = "0a1b2c3d" },
+            ["labels"] = new JsonObject { [ProbeMarks.Label] = "0a1b2c3d" },
             ["creationTimestamp"] = "2026-01-02T03:00:00Z",
             ["deletionTimestamp"] = deleted.Length > 0 ? deleted : null,
         };
 
         var now = new DateTimeOffset(2026, 1, 2, 3, minutes, 0, TimeSpan.Zero);
-        Assert.Equal(expected, ProbeManifests.IsLeftOver(new JsonObject { ["metadata"] = metadata }, now));
+        Assert.Equal(expected, ProbeMarks.IsLeftOver(new JsonObject { ["metadata"] = metadata }, now));
     }
 
     [Fact]

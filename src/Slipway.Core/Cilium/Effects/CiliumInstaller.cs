@@ -59,7 +59,7 @@ internal sealed class CiliumInstaller(IHelm helm, CiliumFacts facts, DesiredStat
             new HelmUpgrade(
                 cilium.Chart,
                 cilium.Version.ToString()[1..],
-                new Sensitive(CiliumValues.ToYaml(desired.CiliumValues)),
+                new Sensitive(ValuesYaml.Write(desired.CiliumValues)),
                 clock.Options.CiliumTimeout,
                 ReportProgress
             ),

@@ -1,7 +1,6 @@
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies.Effects;
-using Slipway.Core.Refusals.Effects;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
 using Slipway.MachineConfig;
@@ -17,11 +16,12 @@ internal sealed class CiliumPhase(
     CiliumStatus status,
     DesiredState desired,
     IFacts latest,
-    EffectRecorder effects
+    EffectRecorder effects,
+    Action throwIfHarmful
 ) : Phase
 {
-    public static CiliumPhase For(RunContext run) =>
-        new(CiliumInstaller.For(run), PolicyModeChange.For(run), CiliumStatus.For(run), run.Wanted, run.Facts, run.Effects);
+    public static CiliumPhase For(RunContext run, Action throwIfHarmful) =>
+        new(CiliumInstaller.For(run), PolicyModeChange.For(run), CiliumStatus.For(run), run.Wanted, run.Facts, run.Effects, throwIfHarmful);
 
     public override ObjectFacts Objects => installer.Facts;
 
@@ -32,7 +32,7 @@ internal sealed class CiliumPhase(
             return;
         }
 
-        HarmfulChanges.ThrowIfAny(desired, latest);
+        throwIfHarmful();
         installer.WarnAboutBootTimeout();
         FormerFiles.KeepRelease(effects, latest.Cluster.Release);
         effects.Keep("configs/cilium-values.yaml", ConfigRedactor.RedactOther(CiliumValues.ToYaml(desired.CiliumValues)));

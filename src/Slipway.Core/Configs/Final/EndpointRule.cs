@@ -1,4 +1,4 @@
-using Slipway.Core.Configs.Generation;
+using Slipway.Core.Access;
 using Slipway.Core.Configs.Rendering;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
@@ -16,7 +16,7 @@ internal sealed class EndpointRule : IFinalConfigRule
         var (node, path) = config.Setting("KubeClusterConfig", "endpoint", "cluster.controlPlane.endpoint");
         if (Uri.TryCreate(node.Text(), UriKind.Absolute, out var found) && found != request.Spec.Endpoint)
         {
-            var expected = GeneratedParts.Endpoint(request.Spec.Endpoint);
+            var expected = KubernetesAccess.FormatEndpoint(request.Spec.Endpoint);
             config.Warning(
                 node,
                 path,

@@ -47,7 +47,7 @@ internal sealed class KubePrismRule : IFinalConfigRule
             config.Add(
                 Diagnostic.AtLine(request.SpecFile, place.Line, place.Column, message, $"{port}", hint) with
                 {
-                    Path = CiliumValues.Dotted(PortKey),
+                    Path = YamlValues.Dotted(PortKey),
                 }
             );
             return;

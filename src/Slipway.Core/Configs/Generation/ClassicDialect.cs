@@ -1,3 +1,4 @@
+using Slipway.Core.Access;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using YamlDotNet.RepresentationModel;
@@ -55,7 +56,7 @@ internal static class ClassicDialect
         {
             ("id", secrets.ClusterId),
             ("secret", secrets.ClusterSecret.Reveal()),
-            ("controlPlane", Tree.Map(("endpoint", GeneratedParts.Endpoint(request.Endpoint)))),
+            ("controlPlane", Tree.Map(("endpoint", KubernetesAccess.FormatEndpoint(request.Endpoint)))),
             ("clusterName", request.ClusterName),
             (
                 "network",

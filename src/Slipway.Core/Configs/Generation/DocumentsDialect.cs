@@ -1,3 +1,4 @@
+using Slipway.Core.Access;
 using Slipway.Core.Spec;
 using YamlDotNet.RepresentationModel;
 
@@ -52,7 +53,7 @@ internal static class DocumentsDialect
         yield return Tree.Document(
             "KubeClusterConfig",
             ("clusterName", request.ClusterName),
-            ("endpoint", GeneratedParts.Endpoint(request.Endpoint))
+            ("endpoint", KubernetesAccess.FormatEndpoint(request.Endpoint))
         );
         yield return Tree.Document(
             "KubeNodeConfig",
@@ -124,7 +125,7 @@ internal static class DocumentsDialect
                 "issuer",
                 Tree.Map(
                     ("privateKey", Tree.Block(secrets.KubernetesServiceAccountKey.Reveal())),
-                    ("issuerURL", GeneratedParts.Endpoint(request.Endpoint))
+                    ("issuerURL", KubernetesAccess.FormatEndpoint(request.Endpoint))
                 )
             )
         );

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Slipway.Core.Secrets;
 using YamlDotNet.RepresentationModel;
 
@@ -7,10 +6,6 @@ namespace Slipway.Core.Configs.Generation;
 /// <summary>Parts that look the same in every dialect.</summary>
 internal static class GeneratedParts
 {
-    /// <summary>Always with the port: Talos does not add one.</summary>
-    public static string Endpoint(Uri endpoint) =>
-        string.Create(CultureInfo.InvariantCulture, $"{endpoint.Scheme}://{endpoint.Host}:{endpoint.Port}");
-
     /// <summary>Base64 of PEM. Workers get the certificate and an empty key.</summary>
     public static YamlMappingNode Certificate(PemPair pair, bool withKey) =>
         Tree.Map(

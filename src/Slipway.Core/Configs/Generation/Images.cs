@@ -38,4 +38,8 @@ internal static class Images
         // A colon before the last slash belongs to a port.
         return colon > repository.LastIndexOf('/') ? repository[..colon] : repository;
     }
+
+    /// <summary>By its tag; null for an image without one that is a version.</summary>
+    public static ReleaseVersion? VersionOf(string? image) =>
+        image?.Split('@')[0] is { } name && ReleaseVersion.TryParse(name[(name.LastIndexOf(':') + 1)..], out var version) ? version : null;
 }

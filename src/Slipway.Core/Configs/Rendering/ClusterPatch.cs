@@ -1,3 +1,4 @@
+using Slipway.Core.Access;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Documents;
@@ -20,11 +21,11 @@ internal static class ClusterPatch
             ? Tree.Document(
                 "KubeClusterConfig",
                 ("clusterName", Tree.Text(spec.Name)),
-                ("endpoint", Tree.Text(GeneratedParts.Endpoint(spec.Endpoint)))
+                ("endpoint", Tree.Text(KubernetesAccess.FormatEndpoint(spec.Endpoint)))
             )
             : Cluster(
                 ("clusterName", Tree.Text(spec.Name)),
-                ("controlPlane", Tree.Map(("endpoint", Tree.Text(GeneratedParts.Endpoint(spec.Endpoint)))))
+                ("controlPlane", Tree.Map(("endpoint", Tree.Text(KubernetesAccess.FormatEndpoint(spec.Endpoint)))))
             );
 
         (string, YamlNode?)[] network =

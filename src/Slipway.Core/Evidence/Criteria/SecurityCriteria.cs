@@ -1,3 +1,4 @@
+using Slipway.Core.Cilium;
 using Slipway.Core.Flows;
 using Slipway.Core.Policies;
 using Slipway.Core.Probes.Reports;
@@ -26,7 +27,7 @@ internal static class SecurityCriteria
     private static IEnumerable<Proof> JudgeInForce(ClusterAnswers answers)
     {
         var guarded = GuardedNodes.Find(answers.Desired).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
-        var audit = answers.Desired.IsAudit;
+        var audit = CiliumPlanner.IsAudit(answers.Desired.CiliumValues);
         return guarded.Count == 0
             ? [NothingToGuard(answers)]
             : JudgeHosts(answers, answers.Nodes.Where(node => guarded.Contains(node.Node)), audit);
@@ -42,7 +43,7 @@ internal static class SecurityCriteria
     private static IEnumerable<Proof> JudgeBlocking(ClusterAnswers answers) =>
         WithoutValidators(answers)
         ?? (
-            answers.Desired.IsAudit
+            CiliumPlanner.IsAudit(answers.Desired.CiliumValues)
                 ? [Proof.From(null, Finding.NotApplicable(Audit))]
                 : JudgeHosts(answers, Validators(answers), audit: false)
                     .Concat(Proof.PerNode(Validators(answers), node => node.Refused, JudgeDrops))
@@ -58,7 +59,7 @@ internal static class SecurityCriteria
     private static IEnumerable<Proof> JudgeBoot(ClusterAnswers answers) =>
         WithoutValidators(answers)
         ?? (
-            answers.Desired.IsAudit
+            CiliumPlanner.IsAudit(answers.Desired.CiliumValues)
                 ? [Proof.From(null, Finding.NotApplicable(Audit))]
                 : DoctorProofs.Find(answers with { Nodes = [.. Validators(answers)] }, "network.firewall")
         );
@@ -134,7 +135,7 @@ internal static class SecurityCriteria
         }
 
         var (free, jupiter) = (answers.Probes!.FreeLookup, answers.Probes.JupiterLookup);
-        if (answers.Desired.IsAudit)
+        if (CiliumPlanner.IsAudit(answers.Desired.CiliumValues))
         {
             // Cilium's DNS proxy knows no audit mode.
             var refused = free.Value?.Outcome == ProbeOutcome.Answered && jupiter.Value is { Outcome: not ProbeOutcome.Answered };
@@ -216,7 +217,9 @@ internal static class SecurityCriteria
 
     /// <summary>Null when pods tried what policies refuse. In audit mode none would have, so nothing was skipped.</summary>
     private static IEnumerable<Proof>? WithoutAttempts(ClusterAnswers answers, string inAudit) =>
-        answers.Desired.IsAudit ? [Proof.From(null, Finding.NotApplicable(inAudit))] : ConnectivityCriteria.WithoutProbes(answers);
+        CiliumPlanner.IsAudit(answers.Desired.CiliumValues)
+            ? [Proof.From(null, Finding.NotApplicable(inAudit))]
+            : ConnectivityCriteria.WithoutProbes(answers);
 
     private static Proof NothingToGuard(ClusterAnswers answers) =>
         Proof.From(

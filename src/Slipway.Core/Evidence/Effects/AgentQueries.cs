@@ -18,23 +18,6 @@ internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? proble
     public Task<Answer<FlowLog>> AskRefusedAsync(CancellationToken cancellationToken) =>
         RunAsync(AgentQuestions.Refused, FlowReader.ReadAnswer, cancellationToken);
 
-    /// <param name="exportFile">Where Hubble writes flows; null when it writes none.</param>
-    public async Task<NodeAnswers> AskAllAsync(NodeAnswers node, string? exportFile, CancellationToken cancellationToken) =>
-        node with
-        {
-            Status = await RunAsync(AgentQuestions.Status, CiliumAgentStatus.Read, cancellationToken),
-            Host = await AskHostAsync(cancellationToken),
-            Health = await RunAsync(AgentQuestions.Health, HealthProbe.Read, cancellationToken),
-            Iptables = await AskIptablesAsync(cancellationToken),
-            Queues = await RunAsync(AgentQuestions.Queues, QueueDiscipline.Read, cancellationToken),
-            Refused = await AskRefusedAsync(cancellationToken),
-            AgentMetrics = await ReadMetricsAsync(AgentQuestions.AgentMetricsPort, AgentQuestions.Forwarded, cancellationToken),
-            HubbleMetrics = await ReadMetricsAsync(AgentQuestions.HubbleMetricsPort, AgentQuestions.Flows, cancellationToken),
-            ExportSize = exportFile is null
-                ? Answer.NotAsked<string>()
-                : await RunAsync(["stat", "-c", "%s", exportFile], text => text.Trim(), cancellationToken),
-        };
-
     public Task<Answer<T>> RunAsync<T>(IReadOnlyList<string> command, Func<string, T?> read, CancellationToken cancellationToken)
         where T : class => RunAsync(command, result => result.Output, read, cancellationToken);
 
@@ -67,7 +50,7 @@ internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? proble
     }
 
     /// <summary>Rules of the kernel's older interface are told by a program of their own; a warning on standard error names it.</summary>
-    private async Task<Answer<IReadOnlyList<IptablesRule>>> AskIptablesAsync(CancellationToken cancellationToken)
+    public async Task<Answer<IReadOnlyList<IptablesRule>>> AskIptablesAsync(CancellationToken cancellationToken)
     {
         var hidden = false;
         var rules = await RunAsync(
@@ -89,7 +72,7 @@ internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? proble
         return legacy.Value is null ? legacy : rules with { Value = [.. rules.Value, .. legacy.Value] };
     }
 
-    private async Task<Answer<IReadOnlyList<MetricSample>>> ReadMetricsAsync(int port, string name, CancellationToken cancellationToken)
+    public async Task<Answer<IReadOnlyList<MetricSample>>> ReadMetricsAsync(int port, string name, CancellationToken cancellationToken)
     {
         var command = string.Create(CultureInfo.InvariantCulture, $"GET :{port}/metrics");
         if (agent is null)

@@ -87,7 +87,7 @@ public static class EvidenceGatherer
             Desired = desired,
             Nodes = await InParallel.SelectAsync(
                 agents,
-                (pair, token) => pair.Agent.AskAllAsync(new NodeAnswers { Node = pair.Node.Name }, exportFile, token),
+                (pair, token) => AskAllAsync(pair.Agent, new NodeAnswers { Node = pair.Node.Name }, exportFile, token),
                 cancellationToken
             ),
             Release = new("helm -n kube-system status cilium", latest.Cluster.Release, latest.Cluster.Gaps.Release ?? "no such release"),
@@ -169,4 +169,26 @@ public static class EvidenceGatherer
             return new Answer<T>(command, null, error.Message);
         }
     }
+
+    /// <param name="exportFile">Where Hubble writes flows; null when it writes none.</param>
+    internal static async Task<NodeAnswers> AskAllAsync(
+        AgentQueries agent,
+        NodeAnswers node,
+        string? exportFile,
+        CancellationToken cancellationToken
+    ) =>
+        node with
+        {
+            Status = await agent.RunAsync(AgentQuestions.Status, CiliumAgentStatus.Read, cancellationToken),
+            Host = await agent.AskHostAsync(cancellationToken),
+            Health = await agent.RunAsync(AgentQuestions.Health, HealthProbe.Read, cancellationToken),
+            Iptables = await agent.AskIptablesAsync(cancellationToken),
+            Queues = await agent.RunAsync(AgentQuestions.Queues, QueueDiscipline.Read, cancellationToken),
+            Refused = await agent.AskRefusedAsync(cancellationToken),
+            AgentMetrics = await agent.ReadMetricsAsync(AgentQuestions.AgentMetricsPort, AgentQuestions.Forwarded, cancellationToken),
+            HubbleMetrics = await agent.ReadMetricsAsync(AgentQuestions.HubbleMetricsPort, AgentQuestions.Flows, cancellationToken),
+            ExportSize = exportFile is null
+                ? Answer.NotAsked<string>()
+                : await agent.RunAsync(["stat", "-c", "%s", exportFile], text => text.Trim(), cancellationToken),
+        };
 }

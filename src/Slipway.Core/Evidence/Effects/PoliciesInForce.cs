@@ -25,7 +25,10 @@ internal sealed class PoliciesInForce(ICluster kubernetes, DesiredState desired,
     /// </summary>
     public IEnumerable<Condition> CreateForLive(Plan pending)
     {
-        if (latest.Cluster.DeployedRelease is not { } release || CiliumPlanner.IsAudit(release.Values) != desired.IsAudit)
+        if (
+            latest.Cluster.DeployedRelease is not { } release
+            || CiliumPlanner.IsAudit(release.Values) != CiliumPlanner.IsAudit(desired.CiliumValues)
+        )
         {
             return [];
         }
@@ -83,7 +86,7 @@ internal sealed class PoliciesInForce(ICluster kubernetes, DesiredState desired,
             return Verdict.Waiting(away);
         }
 
-        var audit = expected.IsAudit;
+        var audit = CiliumPlanner.IsAudit(expected.CiliumValues);
         var agents = await new AgentPods(kubernetes, latest).FindAsync(GuardedNodes.Find(expected), cancellationToken);
         var open = await InParallel.SelectAsync(
             agents,

@@ -1,4 +1,5 @@
 using System.Net;
+using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Failures;
 using Slipway.Core.Flows;
@@ -41,7 +42,7 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
         var target = ValidatorNodes.Find(spec) is [var validator, ..] ? validator : spec.Nodes[^1];
         var origin = spec.Nodes.Where(node => node != target).OrderBy(ValidatorNodes.Contains).FirstOrDefault() ?? target;
         // Audit mode refuses nobody. To try all the same would only add to the violations that operators wait to see end.
-        var guarded = spec.Policies.Enabled && !desired.IsAudit;
+        var guarded = spec.Policies.Enabled && !CiliumPlanner.IsAudit(desired.CiliumValues);
         try
         {
             var program = await readProgram(cancellationToken);

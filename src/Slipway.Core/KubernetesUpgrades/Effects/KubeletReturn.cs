@@ -1,3 +1,4 @@
+using Slipway.Core.Configs.Generation;
 using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
@@ -76,7 +77,7 @@ internal sealed class KubeletReturn(
 
     /// <summary>Images of a kubelet may carry a suffix such as -fat, which the kubelet does not report.</summary>
     private static bool IsFrom(string image, string reported) =>
-        KubernetesPlanner.VersionOf(image) is not { } wanted
+        Images.VersionOf(image) is not { } wanted
         || (
             ReleaseVersion.TryParse(reported, out var version)
             && (version.Major, version.Minor, version.Patch) == (wanted.Major, wanted.Minor, wanted.Patch)

@@ -1,4 +1,3 @@
-using Slipway.Core.Leaving;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
@@ -24,13 +23,13 @@ internal sealed class DownRequest(NodeWaiter waiter, RunClock clock)
             node,
             "the node reports whether it went down",
             clock.Options.InstallTimeout,
-            seen => DeparturePlanner.IsBlank(seen) || seen.Mode == NodeMode.Configured,
+            seen => seen.IsBlank || seen.Mode == NodeMode.Configured,
             cancellationToken
         );
     }
 
     private static bool HasGoneDown(NodeObservation before, NodeObservation seen) =>
-        DeparturePlanner.IsBlank(seen)
+        seen.IsBlank
         || (before.BootId is { } last && seen.BootId is { } boot && boot != last)
         || seen.Stage is NodeStage.Resetting or NodeStage.Rebooting or NodeStage.ShuttingDown;
 }

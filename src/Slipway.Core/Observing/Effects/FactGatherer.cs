@@ -1,30 +1,32 @@
-using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
+using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>Looks at this machine, the nodes and the cluster, and writes what it sees into the run's state. Changes nothing.</summary>
+/// <param name="others">Nodes outside the run that a plan looks at too.</param>
 /// <param name="objects">Those of each phase of a day-0 run.</param>
 internal sealed class FactGatherer(
     LocalFacts local,
     NodeFacts nodes,
     KubernetesFacts kubernetes,
+    IEnumerable<NodeSpec> others,
     IEnumerable<ObjectFacts> objects,
     DesiredState desired,
     IFacts latest
 )
 {
-    public static FactGatherer For(RunContext run, IEnumerable<ObjectFacts> objects) =>
-        new(LocalFacts.For(run), NodeFacts.For(run), KubernetesFacts.For(run), objects, run.Wanted, run.Facts);
+    public static FactGatherer For(RunContext run, IEnumerable<NodeSpec> others, IEnumerable<ObjectFacts> objects) =>
+        new(LocalFacts.For(run), NodeFacts.For(run), KubernetesFacts.For(run), others, objects, run.Wanted, run.Facts);
 
     /// <summary>Everything, once: what a plan and a status are made of.</summary>
     public async Task ObserveAllAsync(CancellationToken cancellationToken)
     {
         local.Observe();
-        await nodes.ObserveAsync(desired.Spec.Nodes.Union(FirewallPlanner.Others(desired)), ObservationDepth.Full, cancellationToken);
+        await nodes.ObserveAsync(desired.Spec.Nodes.Union(others), ObservationDepth.Full, cancellationToken);
         await nodes.ObserveEtcdAsync(cancellationToken);
         if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false)
         {

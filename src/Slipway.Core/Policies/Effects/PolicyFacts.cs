@@ -44,7 +44,7 @@ internal sealed class PolicyFacts(ICluster kubernetes, KubernetesFacts api, Desi
         // Leftovers of a killed 'verify' in other namespaces are removed together with its own namespace.
         foreach (var (id, live) in await kubernetes.OwnedAsync("v1", "Namespace", cancellationToken))
         {
-            if (ProbeManifests.IsLeftOver(live, time.GetUtcNow()))
+            if (ProbeMarks.IsLeftOver(live, time.GetUtcNow()))
             {
                 owned[id] = live;
             }

@@ -126,7 +126,7 @@ public sealed class ProbePods : IAsyncDisposable
         {
             var found = (await FindAsync(kind, cancellationToken)).Where(found => which(found.Live)).ToList();
             pods += kind == "Pod" ? found.Count : 0;
-            foreach (var (id, _) in found.Where(found => !ProbeManifests.IsEnding(found.Live)))
+            foreach (var (id, _) in found.Where(found => !ProbeMarks.IsEnding(found.Live)))
             {
                 await _cluster.DeleteAsync(id, cancellationToken);
             }
@@ -136,13 +136,13 @@ public sealed class ProbePods : IAsyncDisposable
     }
 
     private async Task<IEnumerable<(ManifestId Id, JsonObject Live)>> FindAsync(string kind, CancellationToken cancellationToken) =>
-        (await _cluster.OwnedAsync("v1", kind, cancellationToken)).Where(found => ProbeManifests.IsOfProbes(found.Live));
+        (await _cluster.OwnedAsync("v1", kind, cancellationToken)).Where(found => ProbeMarks.IsOfProbes(found.Live));
 
     /// <param name="home">Our namespace, which others see as well.</param>
     private async Task RefuseCompanyAsync(JsonObject home, CancellationToken cancellationToken)
     {
         var other = (await FindAsync("Namespace", cancellationToken)).FirstOrDefault(found =>
-            !ProbeManifests.IsEnding(found.Live) && ProbeManifests.IsBefore(found.Live, home)
+            !ProbeMarks.IsEnding(found.Live) && ProbeMarks.IsBefore(found.Live, home)
         );
         if (other.Id is { } id)
         {
@@ -169,7 +169,7 @@ public sealed class ProbePods : IAsyncDisposable
         }
 
         var home = await _cluster.ApplyAsync(_manifests.Namespace(), cancellationToken);
-        await RemoveAsync(live => ProbeManifests.IsOver(live, home), cancellationToken);
+        await RemoveAsync(live => ProbeMarks.IsOver(live, home), cancellationToken);
         if (alone)
         {
             await RefuseCompanyAsync(home, cancellationToken);
@@ -241,7 +241,7 @@ public sealed class ProbePods : IAsyncDisposable
         var (ns, name) = (_manifests.NamespaceOf(pod), _manifests.Name(pod));
         for (var began = _time.GetTimestamp(); ; await Task.Delay(s_poll, _time, cancellationToken))
         {
-            var found = await _cluster.FindPodsAsync(ns, $"{ProbeManifests.Label}={name}", cancellationToken);
+            var found = await _cluster.FindPodsAsync(ns, $"{ProbeMarks.Label}={name}", cancellationToken);
             // Running, not ready: some are never to be ready.
             if (found is [{ IsRunning: true, Address.Length: > 0 } running])
             {

@@ -4,6 +4,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing;
+using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Running;
 using Slipway.MachineConfig;
@@ -58,7 +59,7 @@ public static class FormerFiles
     {
         var policies = seen
             .Objects.Concat(seen.OwnedPolicies)
-            .Where(policy => PolicySet.IsPolicy(policy.Key))
+            .Where(policy => policy.Key.IsPolicy)
             .DistinctBy(policy => policy.Key)
             .Select(policy => (JsonNode)FormerPolicy.Create(policy.Key, policy.Value).Content);
         effects.KeepFormer(Policies, new Sensitive(new JsonArray([.. policies]).ToJsonString()));
@@ -153,5 +154,28 @@ public static class FormerFiles
         string? Find(string name) => Path.Combine(folder, name) is var path && File.Exists(path) ? Text(path) : null;
 
         static string Text(string path) => RegularFile.ReadText(path);
+    }
+
+    /// <summary>Whether a run left something to go back to. The one that created a cluster has no former state.</summary>
+    internal static bool CanUndo(string runFolder) =>
+        Directory.Exists(Path.Combine(runFolder, FileJournal.FormerFolder))
+        && !Read(runFolder).IsEmpty
+        && !JournalReader.HasEffect(runFolder, PhaseIds.Bootstrap);
+
+    /// <summary>
+    /// Lets a run towards the spec take over what an unfinished one before it kept. Else the half of an upgrade that was done first could
+    /// not be undone: the later run finds it done.
+    /// </summary>
+    internal static void Continue(RunContext run)
+    {
+        if (
+            JournalReader.Runs(run.Folder, run.Ports.Time.GetUtcNow()).LastOrDefault(folder => folder != run.Journal.Folder) is { } last
+            && !JournalReader.Read(last).Succeeded
+            && FindUndone(last) is null
+            && CanUndo(last)
+        )
+        {
+            KeepContinued(run.Effects, last);
+        }
     }
 }

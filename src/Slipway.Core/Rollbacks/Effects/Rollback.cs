@@ -93,27 +93,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         FormerFiles.FindUndone(runFolder) is not null && !JournalReader.Read(runFolder).Succeeded;
 
     /// <summary>Whether a run left something to go back to. The one that created a cluster has no former state.</summary>
-    public static bool IsOffered(string runFolder) =>
-        Directory.Exists(Path.Combine(runFolder, FileJournal.FormerFolder))
-        && !FormerFiles.Read(runFolder).IsEmpty
-        && !JournalReader.HasEffect(runFolder, PhaseIds.Bootstrap);
-
-    /// <summary>
-    /// Lets a run towards the spec take over what an unfinished one before it kept. Else the half of an upgrade that was done first could
-    /// not be undone: the later run finds it done.
-    /// </summary>
-    internal static void Continue(RunContext run)
-    {
-        if (
-            JournalReader.Runs(run.Folder, run.Ports.Time.GetUtcNow()).LastOrDefault(folder => folder != run.Journal.Folder) is { } last
-            && !JournalReader.Read(last).Succeeded
-            && FormerFiles.FindUndone(last) is null
-            && IsOffered(last)
-        )
-        {
-            FormerFiles.KeepContinued(run.Effects, last);
-        }
-    }
+    public static bool IsOffered(string runFolder) => FormerFiles.CanUndo(runFolder);
 
     /// <summary>In the opposite order of day 0: what may keep others from their work goes first.</summary>
     /// <param name="enforces">Whether policies begin to drop packets. The last of them then wait until each node has tried it.</param>

@@ -1,16 +1,14 @@
-using Slipway.Core.Spec.Keys;
 using Slipway.Core.Spec.Shapes;
 
 namespace Slipway.Core.Spec.Reading;
 
 /// <summary>Tells where a key belongs that stands in the wrong mapping.</summary>
-internal static class KeyPlaces
+internal sealed class KeyPlaces(ValueShape root)
 {
-    private static readonly ILookup<string, string> Places = Collect("", ClusterKeys.Root.Shape)
-        .ToLookup(place => place.Key, place => place.Parent);
+    private ILookup<string, string> Places => field ??= Collect("", root).ToLookup(place => place.Key, place => place.Parent);
 
     /// <summary>Null for a key that cluster.yaml has nowhere.</summary>
-    public static string? Hint(string key) =>
+    public string? Hint(string key) =>
         Places[key].Distinct().Select(place => place.Length == 0 ? "to the top level" : $"under {place}").ToList() is { Count: > 0 } places
             ? $"'{key}' belongs {string.Join(" or ", places)}"
             : null;

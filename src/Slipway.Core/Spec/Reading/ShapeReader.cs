@@ -10,7 +10,7 @@ namespace Slipway.Core.Spec.Reading;
 /// Holds YAML nodes against their shapes. Everything that does not fit is a finding; valid input comes back as
 /// <see cref="SpecValue"/>. Never stops at the first error.
 /// </summary>
-internal sealed partial class ShapeReader(SpecFindings findings)
+internal sealed partial class ShapeReader(SpecFindings findings, KeyPlaces places)
 {
     /// <summary>The value, or null when it does not fit (and a finding says so).</summary>
     public SpecValue? Read(string path, YamlNode node, ValueShape shape)
@@ -238,9 +238,7 @@ internal sealed partial class ShapeReader(SpecFindings findings)
             keyNode,
             $"unknown key {Excerpt.Quote(name)}",
             $"one of {string.Join(", ", shape.Keys.Select(key => key.Name))}",
-            DidYouMean.Suggest(name, shape.Keys.Select(key => key.Name)) is { } similar
-                ? $"did you mean '{similar}'?"
-                : KeyPlaces.Hint(name)
+            DidYouMean.Suggest(name, shape.Keys.Select(key => key.Name)) is { } similar ? $"did you mean '{similar}'?" : places.Hint(name)
         );
     }
 
