@@ -161,7 +161,7 @@ prepare_agent() {
     flock 9
     if is_older artifacts/bpf/solana_xdp.bpf.o bpf; then bash bpf/build.sh artifacts/bpf; fi
     if is_older artifacts/agent/xdp-agent src/Slipway.Agent src/Slipway.Xdp src/Slipway.MachineConfig/Diagnostics \
-      src/Slipway.Core/{Spec/CpuSet,Files/DraftFile}.cs src/Directory.*; then
+      src/Slipway.Core/{Spec/CpuSet,Common/Files/DraftFile}.cs src/Directory.*; then
       say "building the node agent ..."
       # A test runner's own settings are not for this compiler.
       # shellcheck disable=SC2046  # one word a variable

@@ -11,7 +11,7 @@ internal sealed class AgentBuild
         "src/Slipway.Agent",
         "src/Slipway.Xdp",
         "src/Slipway.MachineConfig/Diagnostics",
-        "src/Slipway.Core/Files",
+        "src/Slipway.Core/Common/Files",
         "src/Slipway.Core/Spec",
     ];
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(15);

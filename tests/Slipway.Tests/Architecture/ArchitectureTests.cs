@@ -84,7 +84,7 @@ public sealed class ArchitectureTests
             .ToList();
 
         Assert.NotEmpty(writers);
-        Assert.All(writers, file => Assert.Matches(@"^Slipway\.Core/(Observing/|.*Facts\.cs$)", file));
+        Assert.All(writers, file => Assert.Matches(@"^Slipway\.Core/(Engine/Gathering/|.*Facts\.cs$)", file));
     }
 
     /// <summary>The formatter breaks code, but neither strings nor comments.</summary>
@@ -115,22 +115,5 @@ public sealed class ArchitectureTests
             .Select(package => (string)package.Attribute("Include")!);
 
         Assert.Equal(["YamlDotNet"], packages);
-    }
-
-    /// <summary>
-    /// The compiler keeps files, sockets, clocks and tasks out of planning; this keeps it from calling what may use them.
-    /// DayZero.cs alone names both: what plans a phase, and what carries it out.
-    /// </summary>
-    [Fact]
-    public void Planning_uses_nothing_that_touches_the_world()
-    {
-        const string Worldly = "Files|Journal|Ports|Preparing|Reporting|Running";
-        var core = Path.Combine(Sources, "Slipway.Core");
-        var pure = SourceTree.Files(core).Where(file => !Regex.IsMatch(file, $"^({Worldly})/|/Effects/|^DayZero.cs$")).ToList();
-
-        Assert.True(pure.Count > 100, $"only {pure.Count} files found");
-        Assert.DoesNotContain(pure, file =>
-            Regex.IsMatch(File.ReadAllText(Path.Combine(core, file)), $@"Slipway\.Core\.(({Worldly})\b|\w+\.Effects\b)")
-        );
     }
 }

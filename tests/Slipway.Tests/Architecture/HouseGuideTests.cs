@@ -12,7 +12,7 @@ public sealed partial class HouseGuideTests
     {
         var named = Named().Matches(File.ReadAllText(Path.Combine(s_sources, "README.md"))).Select(match => match.Groups[1].Value).ToList();
 
-        Assert.Contains("Slipway.Core/Troubles/LogTroubles.cs", named);
+        Assert.Contains("Slipway.Core/Checks/Troubles/LogTroubles.cs", named);
         Assert.All(named, path => Assert.True(Path.Exists(Path.Combine(s_sources, path)), $"{path} is not there"));
     }
 
