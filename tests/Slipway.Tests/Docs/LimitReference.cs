@@ -1,0 +1,136 @@
+using System.Globalization;
+using System.Reflection;
+using Slipway.Agent.Configuration;
+using Slipway.Agent.Filtering;
+using Slipway.Agent.Stake;
+using Slipway.Cli;
+using Slipway.Cli.Commands.Filter;
+using Slipway.Cli.Commands.Importing;
+using Slipway.Cli.Commands.Nodes;
+using Slipway.Core.Cilium;
+using Slipway.Core.Files;
+using Slipway.Core.Layouts;
+using Slipway.Core.Policies;
+using Slipway.Core.Spec;
+using Slipway.Core.Spec.Keys;
+using Slipway.Extension.Checking;
+using Slipway.Kubernetes;
+using Slipway.Kubernetes.Helm;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Formats;
+using Slipway.MachineConfig.Validation.Expressions;
+using Slipway.MachineConfig.Yaml;
+using Slipway.Talos.Adapters;
+using Slipway.Talos.Api;
+using Slipway.Talos.Connections;
+
+namespace Slipway.Tests.Docs;
+
+/// <summary>Generates docs/reference/limits.md. Each number is read from the constant that enforces it.</summary>
+internal static class LimitReference
+{
+    private static readonly string[] s_columns = ["what", "at most"];
+
+    public static string Generate() =>
+        new Page("Input limits")
+            .Add(
+                """
+                Input over a limit is refused, unless its row says otherwise. The ranges of single keys and the lengths of lists are in
+                [the keys of cluster.yaml](cluster-yaml.md).
+                """
+            )
+            .Add("## Your files")
+            .AddTable(s_columns, Files())
+            .Add("Depth and values count a YAML alias as if it were written out.")
+            .Add("## The command line")
+            .AddTable(s_columns, CommandLine())
+            .Add("## Extension images")
+            .AddTable(s_columns, Images(CheckLimits.Default))
+            .Add("## Answers of nodes, Kubernetes and programs")
+            .AddTable(s_columns, Answers())
+            .Add("## The packet filter's agent")
+            .AddTable(s_columns, Agent())
+            .ToString();
+
+    private static string[][] Files() =>
+        [
+            ["a file that is read whole, such as a patch, the secrets or a talosconfig", Bytes(RegularFile.LargestText)],
+            ["`cluster.yaml`", Yaml(Field<YamlLimits>(typeof(SpecReader), "Limits"))],
+            ["a patch or a machine config", Yaml(YamlLimits.Default)],
+            ["nodes in a spec", Count(typeof(ClusterKeys), "MostNodes")],
+            ["characters of a name, path or other text in a spec", Count(typeof(TextFormat), "LongestText")],
+            ["CPU number in a profile", Number(CpuSet.Most - 1)],
+            ["values under `cilium.values`, with aliases resolved", Count(typeof(YamlValues), "Limit")],
+            ["a chart with a `digest`", Size(typeof(PinnedChart), "Largest")],
+            ["addresses in `xdp.stake.file`", Count(typeof(StakeList), "MostEntries")],
+            ["ports in one entry of a network policy", Count(typeof(PortChecks), "MaxPorts")],
+            ["characters of a CEL expression in a machine config", Count(typeof(CelExpressions), "LongestText")],
+        ];
+
+    private static string[][] CommandLine() =>
+        [
+            ["characters on standard input", Number(RegularFile.LargestText)],
+            ["addresses in a range or network for `init` and `discover`", Number(NodeRange.Most)],
+            ["`--tail`", Count(typeof(PastOption), "Most")],
+            ["`--request-timeout`, in minutes", Number((long)RequestTimeoutSetting.Most.TotalMinutes)],
+            ["bytes of a frame for `xdp explain`", Count(typeof(XdpExplainCommand), "LargestFrame")],
+            ["files that `import` takes from one folder; the rest is not read", Count(typeof(ToolFolder), "Most")],
+        ];
+
+    private static string[][] Images(CheckLimits limits) =>
+        [
+            ["all layers, unpacked", Bytes(limits.Unpacked)],
+            ["files and folders in all layers", Number(limits.Entries)],
+            ["images in one layout", Number(limits.Images)],
+            ["an index, manifest or configuration of the image", Bytes(limits.Document)],
+            ["a file in it that is read, such as `manifest.yaml`", Bytes(limits.ReadFile)],
+        ];
+
+    private static string[][] Answers() =>
+        [
+            ["one message of the Talos API", Size(typeof(TalosConnection), "MaxMessage")],
+            ["a text file read from a node", Size(typeof(FilesApi), "LargestText")],
+            ["characters in a line of a node's log; the rest is cut off", Count(typeof(TextLines), "Longest")],
+            ["the machine config that a node reports", Yaml(Field<YamlLimits>(typeof(ReportedConfig), "s_limits"))],
+            ["documents in that config", Count(typeof(ReportedConfig), "MostDocuments")],
+            ["objects in one list of Kubernetes", Count(typeof(KubernetesCluster), "MostObjects")],
+            ["helm's record of a release, unpacked", Size(typeof(ReleaseRecord), "MostBytes")],
+            ["the values in that record", Size(typeof(ReleaseRecord), "MostValueBytes")],
+            ["objects of Cilium's release that are compared for manual edits", Count(typeof(ReleaseManifest), "MostObjects")],
+            ["output of helm or the imager", Bytes(ProgramOutput.Most)],
+        ];
+
+    private static string[][] Agent() =>
+        [
+            ["its configuration file", Bytes(ConfigText.LargestFile)],
+            ["networks in each list of that file", Count(typeof(ConfigReader), "MostCidrs")],
+            [
+                "guarded addresses of the node, for each of IPv4 and IPv6; further ones are not guarded",
+                Count(typeof(FilterPlan), "MostOwn"),
+            ],
+            ["one answer of the RPC for stake", Size(typeof(RpcStakeSource), "LongestAnswer")],
+            ["entries in that answer", Count(typeof(RpcList<object>), "MostEntries")],
+            ["addresses in the table of stakes", Number(StakeTable.MostEntries)],
+        ];
+
+    /// <summary>Reads a constant that is private because nothing else in the product needs it.</summary>
+    private static T Field<T>(Type type, string name) =>
+        (T)(
+            type.GetField(name, BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)?.GetValue(null)
+            ?? throw new InvalidOperationException($"{type.Name}.{name} is gone; name its successor in {nameof(LimitReference)}")
+        );
+
+    private static string Count(Type type, string name) => Number(Field<int>(type, name));
+
+    private static string Size(Type type, string name) => Bytes(Field<int>(type, name));
+
+    private static string Yaml(YamlLimits limits) =>
+        $"{Number(limits.Characters)} characters, {Number(limits.Nodes)} values, {Number(limits.Depth)} levels deep";
+
+    private static string Number(long value) => value.ToString("N0", CultureInfo.InvariantCulture);
+
+    private static string Bytes(long value) =>
+        value % (1 << 30) == 0 ? $"{Number(value >> 30)} GiB"
+        : value % (1 << 20) == 0 ? $"{Number(value >> 20)} MiB"
+        : $"{Number(value)} bytes";
+}

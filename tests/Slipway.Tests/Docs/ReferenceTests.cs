@@ -1,0 +1,101 @@
+using System.Text.RegularExpressions;
+using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Spec;
+using Slipway.Tests.Architecture;
+using Slipway.Tests.Pki;
+using Slipway.Tests.Spec;
+
+namespace Slipway.Tests.Docs;
+
+/// <summary>The pages in docs/reference say what the code says.</summary>
+public sealed partial class ReferenceTests
+{
+    private const string WriteVariable = "SLIPWAY_WRITE_DOCS";
+
+    private const string WriteCommand =
+        $"{WriteVariable}=1 dotnet run -c Release --project tests/Slipway.Tests -- --filter-class '*.Docs.*'";
+
+    private static readonly Dictionary<string, Func<string>> s_generators = new(StringComparer.Ordinal)
+    {
+        ["cluster-yaml.md"] = SpecReference.Generate,
+        ["commands.md"] = CommandReference.Generate,
+        ["variables.md"] = VariableReference.Generate,
+        ["limits.md"] = LimitReference.Generate,
+    };
+
+    public static TheoryData<string> Pages => [.. s_generators.Keys];
+
+    [Theory]
+    [MemberData(nameof(Pages))]
+    public void A_page_is_what_the_code_generates(string page)
+    {
+        var (path, generated) = (Path.Combine(SourceTree.Root, "docs", "reference", page), s_generators[page]());
+        if (Environment.GetEnvironmentVariable(WriteVariable) == "1")
+        {
+            // By a rename, because the tests of links read the page meanwhile.
+            File.WriteAllText(path + ".new", generated);
+            File.Move(path + ".new", path, overwrite: true);
+        }
+
+        var written = File.Exists(path) ? File.ReadAllText(path) : "";
+        string[] differences =
+        [
+            .. written.Split('\n').Except(generated.Split('\n')).Take(5).Select(line => $"- {line}"),
+            .. generated.Split('\n').Except(written.Split('\n')).Take(5).Select(line => $"+ {line}"),
+        ];
+        Assert.True(written == generated, $"docs/reference/{page} is out of date. Run: {WriteCommand}\n{string.Join('\n', differences)}");
+    }
+
+    [Fact]
+    public void The_environment_variables_are_those_that_the_sources_read()
+    {
+        var sources = Path.Combine(SourceTree.Root, "src");
+        var read = SourceTree
+            .Files(sources)
+            .SelectMany(file => EnvironmentVariable().Matches(File.ReadAllText(Path.Combine(sources, file))))
+            .Select(match => match.Groups["name"].Value);
+
+        AssertDescribed(read, VariableReference.OfEnvironment);
+    }
+
+    [Fact]
+    public void The_patch_variables_are_those_that_the_patches_use_and_the_renderer_offers()
+    {
+        var spec = SpecReader.Read("cluster.yaml", GoodSpecs.Complete).Spec!;
+        var requests = spec.Nodes.Select(node => new RenderRequest
+        {
+            Spec = spec,
+            Node = node,
+            Secrets = TestSecrets.Bundle,
+            CiliumValues = null,
+        });
+        string[] lists = [PatchVariables.EachNic, PatchVariables.EachMember, PatchVariables.EachDisk];
+        var offered = requests.SelectMany(request =>
+            lists
+                .SelectMany(list => PatchVariables.Each(list, request).SelectMany(item => item))
+                .Concat(FirewallFacts.Values(spec))
+                .Select(value => value.Name)
+                .Concat(PatchVariables.Values(request, classic: true).Keys)
+        );
+
+        AssertDescribed(offered.Concat(VariableReference.FindPatchUses().Select(use => use.Key)), VariableReference.OfPatches);
+    }
+
+    private static void AssertDescribed(IEnumerable<string> found, IEnumerable<(string Name, string Meaning)> described)
+    {
+        var (names, listed) = (found.ToHashSet(), described.Select(variable => variable.Name).ToHashSet());
+        Assert.True(
+            names.SetEquals(listed),
+            $"In {nameof(VariableReference)}, add [{string.Join(", ", names.Except(listed))}] and remove "
+                + $"[{string.Join(", ", listed.Except(names))}]. Then run: {WriteCommand}"
+        );
+    }
+
+    /// <summary>Any name with Slipway's prefix, and any name that is read or kept in a constant for reading.</summary>
+    [GeneratedRegex(
+        """
+            "(?<name>SLIPWAY_[A-Z0-9_]+)"|(?:Variable\(|environment\(|Variable = )"(?<name>[A-Za-z][A-Za-z0-9_]+)"
+            """
+    )]
+    private static partial Regex EnvironmentVariable();
+}

@@ -1,0 +1,84 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Slipway.Core.Spec.Keys;
+using Slipway.Core.Spec.Shapes;
+using Slipway.MachineConfig.Formats;
+using static Slipway.Tests.Docs.Page;
+
+namespace Slipway.Tests.Docs;
+
+/// <summary>Generates docs/reference/cluster-yaml.md from the key tables that the spec's reader uses.</summary>
+internal static class SpecReference
+{
+    private static readonly string[] s_columns = ["key", "type", "default", "description"];
+
+    public static string Generate()
+    {
+        var page = new Page("Keys of cluster.yaml").Add(
+            """
+            `slipway init` writes a spec, `slipway validate` checks one, and `slipway schema` prints these keys as a JSON Schema for
+            editors. Any other key is an error. `[]` stands for each item of a list, `NAME` for a key that you choose.
+            A required key of an optional mapping is needed only when that mapping is there.
+            """
+        );
+        var keys = ((MappingShape)ClusterKeys.Root.Shape).Keys;
+        page.AddTable(s_columns, keys.Select(key => Row(key.Name, key)));
+        foreach (var key in keys.Where(key => Below(key.Name, key.Shape).Any()))
+        {
+            page.Add($"## {key.Name}").AddTable(s_columns, Below(key.Name, key.Shape).Select(entry => Row(entry.Path, entry.Key)));
+        }
+
+        var formats = Formats(ClusterKeys.Root.Shape).Select(format => (format.Name, format.Expected)).Distinct();
+        return page.Add("## Types")
+            .AddTable(
+                ["type", "form"],
+                formats
+                    .Select(format => new[] { Bare(format.Name), Escape(format.Expected) })
+                    .OrderBy(row => row[0], StringComparer.OrdinalIgnoreCase)
+            )
+            .ToString();
+    }
+
+    private static IEnumerable<(string Path, KeyShape Key)> Below(string path, ValueShape shape) =>
+        shape switch
+        {
+            MappingShape mapping => mapping.Keys.SelectMany(key =>
+                Below($"{path}.{key.Name}", key.Shape).Prepend(($"{path}.{key.Name}", key))
+            ),
+            ListShape list => Below($"{path}[]", list.Item),
+            MapShape map => Below($"{path}.NAME", map.Value),
+            _ => [],
+        };
+
+    private static IEnumerable<TextFormat> Formats(ValueShape shape) =>
+        shape switch
+        {
+            TextShape text => [text.Format],
+            EitherShape either => [either.Text.Format],
+            MappingShape mapping => mapping.Keys.SelectMany(key => Formats(key.Shape)),
+            ListShape list => Formats(list.Item),
+            MapShape map => Formats(map.Value).Prepend(map.Key),
+            _ => [],
+        };
+
+    private static string[] Row(string path, KeyShape key) => [Code(path), TypeName(key.Shape), Default(key), Escape(key.Description)];
+
+    private static string Default(KeyShape key) =>
+        key.Required ? "**required**"
+        : key.Default is null or "[]" or "{}" ? ""
+        : Code(JsonNode.Parse(key.Default)!.ToString().ReplaceLineEndings("").Replace("  ", "", StringComparison.Ordinal));
+
+    private static string TypeName(ValueShape shape) =>
+        shape switch
+        {
+            ChoiceShape choice => CodeList(choice.Choices),
+            IntegerShape integer => string.Create(CultureInfo.InvariantCulture, $"{integer.Minimum} to {integer.Maximum}"),
+            ListShape { Least: 0 } list => $"list of up to {list.Most}: {TypeName(list.Item)}",
+            ListShape list => $"list of {list.Least} to {list.Most}: {TypeName(list.Item)}",
+            MapShape map => $"{Bare(map.Key.Name)} → {TypeName(map.Value)}",
+            MappingShape { ExactlyOne.Count: > 0 } mapping => $"mapping with one of {CodeList(mapping.ExactlyOne)}",
+            _ => Bare(shape.Kind),
+        };
+
+    private static string Bare(string name) => name.Split(' ', 2) is ["a" or "an" or "the", var rest] ? rest : name;
+}
