@@ -75,7 +75,10 @@ internal static partial class CommandReference
             .SelectMany(command => Below($"{path} {command.Name}", command).Prepend(($"{path} {command.Name}", command)));
 
     private static void AddFlags(Page page, Command command) =>
-        page.AddTable(["flag", "default", "description"], command.Options.Where(option => option is not (HelpOption or System.CommandLine.VersionOption)).Select(Row));
+        page.AddTable(
+            ["flag", "default", "description"],
+            command.Options.Where(option => option is not (HelpOption or System.CommandLine.VersionOption)).Select(Row)
+        );
 
     private static void AddExitCodes(Page page)
     {
