@@ -44,7 +44,7 @@ internal sealed class ConfigSection(ConfigValue place)
         return Has(key) ? Member(key) : null;
     }
 
-    /// <param name="formerly">The key's name in the release before, which still works.</param>
+    /// <param name="formerly">The key's former name, which works for good.</param>
     public T Object<T>(string key, T fallback, Func<ConfigSection, T> read, string? formerly = null)
     {
         var value = Find(key);
@@ -55,7 +55,7 @@ internal sealed class ConfigSection(ConfigValue place)
             place.File.Warnings.Add(
                 place.File.At(JsonMarshal.GetRawUtf8Value(value.Json), value.Path, $"the key is called {key} now") with
                 {
-                    Hint = "rename it: the next release will not know the old name",
+                    Hint = "the old name keeps working",
                 }
             );
         }

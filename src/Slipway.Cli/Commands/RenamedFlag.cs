@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Slipway.Cli.Commands;
 
-/// <summary>The former name of a flag. It works for one more release, is hidden from help, and prints a hint when used.</summary>
+/// <summary>The former name of a flag. It works for good, is hidden from help, and prints a hint when used.</summary>
 internal sealed class RenamedFlag : Option<bool>
 {
     private readonly Option<bool> _flag;
@@ -20,7 +20,7 @@ internal sealed class RenamedFlag : Option<bool>
     {
         if (context.Get(this))
         {
-            context.Output.Hint($"{Name} is now called {_flag.Name}; the old name stops working in the next release");
+            context.Output.Hint($"{Name} is now called {_flag.Name}; the old name keeps working");
         }
 
         return context.Get(_flag) || context.Get(this);

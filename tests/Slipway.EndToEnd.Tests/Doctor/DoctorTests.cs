@@ -51,6 +51,7 @@ public sealed class DoctorTests
             ("kernel.sysctl", "net.core.rmem_max", "134217728", "212992"),
             (Text(failure, "check"), Text(failure, "subject"), Text(failure, "expected"), Text(failure, "got"))
         );
+        Assert.Equal(Text(failure, "subject"), Text(failure, "of"));
         Assert.False(string.IsNullOrWhiteSpace(Text(failure, "why")) || string.IsNullOrWhiteSpace(Text(failure, "fix")));
         Assert.Contains("FAIL kernel.sysctl net.core.rmem_max: expected 134217728, found 212992", brief.Out, StringComparison.Ordinal);
         Assert.DoesNotContain("  ok  ", brief.Out, StringComparison.Ordinal);

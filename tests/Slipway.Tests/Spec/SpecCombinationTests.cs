@@ -80,7 +80,7 @@ public sealed class SpecCombinationTests
     }
 
     [Theory]
-    [InlineData("mode: enforce", "error: xdp.mode: enforce needs a stake source: without one the filter cannot recognize validators")]
+    [InlineData("mode: enforce", "warning: xdp.mode: enforce needs a stake source, so the filter only observes")]
     [InlineData("mode: enforce, stake: {}", "error: xdp.stake: ")]
     [InlineData("mode: enforce, stake: {rpc: \"http://10.0.0.1:8899\"}", "use https; answers over http could be manipulated")]
     [InlineData("mode: enforce, stake: {rpc: \"http://localhost:8899\"}", "write 127.0.0.1")]

@@ -56,6 +56,16 @@ internal sealed class XdpModeCommand : SlipwayCommand
             );
         await using var session = ClusterSession.Load(request with { Text = text });
         context.Output.Redactor.Register(session.Secrets);
+        if (mode == FilterMode.Enforce && session.Spec.Xdp.Stake is null)
+        {
+            throw TextFiles.Bad(
+                request.File,
+                "xdp.mode: enforce needs a stake source: without one the filter cannot recognize validators and would drop their packets",
+                "xdp.stake with 'rpc' or 'file'",
+                "'stake: {rpc: \"http://127.0.0.1:8899\"}' uses the validator on each node, which needs --full-rpc-api"
+            );
+        }
+
         DiagnosticsView.Write(context, session.Warnings);
         if (mode != FilterMode.Off && !session.Spec.Nodes.Any(node => AgentConfigJson.IsWanted(session.Spec, node)))
         {

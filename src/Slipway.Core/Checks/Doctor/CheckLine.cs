@@ -9,6 +9,9 @@ public sealed record CheckLine
     /// <summary>The item checked: a link, a sysctl, a service; null when there is only one.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>The former name of <see cref="Subject"/>, for scripts that read <c>of</c>.</summary>
+    public string? Of => Subject;
+
     public required CheckOutcome Outcome { get; init; }
 
     public string? Expected { get; init; }

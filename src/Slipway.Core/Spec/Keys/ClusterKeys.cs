@@ -84,7 +84,12 @@ internal static class ClusterKeys
     public static ClusterSpec Read(SpecValue root)
     {
         var spec = Root.Read(root);
-        return spec with { Nodes = [.. spec.Nodes.Select(node => node with { Layout = Layout(spec, node) })] };
+        return spec with
+        {
+            Nodes = [.. spec.Nodes.Select(node => node with { Layout = Layout(spec, node) })],
+            // StakeSourceRule warns of it.
+            Xdp = spec.Xdp is { Mode: FilterMode.Enforce, Stake: null } ? spec.Xdp with { Mode = FilterMode.Observe } : spec.Xdp,
+        };
     }
 
     private static ProfileSpec? Layout(ClusterSpec spec, NodeSpec node) =>

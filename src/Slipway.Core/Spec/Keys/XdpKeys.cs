@@ -29,7 +29,8 @@ internal static class XdpKeys
             .Key(
                 "stake",
                 Stake(),
-                "Source of validator stake, so that the filter limits unknown senders but not validators. Required for enforce.",
+                "Source of validator stake, so that the filter limits unknown senders but not validators. "
+                    + "Without it, enforce only observes.",
                 (xdp, stake) => xdp with { Stake = stake }
             );
 

@@ -97,13 +97,13 @@ public sealed class ConfigReaderTests
     public void An_empty_object_observes_with_the_defaults() => Assert.Equivalent(AgentConfig.Default, Good("{}"));
 
     [Fact]
-    public void A_key_that_was_renamed_works_for_one_more_release_and_the_check_says_so()
+    public void A_key_that_was_renamed_keeps_working_and_the_check_says_so()
     {
         var result = Read("{\n  \"exile\": {\"cpus\": \"4\"}\n}");
 
         Assert.Equal([4], result.Config!.Quarantine!.Cpus);
         Assert.Equal(
-            "x.json:2:12: exile: the key is called quarantine now; hint: rename it: the next release will not know the old name",
+            "x.json:2:12: exile: the key is called quarantine now; hint: the old name keeps working",
             Assert.Single(result.Warnings).In("x.json")
         );
         Assert.Equal(

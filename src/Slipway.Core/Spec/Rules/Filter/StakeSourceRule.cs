@@ -4,6 +4,7 @@ namespace Slipway.Core.Spec.Rules.Filter;
 
 /// <summary>
 /// A filter that knows nobody's stake takes the whole cluster for strangers and would drop a quarter of a validator's ordinary traffic.
+/// This is no error, because specs were written before <c>xdp.stake</c> existed. Such a spec is read as if it said observe.
 /// </summary>
 internal sealed class StakeSourceRule : ISpecRule
 {
@@ -11,9 +12,9 @@ internal sealed class StakeSourceRule : ISpecRule
     {
         if (root.Find("xdp", "mode") is { Text: "enforce" } mode && root.Find("xdp", "stake") is null)
         {
-            findings.Error(
+            findings.Warning(
                 mode,
-                "enforce needs a stake source: without one the filter cannot recognize validators and would drop their packets",
+                "enforce needs a stake source, so the filter only observes: it cannot recognize validators and would drop their packets",
                 "xdp.stake with 'rpc' or 'file', or mode: observe",
                 "'stake: {rpc: \"http://127.0.0.1:8899\"}' uses the validator on each node, which needs --full-rpc-api"
             );
