@@ -51,7 +51,7 @@ internal sealed class AgentApplication(TextWriter output, TextWriter errors)
         }
     }
 
-    private RootCommand Commands()
+    internal RootCommand Commands()
     {
         _format.Aliases.Add("-o");
         _format.AcceptOnlyFromAmong("text", "json");

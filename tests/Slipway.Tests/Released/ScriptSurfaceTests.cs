@@ -1,0 +1,58 @@
+using Slipway.Agent.Commands;
+using Slipway.Cli;
+using Slipway.Cli.Commands;
+using Slipway.Cli.Output;
+using Slipway.Core.Failures;
+using Slipway.Core.Reporting;
+using Slipway.Core.Spec;
+using Slipway.Rehearsal.Commands;
+
+namespace Slipway.Tests.Released;
+
+/// <summary>Holds what scripts and specs rely on. <see cref="Snapshot"/> says how to record something new.</summary>
+public sealed class ScriptSurfaceTests
+{
+    [Fact]
+    public void Commands_arguments_and_flags_are_the_recorded_ones()
+    {
+        var root = CommandTree.Build(new RehearseCommand());
+        new GlobalOptions().AddTo(root);
+
+        Snapshot.AssertHolds(
+            "commands.txt",
+            [
+                .. CommandLineSurface.Lines("slipway", root),
+                .. CommandLineSurface.Lines("xdp-agent", new AgentApplication(TextWriter.Null, TextWriter.Null).Commands()),
+            ]
+        );
+    }
+
+    [Fact]
+    public void Exit_codes_are_the_recorded_ones() =>
+        Snapshot.AssertHolds(
+            "exit-codes.txt",
+            [
+                .. typeof(ExitCodes).GetFields().Select(code => $"code {code.Name}: {code.GetRawConstantValue()}"),
+                .. Enum.GetValues<FailureReason>().Select(reason => $"reason {reason}: {ExitCodes.For(reason)}"),
+            ]
+        );
+
+    [Fact]
+    public void Keys_of_the_spec_are_the_recorded_ones() => Snapshot.AssertHolds("spec-keys.txt", SpecSurface.Lines(SpecSchema.Json()));
+
+    [Fact]
+    public void Fields_of_JSON_results_are_the_recorded_ones()
+    {
+        var (kinds, fields) = (new JsonKinds(typeof(Json).GetMethod(nameof(Json.Document))!), new JsonSurface(Json.Line));
+        var found = kinds.Find(typeof(Json).Assembly).Concat(kinds.Find(typeof(RehearseCommand).Assembly)).Distinct().ToList();
+
+        Assert.Equal(["Event"], found.Where(document => document.Payload is null).Select(document => document.Kind));
+        Snapshot.AssertHolds(
+            "json.txt",
+            [
+                .. Json.Begin("KIND").Select(field => $"every document: .{field.Key} = {field.Value!.ToJsonString()}"),
+                .. found.SelectMany(document => fields.Lines(document.Kind, document.Payload ?? typeof(RunEvent))),
+            ]
+        );
+    }
+}
