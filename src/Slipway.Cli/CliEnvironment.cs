@@ -1,3 +1,4 @@
+using Slipway.Cli.Composition;
 using Slipway.Core.Ports;
 
 namespace Slipway.Cli;
@@ -33,6 +34,9 @@ public sealed record CliEnvironment
 
     /// <summary>Wraps the journal of a run, for a host that has to see each effect.</summary>
     public Func<IJournal, IJournal> Journal { get; init; } = journal => journal;
+
+    /// <summary>Loads a spec and connects it to its cluster, for a host that has machines of its own.</summary>
+    internal Func<SpecInput, ClusterSession> Sessions { get; init; } = ClusterSession.Load;
 
     public static CliEnvironment OfProcess()
     {

@@ -48,7 +48,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
     /// <inheritdoc cref="OpenAsync"/>
     public static ClusterSession Open(CommandContext context, SpecInput input)
     {
-        var session = Load(input);
+        var session = context.Environment.Sessions(input);
         context.Output.Redactor.Register(session.Secrets);
         DiagnosticsView.Write(context, session.Warnings);
         return session;

@@ -128,7 +128,7 @@ internal abstract class LeavingCommand : SlipwayCommand
 
     private static ClusterSession Open(CommandContext context, SpecInput input)
     {
-        var session = ClusterSession.Load(input);
+        var session = context.Environment.Sessions(input);
         context.Output.Redactor.Register(session.Secrets);
         return session;
     }
