@@ -1,7 +1,6 @@
 using Slipway.Core.Spec.Keys;
 using Slipway.Core.Spec.Reading;
 using Slipway.Core.Spec.Rules;
-using Slipway.Core.Spec.Rules.Filter;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
@@ -20,9 +19,9 @@ public static class SpecReader
 
     /// <summary>For making installers with the filter, which the spec can name only once they are made.</summary>
     public static SpecResult ReadForInstallers(string file, string text) =>
-        Read(file, text, SpecRules.All.Where(rule => rule is not FilterExtensionRule));
+        Read(file, text, SpecRules.All.Where(rule => rule != FilterRules.CheckExtension));
 
-    private static SpecResult Read(string file, string text, IEnumerable<ISpecRule> rules)
+    private static SpecResult Read(string file, string text, IEnumerable<SpecRule> rules)
     {
         var findings = new SpecFindings(file);
         if (
@@ -35,7 +34,7 @@ public static class SpecReader
 
         foreach (var rule in rules)
         {
-            rule.Check(value, findings);
+            rule(value, findings);
         }
 
         return new SpecResult(findings.HasErrors ? null : ClusterKeys.Read(value), findings.Sorted);

@@ -18,7 +18,9 @@ public sealed class AnswersTests
     public void Policies_hold_only_when_all_signs_agree(string enabled, int revision, int wanted, string state, object outcome) =>
         Assert.Equal(
             outcome,
-            HostPolicyJudge.Judge(EndpointPolicy.Read(EndpointText.Host(enabled, revision, wanted, state))!, audit: false, []).Outcome
+            Finding
+                .From(HostPolicyJudge.Judge(EndpointPolicy.Read(EndpointText.Host(enabled, revision, wanted, state))!, audit: false, []))
+                .Outcome
         );
 
     [Fact]
@@ -27,8 +29,8 @@ public sealed class AnswersTests
         var endpoints = EndpointPolicy.Read(
             """[{"status": {"identity": {"id": 1}, "state": "ready", "policy": {"realized": {"policy-enabled": "ingress"}}}}]"""
         );
-        Assert.Equal(EvidenceOutcome.Failed, HostPolicyJudge.Judge(endpoints!, audit: false, []).Outcome);
-        Assert.Equal(EvidenceOutcome.Failed, HostPolicyJudge.Judge([], audit: false, []).Outcome);
+        Assert.Equal(EvidenceOutcome.Failed, Finding.From(HostPolicyJudge.Judge(endpoints!, audit: false, [])).Outcome);
+        Assert.Equal(EvidenceOutcome.Failed, Finding.From(HostPolicyJudge.Judge([], audit: false, [])).Outcome);
     }
 
     [Theory]
@@ -79,7 +81,10 @@ public sealed class AnswersTests
     [InlineData("-A OUTPUT -m comment --comment \"not a -j MASQUERADE \\\" -j DNAT\" -j CILIUM_OUTPUT", EvidenceOutcome.Proven)]
     [InlineData("-A KUBE-FIREWALL -m comment --comment \"block incoming localnet connections\" -j DROP", EvidenceOutcome.Proven)]
     public void Rules_of_kube_proxy_and_NAT_are_found(string rule, object outcome) =>
-        Assert.Equal(outcome, IptablesJudge.Judge(IptablesRule.Read($"*nat\n:PREROUTING ACCEPT [0:0]\n{rule}\nCOMMIT\n")!).Outcome);
+        Assert.Equal(
+            outcome,
+            Finding.From(IptablesJudge.Judge(IptablesRule.Read($"*nat\n:PREROUTING ACCEPT [0:0]\n{rule}\nCOMMIT\n")!)).Outcome
+        );
 
     [Theory]
     [InlineData("*nat\n-A A -j B\n")]

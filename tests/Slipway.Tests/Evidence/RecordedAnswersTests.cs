@@ -18,7 +18,9 @@ public sealed class RecordedAnswersTests
     public void Policies_are_in_force_as_the_spec_wants_them(string moment, bool audit, object outcome) =>
         Assert.Equal(
             outcome,
-            HostPolicyJudge.Judge(EndpointPolicy.Read(CiliumRecordings.Read($"{moment}/endpoint-list.json"))!, audit, []).Outcome
+            Finding
+                .From(HostPolicyJudge.Judge(EndpointPolicy.Read(CiliumRecordings.Read($"{moment}/endpoint-list.json"))!, audit, []))
+                .Outcome
         );
 
     [Fact]
@@ -59,7 +61,7 @@ public sealed class RecordedAnswersTests
         var rules = IptablesRule.Read(CiliumRecordings.Read($"{moment}/iptables-save.txt"))!;
         Assert.NotEmpty(rules);
         Assert.All(rules, rule => Assert.StartsWith("cilium", rule.Comment, StringComparison.Ordinal));
-        Assert.Equal(EvidenceOutcome.Proven, IptablesJudge.Judge(rules).Outcome);
+        Assert.Equal(EvidenceOutcome.Proven, Finding.From(IptablesJudge.Judge(rules)).Outcome);
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using Slipway.Core.Running;
+
 namespace Slipway.Core.Doctor;
 
 /// <summary>One line of a checkup. A value, free of secrets; its names are those of the JSON that <c>doctor -o json</c> prints.</summary>
@@ -32,14 +34,31 @@ public sealed record CheckLine
 
     /// <summary>The line of a check that could not run.</summary>
     public static CheckLine Unknown(string check, string? reason, string why, string? subject = null) =>
-        new()
+        From(check, why, Verdict.Unknown(reason, subject));
+
+    internal static CheckLine From(string check, string why, Verdict verdict)
+    {
+        var outcome = verdict.Outcome switch
+        {
+            Running.Outcome.Passed => CheckOutcome.Pass,
+            Running.Outcome.Warning => CheckOutcome.Warn,
+            Running.Outcome.Failed => CheckOutcome.Fail,
+            Running.Outcome.Skipped or Running.Outcome.NotApplicable => CheckOutcome.NotApplicable,
+            _ => CheckOutcome.Unknown,
+        };
+        var wasSeen = outcome is not (CheckOutcome.Unknown or CheckOutcome.NotApplicable);
+        return new()
         {
             Check = check,
-            Subject = subject,
-            Outcome = CheckOutcome.Unknown,
-            Reason = reason,
+            Subject = verdict.Subject,
+            Outcome = outcome,
+            Expected = verdict.Expected,
+            Got = wasSeen ? verdict.Reason : null,
+            Reason = wasSeen ? null : verdict.Reason,
             Why = why,
+            Fix = verdict.Fix,
         };
+    }
 
     public override string ToString() =>
         Outcome switch

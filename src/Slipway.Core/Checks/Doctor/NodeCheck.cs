@@ -1,8 +1,10 @@
+using Slipway.Core.Running;
+
 namespace Slipway.Core.Doctor;
 
 /// <summary>
 /// One thing that is looked at on a node. A check is pure: it names the files that it needs, somebody fetches them, and it judges
-/// what is there. To add one: write a class in Checks, and put it into <see cref="NodeChecks.All"/>.
+/// what is there. To add one: put it into the list of its subject, in the folder Checks.
 /// </summary>
 public abstract class NodeCheck
 {
@@ -42,15 +44,7 @@ public abstract class NodeCheck
         CheckOutcome otherwise = CheckOutcome.Fail
     ) => Line(good ? CheckOutcome.Pass : otherwise, expected, got, good ? null : fix, of);
 
-    protected CheckLine NotApplicable(string reason, string? of = null) =>
-        new()
-        {
-            Check = Id,
-            Subject = of,
-            Outcome = CheckOutcome.NotApplicable,
-            Reason = reason,
-            Why = Why,
-        };
+    protected CheckLine NotApplicable(string reason, string? of = null) => CheckLine.From(Id, Why, Verdict.NotApplicable(reason, of));
 
     protected CheckLine Unknown(string reason, string? of = null) => CheckLine.Unknown(Id, reason, Why, of);
 
@@ -59,14 +53,36 @@ public abstract class NodeCheck
         content.IsAbsent ? absent() : Unknown($"{path}: {content.Problem}", of);
 
     private CheckLine Line(CheckOutcome outcome, string expected, string got, string? fix, string? of) =>
-        new()
+        CheckLine.From(Id, Why, Verdict.Pass(expected, got, of)) with
         {
-            Check = Id,
-            Subject = of,
             Outcome = outcome,
-            Expected = expected,
-            Got = got,
-            Why = Why,
             Fix = fix,
         };
+}
+
+/// <summary>A check that is made of functions.</summary>
+internal sealed class Check(
+    string id,
+    string why,
+    Func<NodeSubject, IEnumerable<Verdict>> judge,
+    CheckStages stages = CheckStages.Running,
+    bool endsRun = true,
+    Func<NodeSubject, IEnumerable<string>>? folders = null,
+    Func<NodeSubject, IEnumerable<string>>? files = null
+) : NodeCheck
+{
+    public override string Id => id;
+
+    public override string Why => why;
+
+    public override CheckStages Stages => stages;
+
+    public override bool EndsRun => endsRun;
+
+    public override IEnumerable<string> Folders(NodeSubject subject) => folders?.Invoke(subject) ?? [];
+
+    public override IEnumerable<string> Files(NodeSubject subject) => files?.Invoke(subject) ?? [];
+
+    public override IEnumerable<CheckLine> Evaluate(NodeSubject subject) =>
+        judge(subject).Select(verdict => CheckLine.From(id, why, verdict));
 }

@@ -1,11 +1,4 @@
-using Slipway.Core.Doctor.Checks.Cpu;
-using Slipway.Core.Doctor.Checks.Disks;
-using Slipway.Core.Doctor.Checks.Filter;
-using Slipway.Core.Doctor.Checks.Kernel;
-using Slipway.Core.Doctor.Checks.Kubernetes;
-using Slipway.Core.Doctor.Checks.Memory;
-using Slipway.Core.Doctor.Checks.Network;
-using Slipway.Core.Doctor.Checks.Talos;
+using Slipway.Core.Doctor.Checks;
 
 namespace Slipway.Core.Doctor;
 
@@ -14,47 +7,14 @@ public static class NodeChecks
 {
     public static IReadOnlyList<NodeCheck> All { get; } =
     [
-        new IdentityCheck(),
-        new StageCheck(),
-        new ConfigCheck(),
-        new TalosVersionCheck(),
-        new ServicesCheck(),
-        new ExtensionsCheck(),
-        new TimeCheck(),
-        new BootIdCheck(),
-        new KernelVersionCheck(),
-        new CmdlineCheck(),
-        new SysctlCheck(),
-        new SysfsCheck(),
-        new LockdownCheck(),
-        new BtfCheck(),
-        new JitCheck(),
-        new MountsCheck(),
-        new ProcessorCheck(),
-        new CpuCountCheck(),
-        new CpuLayoutCheck(),
-        new GovernorCheck(),
-        new NumaCheck(),
-        new MemoryCheck(),
-        new HugepagesCheck(),
-        new InstallDiskCheck(),
-        new EphemeralDiskCheck(),
-        new VolumesCheck(),
-        new InterfaceCheck(),
-        new LinkMtuCheck(),
-        new LinkSpeedCheck(),
-        new LinkErrorsCheck(),
-        new EthernetCheck(),
-        new QueuesCheck(),
-        new SriovCheck(),
-        new LinkXdpCheck(),
-        new ExtensionCheck(),
-        new SeccompCheck(),
-        new LimitsCheck(),
-        new CpuManagerCheck(),
-        new KubePrismCheck(),
-        new LabelsCheck(),
-        new FirewallCheck(),
+        .. TalosChecks.All,
+        .. KernelChecks.All,
+        .. HardwareChecks.All,
+        .. DiskChecks.All,
+        .. NetworkChecks.All,
+        .. FilterChecks.All,
+        .. KubernetesChecks.All,
+        NetworkChecks.Firewall,
     ];
 
     public static IEnumerable<NodeCheck> At(CheckStages stage) => All.Where(check => (check.Stages & stage) != 0);

@@ -1,6 +1,7 @@
 using Slipway.Core.Filter;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Versions;
 
@@ -106,4 +107,12 @@ public sealed record NodeSubject
 
     /// <summary>Null when the folder is not there.</summary>
     public IReadOnlyList<string>? Folder(string path) => Detail.Folders.GetValueOrDefault(path);
+
+    /// <summary>The verdict on a file that gives no text: <paramref name="absent"/> if it is not there, else unknown.</summary>
+    internal Verdict Unread(string path, Verdict absent) =>
+        File(path).IsAbsent ? absent : Verdict.Unknown($"{path}: {File(path).Problem}", absent.Subject);
+
+    /// <summary>Judges each of <see cref="Nics"/>.</summary>
+    internal IEnumerable<Verdict> PerNic(Func<NodeSubject, LinkObservation, Verdict> judge) =>
+        Nics.Select(nic => judge(this, nic)).DefaultIfEmpty(Verdict.NotApplicable("the node's traffic uses no physical link"));
 }

@@ -2,6 +2,7 @@ using Slipway.Core.Benchmarks;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence;
 
@@ -34,6 +35,10 @@ public sealed record ClusterAnswers
 
     /// <summary>The page that Hubble's UI serves.</summary>
     public Answer<string> HubbleUi { get; init; } = Answer.NotAsked<string>();
+
+    /// <summary>Judges the same answer of every node.</summary>
+    internal IEnumerable<Proof> PerNode<T>(Func<NodeAnswers, Answer<T>> answer, Func<T, Verdict> judge)
+        where T : class => Proof.PerNode(Nodes, answer, judge);
 }
 
 /// <summary>A DaemonSet or Deployment.</summary>

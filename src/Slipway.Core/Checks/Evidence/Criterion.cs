@@ -1,3 +1,5 @@
+using Slipway.Core.Running;
+
 namespace Slipway.Core.Evidence;
 
 /// <summary>Something that was asked for, and how answers show whether it is so. Pure: it asks nobody.</summary>
@@ -11,7 +13,7 @@ internal sealed record Criterion(string Id, string Asked, Func<ClusterAnswers, I
         if (proofs.Count == 0)
         {
             // Nobody was asked, so nothing is known.
-            proofs.Add(Proof.From(null, Finding.Unknown("no node answered")));
+            proofs.Add(Proof.From(null, Verdict.Unknown("no node answered")));
         }
 
         return new EvidenceLine

@@ -1,6 +1,8 @@
+using Slipway.Core.Running;
+
 namespace Slipway.Core.Evidence;
 
-/// <summary>The conclusion drawn from one answer.</summary>
+/// <summary>A <see cref="Verdict"/> on one answer, in the words of <c>verify</c>.</summary>
 /// <param name="Value">The part of the answer that shows it.</param>
 /// <param name="Fix">Suggested fix; null when nothing is to be done.</param>
 public sealed record Finding(EvidenceOutcome Outcome, string Value, string? Fix = null)
@@ -25,7 +27,22 @@ public sealed record Finding(EvidenceOutcome Outcome, string Value, string? Fix 
 
     public static Finding NotApplicable(string why) => new(EvidenceOutcome.NotApplicable, why);
 
-    internal static Finding Skipped(string why) => NotApplicable(why) with { IsSkipped = true };
+    internal static Finding From(Verdict verdict)
+    {
+        var outcome = verdict.Outcome switch
+        {
+            Running.Outcome.Passed or Running.Outcome.Warning => EvidenceOutcome.Proven,
+            Running.Outcome.Failed => EvidenceOutcome.Failed,
+            Running.Outcome.Skipped or Running.Outcome.NotApplicable => EvidenceOutcome.NotApplicable,
+            _ => EvidenceOutcome.Unknown,
+        };
+        return new(outcome, verdict.Reason ?? "", verdict.Fix)
+        {
+            Amount = verdict.Amount,
+            Details = verdict.Details ?? [],
+            IsSkipped = verdict.Outcome == Running.Outcome.Skipped,
+        };
+    }
 
     /// <summary>Proven when <paramref name="isProven"/>, else failed.</summary>
     public static Finding From(bool isProven, string value, string fix) => isProven ? Proven(value) : Failed(value, fix);

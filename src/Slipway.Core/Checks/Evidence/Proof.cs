@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence;
 
@@ -48,6 +49,28 @@ public sealed record Proof
             .Select(same =>
                 From(same.Key.Command, same.Key.Finding, [.. same.Select(found => found.Finding)], [.. same.Select(found => found.Node)])
             );
+
+    internal static Proof From(string? command, Verdict verdict) => From(command, Finding.From(verdict));
+
+    internal static Proof From<T>(Answer<T> answer, Func<T, Verdict> judge)
+        where T : class => From(answer, value => Finding.From(judge(value)));
+
+    internal static IEnumerable<Proof> PerNode<T>(
+        IEnumerable<NodeAnswers> nodes,
+        Func<NodeAnswers, Answer<T>> answer,
+        Func<T, Verdict> judge
+    )
+        where T : class => PerNode(nodes, answer, (_, value) => judge(value));
+
+    internal static IEnumerable<Proof> PerNode<T>(
+        IEnumerable<NodeAnswers> nodes,
+        Func<NodeAnswers, Answer<T>> answer,
+        Func<NodeAnswers, T, Verdict> judge
+    )
+        where T : class => PerNode(nodes, answer, (node, value) => Finding.From(judge(node, value)));
+
+    internal static IEnumerable<Proof> Group(IEnumerable<(string Node, string? Command, Verdict Verdict)> verdicts) =>
+        Group(verdicts.Select(found => (found.Node, found.Command, Finding.From(found.Verdict))));
 
     /// <summary>An answer that could not be had, or read, is unknown.</summary>
     private static Finding Judge<T>(Answer<T> answer, Func<T, Finding> judge)

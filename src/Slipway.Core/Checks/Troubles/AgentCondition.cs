@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Slipway.Core.Doctor;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Criteria;
+using Slipway.Core.Running;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Troubles;
@@ -57,16 +58,7 @@ internal static partial class AgentCondition
     }
 
     private static CheckLine Line(string check, string node, bool good, string expected, string got, string why, string fix) =>
-        new()
-        {
-            Check = check,
-            Subject = node,
-            Outcome = good ? CheckOutcome.Pass : CheckOutcome.Fail,
-            Expected = expected,
-            Got = good ? expected : got,
-            Why = why,
-            Fix = good ? null : fix,
-        };
+        CheckLine.From(check, why, Verdict.PassIf(good, expected, good ? expected : got, fix, node));
 
     /// <summary>Null for another text.</summary>
     private static double? Share(string? used) =>

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Slipway.Core.Doctor;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Troubles;
 
@@ -45,17 +46,13 @@ public sealed partial class AgentLog
         }
     }
 
-    private static CheckLine Describe(Finding finding) =>
-        new()
-        {
-            Check = $"cilium.{finding.Trouble.Id}",
-            Subject = finding.About.Length > 0 ? finding.About : null,
-            Outcome = LogTroubles.Survived.IsMatch(finding.Line) ? CheckOutcome.Warn : CheckOutcome.Fail,
-            Expected = "no failure in the agent's log",
-            Got = Quote(finding.Line),
-            Why = finding.Trouble.Cause,
-            Fix = finding.Trouble.Fix,
-        };
+    private static CheckLine Describe(Finding finding)
+    {
+        var (trouble, about) = (finding.Trouble, finding.About.Length > 0 ? finding.About : null);
+        var outcome = LogTroubles.Survived.IsMatch(finding.Line) ? Outcome.Warning : Outcome.Failed;
+        var verdict = Verdict.PassIf(false, "no failure in the agent's log", Quote(finding.Line), trouble.Fix, about, outcome);
+        return CheckLine.From($"cilium.{trouble.Id}", trouble.Cause, verdict);
+    }
 
     /// <summary>The policy or interface that a line names; empty when it names none.</summary>
     private static string About(ReadOnlySpan<char> line)

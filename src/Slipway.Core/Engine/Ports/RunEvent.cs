@@ -43,14 +43,6 @@ public sealed record ActionFinished(PlannedAction Action, bool Succeeded, TimeSp
 
 public sealed record ConditionChanged(string Phase, string Description, ConditionState State, string? Reason = null) : RunEvent;
 
-public enum ConditionState
-{
-    Waiting,
-    Met,
-    Skipped,
-    Failed,
-}
-
 public sealed record Notice(bool IsWarning, string Message) : RunEvent;
 
 public sealed record RunFinished(bool Succeeded, int Changed, TimeSpan Elapsed, string? Message = null) : RunEvent;

@@ -87,7 +87,7 @@ internal static class ClusterKeys
         return spec with
         {
             Nodes = [.. spec.Nodes.Select(node => node with { Layout = Layout(spec, node) })],
-            // StakeSourceRule warns of it.
+            // FilterRules.CheckStakeSource warns of it.
             Xdp = spec.Xdp is { Mode: FilterMode.Enforce, Stake: null } ? spec.Xdp with { Mode = FilterMode.Observe } : spec.Xdp,
         };
     }

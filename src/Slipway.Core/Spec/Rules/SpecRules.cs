@@ -1,39 +1,41 @@
-using Slipway.Core.Spec.Rules.Filter;
-using Slipway.Core.Spec.Rules.Network;
-using Slipway.Core.Spec.Rules.Nodes;
-using Slipway.Core.Spec.Rules.Profiles;
-using Slipway.Core.Spec.Rules.Versions;
+using Slipway.Core.Spec.Reading;
 
 namespace Slipway.Core.Spec.Rules;
+
+/// <summary>
+/// One thing that must hold between values of a spec. A rule looks only at what is there and right: what is missing or of a
+/// wrong form has been told by the reader, and a rule does not repeat it.
+/// </summary>
+internal delegate void SpecRule(SpecValue root, SpecFindings findings);
 
 /// <summary>Every rule; all of them run on every spec.</summary>
 internal static class SpecRules
 {
-    public static IReadOnlyList<ISpecRule> All { get; } =
+    public static IReadOnlyList<SpecRule> All { get; } =
     [
-        new VersionsRule(),
-        new InstallerRule(),
-        new InstallerArchiveRule(),
-        new EndpointRule(),
-        new NetworkOverlapRule(),
-        new AddressFamiliesRule(),
-        new PodRangeSizeRule(),
-        new OperatorNetworksRule(),
-        new ControlPlaneCountRule(),
-        new UniqueNodesRule(),
-        new WipeRule(),
-        new InterfaceRule(),
-        new BondRule(),
-        new LabelsRule(),
-        new ProfileNamesRule(),
-        new CpuLayoutRule(),
-        new KernelArgumentsRule(),
-        new NicLayoutRule(),
-        new HostFirewallRule(),
-        new CiliumVersionRule(),
-        new ChartDigestRule(),
-        new XdpHookRule(),
-        new FilterExtensionRule(),
-        new StakeSourceRule(),
+        VersionRules.CheckVersions,
+        VersionRules.CheckInstallers,
+        VersionRules.CheckInstallerArchive,
+        NetworkRules.CheckEndpoint,
+        NetworkRules.CheckOverlap,
+        NetworkRules.CheckAddressFamilies,
+        NetworkRules.CheckPodRangeSize,
+        NetworkRules.CheckOperatorNetworks,
+        NodeRules.CheckControlPlaneCount,
+        NodeRules.CheckUnique,
+        NodeRules.CheckWipe,
+        LinkRules.CheckInterfaces,
+        LinkRules.CheckBonds,
+        NodeRules.CheckLabels,
+        ProfileRules.CheckNames,
+        ProfileRules.CheckCpuLayout,
+        ProfileRules.CheckKernelArguments,
+        ProfileRules.CheckNicLayout,
+        NetworkRules.CheckHostFirewall,
+        VersionRules.CheckCiliumVersion,
+        VersionRules.CheckChartDigest,
+        FilterRules.CheckXdpHook,
+        FilterRules.CheckExtension,
+        FilterRules.CheckStakeSource,
     ];
 }

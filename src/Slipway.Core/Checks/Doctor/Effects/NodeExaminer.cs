@@ -2,6 +2,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Doctor.Effects;
@@ -90,17 +91,14 @@ public sealed class NodeExaminer(ITalosFleet fleet)
             Checks = lines,
         };
 
-    private static CheckLine Silent(NodeObservation seen) =>
-        new()
-        {
-            Check = SilentCheck,
-            Outcome = CheckOutcome.Unknown,
-            Reason = seen.Failure?.Message ?? "its Talos API does not answer",
-            Why = "without an answer the node's state is unknown",
-            Fix = seen.Failure?.Reason is null or FailureReason.Unreachable or FailureReason.TimedOut
-                ? "check that the machine is on, its address is correct, and port 50000 is reachable"
-                : "another machine may have this address, or the secrets file belongs to another cluster",
-        };
+    private static CheckLine Silent(NodeObservation seen)
+    {
+        var fix = seen.Failure?.Reason is null or FailureReason.Unreachable or FailureReason.TimedOut
+            ? "check that the machine is on, its address is correct, and port 50000 is reachable"
+            : "another machine may have this address, or the secrets file belongs to another cluster";
+        var verdict = Verdict.Unknown(seen.Failure?.Message ?? "its Talos API does not answer", fix: fix);
+        return CheckLine.From(SilentCheck, "without an answer the node's state is unknown", verdict);
+    }
 
     /// <summary>The only line of a node that did not answer.</summary>
     internal const string SilentCheck = "node.answers";

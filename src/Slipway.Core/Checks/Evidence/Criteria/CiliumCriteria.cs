@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 
@@ -14,25 +15,24 @@ internal static class CiliumCriteria
     [
         new("cilium.installed", "Cilium is installed by Helm, and all its components are ready", JudgeInstalled),
         new("cilium.healthy", "All Cilium agents are healthy", answers =>
-            Proof.PerNode(answers.Nodes, node => node.Status, status => JudgeHealth(status, answers.Desired.CiliumValues))
+            answers.PerNode(node => node.Status, status => JudgeHealth(status, answers.Desired.CiliumValues))
         ),
         new("cilium.connected", "All nodes reach each other", answers =>
-            Proof.PerNode(answers.Nodes, node => node.Health, probes => JudgeProbes(probes, answers.Desired.Spec.Nodes.Count))
+            answers.PerNode(node => node.Health, probes => JudgeProbes(probes, answers.Desired.Spec.Nodes.Count))
         ),
         new("cilium.programs", "eBPF programs forward packets on all nodes", answers =>
-            Proof.PerNode(answers.Nodes, node => node.AgentMetrics, JudgeForwarding)
+            answers.PerNode(node => node.AgentMetrics, JudgeForwarding)
         ),
         new("cilium.kube-proxy", "Cilium serves all Services; kube-proxy is gone", JudgeReplacement),
         new("cilium.iptables", "No iptables rule of kube-proxy or for NAT is left", answers =>
-            Proof.PerNode(answers.Nodes, node => node.Iptables, IptablesJudge.Judge)
+            answers.PerNode(node => node.Iptables, IptablesJudge.Judge)
         ),
         new("cilium.masquerading", "Source NAT for pods is as the spec wants it", JudgeMasquerading),
         new("cilium.routing", "Packets between nodes take native routes, without a tunnel", answers =>
-            Proof.PerNode(
-                answers.Nodes,
+            answers.PerNode(
                 node => node.Status,
                 status =>
-                    Finding.From(
+                    Verdict.PassIf(
                         status.Routing == "Native",
                         $"routing: {status.Routing ?? "not reported"}",
                         "set routingMode to native in cilium.values"
@@ -44,7 +44,7 @@ internal static class CiliumCriteria
     private static IEnumerable<Proof> JudgeInstalled(ClusterAnswers answers)
     {
         yield return Proof.From(answers.Release, release =>
-            Finding.From(release.Status == "deployed", $"{release.Chart}, {release.Status}", "run 'slipway up'")
+            Verdict.PassIf(release.Status == "deployed", $"{release.Chart}, {release.Status}", "run 'slipway up'")
         );
         yield return Proof.From(answers.Workloads, workloads =>
         {
@@ -58,7 +58,7 @@ internal static class CiliumCriteria
             ];
             var there = workloads.Where(workload => wanted.Contains(workload.Name) || workload.Name == "cilium-envoy").ToList();
             var missing = wanted.Except(there.Select(workload => workload.Name)).ToList();
-            return Finding.From(
+            return Verdict.PassIf(
                 missing.Count == 0 && there.TrueForAll(IsReady),
                 string.Join(", ", there.Select(Describe).Concat(missing.Select(name => $"{name} missing"))),
                 "'kubectl -n kube-system get pods' shows which pods are not ready, and 'kubectl describe' why"
@@ -71,10 +71,10 @@ internal static class CiliumCriteria
     private static string Describe(Component workload) =>
         string.Create(CultureInfo.InvariantCulture, $"{workload.Name} {workload.Ready}/{workload.Desired}");
 
-    private static Finding JudgeHealth(CiliumAgentStatus status, JsonObject values)
+    private static Verdict JudgeHealth(CiliumAgentStatus status, JsonObject values)
     {
         var problems = AgentHealthJudge.FindProblems(status, values);
-        return Finding.From(
+        return Verdict.PassIf(
             problems.Count == 0,
             problems.Count == 0
                 ? $"{string.Join(", ", status.Components.Where(part => part.State == "Ok").Select(part => part.Name))}: Ok"
@@ -83,26 +83,26 @@ internal static class CiliumCriteria
         );
     }
 
-    private static Finding JudgeProbes(IReadOnlyList<HealthProbe> probes, int nodes)
+    private static Verdict JudgeProbes(IReadOnlyList<HealthProbe> probes, int nodes)
     {
         var silent = probes.Where(probe => probe.Problem is not null).ToList();
-        return probes.Count == 0 ? Finding.Unknown("no node was probed yet", "try again in a minute")
+        return probes.Count == 0 ? Verdict.Unknown("no node was probed yet", fix: "try again in a minute")
             : silent.Count == 0 && probes.Count < nodes
-                ? Finding.Unknown($"the agent knows {probes.Count} of {nodes} nodes", "try again in a minute")
+                ? Verdict.Unknown($"the agent knows {probes.Count} of {nodes} nodes", fix: "try again in a minute")
             : silent.Count == 0
-                ? Finding.Proven(string.Create(CultureInfo.InvariantCulture, $"{probes.Count} of {probes.Count} nodes answer"))
-            : Finding.Failed(
+                ? Verdict.Pass(string.Create(CultureInfo.InvariantCulture, $"{probes.Count} of {probes.Count} nodes answer"))
+            : Verdict.Fail(
                 string.Join("; ", silent.Take(3).Select(probe => $"{probe.Node}: {probe.Problem}")),
                 "check port 4240/TCP and ICMP between the nodes, and the routes to the other node's pods"
             );
     }
 
-    private static Finding JudgeForwarding(IReadOnlyList<MetricSample> metrics)
+    private static Verdict JudgeForwarding(IReadOnlyList<MetricSample> metrics)
     {
         var packets = metrics.Where(sample => sample.Name == AgentQuestions.Forwarded).Sum(sample => sample.Value);
         return packets > 0
-            ? Finding.Counted(packets, "packets forwarded")
-            : Finding.Failed("no packet was forwarded", "'cilium-dbg status' in the agent shows why its programs are not attached");
+            ? Verdict.Counted(packets, "packets forwarded")
+            : Verdict.Fail("no packet was forwarded", "'cilium-dbg status' in the agent shows why its programs are not attached");
     }
 
     private static IEnumerable<Proof> JudgeReplacement(ClusterAnswers answers)
@@ -110,19 +110,19 @@ internal static class CiliumCriteria
         yield return Proof.From(answers.Workloads, workloads =>
         {
             var left = workloads.Where(workload => s_replaced.Contains(workload.Name)).Select(workload => workload.Name).ToList();
-            return Finding.From(
+            return Verdict.PassIf(
                 left.Count == 0,
                 left.Count == 0 ? "no kube-proxy" : $"{string.Join(", ", left)} still there",
                 "delete it with kubectl; Talos does not bring it back"
             );
         });
-        foreach (var proof in Proof.PerNode(answers.Nodes, node => node.Status, Judge))
+        foreach (var proof in answers.PerNode(node => node.Status, Judge))
         {
             yield return proof;
         }
 
-        static Finding Judge(CiliumAgentStatus status) =>
-            Finding.From(
+        static Verdict Judge(CiliumAgentStatus status) =>
+            Verdict.PassIf(
                 status is { KubeProxyReplacement: "True" or "Strict", Devices.Count: > 0 },
                 $"kube-proxy-replacement: {status.KubeProxyReplacement ?? "not reported"}, "
                     + (status.Devices.Count > 0 ? $"on {string.Join(", ", status.Devices)}" : "on no device"),
@@ -137,11 +137,10 @@ internal static class CiliumCriteria
             !values.Flag("enableIPv4Masquerade", true) && !values.Flag("enableIPv6Masquerade", true) ? null
             : values.Flag("bpf/masquerade") ? "BPF"
             : "IPTables";
-        return Proof.PerNode(
-            answers.Nodes,
+        return answers.PerNode(
             node => node.Status,
             status =>
-                Finding.From(
+                Verdict.PassIf(
                     string.Equals(status.Masquerading, wanted, StringComparison.OrdinalIgnoreCase),
                     $"masquerading: {status.Masquerading ?? "off"}"
                         + (

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Probes.Reports;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 
@@ -29,19 +30,19 @@ internal static class ConnectivityCriteria
             [
                 answers.Suite is { } suite
                     ? Proof.From(suite, result =>
-                        Finding.From(result.HasPassed, result.Summary, "repeat it by hand to see which test failed")
+                        Verdict.PassIf(result.HasPassed, result.Summary, "repeat it by hand to see which test failed")
                     )
-                    : Proof.From(null, Finding.Skipped("they take minutes: --connectivity-test runs them")),
+                    : Proof.From(null, Verdict.Skipped("they take minutes: --connectivity-test runs them")),
             ]
         ),
     ];
 
     /// <summary>Null when pods were placed, or were meant to be.</summary>
     public static IEnumerable<Proof>? WithoutProbes(ClusterAnswers answers) =>
-        answers.Probes is null ? [Proof.From(null, Finding.Skipped("this needs probe pods, which --passive leaves out"))] : null;
+        answers.Probes is null ? [Proof.From(null, Verdict.Skipped("this needs probe pods, which --passive leaves out"))] : null;
 
     private static IEnumerable<Proof>? WithoutOthers(ClusterAnswers answers) =>
-        answers.Desired.Spec.Nodes.Count == 1 ? [Proof.From(null, Finding.NotApplicable("the cluster has one node"))] : null;
+        answers.Desired.Spec.Nodes.Count == 1 ? [Proof.From(null, Verdict.NotApplicable("the cluster has one node"))] : null;
 
     /// <summary>In words, with the time that it took.</summary>
     public static string Describe(AnswerReport answer) =>
@@ -55,15 +56,15 @@ internal static class ConnectivityCriteria
             _ => answer.Detail ?? "unreachable",
         };
 
-    private static Finding JudgeLookup(AnswerReport answer)
+    private static Verdict JudgeLookup(AnswerReport answer)
     {
         const string Fix = "'kubectl -n kube-system get pods -l k8s-app=kube-dns' shows whether DNS runs";
         return answer is { Outcome: ProbeOutcome.Answered, Addresses.Count: 0 }
-            ? Finding.Failed("answered without an address", Fix)
-            : Finding.From(answer.Outcome == ProbeOutcome.Answered, Describe(answer), Fix);
+            ? Verdict.Fail("answered without an address", Fix)
+            : Verdict.PassIf(answer.Outcome == ProbeOutcome.Answered, Describe(answer), Fix);
     }
 
     private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<ProbeAnswers, Answer<AnswerReport>> probe, string fix) =>
         WithoutProbes(answers)
-        ?? [Proof.From(probe(answers.Probes!), answer => Finding.From(answer.Outcome == ProbeOutcome.Answered, Describe(answer), fix))];
+        ?? [Proof.From(probe(answers.Probes!), answer => Verdict.PassIf(answer.Outcome == ProbeOutcome.Answered, Describe(answer), fix))];
 }

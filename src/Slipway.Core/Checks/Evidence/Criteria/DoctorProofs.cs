@@ -1,4 +1,5 @@
 using Slipway.Core.Doctor;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 
@@ -22,11 +23,11 @@ internal static class DoctorProofs
             lines =>
                 lines.Exists(line => line.Outcome == CheckOutcome.Unknown)
                     ? Judge(lines, CheckOutcome.Fail)
-                    : Finding.Proven(string.Join("; ", lines.Select(line => $"{line.Subject ?? line.Check}: {line.Got ?? line.Reason}"))),
+                    : Verdict.Pass(string.Join("; ", lines.Select(line => $"{line.Subject ?? line.Check}: {line.Got ?? line.Reason}"))),
             checks
         );
 
-    private static IEnumerable<Proof> Find(ClusterAnswers answers, Func<List<CheckLine>, Finding> judge, string[] checks) =>
+    private static IEnumerable<Proof> Find(ClusterAnswers answers, Func<List<CheckLine>, Verdict> judge, string[] checks) =>
         Proof.Group(
             answers.Nodes.Select(node =>
             {
@@ -34,22 +35,23 @@ internal static class DoctorProofs
                 var isComplete = checks.All(check => lines.Exists(line => line.Check == check));
                 var silent = node.Checks.FirstOrDefault(line => line.Outcome == CheckOutcome.Unknown)?.Reason
                     ?? $"the node was not examined for {string.Join(", ", checks.Except(lines.Select(line => line.Check)))}";
-                return (node.Node, (string?)Command, isComplete ? judge(lines) : Finding.Unknown(silent));
+                return (node.Node, (string?)Command, isComplete ? judge(lines) : Verdict.Unknown(silent));
             })
         );
 
-    private static Finding Judge(List<CheckLine> lines, params CheckOutcome[] failures)
+    private static Verdict Judge(List<CheckLine> lines, params CheckOutcome[] failures)
     {
         var unknown = lines.FindAll(line => line.Outcome == CheckOutcome.Unknown);
         var bad = lines.FindAll(line => failures.Contains(line.Outcome));
         var good = lines.FindAll(line => line.Outcome is CheckOutcome.Pass or CheckOutcome.Warn);
         return bad.Count > 0
-                ? Finding.Failed(
+                ? Verdict.Fail(
                     string.Join("; ", bad.Select(line => $"{line.Name}: {line.Got}, expected {line.Expected}")),
                     bad[0].Fix ?? bad[0].Why
                 )
-            : unknown.Count > 0 ? Finding.Unknown(string.Join("; ", unknown.Select(line => $"{line.Name}: {line.Reason}")), unknown[0].Fix)
-            : good.Count > 0 ? Finding.Proven(string.Join("; ", good.Select(line => $"{line.Name}: {line.Got}")))
-            : Finding.NotApplicable(lines[0].Reason ?? "does not apply");
+            : unknown.Count > 0
+                ? Verdict.Unknown(string.Join("; ", unknown.Select(line => $"{line.Name}: {line.Reason}")), fix: unknown[0].Fix)
+            : good.Count > 0 ? Verdict.Pass(string.Join("; ", good.Select(line => $"{line.Name}: {line.Got}")))
+            : Verdict.NotApplicable(lines[0].Reason ?? "does not apply");
     }
 }

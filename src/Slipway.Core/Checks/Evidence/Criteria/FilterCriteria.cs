@@ -1,5 +1,6 @@
 using Slipway.Core.Filter;
 using Slipway.Core.Layouts;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Evidence.Criteria;
@@ -17,10 +18,10 @@ internal static class FilterCriteria
         new("xdp.limits", "Packets beyond a sender's limit are dropped", answers => Judge(answers, JudgeLimits)),
     ];
 
-    private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<IReadOnlyList<FilterStatus>, Finding> judge) =>
+    private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<IReadOnlyList<FilterStatus>, Verdict> judge) =>
         Judge(answers, (_, words) => judge(words));
 
-    private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<NodeSpec, IReadOnlyList<FilterStatus>, Finding> judge)
+    private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<NodeSpec, IReadOnlyList<FilterStatus>, Verdict> judge)
     {
         var spec = answers.Desired.Spec;
         var guarded = spec
@@ -33,58 +34,58 @@ internal static class FilterCriteria
                 // The status file of a stopped agent proves nothing.
                 (node, words) =>
                     words.Count < 2 || words[^1].WrittenAt <= words[0].WrittenAt
-                        ? Finding.Unknown("the filter's agent wrote no new status meanwhile: it may have ended", Status)
+                        ? Verdict.Unknown("the filter's agent wrote no new status meanwhile: it may have ended", fix: Status)
                         : judge(guarded[node.Node], words)
             )
             :
             [
                 Proof.From(
                     null,
-                    Finding.NotApplicable("the spec asks for no filter: set xdp.mode to observe, and give a worker 'profile: agave'")
+                    Verdict.NotApplicable("the spec asks for no filter: set xdp.mode to observe, and give a worker 'profile: agave'")
                 ),
             ];
     }
 
-    private static Finding JudgeAttached(NodeSpec node, IReadOnlyList<FilterStatus> words)
+    private static Verdict JudgeAttached(NodeSpec node, IReadOnlyList<FilterStatus> words)
     {
         var (links, open) = (words[^1].Guarded, words[^1].FindUnguarded(node));
         var wrong = links.Where(link => !link.IsAsWanted).ToList();
-        return links.Count == 0 ? Finding.Failed("attached to no interface", Status)
-            : open.Count > 0 ? Finding.Failed($"not attached to {string.Join(", ", open)}", Status)
+        return links.Count == 0 ? Verdict.Fail("attached to no interface", Status)
+            : open.Count > 0 ? Verdict.Fail($"not attached to {string.Join(", ", open)}", Status)
             : wrong.Count > 0
-                ? Finding.Failed(
+                ? Verdict.Fail(
                     string.Join("; ", wrong.Select(link => $"{link.Name}: {link.Attach} ({link.Why})")),
                     "free the XDP hook: set cilium.acceleration to disabled, stop the program that holds it, or accept tc by the slot tcx"
                 )
-            : Finding.Proven(string.Join(", ", links.Select(link => $"{link.Name}: {link.Attach}")));
+            : Verdict.Pass(string.Join(", ", links.Select(link => $"{link.Name}: {link.Attach}")));
     }
 
-    private static Finding JudgeCounters(IReadOnlyList<FilterStatus> words)
+    private static Verdict JudgeCounters(IReadOnlyList<FilterStatus> words)
     {
         var (before, after) = (Sum(words[0], _ => true), Sum(words[^1], _ => true));
         return after > before
-            ? Finding.Counted(after - before, "packets more between two samples")
-            : Finding.Unknown("no packet came between two samples", "repeat it while the validator runs");
+            ? Verdict.Counted(after - before, "packets more between two samples")
+            : Verdict.Unknown("no packet came between two samples", fix: "repeat it while the validator runs");
     }
 
     private static IEnumerable<Proof> JudgePriorities(ClusterAnswers answers) =>
         answers.Desired.Spec.Xdp is { Mode: not FilterMode.Off, Stake: null }
-            ? [Proof.From(null, Finding.NotApplicable("xdp.stake is not set, so no stakes are known"))]
+            ? [Proof.From(null, Verdict.NotApplicable("xdp.stake is not set, so no stakes are known"))]
             : Judge(answers, words => words[^1].Stake switch
                 {
                     { HasNode: true, AgeSeconds: not null } => JudgeStaked(words[^1]),
-                    { AgeSeconds: null } => Finding.Failed("the stake source has not answered yet", Status),
-                    { } => Finding.Failed("this node is not in the stake table", "start the validator, or add the node to the stake list"),
-                    null => Finding.Unknown("the agent does not report it", Status),
+                    { AgeSeconds: null } => Verdict.Fail("the stake source has not answered yet", Status),
+                    { } => Verdict.Fail("this node is not in the stake table", "start the validator, or add the node to the stake list"),
+                    null => Verdict.Unknown("the agent does not report it", fix: Status),
                 });
 
-    private static Finding JudgeStaked(FilterStatus status) =>
-        status.Mode != FilterMode.Enforce ? Finding.NotApplicable("stakes are known, but the filter observes: it lets all senders pass")
+    private static Verdict JudgeStaked(FilterStatus status) =>
+        status.Mode != FilterMode.Enforce ? Verdict.NotApplicable("stakes are known, but the filter observes: it lets all senders pass")
         : Sum(status, counter => counter is { Group: "Staked", Verdict: "Pass" }) is > 0 and var passed
-            ? Finding.Counted(passed, "packets passed as those of staked senders")
-        : Finding.Unknown("stakes are known, but no packet of a staked sender has come yet", "repeat it while the validator runs");
+            ? Verdict.Counted(passed, "packets passed as those of staked senders")
+        : Verdict.Unknown("stakes are known, but no packet of a staked sender has come yet", fix: "repeat it while the validator runs");
 
-    private static Finding JudgeLimits(IReadOnlyList<FilterStatus> words)
+    private static Verdict JudgeLimits(IReadOnlyList<FilterStatus> words)
     {
         var last = words[^1];
         // Malformed packets and banned sources are dropped without any limit.
@@ -92,14 +93,14 @@ internal static class FilterCriteria
         var quarantined = Sum(last, counter => counter.Verdict == "Quarantine");
         var would = Sum(last, counter => counter.Verdict == "WouldDrop");
         return last.Mode != FilterMode.Enforce
-                ? Finding.NotApplicable(
+                ? Verdict.NotApplicable(
                     would > 0
                         ? "the filter observes: it found packets to drop and let them pass. 'slipway xdp mode enforce' drops them"
                         : "the filter observes, and found nothing to drop yet"
                 )
-            : dropped > 0 ? Finding.Counted(dropped, "packets dropped over a limit")
-            : quarantined > 0 ? Finding.Counted(quarantined, "packets over a limit sent to the quarantine CPU")
-            : Finding.Unknown("no source has exceeded a limit yet", "repeat it after some hours of gossip");
+            : dropped > 0 ? Verdict.Counted(dropped, "packets dropped over a limit")
+            : quarantined > 0 ? Verdict.Counted(quarantined, "packets over a limit sent to the quarantine CPU")
+            : Verdict.Unknown("no source has exceeded a limit yet", fix: "repeat it after some hours of gossip");
     }
 
     private static ulong Sum(FilterStatus status, Func<FilterCounter, bool> which) =>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 
@@ -17,11 +18,11 @@ internal static class HostPolicyJudge
 
     /// <param name="audit">True when violations shall only be counted.</param>
     /// <param name="wanted">Names of policies that the agent's rules have to come from.</param>
-    public static Finding Judge(IReadOnlyList<EndpointPolicy> endpoints, bool audit, IReadOnlyList<string> wanted)
+    public static Verdict Judge(IReadOnlyList<EndpointPolicy> endpoints, bool audit, IReadOnlyList<string> wanted)
     {
         if (endpoints.FirstOrDefault(endpoint => endpoint.IsHost) is not { } host)
         {
-            return Finding.Failed("the agent knows no endpoint of the node itself", "set hostFirewall.enabled to true in cilium.values");
+            return Verdict.Fail("the agent knows no endpoint of the node itself", "set hostFirewall.enabled to true in cilium.values");
         }
 
         var value = string.Create(
@@ -29,16 +30,16 @@ internal static class HostPolicyJudge
             $"policy-enabled: {host.Enabled ?? "not reported"}, revision {host.Revision} of {host.WantedRevision}, {host.State}"
         );
         var missing = host.Policies.Count > 0 ? wanted.Except(host.Policies).ToList() : [];
-        return !host.IsSettled ? Finding.Failed(value, Wait)
-            : !host.JudgesIngress ? Finding.Failed(value, Unselected)
-            : missing.Count > 0 ? Finding.Failed($"{value}; without {string.Join(", ", missing)}", "run 'slipway up'")
+        return !host.IsSettled ? Verdict.Fail(value, Wait)
+            : !host.JudgesIngress ? Verdict.Fail(value, Unselected)
+            : missing.Count > 0 ? Verdict.Fail($"{value}; without {string.Join(", ", missing)}", "run 'slipway up'")
             : host.IsAudit && !audit
-                ? Finding.Failed(
+                ? Verdict.Fail(
                     $"{value}: violations are counted, not dropped; 'slipway policy audit' lasts until '{CiliumPlanner.RestartAgents}'",
                     $"run 'slipway up'; after 'slipway policy audit', run '{CiliumPlanner.RestartAgents}' first"
                 )
-            : !host.IsAudit && audit ? Finding.Failed($"{value}: violations are dropped, the spec asks for audit mode", "run 'slipway up'")
-            : Finding.Proven(audit ? $"{value}: violations are counted, not dropped" : value) with
+            : !host.IsAudit && audit ? Verdict.Fail($"{value}: violations are dropped, the spec asks for audit mode", "run 'slipway up'")
+            : Verdict.Pass(audit ? $"{value}: violations are counted, not dropped" : value) with
             {
                 Details = [.. host.Policies.Order(StringComparer.Ordinal).Select(name => $"policy {name}")],
             };

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 
@@ -14,25 +15,25 @@ internal static class IptablesJudge
     /// <summary>Since Kubernetes 1.28 kubelet makes no others (IPTablesOwnershipCleanup).</summary>
     private static readonly string[] s_kubelet = ["KUBE-FIREWALL", "KUBE-KUBELET-CANARY"];
 
-    public static Finding Judge(IReadOnlyList<IptablesRule> rules)
+    public static Verdict Judge(IReadOnlyList<IptablesRule> rules)
     {
         var bad = rules.Where(rule => IsKubeProxy(rule) || IsNat(rule)).ToList();
         var (shown, count) = (bad.Count > 0 ? bad : rules, rules.Count.ToString(CultureInfo.InvariantCulture));
-        var finding =
+        var verdict =
             bad.Count > 0
-                ? Finding.Failed(
+                ? Verdict.Fail(
                     string.Create(CultureInfo.InvariantCulture, $"{bad.Count} of {count} rules are kube-proxy's or for NAT"),
                     bad.Exists(IsKubeProxy)
                         ? "kube-proxy leaves its rules behind: reboot the node"
                         : "set cilium.masquerade to ebpf or none, then run 'slipway up'"
                 )
             : rules.Count == 0
-                ? Finding.Unknown(
+                ? Verdict.Unknown(
                     "no rule was listed, not even those of Cilium and kubelet",
-                    "compare 'iptables-nft-save' and 'iptables-legacy-save' in the agent"
+                    fix: "compare 'iptables-nft-save' and 'iptables-legacy-save' in the agent"
                 )
-            : Finding.Proven($"{count} rules, none for Services or NAT");
-        return finding with { Details = [.. shown.Select(Describe).Distinct().Take(50)] };
+            : Verdict.Pass($"{count} rules, none for Services or NAT");
+        return verdict with { Details = [.. shown.Select(Describe).Distinct().Take(50)] };
     }
 
     private static bool IsKubeProxy(IptablesRule rule) =>

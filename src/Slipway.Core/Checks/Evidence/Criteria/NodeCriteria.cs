@@ -1,4 +1,5 @@
 using Slipway.Core.Planning;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 
@@ -16,26 +17,26 @@ internal static class NodeCriteria
         ),
     ];
 
-    private static Finding JudgePhases(Plan plan) =>
+    private static Verdict JudgePhases(Plan plan) =>
         plan switch
         {
-            { Problems.Count: > 0 } => Finding.Failed(
+            { Problems.Count: > 0 } => Verdict.Fail(
                 $"problem 1 of {plan.Problems.Count}: {plan.Problems[0]}",
                 "run 'slipway doctor' to find the cause"
             ) with
             {
                 Details = [.. plan.Problems.Select(problem => $"{problem.Node ?? problem.Phase}: {problem}")],
             },
-            { ChangesCluster: true } => Finding.Failed("changes are pending", "'slipway plan' shows them, 'slipway up' applies them"),
-            { Leftovers.Count: > 0 } => Finding.Failed(
+            { ChangesCluster: true } => Verdict.Fail("changes are pending", "'slipway plan' shows them, 'slipway up' applies them"),
+            { Leftovers.Count: > 0 } => Verdict.Fail(
                 "the cluster has nodes or etcd members that are not in the spec",
                 "add them to the spec, or remove them; 'slipway status' shows the commands"
             ) with
             {
                 Details = plan.Leftovers,
             },
-            { Edits.Count: > 0 } => Finding.Failed("Cilium's objects were edited outside helm", "'slipway plan' shows the edits"),
-            { Unknown.Count: > 0 } => Finding.Unknown(string.Join("; ", plan.Unknown)),
-            _ => Finding.Proven("no pending changes, no unmet conditions"),
+            { Edits.Count: > 0 } => Verdict.Fail("Cilium's objects were edited outside helm", "'slipway plan' shows the edits"),
+            { Unknown.Count: > 0 } => Verdict.Unknown(string.Join("; ", plan.Unknown)),
+            _ => Verdict.Pass("no pending changes, no unmet conditions"),
         };
 }

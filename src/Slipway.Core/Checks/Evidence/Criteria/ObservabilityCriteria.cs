@@ -1,6 +1,7 @@
 using System.Globalization;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 
@@ -13,12 +14,12 @@ internal static class ObservabilityCriteria
         new("hubble.ui", "Hubble's web page answers", JudgeUi),
         new("hubble.export", "Refused flows are kept in a file on each node", JudgeExport),
         new("metrics.cilium", "Prometheus can read Cilium's metrics on all nodes", answers =>
-            Proof.PerNode(answers.Nodes, node => node.AgentMetrics, metrics => JudgeMetrics(metrics, AgentQuestions.Forwarded))
+            answers.PerNode(node => node.AgentMetrics, metrics => JudgeMetrics(metrics, AgentQuestions.Forwarded))
         ),
         new("metrics.hubble", "Prometheus can read Hubble's metrics on all nodes", answers =>
             Off(answers, "hubble/enabled") is { } off
                 ? [off]
-                : Proof.PerNode(answers.Nodes, node => node.HubbleMetrics, metrics => JudgeMetrics(metrics, AgentQuestions.Flows))
+                : answers.PerNode(node => node.HubbleMetrics, metrics => JudgeMetrics(metrics, AgentQuestions.Flows))
         ),
     ];
 
@@ -29,12 +30,12 @@ internal static class ObservabilityCriteria
                 var away = nodes.Where(node => !node.IsConnected).ToList();
                 var connected = nodes.Count - away.Count;
                 return connected >= answers.Nodes.Count && away.Count == 0
-                    ? Finding.From(
+                    ? Verdict.PassIf(
                         nodes.All(node => node.SeenFlows > 0),
                         string.Create(CultureInfo.InvariantCulture, $"{connected} of {answers.Nodes.Count} nodes connected"),
                         "a node shows no flow: check 'hubble status' in its agent"
                     )
-                    : Finding.Failed(
+                    : Verdict.Fail(
                         string.Create(CultureInfo.InvariantCulture, $"{connected} of {answers.Nodes.Count} nodes connected")
                             + string.Concat(away.Take(5).Select(node => $"; {node.Name}: {node.State}")),
                         "check port 4244/TCP from the relay to the node; 'kubectl -n kube-system logs deploy/hubble-relay' shows why"
@@ -46,7 +47,7 @@ internal static class ObservabilityCriteria
     {
         yield return Off(answers, "hubble/ui/enabled")
             ?? Proof.From(answers.HubbleUi, page =>
-                Finding.From(
+                Verdict.PassIf(
                     page.Contains("<html", StringComparison.OrdinalIgnoreCase),
                     page.Contains("<html", StringComparison.OrdinalIgnoreCase) ? "a web page" : "no web page",
                     "'kubectl -n kube-system logs deploy/hubble-ui' shows more"
@@ -57,19 +58,18 @@ internal static class ObservabilityCriteria
     private static IEnumerable<Proof> JudgeExport(ClusterAnswers answers) =>
         Off(answers, "hubble/export/static/enabled") is { } off
             ? [off]
-            : Proof.PerNode(
-                answers.Nodes,
+            : answers.PerNode(
                 node => node.ExportSize,
                 size =>
                     long.TryParse(size, CultureInfo.InvariantCulture, out var bytes) && bytes > 0
-                        ? Finding.Counted(bytes, "bytes of flows")
-                        : Finding.Unknown("the file is empty: nothing was refused yet")
+                        ? Verdict.Counted(bytes, "bytes of flows")
+                        : Verdict.Unknown("the file is empty: nothing was refused yet")
             );
 
-    private static Finding JudgeMetrics(IReadOnlyList<MetricSample> metrics, string expected) =>
+    private static Verdict JudgeMetrics(IReadOnlyList<MetricSample> metrics, string expected) =>
         metrics.Any(sample => sample.Name == expected)
-            ? Finding.Counted(metrics.Where(sample => sample.Name == expected).Sum(sample => sample.Value), $"in {expected}")
-            : Finding.Failed($"{expected} is missing", "enable prometheus and hubble.metrics in cilium.values, then run 'slipway up'");
+            ? Verdict.Counted(metrics.Where(sample => sample.Name == expected).Sum(sample => sample.Value), $"in {expected}")
+            : Verdict.Fail($"{expected} is missing", "enable prometheus and hubble.metrics in cilium.values, then run 'slipway up'");
 
     /// <summary>Null when all of <paramref name="path"/> is on. Without Hubble none of its parts runs.</summary>
     private static Proof? Off(ClusterAnswers answers, string path)
@@ -79,6 +79,6 @@ internal static class ObservabilityCriteria
             !values.Flag("hubble/enabled", true) ? "hubble/enabled"
             : path != "hubble/enabled" && !values.Flag(path) ? path
             : null;
-        return off is null ? null : Proof.From(null, Finding.NotApplicable($"{off.Replace('/', '.')} is off in cilium.values"));
+        return off is null ? null : Proof.From(null, Verdict.NotApplicable($"{off.Replace('/', '.')} is off in cilium.values"));
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using Slipway.Core.Benchmarks;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 
@@ -16,18 +17,16 @@ internal static class PerformanceCriteria
     public static IReadOnlyList<Criterion> All { get; } =
     [
         new("performance.socket-lb", "Services are resolved when a socket connects, not for each packet", answers =>
-            Proof.PerNode(
-                answers.Nodes,
+            answers.PerNode(
                 node => node.Status,
                 status =>
-                    Finding.From(status.SocketLoadBalancing, $"socketLB: {(status.SocketLoadBalancing ? "enabled" : "disabled")}", Fix)
+                    Verdict.PassIf(status.SocketLoadBalancing, $"socketLB: {(status.SocketLoadBalancing ? "enabled" : "disabled")}", Fix)
             )
         ),
         new("performance.dsr", "Replies go straight back to the client (DSR)", answers =>
-            Proof.PerNode(
-                answers.Nodes,
+            answers.PerNode(
                 node => node.Status,
-                status => Finding.From(status.NodePortMode == "DSR", $"nodePort mode: {status.NodePortMode ?? "disabled"}", Fix)
+                status => Verdict.PassIf(status.NodePortMode == "DSR", $"nodePort mode: {status.NodePortMode ?? "disabled"}", Fix)
             )
         ),
         new("performance.bandwidth-manager", "The bandwidth manager paces all NICs (fq)", JudgeQueues),
@@ -42,17 +41,17 @@ internal static class PerformanceCriteria
     /// <summary>By the last measurement, which somebody started: it loads the network.</summary>
     private static IEnumerable<Proof> JudgeMeasured(ClusterAnswers answers) =>
         answers.Bench is not { } bench
-            ? [Proof.From(null, Finding.Skipped("not measured yet: 'slipway bench network' does, with full load for some seconds"))]
+            ? [Proof.From(null, Verdict.Skipped("not measured yet: 'slipway bench network' does, with full load for some seconds"))]
             : bench
                 .Figures.Where(figure => (figure.AtLeast ?? figure.AtMost) is not null)
                 .Select(figure => Proof.From($"slipway bench network, {bench.Time:yyyy-MM-dd}", Judge(figure)));
 
-    private static Finding Judge(BenchFigure figure)
+    private static Verdict Judge(BenchFigure figure)
     {
         var value = string.Create(CultureInfo.InvariantCulture, $"{figure.Title}: {figure.Value:#,0.##} {figure.Unit}");
         return figure.Met is { } met
-            ? Finding.From(met, value, "'slipway bench network' shows how the value came about")
-            : Finding.Unknown($"{figure.Title}: {figure.Unknown ?? "not measured"}");
+            ? Verdict.PassIf(met, value, "'slipway bench network' shows how the value came about")
+            : Verdict.Unknown($"{figure.Title}: {figure.Unknown ?? "not measured"}");
     }
 
     private static IEnumerable<Proof> JudgeQueues(ClusterAnswers answers) =>
@@ -64,18 +63,18 @@ internal static class PerformanceCriteria
                         (string?)node.Queues.Command,
                         node is { Status.Value: { } status, Queues.Value: { } queues }
                             ? Judge(status, queues)
-                            : Finding.Unknown(node.Queues.Problem ?? node.Status.Problem ?? "no answer")
+                            : Verdict.Unknown(node.Queues.Problem ?? node.Status.Problem ?? "no answer")
                     )
                 )
             )
-            : [Proof.From(null, Finding.NotApplicable("bandwidthManager.enabled is false in cilium.values"))];
+            : [Proof.From(null, Verdict.NotApplicable("bandwidthManager.enabled is false in cilium.values"))];
 
     /// <summary>The agent's status proves nothing here: it only repeats its settings.</summary>
-    private static Finding Judge(CiliumAgentStatus status, IReadOnlyList<QueueDiscipline> queues)
+    private static Verdict Judge(CiliumAgentStatus status, IReadOnlyList<QueueDiscipline> queues)
     {
         if (status.BandwidthDevices.Count == 0)
         {
-            return Finding.Failed("the agent switched its bandwidth manager off", "search its log for 'bandwidth manager' to see why");
+            return Verdict.Fail("the agent switched its bandwidth manager off", "search its log for 'bandwidth manager' to see why");
         }
 
         var kinds = status
@@ -90,7 +89,7 @@ internal static class PerformanceCriteria
                 )
             )
             .ToList();
-        return Finding.From(
+        return Verdict.PassIf(
             kinds.TrueForAll(pair => pair.Kinds is ["fq"]),
             string.Join(
                 "; ",

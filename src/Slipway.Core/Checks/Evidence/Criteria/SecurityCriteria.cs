@@ -2,6 +2,7 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Flows;
 using Slipway.Core.Policies;
 using Slipway.Core.Probes.Reports;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
 
@@ -44,23 +45,23 @@ internal static class SecurityCriteria
         WithoutValidators(answers)
         ?? (
             CiliumPlanner.IsAudit(answers.Desired.CiliumValues)
-                ? [Proof.From(null, Finding.NotApplicable(Audit))]
+                ? [Proof.From(null, Verdict.NotApplicable(Audit))]
                 : JudgeHosts(answers, Validators(answers), audit: false)
                     .Concat(Proof.PerNode(Validators(answers), node => node.Refused, JudgeDrops))
         );
 
     /// <summary>The endpoint's mode is only a setting. Drops of packets for pods show nothing about the node's own policy.</summary>
-    private static Finding JudgeDrops(FlowLog log) =>
+    private static Verdict JudgeDrops(FlowLog log) =>
         log.Flows.Count(flow => flow is { Verdict: FlowVerdict.Dropped, IsPolicy: true, Destination.Entity: "host" }) is > 0 and var drops
-            ? Finding.Counted(drops, "dropped by policy, of the newest packets for the node")
-            : Finding.Unknown("Hubble shows no dropped packet for the node", "connect to its RPC port from outside, and repeat");
+            ? Verdict.Counted(drops, "dropped by policy, of the newest packets for the node")
+            : Verdict.Unknown("Hubble shows no dropped packet for the node", fix: "connect to its RPC port from outside, and repeat");
 
     /// <summary>By Talos' own firewall.</summary>
     private static IEnumerable<Proof> JudgeBoot(ClusterAnswers answers) =>
         WithoutValidators(answers)
         ?? (
             CiliumPlanner.IsAudit(answers.Desired.CiliumValues)
-                ? [Proof.From(null, Finding.NotApplicable(Audit))]
+                ? [Proof.From(null, Verdict.NotApplicable(Audit))]
                 : DoctorProofs.Find(answers with { Nodes = [.. Validators(answers)] }, "network.firewall")
         );
 
@@ -84,15 +85,15 @@ internal static class SecurityCriteria
             var value = $"a pod with Jupiter's labels: {ConnectivityCriteria.Describe(answer)}";
             return (answer.Outcome, probes.JupiterFlow.Value) switch
             {
-                (ProbeOutcome.Answered, _) => Finding.Proven(value),
-                (ProbeOutcome.Refused, { Verdict: FlowVerdict.Forwarded } flow) => Finding.Proven(
+                (ProbeOutcome.Answered, _) => Verdict.Pass(value),
+                (ProbeOutcome.Refused, { Verdict: FlowVerdict.Forwarded } flow) => Verdict.Pass(
                     $"a pod with Jupiter's labels: let in by Hubble's verdict ({Describe(flow)}); no validator listens yet"
                 ),
-                (ProbeOutcome.Refused, null) => Finding.Unknown(
+                (ProbeOutcome.Refused, null) => Verdict.Unknown(
                     $"{value}; {probes.JupiterFlow.Problem}",
-                    "repeat it while the validator runs"
+                    fix: "repeat it while the validator runs"
                 ),
-                _ => Finding.Failed(value, "'slipway flows' shows which rule is missing"),
+                _ => Verdict.Fail(value, "'slipway flows' shows which rule is missing"),
             };
         });
 
@@ -106,17 +107,17 @@ internal static class SecurityCriteria
                 + (flow is null ? probes.StrangerFlow.Problem : $"Hubble's verdict: {Describe(flow)}");
             return (answer.Outcome, flow) switch
             {
-                (_, { Verdict: FlowVerdict.Audit }) => Finding.Failed(value, StillAudit),
-                (ProbeOutcome.Answered or ProbeOutcome.Refused, _) or (_, { Verdict: FlowVerdict.Forwarded }) => Finding.Failed(
+                (_, { Verdict: FlowVerdict.Audit }) => Verdict.Fail(value, StillAudit),
+                (ProbeOutcome.Answered or ProbeOutcome.Refused, _) or (_, { Verdict: FlowVerdict.Forwarded }) => Verdict.Fail(
                     value,
                     Simulate
                 ),
-                (_, { Verdict: FlowVerdict.Dropped, IsPolicy: true }) => Finding.Proven(value),
-                (_, not null) => Finding.Failed(value, "the packet was lost for another reason: check 'slipway flows'"),
-                (ProbeOutcome.TimedOut, null) when probes.JupiterRpc.Value?.Outcome == ProbeOutcome.Answered => Finding.Proven(
+                (_, { Verdict: FlowVerdict.Dropped, IsPolicy: true }) => Verdict.Pass(value),
+                (_, not null) => Verdict.Fail(value, "the packet was lost for another reason: check 'slipway flows'"),
+                (ProbeOutcome.TimedOut, null) when probes.JupiterRpc.Value?.Outcome == ProbeOutcome.Answered => Verdict.Pass(
                     "another pod: no answer from the port that answered Jupiter's pod"
                 ),
-                _ => Finding.Unknown(value, "repeat it while the validator runs"),
+                _ => Verdict.Unknown(value, fix: "repeat it while the validator runs"),
             };
         });
 
@@ -131,7 +132,7 @@ internal static class SecurityCriteria
 
         if (ForbiddenName.Find(answers.Desired) is not { } name)
         {
-            return [Proof.From(null, Finding.NotApplicable("policies.allowedDomains allows every name, so there is nothing to refuse"))];
+            return [Proof.From(null, Verdict.NotApplicable("policies.allowedDomains allows every name, so there is nothing to refuse"))];
         }
 
         var (free, jupiter) = (answers.Probes!.FreeLookup, answers.Probes.JupiterLookup);
@@ -143,22 +144,22 @@ internal static class SecurityCriteria
             [
                 refused
                     ? Proof.From(jupiter, _ =>
-                        Finding.Failed(
+                        Verdict.Fail(
                             $"{name} is refused to Jupiter's pods, although policies are in audit mode",
                             "run 'slipway up'; if it stays, another policy refuses the name"
                         )
                     )
-                    : Proof.From(null, Finding.NotApplicable(All)),
+                    : Proof.From(null, Verdict.NotApplicable(All)),
             ];
         }
 
         return [Proof.From(jupiter, answer => answer.Outcome == ProbeOutcome.Answered
-                    ? Finding.Failed($"Jupiter's pods resolve {name}", "run 'slipway up'; if it stays, another policy allows the name")
+                    ? Verdict.Fail($"Jupiter's pods resolve {name}", "run 'slipway up'; if it stays, another policy allows the name")
                 : answer.Outcome is not (ProbeOutcome.NoSuchName or ProbeOutcome.Refused)
-                    ? Finding.Unknown($"Jupiter's pods got no answer for {name}", "check the cluster's DNS")
+                    ? Verdict.Unknown($"Jupiter's pods got no answer for {name}", fix: "check the cluster's DNS")
                 : free.Value?.Outcome == ProbeOutcome.Answered
-                    ? Finding.Proven($"{name} is refused to Jupiter's pods, and resolved for others")
-                : Finding.Unknown($"no pod can resolve {name}, so nothing shows who may", "check the cluster's DNS"))];
+                    ? Verdict.Pass($"{name} is refused to Jupiter's pods, and resolved for others")
+                : Verdict.Unknown($"no pod can resolve {name}, so nothing shows who may", fix: "check the cluster's DNS"))];
     }
 
     private static IEnumerable<Proof> JudgeViolations(ClusterAnswers answers)
@@ -172,7 +173,7 @@ internal static class SecurityCriteria
         var seen = guarded.Where(node => node.Refused.Value is { Flows.Count: > 0 }).ToList();
         return seen.Count > 0
             ? seen.Select(node =>
-                    Proof.From(node.Refused, log => Finding.Proven($"newest: {Describe(log.Flows[^1])}")) with
+                    Proof.From(node.Refused, log => Verdict.Pass($"newest: {Describe(log.Flows[^1])}")) with
                     {
                         Nodes = [node.Node],
                     }
@@ -181,13 +182,14 @@ internal static class SecurityCriteria
                     Proof.PerNode(
                         guarded.Where(node => node.Refused.Value is null),
                         node => node.Refused,
-                        _ => Finding.Unknown("no answer")
+                        _ => Verdict.Unknown("no answer")
                     )
                 )
             : Proof.PerNode(
                 guarded,
                 node => node.Refused,
-                _ => Finding.Unknown("no connection has been refused yet", "connect to a validator's RPC port from outside, and repeat")
+                _ =>
+                    Verdict.Unknown("no connection has been refused yet", fix: "connect to a validator's RPC port from outside, and repeat")
             );
     }
 
@@ -218,13 +220,13 @@ internal static class SecurityCriteria
     /// <summary>Null when pods tried what policies refuse. In audit mode none would have, so nothing was skipped.</summary>
     private static IEnumerable<Proof>? WithoutAttempts(ClusterAnswers answers, string inAudit) =>
         CiliumPlanner.IsAudit(answers.Desired.CiliumValues)
-            ? [Proof.From(null, Finding.NotApplicable(inAudit))]
+            ? [Proof.From(null, Verdict.NotApplicable(inAudit))]
             : ConnectivityCriteria.WithoutProbes(answers);
 
     private static Proof NothingToGuard(ClusterAnswers answers) =>
         Proof.From(
             null,
-            Finding.NotApplicable(
+            Verdict.NotApplicable(
                 answers.Desired.Spec.Policies.Enabled
                     ? "no node is marked as a validator: give a worker 'profile: agave'"
                     : "policies.enabled is false in the spec"

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
 using Slipway.Core.Ports;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Troubles.Effects;
 
@@ -104,14 +105,7 @@ public static partial class AgentLogs
             : -1;
 
     private static CheckLine Healthy() =>
-        new()
-        {
-            Check = "cilium.log",
-            Outcome = CheckOutcome.Pass,
-            Expected = "no known failure",
-            Got = "no known failure in the agent's log",
-            Why = Why,
-        };
+        CheckLine.From("cilium.log", Why, Verdict.Pass("no known failure", "no known failure in the agent's log"));
 
     private static CheckLine Unknown(string reason) => CheckLine.Unknown("cilium.log", reason, Why);
 

@@ -18,6 +18,7 @@ namespace Slipway.Core.Troubles.Effects;
 internal sealed class TrafficExaminer(IPods pods, JsonObject values)
 {
     private const int MostNamed = 5;
+    private const string NoDrops = "no packet of the cluster was dropped in the last 10 minutes";
 
     private static readonly TimeSpan s_back = TimeSpan.FromMinutes(10);
 
@@ -38,17 +39,11 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
         }
         catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
         {
-            return
-            [
-                new CheckLine
-                {
-                    Check = "cilium.agent",
-                    Outcome = CheckOutcome.Unknown,
-                    Reason = $"could not ask Kubernetes: {error.Message}",
-                    Why = "without Kubernetes only the nodes themselves can be examined",
-                    Fix = "start with the control planes: slipway doctor --brief",
-                },
-            ];
+            var verdict = Verdict.Unknown(
+                $"could not ask Kubernetes: {error.Message}",
+                fix: "start with the control planes: slipway doctor --brief"
+            );
+            return [CheckLine.From("cilium.agent", "without Kubernetes only the nodes themselves can be examined", verdict)];
         }
     }
 
@@ -56,22 +51,14 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
     {
         if (agent is not { Ready: true })
         {
-            return
-            [
-                new CheckLine
-                {
-                    Check = "cilium.agent",
-                    Subject = node,
-                    Outcome = CheckOutcome.Fail,
-                    Expected = "a ready agent",
-                    Got = agent is not null ? "its pod is not ready" : "no pod",
-                    Why = "without it new pods get no network, and policies stay as they were",
-                    Fix = agent is not null
-                        ? "its log often names the cause, see above; else: "
-                            + $"kubectl -n kube-system describe pods -l {AgentQuestions.Labels}"
-                        : "run 'slipway up'; if the node is new, wait until it has joined",
-                },
-            ];
+            var (found, fix) = agent is null
+                ? ("no pod", "run 'slipway up'; if the node is new, wait until it has joined")
+                : (
+                    "its pod is not ready",
+                    $"its log often names the cause, see above; else: kubectl -n kube-system describe pods -l {AgentQuestions.Labels}"
+                );
+            const string why = "without it new pods get no network, and policies stay as they were";
+            return [CheckLine.From("cilium.agent", why, Verdict.Fail("a ready agent", found, fix, node))];
         }
 
         var interview = new AgentQueries(pods, agent, null);
@@ -101,9 +88,10 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
     {
         foreach (var note in gathered.Notes)
         {
-            yield return Flows(CheckOutcome.Unknown) with
+            yield return Flows(Verdict.Unknown(note)) with
             {
-                Reason = note,
+                Expected = NoDrops,
+                Got = "none",
             };
         }
 
@@ -113,39 +101,23 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
         var others = dropped.Where(row => !row.IsPolicy).ToList();
         if (policies.Count > 0)
         {
-            yield return Flows(CheckOutcome.Warn) with
-            {
-                Subject = "policies",
-                Got = Name(policies),
-                Fix = "'slipway flows' has all. To try without policies set policies.audit: true, then run 'slipway up'",
-            };
+            const string fix = "'slipway flows' has all. To try without policies set policies.audit: true, then run 'slipway up'";
+            yield return Flows(Verdict.Warn(NoDrops, Name(policies), fix, "policies"));
         }
 
         if (others.Count > 0)
         {
-            yield return Flows(CheckOutcome.Warn) with
-            {
-                Subject = "losses",
-                Got = Name(others),
-                Fix = "'slipway flows' has all",
-            };
+            yield return Flows(Verdict.Warn(NoDrops, Name(others), "'slipway flows' has all", "losses"));
         }
 
         if (gathered.Notes.Count + policies.Count + others.Count == 0)
         {
-            yield return Flows(CheckOutcome.Pass);
+            yield return Flows(Verdict.Pass(NoDrops, "none"));
         }
     }
 
-    private static CheckLine Flows(CheckOutcome outcome) =>
-        new()
-        {
-            Check = "cilium.drops",
-            Outcome = outcome,
-            Expected = "no packet of the cluster was dropped in the last 10 minutes",
-            Got = "none",
-            Why = "whoever is refused sees a timeout and no reason",
-        };
+    private static CheckLine Flows(Verdict verdict) =>
+        CheckLine.From("cilium.drops", "whoever is refused sees a timeout and no reason", verdict);
 
     private static string Name(List<FlowRow> rows) =>
         ShortList.Sentences([.. rows.Select(row => $"{row.From} to {row.To} {row.Port} ({row.Reason})")], MostNamed);

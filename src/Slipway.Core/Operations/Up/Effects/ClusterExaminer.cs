@@ -26,15 +26,15 @@ public static class ClusterExaminer
             .. seen.Pending.Problems.Select(problem =>
                 problem.IsUnknown
                     ? CheckLine.Unknown($"cluster.{problem.Phase}", problem.Found, Why)
-                    : Line($"cluster.{problem.Phase}", CheckOutcome.Fail, problem.Expected, problem.Found, null)
+                    : Line($"cluster.{problem.Phase}", Verdict.Fail(problem.Expected, problem.Found, null))
             ),
             .. seen
                 .Pending.Edits.DistinctBy(edit => edit.Document)
                 .Select(edit =>
-                    Line("cluster.edited", CheckOutcome.Warn, "no edits outside helm", edit.Document, "'slipway plan' shows the edits")
+                    Line("cluster.edited", Verdict.Warn("no edits outside helm", edit.Document, "'slipway plan' shows the edits"))
                 ),
             .. seen.Pending.Leftovers.Select(leftover =>
-                Line("cluster.leftover", CheckOutcome.Warn, "only nodes and members of the spec", leftover, null)
+                Line("cluster.leftover", Verdict.Warn("only nodes and members of the spec", leftover, null))
             ),
         ];
         if (seen.Pending.ChangesCluster)
@@ -43,25 +43,17 @@ public static class ClusterExaminer
             lines.Add(
                 Line(
                     "cluster.plan",
-                    CheckOutcome.Warn,
-                    "nothing to change",
-                    $"{changes.Count} pending: {string.Join("; ", changes.Take(3))}",
-                    "'slipway plan' shows all changes; 'slipway up' applies them"
+                    Verdict.Warn(
+                        "nothing to change",
+                        $"{changes.Count} pending: {string.Join("; ", changes.Take(3))}",
+                        "'slipway plan' shows all changes; 'slipway up' applies them"
+                    )
                 )
             );
         }
 
-        return lines.Count > 0 ? lines : [Line("cluster", CheckOutcome.Pass, "matches the spec", "matches the spec", null)];
+        return lines.Count > 0 ? lines : [Line("cluster", Verdict.Pass("matches the spec", "matches the spec"))];
     }
 
-    private static CheckLine Line(string check, CheckOutcome outcome, string expected, string got, string? fix) =>
-        new()
-        {
-            Check = check,
-            Outcome = outcome,
-            Expected = expected,
-            Got = got,
-            Why = Why,
-            Fix = fix,
-        };
+    private static CheckLine Line(string check, Verdict verdict) => CheckLine.From(check, Why, verdict);
 }

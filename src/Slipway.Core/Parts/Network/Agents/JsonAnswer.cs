@@ -40,6 +40,8 @@ internal readonly struct JsonAnswer
             _ => null,
         };
 
+    public ulong? Unsigned => _element.ValueKind == JsonValueKind.Number && _element.TryGetUInt64(out var number) ? number : null;
+
     public bool? Flag =>
         _element.ValueKind switch
         {

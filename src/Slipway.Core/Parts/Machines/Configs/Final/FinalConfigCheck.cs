@@ -6,34 +6,29 @@ using Slipway.MachineConfig.Validation;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>One way in which a patch or a base config can contradict the spec.</summary>
-internal interface IFinalConfigRule
-{
-    void Check(ValidationContext config, RenderRequest request);
-}
-
 /// <summary>
 /// Compares what a node would be sent, all patches applied, with the spec. A config can be right by itself and still break the
 /// cluster: Talos takes it, and the node is lost or Cilium never starts.
 /// </summary>
 internal static class FinalConfigCheck
 {
-    private static readonly IReadOnlyList<IFinalConfigRule> s_rules =
+    /// <summary>Each is one way in which a patch or a base config can contradict the spec.</summary>
+    private static readonly Action<ValidationContext, RenderRequest>[] s_rules =
     [
-        new InstallRule(),
-        new HostnameRule(),
-        new ClusterNetworkRule(),
-        new EndpointRule(),
-        new KubeletVersionRule(),
-        new DeniedFlagsRule(),
-        new KubePrismRule(),
-        new TalosNetworkingRule(),
-        new NodeAddressRule(),
-        new KubeletCpuRule(),
-        new NodeLabelsRule(),
-        new FilesRule(),
-        new FirewallRule(),
-        new AddressFilterRule(),
+        MachineRules.CheckInstall,
+        MachineRules.CheckHostname,
+        ClusterNetworkRules.CheckClusterNetwork,
+        ClusterNetworkRules.CheckEndpoint,
+        KubernetesRules.CheckKubeletVersion,
+        KubernetesRules.CheckDeniedFlags,
+        ClusterNetworkRules.CheckKubePrism,
+        ClusterNetworkRules.CheckTalosNetworking,
+        AddressRules.CheckNodeAddress,
+        KubernetesRules.CheckKubeletCpus,
+        KubernetesRules.CheckLabels,
+        MachineRules.CheckFiles,
+        FirewallRule.Check,
+        AddressRules.CheckAddressFilters,
     ];
 
     /// <summary>Validates the config against Talos' rules and the spec. All rules run; none stops at the first finding.</summary>
@@ -50,7 +45,7 @@ internal static class FinalConfigCheck
     {
         var findings = new List<Diagnostic>();
         var context = new ValidationContext(file, documents, request.Spec.Talos, findings, sources);
-        new RoleRule().Check(context, request);
+        MachineRules.CheckRole(context, request);
         if (findings.Count > 0)
         {
             // A config of the other role breaks most rules of its own: they would hide the one mistake.
@@ -59,7 +54,7 @@ internal static class FinalConfigCheck
 
         foreach (var rule in s_rules)
         {
-            rule.Check(context, request);
+            rule(context, request);
         }
 
         var mistakes = findings.Where(finding => finding.Severity == Severity.Error).ToList();

@@ -16,7 +16,7 @@ namespace Slipway.Core.Configs.Final;
 /// Up to Talos 1.13.9 it does so only where the default is to block. Else a rule also drops the replies to what the node itself asked
 /// (siderolabs/talos#13926).
 /// </remarks>
-internal sealed class FirewallRule : IFinalConfigRule
+internal static class FirewallRule
 {
     private const int MaxSubnetsInHint = 8;
 
@@ -30,7 +30,7 @@ internal sealed class FirewallRule : IFinalConfigRule
 
     private static readonly ReleaseVersion s_passesReplies = new(1, 13, 10);
 
-    public void Check(ValidationContext config, RenderRequest request)
+    public static void Check(ValidationContext config, RenderRequest request)
     {
         var action = config.Values("NetworkDefaultActionConfig").LastOrDefault()?["ingress"];
         var blocks = action?.Is("block") == true;

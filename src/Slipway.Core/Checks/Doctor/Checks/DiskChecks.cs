@@ -1,0 +1,151 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Slipway.Core.Configs;
+using Slipway.Core.Observing;
+using Slipway.Core.Running;
+using static Slipway.Core.Running.Verdict;
+
+namespace Slipway.Core.Doctor.Checks;
+
+/// <summary>Checks of the disks that the spec and the config name.</summary>
+internal static partial class DiskChecks
+{
+    private const ulong SmallestInstallDisk = 10UL * 1000 * 1000 * 1000;
+
+    public static IReadOnlyList<Check> All { get; } =
+    [
+        new(
+            "disk.install",
+            "Talos overwrites this disk, and device names can change between boots",
+            subject => [JudgeInstallDisk(subject)],
+            CheckStages.BlankMachine | CheckStages.Running
+        ),
+        new(
+            "disk.ephemeral",
+            "Talos starts kubelet and etcd only after it found the disk of EPHEMERAL; if the disk is missing, it waits forever "
+                + "(siderolabs/talos#9394)",
+            JudgeEphemeralDisk,
+            CheckStages.BlankMachine,
+            endsRun: false
+        ),
+        new(
+            "disk.volume",
+            "Talos calls a node ready without its volumes, and a pod that needs one never starts",
+            JudgeVolumes,
+            // A run waits for volumes by a condition of its own: formatting takes longer than a check may fail.
+            CheckStages.LiveNode
+        ),
+    ];
+
+    /// <summary>The disk that the spec names: there and usable before the install, the system's own after it.</summary>
+    private static Verdict JudgeInstallDisk(NodeSubject subject)
+    {
+        var install = subject.Node.Install;
+        var wanted = InstallDisk.Describe(install);
+        if (install is { Serial: null, Wwid: null, Disk: null } || subject.Seen.Disks.Count == 0)
+        {
+            return subject.Seen.Disks.Count == 0 ? Unknown("the node reports no disks") : NotApplicable("no spec with a disk");
+        }
+
+        if (InstallDisk.Find(install, subject.Seen.Disks) is not { } disk)
+        {
+            var disks = string.Join(
+                ", ",
+                subject.Seen.Disks.Select(disk => $"{disk.Device} (serial {disk.Serial ?? "none"}, {Gigabytes(disk.Size)})")
+            );
+            return Fail(wanted, disks, "set one of these disks in the spec");
+        }
+
+        if (subject.Stage == CheckStages.BlankMachine)
+        {
+            return disk.ReadOnly
+                ? Fail("a writable disk", $"{disk.Device} is read-only", "choose another disk")
+                : PassIf(
+                    disk.Size >= SmallestInstallDisk,
+                    "at least 10 GB",
+                    $"{disk.Device}, {Gigabytes(disk.Size)}",
+                    "choose another disk"
+                );
+        }
+
+        var system = subject.Seen.Disks.FirstOrDefault(other => other.IsSystemDisk);
+        return PassIf(
+            disk.IsSystemDisk,
+            $"{wanted} is the system disk",
+            disk.IsSystemDisk ? disk.Device
+                : system is null ? "no system disk"
+                : $"{system.Device} (serial {system.Serial ?? "none"})",
+            "Talos is installed on another disk: correct the spec, or reinstall the machine"
+        );
+    }
+
+    private static string Gigabytes(ulong bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e9:0.#} GB");
+
+    /// <summary>A disk for Talos' volume EPHEMERAL, where the config chooses one.</summary>
+    private static IEnumerable<Verdict> JudgeEphemeralDisk(NodeSubject subject)
+    {
+        if (subject.Intent.EphemeralDisk is { } match && subject.Seen.Disks is { Count: > 0 } disks)
+        {
+            yield return PassIf(
+                disks.Any(disk => MayMatch(match, disk)),
+                match,
+                string.Join(", ", disks.Select(disk => $"{disk.Device} (serial {disk.Serial ?? "none"})")),
+                "correct 'match' in the VolumeConfig of EPHEMERAL",
+                otherwise: Outcome.Warning
+            );
+        }
+    }
+
+    /// <summary>Judges what a disk is compared with by marks that are known here; anything else in the expression may hold.</summary>
+    private static bool MayMatch(string expression, DiskObservation disk) =>
+        Choice().IsMatch(expression)
+        || Equality()
+            .Matches(expression)
+            .All(term =>
+                term.Groups["value"].Value
+                == term.Groups["field"].Value switch
+                {
+                    "serial" => disk.Serial ?? "",
+                    "wwid" => disk.Wwid ?? "",
+                    "model" => disk.Model ?? "",
+                    _ => disk.Device,
+                }
+            );
+
+    /// <summary>Signs that not every comparison has to hold.</summary>
+    [GeneratedRegex(@"\|\||\?|!\s*\(", RegexOptions.CultureInvariant)]
+    private static partial Regex Choice();
+
+    [GeneratedRegex(
+        """disk\.(?<field>serial|wwid|model|dev_path)\s*==\s*(?<quote>["'])(?<value>[^"'\\]*)\k<quote>""",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture
+    )]
+    private static partial Regex Equality();
+
+    /// <summary>The user volumes of the node's config are mounted.</summary>
+    private static IEnumerable<Verdict> JudgeVolumes(NodeSubject subject)
+    {
+        var volumes = subject.Detail.Volumes;
+
+        // Without the role os:admin the config is not told, and the volumes are.
+        var names = UserVolumes.Names(subject.Seen).Union(volumes?.Select(volume => volume.Name) ?? []).ToList();
+        if (names.Count == 0)
+        {
+            yield return NotApplicable("the config has no user volumes");
+        }
+
+        foreach (var name in names)
+        {
+            var problem = volumes is null ? null : UserVolumes.FindProblem(name, volumes);
+            yield return volumes is null
+                ? Unknown("the node does not report its volumes", name)
+                : PassIf(
+                    problem is null,
+                    "mounted",
+                    problem ?? $"mounted at /var/mnt/{name}",
+                    $"check the disk and 'talosctl -n {subject.Node.Address} get volumestatus'; a volume waits while another one fails",
+                    name
+                );
+        }
+    }
+}

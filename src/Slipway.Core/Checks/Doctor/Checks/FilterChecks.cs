@@ -1,0 +1,150 @@
+using System.Globalization;
+using Slipway.Core.Filter;
+using Slipway.Core.Observing;
+using Slipway.Core.Running;
+using static Slipway.Core.Running.Verdict;
+
+namespace Slipway.Core.Doctor.Checks;
+
+/// <summary>Checks of the XDP filter and of the drivers that it runs in.</summary>
+internal static class FilterChecks
+{
+    public static IReadOnlyList<Check> All { get; } =
+    [
+        new(
+            "link.xdp",
+            "without native XDP at this MTU the filter falls back to tc, which needs several times more CPU per packet",
+            JudgeLinkXdp,
+            CheckStages.BlankMachine | CheckStages.Running,
+            endsRun: false
+        ),
+        new(
+            "xdp.extension",
+            "the extension is part of the installed image; without it no packets are filtered",
+            JudgeExtension,
+            files: subject => subject.WantsFilter ? [FilterExtension.StatusFile] : []
+        ),
+    ];
+
+    /// <summary>The driver runs XDP in native mode at the wanted MTU.</summary>
+    private static IEnumerable<Verdict> JudgeLinkXdp(NodeSubject subject) =>
+        subject.WantsXdp ? subject.PerNic(JudgeDriver) : [NotApplicable("XDP is not used on this node")];
+
+    private static Verdict JudgeDriver(NodeSubject subject, LinkObservation nic)
+    {
+        var mtu = Math.Max(nic.Mtu, subject.WantedMtu ?? nic.Mtu);
+        var expected = string.Create(CultureInfo.InvariantCulture, $"native XDP at MTU {mtu}");
+        if (XdpDriver.Find(nic.Driver ?? "") is not { } driver)
+        {
+            const string fix = "the filter uses tc; for native XDP use a NIC with the driver mlx5, ice or bnxt";
+            return Warn(expected, $"driver {nic.Driver ?? "unknown"} without known native XDP support", fix, nic.Name);
+        }
+
+        if (!driver.Takes(mtu))
+        {
+            var most = driver.MaxMtu > 0 ? driver.MaxMtu : 1500;
+            var found = $"{driver.Name} supports native XDP only up to MTU {most}";
+            var fix = $"lower the MTU to {most} or less, or accept tc instead of XDP on this node";
+            // The filter has a way round; Cilium's agent and a validator with AF_XDP have none.
+            return subject.NeedsXdp ? Fail(expected, found, fix, nic.Name) : Warn(expected, found, fix, nic.Name);
+        }
+
+        var got = $"{driver.Name}, {(driver.Frags && mtu > driver.MaxMtu ? "in several pieces" : "in one piece")}";
+        return driver.Note is null
+            ? Pass(expected, got, nic.Name)
+            : Warn(expected, $"{got}; {driver.Note}", "test it on this NIC before relying on it", nic.Name);
+    }
+
+    /// <summary>The system extension with the filter is in the image, and its service runs.</summary>
+    private static IEnumerable<Verdict> JudgeExtension(NodeSubject subject)
+    {
+        if (!subject.WantsFilter)
+        {
+            yield return NotApplicable("the filter is not enabled for this node");
+            yield break;
+        }
+
+        var extension = subject.Detail.Extensions.FirstOrDefault(extension => extension.Name == FilterExtension.Name);
+        yield return PassIf(
+            extension is not null,
+            FilterExtension.Name,
+            extension is null ? ListExtensions(subject) : $"{FilterExtension.Name} {extension.Version}",
+            "build an installer with the extension, then upgrade the node to it"
+        );
+        if (extension is not null && subject.Spec?.Xdp.Version is { } wanted)
+        {
+            yield return PassIf(
+                FilterExtension.HasVersion(extension.Version, wanted),
+                wanted.ToString(),
+                extension.Version,
+                "upgrade the node to an installer with that version",
+                "version"
+            );
+        }
+
+        var service = subject.Detail.Services.FirstOrDefault(service => service.Id == FilterExtension.Service);
+        yield return PassIf(
+            service is { State: "Running", Healthy: not false },
+            "Running",
+            service is null ? "no such service"
+                : service.Healthy == false ? $"{service.State}, not healthy: {service.Message}"
+                : service.State,
+            service is null
+                ? "the service is part of the extension"
+                : $"check 'talosctl -n {subject.Node.Address} logs {FilterExtension.Service}'",
+            FilterExtension.Service
+        );
+        if (extension is not null && service is not null)
+        {
+            yield return JudgeAgent(subject, extension);
+            if (subject.File(FilterExtension.StatusFile).Text is { } text && FilterStatus.Read(text)?.Stake is { } stake)
+            {
+                yield return JudgeStake(stake);
+            }
+        }
+    }
+
+    /// <summary>
+    /// An agent that does not find its own node in the table takes it for another cluster's, and limits no stranger by it.
+    /// </summary>
+    private static Verdict JudgeStake(FilterStake stake) =>
+        PassIf(
+            stake.HasNode,
+            "this node is in the stake table",
+            stake switch
+            {
+                { HasNode: true } => "this node is in the stake table",
+                { AgeSeconds: null } => "the stake source has not answered yet, so unknown senders are not limited",
+                _ => "this node is not in the stake table, so unknown senders are not limited",
+            },
+            "start the validator, or add this node's address to the stake list; 'slipway xdp status' shows the state of the source",
+            "stake",
+            Outcome.Warning
+        );
+
+    /// <summary>Describes the agent's status; its age is not checked if the node does not report its time.</summary>
+    private static Verdict JudgeAgent(NodeSubject subject, ExtensionObservation extension)
+    {
+        var file = subject.File(FilterExtension.StatusFile);
+        if (file.Problem is { } unread)
+        {
+            return Unknown($"{FilterExtension.StatusFile}: {unread}", "agent");
+        }
+
+        var problems = FilterJudge.DescribeProblem(file, subject.Detail.Clock?.Local, out var status) is { } silent
+            ? [silent]
+            : FilterJudge.Agent(subject.Node, subject.Spec?.Xdp.Mode, extension, status!);
+        return PassIf(
+            problems.Count == 0,
+            "attached, as reported by the agent",
+            problems.Count == 0 ? status!.Mode.ToString().ToLowerInvariant() : string.Join("; ", problems),
+            "'slipway xdp status' shows all details",
+            "agent"
+        );
+    }
+
+    private static string ListExtensions(NodeSubject subject) =>
+        subject.Detail.Extensions.Count == 0
+            ? "no extension"
+            : string.Join(", ", subject.Detail.Extensions.Select(extension => extension.Name));
+}

@@ -1,0 +1,283 @@
+using System.Globalization;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using static Slipway.Core.Running.Verdict;
+
+namespace Slipway.Core.Doctor.Checks;
+
+/// <summary>Checks of CPUs and memory, against the profile and against what a validator needs.</summary>
+internal static class HardwareChecks
+{
+    private const int LeastThreads = 24;
+    private const string Cpus = "/sys/devices/system/cpu";
+    private const string Online = $"{Cpus}/online";
+    private const string Isolated = $"{Cpus}/isolated";
+    private const string Meminfo = "/proc/meminfo";
+    private const string Huge = "/sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages";
+    private const string Gigantic = "/sys/kernel/mm/hugepages/hugepages-1048576kB/nr_hugepages";
+
+    /// <summary>256 GB as Anza asks for, less what firmware and kernel keep.</summary>
+    private const long LeastKib = 245_000_000;
+
+    public static IReadOnlyList<Check> All { get; } =
+    [
+        new(
+            "hardware.cpu",
+            "proof of history needs fast SHA-256: without SHA extensions and AVX2 a validator falls behind",
+            JudgeProcessor
+        ),
+        new(
+            "cpu.count",
+            "kubelet does not start when the profile names missing CPUs, and the kernel rejects CPU masks with them",
+            subject => [JudgeCpuCount(subject)],
+            CheckStages.Always
+        ),
+        new(
+            "cpu.layout",
+            "interrupts and work assigned to a missing CPU are silently lost",
+            JudgeCpuLayout,
+            CheckStages.Always,
+            // On a blank machine no file is to be had, but names are: cpu0, cpu1 … for each CPU that there is.
+            folders: subject => subject.Node.Layout?.Cpus is not null && subject.Stage == CheckStages.BlankMachine ? [Cpus] : [],
+            files: subject =>
+                subject.Node.Layout?.Cpus is not { } cpus ? []
+                : IsolationCounts(subject, cpus) ? [Online, Isolated]
+                : [Online]
+        ),
+        GovernorCheck.Definition,
+        NumaCheck.Definition,
+        new(
+            "hardware.memory",
+            "with less than 256 GB the validator runs out of memory when the accounts index grows",
+            subject => [JudgeMemory(subject)],
+            files: subject => subject.IsValidator ? [Meminfo] : []
+        ),
+        new(
+            "memory.hugepages",
+            "Firedancer does not start without huge pages, and Agave's AF_XDP becomes slower",
+            JudgeHugepages,
+            // Before the pages are asked for as well: a machine that gives all its memory away at boot does not come back.
+            CheckStages.Always,
+            files: subject => subject.Runs ? [Huge, Gigantic] : []
+        ),
+    ];
+
+    /// <summary>A CPU that a validator can live on.</summary>
+    private static IEnumerable<Verdict> JudgeProcessor(NodeSubject subject)
+    {
+        if (!subject.IsValidator || subject.Detail.Processor is not { } processor)
+        {
+            yield return subject.IsValidator ? Unknown("the node does not report its CPUs") : NotApplicable("no validator on this node");
+            yield break;
+        }
+
+        foreach (var flag in (string[])["sha_ni", "avx2"])
+        {
+            var there = processor.Flags.Contains(flag);
+            yield return PassIf(there, flag, there ? flag : $"not supported by {processor.Model}", "use another machine", flag);
+        }
+
+        yield return PassIf(
+            processor.Count >= LeastThreads,
+            $"{LeastThreads} threads or more",
+            $"{processor.Count}, {processor.Model}",
+            "Anza recommends at least 12 cores with two threads each",
+            "threads",
+            Outcome.Warning
+        );
+    }
+
+    /// <summary>A machine has every CPU that its profile names, as its firmware reports: known before anything is sent to it.</summary>
+    private static Verdict JudgeCpuCount(NodeSubject subject)
+    {
+        if (subject.Node.Layout?.Cpus is not { } cpus)
+        {
+            return NotApplicable("the node's profile has no CPU layout");
+        }
+
+        if (subject.Seen.Threads is not { } threads)
+        {
+            return NotApplicable("the firmware does not report the number of CPUs");
+        }
+
+        var last = cpus.All.Cpus[^1];
+        return PassIf(
+            last < threads,
+            $"CPU {last}",
+            $"CPUs 0-{threads - 1}",
+            "correct the CPUs of the profile, or create a separate profile for this machine"
+        );
+    }
+
+    /// <summary>The CPUs that the profile divides are there, and those that it isolates are isolated.</summary>
+    private static IEnumerable<Verdict> JudgeCpuLayout(NodeSubject subject)
+    {
+        if (subject.Node.Layout?.Cpus is not { } cpus)
+        {
+            yield return NotApplicable("the node's profile has no CPU layout");
+            yield break;
+        }
+
+        if (subject.Stage == CheckStages.BlankMachine)
+        {
+            yield return subject.Folder(Cpus) is { } names
+                ? AreThere(cpus, CpuSet.Named(names))
+                : NotApplicable("not available in maintenance mode before Talos 1.13; see cpu.count instead", "online");
+            yield break;
+        }
+
+        yield return JudgeList(subject, Online, "online", online => AreThere(cpus, online));
+        if (IsolationCounts(subject, cpus))
+        {
+            yield return JudgeList(subject, Isolated, "isolated", isolated =>
+                PassIf(
+                    isolated.Equals(cpus.Workload),
+                    $"{cpus.Workload}",
+                    isolated.Count == 0 ? "none" : $"{isolated}",
+                    "isolcpus= must be on the kernel command line: upgrade the node to an image that includes it",
+                    "isolated"
+                )
+            );
+        }
+    }
+
+    /// <summary>Before the run is through, kernel arguments may be yet to arrive.</summary>
+    private static bool IsolationCounts(NodeSubject subject, CpuLayoutSpec cpus) => cpus.Isolation == CpuIsolation.Full && subject.Runs;
+
+    private static Verdict AreThere(CpuLayoutSpec cpus, CpuSet there)
+    {
+        var missing = cpus.All.Except(there);
+        return PassIf(
+            missing.Count == 0,
+            $"{cpus.All}",
+            missing.Count == 0 ? $"{there}" : $"{there}: no {(missing.Count == 1 ? "CPU" : "CPUs")} {missing}",
+            "correct the profile's CPUs, or enable them in the firmware",
+            "online"
+        );
+    }
+
+    private static Verdict JudgeList(NodeSubject subject, string path, string of, Func<CpuSet, Verdict> judge) =>
+        subject.File(path) switch
+        {
+            { Text: "" } => judge(CpuSet.Empty),
+            { Text: { } text } when CpuSet.TryParse(text, out var cpus) => judge(cpus),
+            { Text: { } text } => NotApplicable($"{path} contains '{text}'", of),
+            _ => subject.Unread(path, NotApplicable($"{path} does not exist", of)),
+        };
+
+    /// <summary>Memory enough for the accounts index.</summary>
+    private static Verdict JudgeMemory(NodeSubject subject)
+    {
+        if (!subject.IsValidator)
+        {
+            return NotApplicable("no validator on this node");
+        }
+
+        if (subject.File(Meminfo) is not { Text: { } text })
+        {
+            return subject.Unread(Meminfo, Unknown("not reported by the kernel"));
+        }
+
+        var line = text.Split('\n').FirstOrDefault(line => line.StartsWith("MemTotal:", StringComparison.Ordinal)) ?? "";
+        var kib =
+            line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) is [_, var number, ..]
+            && long.TryParse(number, CultureInfo.InvariantCulture, out var value)
+                ? value
+                : 0;
+        return PassIf(
+            kib >= LeastKib,
+            "256 GB or more",
+            string.Create(CultureInfo.InvariantCulture, $"{kib / 1024 / 1024} GiB"),
+            "add memory",
+            otherwise: Outcome.Warning
+        );
+    }
+
+    /// <summary>Huge pages that were asked for at boot, or that the profile's client lives on.</summary>
+    private static IEnumerable<Verdict> JudgeHugepages(NodeSubject subject)
+    {
+        if (
+            subject is { Node.Layout.HugePages: { } asked, Detail.MemoryMib: { } memory }
+            && (asked.Gigantic * 1024L) + (asked.Huge * 2L) is > 0 and var total
+        )
+        {
+            yield return PassIf(
+                total < memory,
+                $"less than {memory / 1024} GiB",
+                $"{total / 1024} GiB",
+                "reduce the huge pages in the profile, or add memory",
+                "total"
+            );
+        }
+
+        if (!subject.Runs)
+        {
+            yield break;
+        }
+
+        var wanted = WantedPages(subject.Intent.KernelArguments);
+        foreach (var (size, path) in ((string, string)[])[("2M", Huge), ("1G", Gigantic)])
+        {
+            var content = subject.File(path);
+            var least = wanted.GetValueOrDefault(size);
+            if (content.Text is { } text && long.TryParse(text, CultureInfo.InvariantCulture, out var pages))
+            {
+                yield return least > 0
+                    ? PassIf(
+                        pages >= least,
+                        $"{least}",
+                        $"{pages}",
+                        "the boot argument is missing, or there was not enough contiguous memory: check /proc/cmdline, then reboot",
+                        size
+                    )
+                : subject.Node.Client == ValidatorClient.Firedancer || (subject.Node.Client == ValidatorClient.AgaveXdp && size == "2M")
+                    ? PassIf(
+                        pages > 0,
+                        "some",
+                        $"{pages}",
+                        "add hugepagesz= and hugepages= to the image's kernel arguments",
+                        size,
+                        Outcome.Warning
+                    )
+                : Pass("any number", $"{pages}", size);
+            }
+            else
+            {
+                yield return subject.Unread(
+                    path,
+                    PassIf(
+                        least == 0,
+                        least > 0 ? $"{least}" : "any number",
+                        "the CPU or kernel does not support pages of this size",
+                        "remove the argument, or use another machine",
+                        size
+                    )
+                );
+            }
+        }
+    }
+
+    /// <summary>Pages by size. <c>hugepages=</c> counts pages of the <c>hugepagesz=</c> before it, else of the default size.</summary>
+    private static Dictionary<string, long> WantedPages(IReadOnlyList<string> arguments)
+    {
+        var wanted = new Dictionary<string, long>(StringComparer.Ordinal);
+        var size = arguments.LastOrDefault(argument => argument.StartsWith("default_hugepagesz=", StringComparison.Ordinal))?.Split('=')[1]
+            ?? "2M";
+        foreach (var argument in arguments)
+        {
+            if (argument.StartsWith("hugepagesz=", StringComparison.Ordinal))
+            {
+                size = argument.Split('=')[1];
+            }
+            else if (
+                argument.StartsWith("hugepages=", StringComparison.Ordinal)
+                && long.TryParse(argument.Split('=')[1], CultureInfo.InvariantCulture, out var pages)
+            )
+            {
+                wanted[size.ToUpperInvariant()] = pages;
+            }
+        }
+
+        return wanted;
+    }
+}

@@ -1,0 +1,277 @@
+using Slipway.Core.Running;
+using Slipway.Core.Upgrades;
+using Slipway.MachineConfig.Comparing;
+using static Slipway.Core.Running.Verdict;
+
+namespace Slipway.Core.Doctor.Checks;
+
+/// <summary>Checks of the kernel: its version, arguments and settings, and what BPF programs need of it.</summary>
+internal static class KernelChecks
+{
+    private const string Release = "/proc/sys/kernel/osrelease";
+    private const string Cmdline = "/proc/cmdline";
+    private const string Lockdown = "/sys/kernel/security/lockdown";
+    private const string BtfFolder = "/sys/kernel/btf";
+    private const string JitEnable = "/proc/sys/net/core/bpf_jit_enable";
+    private const string JitHarden = "/proc/sys/net/core/bpf_jit_harden";
+    private const string Mounts = "/proc/mounts";
+
+    private static readonly string[] MandatoryArguments = ["pti=on", "slab_nomerge"];
+
+    private static readonly (string At, string Type)[] WantedMounts = [("/sys/fs/bpf", "bpf"), ("/sys/fs/cgroup", "cgroup2")];
+
+    /// <summary>Multi-buffer XDP (frags) came with Linux 5.18, the netdev family that tells a driver's XDP features with 6.3.</summary>
+    private static readonly Version OldestKernel = new(5, 18);
+
+    private static readonly Version WantedKernel = new(6, 3);
+
+    public static IReadOnlyList<Check> All { get; } =
+    [
+        new(
+            "kernel.version",
+            "XDP with jumbo frames needs 5.18; querying a driver's XDP features needs 6.3",
+            subject => [JudgeKernelVersion(subject)],
+            files: _ => [Release]
+        ),
+        new(
+            "kernel.cmdline",
+            "nodes that boot a UKI silently ignore kernel arguments in the machine config; only this file shows the active ones",
+            JudgeCmdline,
+            files: _ => [Cmdline]
+        ),
+        new(
+            "kernel.sysctl",
+            "with lower values a validator does not start or drops packets; Talos' own status shows the written value, not the active one",
+            subject => JudgeSettings(subject, subject.Intent.Sysctls, JudgeSysctl),
+            files: subject => subject.Intent.Sysctls.Select(setting => setting.Path)
+        ),
+        new(
+            "kernel.sysfs",
+            "Talos writes CPU masks, governors and NIC settings under /sys once; devices that appear later keep their defaults",
+            subject => JudgeSettings(subject, subject.Intent.Sysfs, JudgeSysfs),
+            files: subject => subject.Intent.Sysfs.Select(setting => setting.Path)
+        ),
+        new(
+            "kernel.lockdown",
+            "in mode confidentiality BPF programs cannot read kernel memory: tracing tools fail; XDP and tc work",
+            subject => [JudgeLockdown(subject)],
+            files: _ => [Lockdown]
+        ),
+        new(
+            "bpf.btf",
+            "portable BPF programs need it to find kernel structures; Cilium and the filter are such programs",
+            subject => [JudgeBtf(subject)],
+            folders: _ => [BtfFolder]
+        ),
+        new("bpf.jit", "without the JIT BPF programs are several times slower, and constant blinding slows down XDP", JudgeJit, files: _ =>
+            [JitEnable, JitHarden]
+        ),
+        new(
+            "bpf.mount",
+            "BPF programs are pinned in this shared bpffs, and socket load balancing needs cgroup2; a second mount elsewhere does not work",
+            JudgeMounts,
+            files: _ => [Mounts]
+        ),
+    ];
+
+    /// <summary>A kernel with what XDP and its tools need.</summary>
+    private static Verdict JudgeKernelVersion(NodeSubject subject)
+    {
+        const string expected = "6.3 or newer";
+        const string fix = "upgrade Talos: every version from 1.10 has a newer kernel";
+        if (subject.File(Release) is not { Text: { } release })
+        {
+            return subject.Unread(Release, Fail(expected, "no kernel release", fix));
+        }
+
+        var number = new string([.. release.TakeWhile(letter => char.IsAsciiDigit(letter) || letter == '.')]).Trim('.');
+        return !Version.TryParse(number, out var version) ? Warn(expected, release, "unknown release format")
+            : version < OldestKernel ? Fail(expected, release, fix)
+            : PassIf(version >= WantedKernel, expected, release, fix, otherwise: Outcome.Warning);
+    }
+
+    /// <summary>Kernel arguments that really arrived.</summary>
+    private static IEnumerable<Verdict> JudgeCmdline(NodeSubject subject)
+    {
+        if (subject.File(Cmdline) is not { Text: { } text })
+        {
+            yield return subject.Unread(Cmdline, Fail("a kernel command line", "none", "is this Linux?"));
+            yield break;
+        }
+
+        var there = text.Split(' ', StringSplitOptions.RemoveEmptyEntries).ToHashSet(StringComparer.Ordinal);
+        foreach (var argument in MandatoryArguments)
+        {
+            yield return PassIf(
+                there.Contains(argument),
+                argument,
+                there.Contains(argument) ? argument : "missing",
+                "add it to the image again; Talos requires it",
+                argument
+            );
+        }
+
+        if (subject.Stage == CheckStages.AfterRun)
+        {
+            // The run has compared these already, before its last checks.
+            yield break;
+        }
+
+        var missing = subject.Spec is { } spec
+            ? KernelArgumentCheck
+                .Missing(spec.For(subject.Node), subject.Node, subject.Seen)
+                .ToDictionary(found => found.Argument, found => found.Why)
+            : [];
+        foreach (var argument in subject.Intent.KernelArguments.Except(MandatoryArguments).Distinct())
+        {
+            var (name, other) = (ArgumentName(argument), there.FirstOrDefault(found => ArgumentName(found) == ArgumentName(argument)));
+            yield return argument.StartsWith('-')
+                ? PassIf(
+                    !there.Any(found => found == argument[1..] || ArgumentName(found) == argument[1..]),
+                    $"no {argument[1..]}",
+                    there.FirstOrDefault(found => ArgumentName(found) == ArgumentName(argument[1..])) ?? "missing",
+                    ArgumentFix(subject),
+                    argument[1..]
+                )
+                : PassIf(
+                    there.Contains(argument),
+                    KernelArgumentText.Mask(argument),
+                    KernelArgumentText.Mask(there.Contains(argument) ? argument : other ?? "missing"),
+                    missing.GetValueOrDefault(argument) ?? ArgumentFix(subject),
+                    name
+                );
+        }
+    }
+
+    private static string ArgumentFix(NodeSubject subject) =>
+        subject.Detail.Security?.BootedWithUki == true
+            ? "the node boots a UKI: add the argument to the installer image or schematic, then upgrade the node to it"
+            : "upgrade the node to an installer with the argument; changing only the config has no effect";
+
+    private static string ArgumentName(string argument) => argument.Split('=', 2)[0];
+
+    /// <summary>Checks which BPF features kernel lockdown allows.</summary>
+    private static Verdict JudgeLockdown(NodeSubject subject)
+    {
+        const string expected = "none or integrity";
+        if (subject.File(Lockdown) is not { Text: { } text })
+        {
+            return subject.Unread(Lockdown, Pass(expected, "the kernel has no lockdown"));
+        }
+
+        var mode = text.Split('[', ']') is [_, var chosen, ..] ? chosen : text;
+        return PassIf(
+            mode != "confidentiality",
+            expected,
+            mode,
+            "Talos' SecureBoot images set it; tracing tools need another image",
+            otherwise: Outcome.Warning
+        );
+    }
+
+    /// <summary>The kernel's own types for BPF programs.</summary>
+    private static Verdict JudgeBtf(NodeSubject subject)
+    {
+        var there = subject.Folder(BtfFolder)?.Contains("vmlinux") == true;
+        return PassIf(
+            there,
+            $"{BtfFolder}/vmlinux",
+            there ? "present" : "missing",
+            "boot a kernel with CONFIG_DEBUG_INFO_BTF, such as Talos' own"
+        );
+    }
+
+    /// <summary>BPF programs run as machine code, and what hardening costs them.</summary>
+    private static IEnumerable<Verdict> JudgeJit(NodeSubject subject)
+    {
+        var (enable, harden) = (subject.File(JitEnable), subject.File(JitHarden));
+        yield return enable.Text is { } on
+            ? PassIf(on != "0", "1", on, "set net.core.bpf_jit_enable to 1", "enable")
+            : subject.Unread(JitEnable, Fail("1", "the kernel has no BPF JIT", "boot Talos' own kernel", "enable"));
+        var wanted = subject.Intent.Sysctls.FirstOrDefault(setting => setting.Path == JitHarden)?.Value;
+        yield return harden.Text is not { } level ? subject.Unread(JitHarden, NotApplicable("the kernel has no such setting", "harden"))
+        : wanted is not null ? PassIf(level == wanted, wanted, level, "another program changed it after boot", "harden")
+        : subject.WantsXdp
+            ? PassIf(
+                level != "2",
+                "0 or 1",
+                level,
+                "to speed up XDP set `bpfJitHarden: 1` in the profile; this relaxes kernel hardening slightly",
+                "harden",
+                Outcome.Warning
+            )
+        : Pass("any level (XDP is not used)", level, "harden");
+    }
+
+    /// <summary>The file systems that BPF programs and Cilium work with are where they look for them.</summary>
+    private static IEnumerable<Verdict> JudgeMounts(NodeSubject subject)
+    {
+        if (subject.File(Mounts) is not { Text: { } text })
+        {
+            yield return subject.Unread(Mounts, Fail("mounts", "none", "is this Linux?"));
+            yield break;
+        }
+
+        var mounts = text.Split('\n').Select(line => line.Split(' ')).Where(fields => fields.Length > 2).ToList();
+        foreach (var (at, type) in WantedMounts)
+        {
+            // The last mount on a place is the one that is seen.
+            var found = mounts.LastOrDefault(fields => fields[1] == at)?[2];
+            yield return PassIf(
+                found == type,
+                type,
+                found ?? "not mounted",
+                "Talos mounts it at boot: reboot the node, and find out what unmounted it",
+                at
+            );
+        }
+    }
+
+    /// <summary>Settings that the config makes, each against the file in which the kernel has it.</summary>
+    private static IEnumerable<Verdict> JudgeSettings(
+        NodeSubject subject,
+        IReadOnlyList<KernelSetting> settings,
+        Func<NodeSubject, KernelSetting, Verdict> judge
+    ) => settings.Select(setting => judge(subject, setting)).DefaultIfEmpty(NotApplicable("the machine config has none"));
+
+    private static Verdict JudgeSysctl(NodeSubject subject, KernelSetting setting)
+    {
+        if (subject.File(setting.Path).Text is { } text)
+        {
+            const string fix = "another program changed it after boot: find the pod or extension, or reboot the node to restore it";
+            return PassIf(HasSameWords(setting.Value, text), setting.Value, text, fix, setting.Key);
+        }
+
+        // A feature that was not built is as good as one that is off.
+        var absent =
+            setting.Value == "0"
+                ? Pass("0", "not in this kernel, which has the same effect", setting.Key)
+                : Fail(setting.Value, "no such key in this kernel", "check the spelling, and whether the module is loaded", setting.Key);
+        return subject.Unread(setting.Path, absent);
+    }
+
+    private static Verdict JudgeSysfs(NodeSubject subject, KernelSetting setting)
+    {
+        var (key, wanted) = (setting.Key, setting.Value);
+        if (subject.File(setting.Path).Text is not { } text)
+        {
+            return subject.Unread(setting.Path, Fail(wanted, "no such file", "check the device and the spelling of the path", key));
+        }
+
+        // Masks come back with commas and leading zeros; choices show all with the chosen one in brackets.
+        var isSame = HasSameWords(wanted, text) || Mask(wanted) == Mask(text) || text.Contains($"[{wanted}]", StringComparison.Ordinal);
+        return PassIf(isSame, wanted, text, "the device may have appeared after Talos wrote it: reboot the node", key);
+    }
+
+    /// <summary>The kernel parts numbers by tabs.</summary>
+    private static bool HasSameWords(string expected, string found) =>
+        expected
+            .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
+            .SequenceEqual(found.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+
+    private static string Mask(string text)
+    {
+        var digits = text.Replace(",", "", StringComparison.Ordinal);
+        return digits.Length > 0 && digits.All(char.IsAsciiHexDigit) ? digits.TrimStart('0').ToLowerInvariant() : text;
+    }
+}

@@ -1,0 +1,327 @@
+using System.Globalization;
+using Slipway.Core.Observing;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using static Slipway.Core.Running.Verdict;
+
+namespace Slipway.Core.Doctor.Checks;
+
+/// <summary>Checks of the node's links and NICs, and of Talos' firewall.</summary>
+internal static class NetworkChecks
+{
+    private const string CiliumLink = "cilium_host";
+    private const int LeastMbit = 1_000;
+    private const int ValidatorMbit = 10_000;
+    private const string Drop = "drop";
+
+    /// <summary>Tolerated share of all packets received: a few on a link that once flapped are no news.</summary>
+    private const double TolerableErrors = 1e-5;
+
+    /// <summary>Talos: internal/app/machined/pkg/controllers/network/nftables_chain_config.go, IngressChainName.</summary>
+    private const string Ingress = "ingress";
+
+    public static IReadOnlyList<Check> All { get; } =
+    [
+        new("link.there", "a config for a missing link can make the node unreachable", JudgeInterface, CheckStages.Always),
+        new(
+            "link.mtu",
+            "Cilium uses the MTU of the spec for pods; links with a smaller MTU silently drop or fragment large packets",
+            JudgeLinkMtu
+        ),
+        new(
+            "link.speed",
+            "a validator needs at least 1 Gbit/s, better 10; on a slower link it falls behind in its leader slots",
+            subject => subject.PerNic(JudgeLinkSpeed),
+            CheckStages.BlankMachine | CheckStages.Running,
+            endsRun: false
+        ),
+        new("link.errors", "errors mean a bad cable or transceiver; overruns mean a small ring or a busy CPU; both lose packets", subject =>
+            subject.PerNic(JudgeLinkErrors)
+        ),
+        new(
+            "link.ethtool",
+            "Talos does not check whether the NIC supports these settings, and reports errors only in its log",
+            JudgeEthernet
+        ),
+        new(
+            "link.queues",
+            "with one queue a single CPU handles all packets of the node",
+            subject => subject.PerNic(JudgeQueues),
+            folders: subject => subject.Nics.Select(QueuesOf)
+        ),
+        new(
+            "link.sriov",
+            "packets for virtual functions bypass the XDP filter and the host firewall",
+            subject => subject.PerNic(JudgeSriov),
+            files: subject => subject.Nics.SelectMany(nic => (string[])[TotalFunctions(nic), UsedFunctions(nic)])
+        ),
+    ];
+
+    public static Check Firewall { get; } =
+        new(
+            "network.firewall",
+            "until Cilium's host policies are active, only this firewall protects kubelet, etcd and the Talos API",
+            subject => [JudgeFirewall(subject)]
+        );
+
+    /// <summary>The link that the spec names is there, or the NICs that its bond is to be made of.</summary>
+    private static IEnumerable<Verdict> JudgeInterface(NodeSubject subject)
+    {
+        var links = subject.Seen.Links;
+        if (subject.Node.Interface is not { } wanted)
+        {
+            yield return NotApplicable("the spec has no interface for this node");
+        }
+        else if (links.Count == 0)
+        {
+            yield return Unknown("the node reports no links");
+        }
+        else if (wanted.Bond is not { } bond)
+        {
+            yield return PassIf(
+                links.Any(link => link.Name == wanted.Name),
+                wanted.Name,
+                string.Join(", ", links.Select(link => link.Name)),
+                "correct interface.name"
+            );
+        }
+        else
+        {
+            foreach (var member in bond.Members)
+            {
+                var there = links.FirstOrDefault(link => Is(link, member));
+                yield return PassIf(
+                    there is not null,
+                    $"a NIC with {member}",
+                    there?.Name ?? string.Join(", ", links.Where(link => link.IsPhysical).Select(Describe)),
+                    "correct the bond's members",
+                    $"{member}"
+                );
+            }
+        }
+    }
+
+    private static bool Is(LinkObservation link, BondMember member) =>
+        link.IsPhysical
+        && (
+            member.Name is { } name ? link.Name == name
+            : member.Mac is { } mac ? (link.PermanentMac ?? link.Mac) == mac
+            : link.BusPath == member.Pci
+        );
+
+    private static string Describe(LinkObservation link) =>
+        $"{link.Name} ({link.PermanentMac ?? link.Mac}, {link.BusPath ?? "no bus address"})";
+
+    /// <summary>The MTU on every hop of the node's network: VLAN, bond, each NIC, and Cilium's own link on the way to the pods.</summary>
+    private static IEnumerable<Verdict> JudgeLinkMtu(NodeSubject subject)
+    {
+        if (subject.Hops.Count == 0)
+        {
+            yield return NotApplicable("no link has the node's address");
+        }
+
+        foreach (var link in subject.Hops)
+        {
+            // The node's own network has the spec's MTU; underlying links may need a larger one.
+            var asked = subject.Intent.Links.GetValueOrDefault(link.Name)?.Mtu;
+            var wanted = link == subject.MainLink ? subject.WantedMtu ?? asked : asked ?? (link.IsPhysical ? subject.WantedMtu : null);
+            yield return wanted is not { } mtu
+                ? NotApplicable("no MTU is configured", link.Name)
+                : PassIf(
+                    link.Mtu == mtu || (link != subject.MainLink && link.Mtu > mtu),
+                    $"{mtu}",
+                    $"{link.Mtu}",
+                    MtuFix(subject, link.Mtu < mtu),
+                    link.Name,
+                    IsOurs(subject) ? Outcome.Failed : Outcome.Warning
+                );
+        }
+
+        if (subject.Spec is not null && subject.Seen.Links.FirstOrDefault(link => link.Name == CiliumLink) is { } cilium)
+        {
+            yield return PassIf(
+                cilium.Mtu == subject.WantedMtu,
+                $"{subject.WantedMtu}",
+                $"{cilium.Mtu}",
+                "Cilium sets it when its agent starts: restart the agent on this node after changing the MTU",
+                CiliumLink,
+                Outcome.Warning
+            );
+        }
+    }
+
+    /// <summary>
+    /// Where neither spec nor config says a word about a link, nobody was asked to set it, and the spec's MTU may be its default.
+    /// </summary>
+    private static bool IsOurs(NodeSubject subject) => subject.Node.Interface is not null || subject.Intent.Links.Count > 0;
+
+    private static string MtuFix(NodeSubject subject, bool low) =>
+        subject.Node.Interface is null
+            ? low
+                ? "set the node's interface in the spec, so that Slipway sets its MTU, or lower network.mtu"
+                : "set network.mtu to the links' MTU"
+            : "check 'slipway plan'; a driver may reject the MTU while an XDP program without fragment support is attached";
+
+    /// <summary>The NICs are up, and fast enough for turbine.</summary>
+    private static Verdict JudgeLinkSpeed(NodeSubject subject, LinkObservation nic)
+    {
+        var wanted = subject.IsValidator ? ValidatorMbit : LeastMbit;
+        var (expected, fix) = ($"{wanted} Mbit/s", "check cable, transceiver and switch port");
+        return !nic.Up ? Fail(expected, "the link is down", fix, nic.Name)
+            : nic.SpeedMbit == 0 ? NotApplicable("the driver reports no speed (normal for virtual NICs)", nic.Name)
+            : nic.SpeedMbit < LeastMbit ? Fail(expected, $"{nic.SpeedMbit} Mbit/s", fix, nic.Name)
+            : PassIf(nic.SpeedMbit >= wanted, expected, $"{nic.SpeedMbit} Mbit/s", fix, nic.Name, Outcome.Warning);
+    }
+
+    /// <summary>No packet is lost between the wire and the kernel.</summary>
+    private static Verdict JudgeLinkErrors(NodeSubject subject, LinkObservation nic)
+    {
+        if (subject.Detail.Counters.FirstOrDefault(counter => counter.Link == nic.Name) is not { } counter)
+        {
+            return NotApplicable("the node reports no counters", nic.Name);
+        }
+
+        var bad = counter.RxErrors + counter.RxFifo + counter.TxErrors;
+        var got =
+            $"{counter.RxErrors} receive errors, {counter.RxFifo} overruns, {counter.TxErrors} send errors in "
+            + $"{counter.RxPackets} packets";
+        return PassIf(
+            bad <= counter.RxPackets * TolerableErrors,
+            "fewer than 1 in 100000",
+            got,
+            "errors: replace cable or transceiver; overruns: use larger rings or more queues",
+            nic.Name,
+            Outcome.Warning
+        );
+    }
+
+    /// <summary>Rings, channels and offloads as the config asks for them.</summary>
+    private static IEnumerable<Verdict> JudgeEthernet(NodeSubject subject)
+    {
+        var wanted = subject
+            .Intent.Links.Where(link => link.Value.Rings.Count + link.Value.Channels.Count + link.Value.Features.Count > 0)
+            .ToList();
+        if (wanted.Count == 0)
+        {
+            yield return NotApplicable("the machine config has no EthernetConfig");
+        }
+
+        foreach (var (name, link) in wanted)
+        {
+            if (subject.Detail.Ethernets.FirstOrDefault(ethernet => ethernet.Link == name) is not { } live)
+            {
+                yield return Fail("a NIC of that name", "no such NIC", "correct the name of the EthernetConfig", name);
+                continue;
+            }
+
+            foreach (
+                var line in JudgeNumbers(name, "ring", link.Rings, live.Rings)
+                    .Concat(JudgeNumbers(name, "channel", link.Channels, live.Channels))
+            )
+            {
+                yield return line;
+            }
+
+            foreach (var (feature, on) in link.Features)
+            {
+                var got = live.Features.GetValueOrDefault(feature);
+                yield return PassIf(
+                    got?.StartsWith(on ? "on" : "off", StringComparison.Ordinal) == true,
+                    on ? "on" : "off",
+                    got ?? "no such feature",
+                    got?.Contains("fixed", StringComparison.Ordinal) == true
+                        ? "the NIC does not support changing it: remove it from the config"
+                        : "check the spelling with 'ethtool -k'",
+                    $"{name} {feature}"
+                );
+            }
+        }
+    }
+
+    private static IEnumerable<Verdict> JudgeNumbers(
+        string name,
+        string what,
+        IReadOnlyDictionary<string, int> wanted,
+        IReadOnlyDictionary<string, int> live
+    )
+    {
+        foreach (var (key, number) in wanted)
+        {
+            var most = live.GetValueOrDefault($"{key}-max");
+            yield return PassIf(
+                live.GetValueOrDefault(key, -1) == number,
+                $"{number}",
+                live.TryGetValue(key, out var got) ? $"{got}" : "unknown",
+                most > 0 && number > most ? $"the NIC has at most {most}" : "search for 'ethtool' in 'talosctl logs controller-runtime'",
+                $"{name} {what} {key}"
+            );
+        }
+    }
+
+    /// <summary>Receive queues, so that more than one CPU can take packets.</summary>
+    private static Verdict JudgeQueues(NodeSubject subject, LinkObservation nic)
+    {
+        if (subject.Folder(QueuesOf(nic)) is not { } queues)
+        {
+            return Unknown($"{QueuesOf(nic)} cannot be listed", nic.Name);
+        }
+
+        var count = queues.Count(name => name.StartsWith("rx-", StringComparison.Ordinal));
+        var channels = subject.Intent.Links.GetValueOrDefault(nic.Name)?.Channels;
+        if (channels is not null && (channels.TryGetValue("combined", out var wanted) || channels.TryGetValue("rx", out wanted)))
+        {
+            const string inactive = "the channels of the EthernetConfig are not active: see link.ethtool";
+            return PassIf(count == wanted, $"{wanted}", $"{count}", inactive, nic.Name);
+        }
+
+        const string fix = "distribute packets with RPS (a CPU layout does this), or use a NIC with more queues";
+        return PassIf(count > 1, "2 or more", $"{count}", fix, nic.Name, Outcome.Warning);
+    }
+
+    private static string QueuesOf(LinkObservation nic) => $"/sys/class/net/{nic.Name}/queues";
+
+    /// <summary>Virtual functions of the NIC.</summary>
+    private static Verdict JudgeSriov(NodeSubject subject, LinkObservation nic)
+    {
+        var (total, used) = (subject.File(TotalFunctions(nic)), subject.File(UsedFunctions(nic)));
+        if (total.Text is not { } most || used.Text is not { } now)
+        {
+            return subject.Unread(TotalFunctions(nic), NotApplicable("the NIC has no virtual functions", nic.Name));
+        }
+
+        var wanted = subject.Intent.Sysfs.FirstOrDefault(setting => setting.Path == UsedFunctions(nic))?.Value;
+        var got = $"{now} of {most}";
+        return wanted is not null
+                ? PassIf(wanted == now, $"{wanted} of {most}", got, "the number can only be changed from 0: reboot the node", nic.Name)
+            : !subject.WantsXdp ? Pass("any number", got, nic.Name)
+            : PassIf(
+                int.TryParse(now, CultureInfo.InvariantCulture, out var functions) && functions == 0,
+                $"0 of {most}",
+                got,
+                "packets for virtual functions are not filtered: disable them, or filter inside them",
+                nic.Name,
+                Outcome.Warning
+            );
+    }
+
+    private static string TotalFunctions(LinkObservation nic) => $"/sys/class/net/{nic.Name}/device/sriov_totalvfs";
+
+    private static string UsedFunctions(LinkObservation nic) => $"/sys/class/net/{nic.Name}/device/sriov_numvfs";
+
+    /// <summary>Talos' firewall stands.</summary>
+    private static Verdict JudgeFirewall(NodeSubject subject)
+    {
+        if (!subject.Intent.BlocksIngress)
+        {
+            return NotApplicable("the machine config has no firewall");
+        }
+
+        var got = subject.Detail.Chains.GetValueOrDefault(Ingress);
+        return PassIf(
+            got == Drop,
+            $"the chain {Ingress} with the policy {Drop}",
+            got is null ? "no such chain" : $"its policy is {got}",
+            "search for 'nftables' in 'talosctl logs controller-runtime'"
+        );
+    }
+}

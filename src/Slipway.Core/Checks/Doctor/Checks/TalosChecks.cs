@@ -1,0 +1,288 @@
+using System.Globalization;
+using Slipway.Core.Filter;
+using Slipway.Core.Identity;
+using Slipway.Core.Installers;
+using Slipway.Core.Observing;
+using Slipway.Core.Running;
+using static Slipway.Core.Running.Verdict;
+
+namespace Slipway.Core.Doctor.Checks;
+
+/// <summary>Checks of the machine as Talos reports it: identity, version, services, extensions and clock.</summary>
+internal static class TalosChecks
+{
+    private static readonly TimeSpan TolerableOffset = TimeSpan.FromMilliseconds(100);
+
+    private static readonly TimeSpan BadOffset = TimeSpan.FromSeconds(2);
+
+    public static IReadOnlyList<Check> All { get; } =
+    [
+        new(
+            "node.identity",
+            "a machine that was replaced or has a new address must not get another machine's config",
+            subject => [JudgeIdentity(subject)],
+            CheckStages.BlankMachine | CheckStages.Running
+        ),
+        new("node.ready", "Talos reports here what it is waiting for", subject => [JudgeStage(subject)]),
+        new("node.config", "the checks below compare the node with the spec; they can fail when the node has an old config", subject =>
+            [JudgeConfig(subject)]
+        ),
+        new(
+            "talos.version",
+            "each Talos version has its own config format, and nodes reject unknown documents",
+            subject => [JudgeTalosVersion(subject)],
+            CheckStages.Always
+        ),
+        new(
+            "talos.service",
+            "a node finishes booting only when all services run; otherwise Talos reboots it after 70 minutes",
+            JudgeServices
+        ),
+        new(
+            "talos.extension",
+            "extensions are installed only by an upgrade to an image that includes them; Talos does not report missing ones",
+            JudgeExtensions,
+            CheckStages.BlankMachine | CheckStages.BeforeChange | CheckStages.Running
+        ),
+        new(
+            "time.sync",
+            "etcd bootstraps only with a synchronized clock, and certificates and validator votes depend on it",
+            JudgeTime,
+            CheckStages.BeforeChange | CheckStages.Running
+        ),
+        new("boot.id", "a changed boot id means that the node was rebooted", subject => [JudgeBootId(subject)]),
+    ];
+
+    /// <summary>
+    /// The machine bears the marks that the spec names. A run refuses others on its own account, before it asks for anything else.
+    /// </summary>
+    private static Verdict JudgeIdentity(NodeSubject subject)
+    {
+        var identity = subject.Node.Identity;
+        if (identity.IsEmpty)
+        {
+            return NotApplicable("the spec has no UUID, MAC or serial number for this node");
+        }
+
+        var marks = ((string Name, string? Value)[])[("UUID", identity.Uuid), ("serial", identity.Serial), ("MAC", identity.Mac)];
+        var expected = string.Join(", ", marks.Where(mark => mark.Value is not null).Select(mark => $"{mark.Name} {mark.Value}"));
+        var mismatches = NodeIdentityCheck.Mismatches(subject.Node, subject.Seen);
+        return mismatches.Count == 0
+            ? Pass(expected, "the same")
+            : Fail(
+                expected,
+                string.Join(", ", mismatches.Select(mismatch => $"{mismatch.Mark} {mismatch.Found}")),
+                "correct the address or the identity in the spec"
+            );
+    }
+
+    /// <summary>The stage and readiness that Talos reports.</summary>
+    private static Verdict JudgeStage(NodeSubject subject)
+    {
+        var seen = subject.Seen;
+        var got =
+            seen.Unmet.Count > 0
+                ? $"{seen.Stage.ToString().ToLowerInvariant()}, waiting for "
+                    + $"{string.Join(", ", seen.Unmet.Select(unmet => $"{unmet.Name} ({unmet.Reason})"))}"
+                : $"{seen.Stage.ToString().ToLowerInvariant()}{(seen.Ready ? ", ready" : "")}";
+        return PassIf(
+            seen is { Stage: NodeStage.Running, Ready: true },
+            "running, ready",
+            got,
+            seen.Unmet is [{ Name: "nodeReady" }]
+                ? $"check 'kubectl get node {subject.Node.Name}'; if there is none, 'slipway up' or "
+                    + $"'slipway service {subject.Node.Name} --restart kubelet' registers it again"
+                : $"check 'talosctl -n {subject.Node.Address} dmesg' and the services below"
+        );
+    }
+
+    /// <summary>The saved machine config is the one that the spec gives.</summary>
+    private static Verdict JudgeConfig(NodeSubject subject) =>
+        subject.ConfigChanges switch
+        {
+            null when subject.Spec is null => NotApplicable("no spec to compare with"),
+            null => Unknown("no permission to read the node's machine config"),
+            0 => Pass("the config from the spec", "the same"),
+            var changes => Warn(
+                "the config from the spec",
+                $"{changes} {(changes == 1 ? "setting differs" : "settings differ")}",
+                "'slipway plan' shows them, 'slipway up' applies them"
+            ),
+        };
+
+    /// <summary>A Talos that Slipway speaks, and of the line that configs are written for.</summary>
+    private static Verdict JudgeTalosVersion(NodeSubject subject)
+    {
+        var blank = subject.Stage == CheckStages.BlankMachine;
+        if (subject.Seen.Talos is not { } version)
+        {
+            return Unknown("the node does not report its version");
+        }
+
+        if (version.Major != 1 || version.Minor is < 10 or > 14)
+        {
+            return Fail("1.10 to 1.14", version.ToString(), "boot the machine from an image of a supported version");
+        }
+
+        if (subject.WantedTalos is not { } wanted)
+        {
+            return Pass("1.10 to 1.14", version.ToString());
+        }
+
+        if (subject.Stage == CheckStages.BeforeChange)
+        {
+            // The run itself upgrades an installed node.
+            return Pass(wanted.ToString(), version.ToString());
+        }
+
+        if (version.Line != wanted.Line)
+        {
+            var fix =
+                !blank ? "'slipway up' upgrades it; or change talos.version"
+                : subject.Seen.Boot is not null
+                    ? $"the machine was wiped and keeps its Talos: boot it from an image of {wanted.Line}, "
+                        + $"or set this node's talos.version and installer to {version} until it has joined"
+                : "boot the machine from an image with the spec's version, or change talos.version";
+            return blank && version < wanted ? Fail(wanted.Line, version.ToString(), fix) : Warn(wanted.Line, version.ToString(), fix);
+        }
+
+        // A run installs the version of the spec; only a node that is looked at for its own sake is late with it.
+        return PassIf(
+            version == wanted || blank,
+            wanted.ToString(),
+            version.ToString(),
+            "'slipway up' upgrades it; or change talos.version",
+            otherwise: Outcome.Warning
+        );
+    }
+
+    /// <summary>Talos' services run and are well.</summary>
+    private static IEnumerable<Verdict> JudgeServices(NodeSubject subject) =>
+        subject
+            .Detail.Services.Select(service =>
+                PassIf(
+                    service.Problem is null,
+                    "Running, healthy",
+                    service.Problem ?? service.State,
+                    $"check 'talosctl -n {subject.Node.Address} logs {service.Id}'",
+                    service.Id
+                )
+            )
+            .DefaultIfEmpty(Unknown("the node reports no services"));
+
+    /// <summary>The extensions that the spec puts into the image, and whatever the config has to say to their services.</summary>
+    private static IEnumerable<Verdict> JudgeExtensions(NodeSubject subject)
+    {
+        // The filter has a check of its own.
+        var services = subject.Intent.ExtensionServices.Where(name => name != FilterExtension.Name || !subject.WantsFilter).ToList();
+        if (!subject.Runs)
+        {
+            foreach (var line in Foresee(subject, services))
+            {
+                yield return line;
+            }
+
+            yield break;
+        }
+
+        if (subject.Intent.Extensions.Count + services.Count == 0)
+        {
+            yield return NotApplicable("no extensions besides the filter are configured");
+        }
+
+        foreach (var name in subject.Intent.Extensions)
+        {
+            var there = subject.Detail.Extensions.FirstOrDefault(extension => extension.Name == name);
+            yield return PassIf(
+                there is not null,
+                name,
+                there is null ? "missing in the running image" : $"{name} {there.Version}".TrimEnd(),
+                "upgrade the node to the installer in the spec",
+                name
+            );
+        }
+
+        foreach (var name in services)
+        {
+            var there = subject.Detail.Services.Any(service => service.Id == $"ext-{name}");
+            yield return PassIf(
+                there,
+                $"service ext-{name}",
+                there ? "present" : "no such service",
+                "upgrade the node to an image with the extension, or remove its ExtensionServiceConfig",
+                $"ext-{name}"
+            );
+        }
+    }
+
+    /// <summary>
+    /// Predicts missing extensions after the run, as far as the spec describes the image. A service's name may differ from that of its
+    /// extension (iscsi-tools brings iscsid): where there are others, it is only a warning, and only for what the node has not got yet.
+    /// </summary>
+    private static IEnumerable<Verdict> Foresee(NodeSubject subject, List<string> services)
+    {
+        if (subject.Spec is null || services.Count == 0)
+        {
+            yield break;
+        }
+
+        var image = NodeImage.Select(subject.Spec, subject.Node);
+        var hasNone = image.IsStock || image.Schematic is { Extensions.Count: 0 };
+        var former = subject.Seen.Config is { } live ? NodeIntentReader.Read(live.Reveal()).ExtensionServices : [];
+        foreach (
+            var name in services.Except(image.Extensions).Where(name => hasNone || (image.Schematic is not null && !former.Contains(name)))
+        )
+        {
+            yield return PassIf(
+                false,
+                $"an installer with the extension {name}",
+                hasNone ? "one without any extension" : $"one with {string.Join(", ", image.Extensions)}",
+                "add the extension to talos.extensions, or remove its ExtensionServiceConfig",
+                $"ext-{name}",
+                otherwise: hasNone ? Outcome.Failed : Outcome.Warning
+            );
+        }
+    }
+
+    /// <summary>The node's clock: its sync status, and its offset from its time server.</summary>
+    private static IEnumerable<Verdict> JudgeTime(NodeSubject subject)
+    {
+        const string fix = "check that the node reaches its NTP servers";
+        if (subject.Seen.TimeSynced is not { } synced)
+        {
+            yield return Unknown("the node does not report it");
+            yield break;
+        }
+
+        // Before a change it is only told: the run itself waits for it where it must.
+        yield return PassIf(
+            synced,
+            "in sync",
+            synced ? "in sync" : "not in sync yet",
+            $"bootstrap waits until the clock is synchronized; {fix}",
+            otherwise: subject.Stage == CheckStages.BeforeChange ? Outcome.Warning : Outcome.Failed
+        );
+        if (!subject.Runs)
+        {
+            yield break;
+        }
+
+        if (subject.Detail.Clock is not { } clock)
+        {
+            yield return Unknown("the node could not query its time server", "offset");
+            yield break;
+        }
+
+        var offset = (clock.Local - clock.Remote).Duration();
+        var got = string.Create(CultureInfo.InvariantCulture, $"{offset.TotalMilliseconds:0.#} ms off {clock.Server}");
+        yield return offset >= BadOffset
+            ? Fail("within 100 ms of its server", got, fix, "offset")
+            : PassIf(offset <= TolerableOffset, "within 100 ms of its server", got, fix, "offset", Outcome.Warning);
+    }
+
+    /// <summary>Which boot this is.</summary>
+    private static Verdict JudgeBootId(NodeSubject subject) =>
+        subject.Seen.BootId is { Length: > 0 } id
+            ? Pass("a boot id", id)
+            : NotApplicable("not available: before Talos 1.14 only administrators can read it");
+}

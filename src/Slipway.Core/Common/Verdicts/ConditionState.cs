@@ -1,0 +1,9 @@
+namespace Slipway.Core.Reporting;
+
+public enum ConditionState
+{
+    Waiting,
+    Met,
+    Skipped,
+    Failed,
+}

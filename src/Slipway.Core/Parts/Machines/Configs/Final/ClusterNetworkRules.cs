@@ -1,0 +1,242 @@
+using Slipway.Core.Access;
+using Slipway.Core.Cilium;
+using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Doctor;
+using Slipway.Core.Policies;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Validation;
+using YamlDotNet.RepresentationModel;
+
+namespace Slipway.Core.Configs.Final;
+
+/// <summary>Rules about the cluster's network: its ranges, the ways to its API, and nothing beside Cilium.</summary>
+internal static class ClusterNetworkRules
+{
+    private const string DefaultDomain = "cluster.local";
+    private const string PortKey = "k8sServicePort";
+    private const string Forever = "Talos installs it during bootstrap and never removes it";
+
+    /// <summary>Flags that override the ranges for one component, and where each component's flags are.</summary>
+    private static readonly (string Kind, string Old, string Flag)[] s_flags =
+    [
+        ("KubeAPIServerConfig", "cluster.apiServer", "service-cluster-ip-range"),
+        ("KubeControllerManagerConfig", "cluster.controllerManager", "service-cluster-ip-range"),
+        ("KubeControllerManagerConfig", "cluster.controllerManager", "cluster-cidr"),
+    ];
+
+    /// <summary>
+    /// Pod ranges, service ranges and the DNS domain are the spec's: Cilium's routing, the policies and the nodes' firewall are computed
+    /// from it.
+    /// </summary>
+    public static void CheckClusterNetwork(ValidationContext config, RenderRequest request)
+    {
+        var network = request.Spec.Network;
+        CheckRanges(config, "podSubnets", network.PodCidrs, NetworkSpec.DefaultPodCidr, "network.podCIDRs");
+        CheckRanges(config, "serviceSubnets", network.ServiceCidrs, NetworkSpec.DefaultServiceCidr, "network.serviceCIDRs");
+        var (domain, path) = config.Setting("KubeNetworkConfig", "dnsDomain", "cluster.network.dnsDomain");
+        if ((domain.Text() is { Length: > 0 } found ? found : DefaultDomain) != network.DnsDomain)
+        {
+            config.Error(
+                domain,
+                path,
+                $"the cluster's DNS domain would be {domain.Text() ?? DefaultDomain}, but the spec says {network.DnsDomain}",
+                network.DnsDomain,
+                "set network.dnsDomain in the spec and remove it from the patch"
+            );
+        }
+
+        foreach (var (kind, old, flag) in s_flags)
+        {
+            var (value, place) = config.Setting(kind, $"extraArgs.{flag}", $"{old}.extraArgs.{flag}");
+            var expected = flag == "cluster-cidr" ? network.PodCidrs : network.ServiceCidrs;
+            if (value is not null && !Same(Texts(value).SelectMany(text => text.Split(',')), expected))
+            {
+                config.Error(
+                    value,
+                    place,
+                    $"the flag {flag} is {string.Join(",", Texts(value))}, but the spec says {string.Join(",", expected)}",
+                    string.Join(",", expected),
+                    "remove the flag; Slipway sets it from the spec"
+                );
+            }
+        }
+
+        CheckClusterDns(config, network);
+    }
+
+    private static void CheckRanges(ValidationContext config, string field, IReadOnlyList<string> expected, string byDefault, string key)
+    {
+        var (node, path) = config.Setting("KubeNetworkConfig", field, $"cluster.network.{field}");
+        List<string> found = Texts(node) is { Count: > 0 } ranges ? ranges : [byDefault];
+        if (!Same(found, expected))
+        {
+            config.Error(
+                node,
+                path,
+                $"{string.Join(", ", found)} here, but {string.Join(", ", expected)} in the spec, which Cilium, policies and firewall use",
+                string.Join(", ", expected),
+                $"set {key} in the spec and remove {field} from the patch"
+            );
+        }
+    }
+
+    /// <summary>A DNS cache on the node has a link-local address; anything else outside the service ranges is another cluster's.</summary>
+    private static void CheckClusterDns(ValidationContext config, NetworkSpec network)
+    {
+        var (node, path) = config.Setting("KubeletConfig", "clusterDNS", "machine.kubelet.clusterDNS");
+        var foreign = Texts(node)
+            .Where(text =>
+                Cidrs.TryParse(text, out var address)
+                && !network
+                    .ServiceCidrs.Append("169.254.0.0/16")
+                    .Append("fe80::/10")
+                    .Any(range => Cidrs.TryParse(range, out var outer) && Cidrs.Contains(outer, address))
+            )
+            .ToList();
+        if (foreign.Count > 0)
+        {
+            config.Warning(
+                node,
+                path,
+                $"pods would use {string.Join(", ", foreign)} for DNS, which is not in the service ranges "
+                    + $"{string.Join(", ", network.ServiceCidrs)}",
+                hint: "remove clusterDNS: Talos derives it from the service ranges"
+            );
+        }
+    }
+
+    /// <summary>The order counts: the first range decides the cluster's IP family.</summary>
+    private static bool Same(IEnumerable<string> found, IEnumerable<string> expected) =>
+        found.Select(Cidrs.Canonical).SequenceEqual(expected.Select(Cidrs.Canonical));
+
+    private static List<string> Texts(YamlNode? node) =>
+        node switch
+        {
+            YamlSequenceNode list => [.. list.Children.Select(item => item.Text()).OfType<string>()],
+            YamlScalarNode { Value.Length: > 0 } scalar => [scalar.Value],
+            _ => [],
+        };
+
+    /// <summary>
+    /// Warns when a patch gives a node another endpoint than the spec's. It is no error: a second address may lead to the same API, and an
+    /// imported cluster may use one.
+    /// </summary>
+    public static void CheckEndpoint(ValidationContext config, RenderRequest request)
+    {
+        var (node, path) = config.Setting("KubeClusterConfig", "endpoint", "cluster.controlPlane.endpoint");
+        if (Uri.TryCreate(node.Text(), UriKind.Absolute, out var found) && found != request.Spec.Endpoint)
+        {
+            var expected = KubernetesAccess.FormatEndpoint(request.Spec.Endpoint);
+            config.Warning(
+                node,
+                path,
+                $"the endpoint is {node.Text()} here, but {expected} in the spec: the cluster's API must answer at both",
+                expected,
+                "set endpoint in the spec and remove it from the patch"
+            );
+        }
+    }
+
+    /// <summary>
+    /// Cilium's agents reach the API server through KubePrism on their own node. Where it is off or on another port, every agent ends in a
+    /// crash loop and no node becomes Ready.
+    /// </summary>
+    public static void CheckKubePrism(ValidationContext config, RenderRequest request)
+    {
+        if (LocalPort(request) is not { } expected)
+        {
+            return;
+        }
+
+        var port = NodeIntentReader.KubePrismPort(config.Documents);
+        if (port?.ToString(System.Globalization.CultureInfo.InvariantCulture) == expected)
+        {
+            return;
+        }
+
+        const string Feature = "machine.features.kubePrism";
+        var document = config.Documents.LastOrDefault(document => document.Kind == "KubePrismConfig")?.Root;
+        var at = document is not null
+            ? document.Find("port") ?? document
+            : config.Written(config.Find(port is null ? $"{Feature}.enabled" : $"{Feature}.port"), config.Find(Feature));
+        var message =
+            $"KubePrism is {(port is null ? "off" : $"on port {port}")}, but Cilium's agents use localhost:{expected} for "
+            + $"the Kubernetes API ({PortKey})";
+        if (
+            port is not null
+            && (at is null || config.IsGenerated(at))
+            && UserValues.Read(request.Spec.Cilium, request.SpecFile, []).Places.TryGetValue(PortKey, out var place)
+        )
+        {
+            // No patch chose the port, so the mistake is in the values.
+            var hint = $"remove {PortKey}, or move KubePrism to port {expected} with a patch";
+            config.Add(
+                Diagnostic.AtLine(request.SpecFile, place.Line, place.Column, message, $"{port}", hint) with
+                {
+                    Path = YamlValues.Dotted(PortKey),
+                }
+            );
+            return;
+        }
+
+        config.Error(
+            at,
+            document is null ? Feature : "KubePrismConfig.port",
+            message,
+            $"on port {expected}",
+            port is null ? "enable KubePrism" : $"remove the port, or set {PortKey}: {port} in cilium.values"
+        );
+    }
+
+    /// <summary>Port on the node itself at which agents look for the API; null when their values name another host.</summary>
+    private static string? LocalPort(RenderRequest request) =>
+        request.CiliumValues?["k8sServiceHost"]?.ToString() is "localhost" or "127.0.0.1" or "::1"
+            ? request.CiliumValues[PortKey]?.ToString()
+            : null;
+
+    /// <summary>
+    /// Neither flannel nor kube-proxy beside Cilium. Talos creates their manifests at the bootstrap and never takes them away again, so
+    /// this must be right before the first control plane gets its config. Only control planes render them.
+    /// </summary>
+    public static void CheckTalosNetworking(ValidationContext config, RenderRequest request)
+    {
+        if (request.Node.Role != NodeRole.ControlPlane)
+        {
+            return;
+        }
+
+        var flannel = config.Documents.FirstOrDefault(document => document.Kind == "KubeFlannelCNIConfig")?.Root;
+        var old = config.Find("cluster.network");
+        var name = config.Find("cluster.network.cni.name");
+        // Without a word about the CNI Talos takes flannel, but only where the old section is there at all.
+        if (flannel is not null || (old is YamlMappingNode && name.Text() != "none"))
+        {
+            config.Error(
+                flannel ?? name ?? old,
+                flannel is null ? "cluster.network.cni.name" : "KubeFlannelCNIConfig",
+                $"the CNI {(flannel is null ? name.Text() ?? "flannel" : "flannel")} would run beside Cilium; {Forever}",
+                "none",
+                "remove it from the patch: Cilium is the cluster's CNI"
+            );
+        }
+
+        var document = config.Documents.FirstOrDefault(document => document.Kind == "KubeProxyConfig")?.Root;
+        var (section, field, path, off) = document is not null
+            ? (document, "enabled", "KubeProxyConfig.enabled", "false")
+            : (config.Find("cluster.proxy") as YamlMappingNode, "disabled", "cluster.proxy.disabled", "true");
+        var setting = section?.Find(field);
+        // Where nothing is said, kube-proxy is on.
+        if (setting.IsNil() || Scalars.IsTrue(setting) != (off == "true"))
+        {
+            config.Error(
+                setting ?? section,
+                path,
+                $"kube-proxy would run beside Cilium, which replaces it; {Forever}",
+                off,
+                "remove it from the patch"
+            );
+        }
+    }
+}

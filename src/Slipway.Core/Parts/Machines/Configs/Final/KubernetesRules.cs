@@ -1,0 +1,198 @@
+using Slipway.Core.Configs.Rendering;
+using Slipway.Core.KubernetesUpgrades;
+using Slipway.Core.Layouts;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Validation;
+using Slipway.MachineConfig.Versions;
+using YamlDotNet.RepresentationModel;
+
+namespace Slipway.Core.Configs.Final;
+
+/// <summary>Rules about kubelet, the control plane's components and the Node.</summary>
+internal static class KubernetesRules
+{
+    /// <summary>It has no document of its own, so the kind matches none.</summary>
+    private static readonly KubernetesPart s_etcd = new("etcd", "", "cluster.etcd");
+
+    /// <summary>Denied in every version from 1.10 to 1.14.</summary>
+    private static readonly (KubernetesPart Part, string Flags)[] s_denied =
+    [
+        (KubernetesPart.Kubelet, "bootstrap-kubeconfig cert-dir config container-runtime container-runtime-endpoint kubeconfig"),
+        (
+            KubernetesPart.ApiServer,
+            "authorization-config client-ca-file encryption-provider-config etcd-cafile etcd-certfile etcd-keyfile etcd-servers "
+                + "kubelet-client-certificate kubelet-client-key proxy-client-cert-file proxy-client-key-file requestheader-client-ca-file "
+                + "service-account-key-file service-account-signing-key-file tls-cert-file tls-private-key-file"
+        ),
+        (
+            KubernetesPart.ControllerManager,
+            "authentication-kubeconfig authorization-kubeconfig cluster-signing-cert-file cluster-signing-key-file kubeconfig "
+                + "root-ca-file service-account-private-key-file"
+        ),
+        (KubernetesPart.Scheduler, "authentication-kubeconfig authorization-kubeconfig config kubeconfig"),
+        (
+            s_etcd,
+            "auto-tls cert-file client-cert-auth data-dir key-file listen-client-urls listen-peer-urls name peer-auto-tls peer-cert-file "
+                + "peer-client-cert-auth peer-key-file peer-trusted-ca-file trusted-ca-file"
+        ),
+    ];
+
+    private static readonly (KubernetesPart Part, string Flags)[] s_deniedBefore114 =
+    [
+        (s_etcd, "experimental-compact-hash-check-enabled experimental-initial-corrupt-check experimental-watch-progress-notify-interval"),
+    ];
+
+    /// <summary>Denied in 1.14.0-rc.1 and allowed in 1.13. Only a warning, since the release itself was not checked.</summary>
+    private static readonly (KubernetesPart Part, string Flags)[] s_deniedSince114 =
+    [
+        (KubernetesPart.ApiServer, "tls-min-version"),
+        (s_etcd, "feature-gates listen-client-http-urls tls-min-version watch-progress-notify-interval"),
+    ];
+
+    /// <summary>
+    /// Warns when a patch makes the kubelet's minor version newer than the API server's (kubernetes.io/releases/version-skew-policy). It is
+    /// no error: such a cluster may be running and must be importable, and a worker's config does not show the patches of the control
+    /// planes.
+    /// </summary>
+    public static void CheckKubeletVersion(ValidationContext config, RenderRequest request)
+    {
+        var kubelet = FindImage(config, KubernetesPart.Kubelet);
+        var server = config.IsControlPlane ? FindImage(config, KubernetesPart.ApiServer) : default;
+        var limit = server.Version ?? request.Spec.Kubernetes;
+        if (kubelet.Version is { } version && !limit.IsAtLeast(version.Major, version.Minor))
+        {
+            var at = config.Written(kubelet.Node, server.Node);
+            config.Warning(
+                at,
+                ReferenceEquals(at, kubelet.Node) ? kubelet.Path : server.Path,
+                $"the kubelet {version} would be newer than the API server {limit}; Kubernetes does not support that",
+                $"a kubelet of Kubernetes {limit.Line} or older",
+                "set kubernetes.version in the spec and remove the image from the patch"
+            );
+        }
+    }
+
+    private static (YamlNode? Node, string Path, ReleaseVersion? Version) FindImage(ValidationContext config, KubernetesPart part)
+    {
+        var (node, path) = config.Setting(part.Kind, "image", $"{part.Field}.image");
+        return (node, path, ReleaseVersion.FromImage(node.TextOrNothing()));
+    }
+
+    /// <summary>
+    /// Flags that Talos reserves for itself. Its validator accepts them in extraArgs, but the node then fails to build the command line,
+    /// and the component never starts (Talos: MergeDenied in controllers/k8s, the deny list in system/services/etcd.go).
+    /// </summary>
+    public static void CheckDeniedFlags(ValidationContext config, RenderRequest request)
+    {
+        const string hint = "remove the flag; Talos sets it";
+        var is114 = config.Talos.IsAtLeast(1, 14);
+        foreach (var (name, flag, at, path) in Find(config, is114 ? s_denied : [.. s_denied, .. s_deniedBefore114]))
+        {
+            config.Error(at, path, $"Talos does not allow --{flag} in extraArgs: {name} would not start", hint: hint);
+        }
+
+        foreach (var (name, flag, at, path) in Find(config, is114 ? s_deniedSince114 : []))
+        {
+            config.Warning(at, path, $"Talos 1.14 reserves --{flag}: {name} may not start", hint: hint);
+        }
+    }
+
+    private static IEnumerable<(string Name, string Flag, YamlNode At, string Path)> Find(
+        ValidationContext config,
+        (KubernetesPart Part, string Flags)[] denied
+    )
+    {
+        foreach (var (part, flags) in denied.Where(entry => Runs(config, entry.Part)))
+        {
+            var (arguments, path) = config.Setting(part.Kind, "extraArgs", $"{part.Field}.extraArgs");
+            foreach (var (key, value) in arguments as YamlMappingNode ?? [])
+            {
+                if (flags.Split(' ').Contains(key.KeyText()))
+                {
+                    yield return (part.Name, key.KeyText(), value, $"{path}.{key.KeyText()}");
+                }
+            }
+        }
+    }
+
+    /// <summary>Talos does not read the flags of a component that the node does not run.</summary>
+    private static bool Runs(ValidationContext config, KubernetesPart part) =>
+        (config.IsControlPlane || part == KubernetesPart.Kubelet)
+        && !Scalars.IsTrue(config.Find($"machine.controlPlane.{part.Field.Split('.')[1]}.disabled"))
+        && (config.Find(part.Kind, "enabled") is not { } enabled || Scalars.IsTrue(enabled));
+
+    /// <summary>
+    /// Checks the final kubelet config, all patches applied: a static CPU manager reserves something, and no patch gives pods a CPU that
+    /// the node's profile keeps for the kernel or the NIC.
+    /// </summary>
+    public static void CheckKubeletCpus(ValidationContext config, RenderRequest request)
+    {
+        var policy = FindKubeletSetting(config, "cpuManagerPolicy");
+        var reserved = FindKubeletSetting(config, "reservedSystemCPUs");
+        if (
+            NodeLayout.Create(request.Node).ReservedCpus is { } wanted
+            && (!CpuSet.TryParse(reserved.Text() ?? "", out var found) || wanted.Except(found).Count > 0 || policy.Text() != "static")
+        )
+        {
+            config.Error(
+                config.Written(reserved, policy),
+                "kubelet",
+                $"the profile {request.Node.Profile} reserves CPUs {wanted}, but a patch changes kubelet's config to "
+                    + $"cpuManagerPolicy {policy.Text() ?? "nothing"} and reservedSystemCPUs {reserved.Text() ?? "nothing"}",
+                $"static and {wanted}",
+                "remove both from the patch; the profile sets them"
+            );
+        }
+        else if (
+            policy.Text() == "static"
+            && reserved is null
+            && FindKubeletSetting(config, "systemReserved.cpu") is null
+            && FindKubeletSetting(config, "kubeReserved.cpu") is null
+        )
+        {
+            config.Warning(
+                policy,
+                "kubelet",
+                "kubelet's static CPU manager is on, but no CPUs are reserved: Talos' defaults leave one CPU for the whole system",
+                "reservedSystemCPUs",
+                "a profile with cpus sets both"
+            );
+        }
+    }
+
+    private static YamlNode? FindKubeletSetting(ValidationContext config, string field) =>
+        config.Setting("KubeletConfig", $"config.{field}", $"machine.kubelet.extraConfig.{field}").Value;
+
+    /// <summary>
+    /// Talos sends a worker's labels in one request, as the node. One label that Kubernetes forbids it takes all others with it, among them
+    /// the one by which the policies find validators.
+    /// </summary>
+    public static void CheckLabels(ValidationContext config, RenderRequest request)
+    {
+        if (request.Node.Role != NodeRole.Worker)
+        {
+            return;
+        }
+
+        foreach (
+            var (labels, path) in new[]
+            {
+                (config.Find("KubeNodeConfig", "labels"), "KubeNodeConfig.labels"),
+                (config.Find("machine.nodeLabels"), "machine.nodeLabels"),
+            }
+        )
+        {
+            foreach (var key in (labels as YamlMappingNode)?.Children.Keys.Where(key => NodeRestriction.Forbids(key.KeyText())) ?? [])
+            {
+                config.Error(
+                    key,
+                    $"{path}.{key.KeyText()}",
+                    NodeRestriction.Message(key.KeyText()),
+                    NodeRestriction.Expected,
+                    NodeRestriction.Hint
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,191 @@
+using System.Net;
+using Slipway.Core.Spec.Reading;
+using Slipway.MachineConfig.Formats;
+
+namespace Slipway.Core.Spec.Rules;
+
+/// <summary>Rules about a node's interface and its bond.</summary>
+internal static class LinkRules
+{
+    private static readonly string[] HashingModes = ["802.3ad", "balance-xor", "balance-tlb"];
+
+    /// <summary>A node's gateway is reachable from its addresses, and the node stays reachable once it has them.</summary>
+    public static void CheckInterfaces(SpecValue root, SpecFindings findings)
+    {
+        var mtu = root.IntegerOf("network", "mtu") ?? new NetworkSpec().Mtu;
+        foreach (var node in root.ItemsOf("nodes"))
+        {
+            if (node.Find("interface") is not { } link)
+            {
+                continue;
+            }
+
+            CheckGateway(link.Find("gateway"), link.Find("addresses"), findings);
+            CheckGateway(link.Find("vlan", "gateway"), link.Find("vlan", "addresses"), findings);
+            if (link.Find("gateway") is not null && link.Find("vlan", "gateway") is { } second)
+            {
+                findings.Error(second, "a second default gateway", "only one, on the link or on its VLAN", "add other routes with a patch");
+            }
+
+            CheckStaysReachable(node, findings);
+            if (link.Find("mtu") is { } own && own.IntegerOf() < mtu)
+            {
+                findings.Warning(
+                    own,
+                    $"MTU {own.Text} is smaller than the cluster's {mtu}: this link would drop large packets of pods",
+                    $"at least {mtu}",
+                    "raise it here or lower network.mtu"
+                );
+            }
+        }
+    }
+
+    private static void CheckGateway(SpecValue? gateway, SpecValue? addresses, SpecFindings findings)
+    {
+        if (gateway is null || addresses is { IsWhole: false } || !IpText.TryParse(gateway.Text, out var address))
+        {
+            return;
+        }
+
+        var networks = SpecNetworks.Read(addresses).ToList();
+        if (networks.Count == 0)
+        {
+            findings.Error(
+                gateway,
+                "a gateway without static addresses",
+                "static addresses",
+                "remove the key: with DHCP the server provides the gateway"
+            );
+        }
+        else if (!address.IsIPv6LinkLocal && networks.All(entry => !entry.Cidr.Contains(address)))
+        {
+            findings.Error(
+                gateway,
+                $"gateway {address} is in none of the networks {string.Join(", ", networks.Select(entry => entry.Cidr.Network))}",
+                "an address in one of them"
+            );
+        }
+        else if (networks.FirstOrDefault(entry => entry.Cidr.Address.Equals(address)).At is not null)
+        {
+            findings.Error(gateway, $"gateway {address} is the node's own address", "the address of the router");
+        }
+    }
+
+    private static void CheckStaysReachable(SpecValue node, SpecFindings findings)
+    {
+        var own = SpecNetworks.StaticAddresses(node).ToList();
+        if (
+            own.Count > 0
+            && node.Find("address") is { } at
+            && IpText.TryParse(at.Text, out var address)
+            && !IPAddress.IsLoopback(address)
+            && own.All(entry => !entry.Cidr.Address.Equals(address))
+        )
+        {
+            findings.Warning(
+                at,
+                $"the node's address is {address}, but its interface would have {string.Join(", ", own.Select(entry => entry.Cidr))}",
+                "the same address in both places",
+                "the node would become unreachable at this address, unless a router uses NAT"
+            );
+        }
+    }
+
+    /// <summary>A bond has members, each once, and nothing that its mode has no use for.</summary>
+    public static void CheckBonds(SpecValue root, SpecFindings findings)
+    {
+        foreach (var node in root.ItemsOf("nodes"))
+        {
+            if (node.Find("interface", "bond") is not { } bond)
+            {
+                continue;
+            }
+
+            CheckMembers(node, bond, findings);
+            CheckBondMode(bond, findings);
+            if (
+                node.Find("profile") is { } profile
+                && ProfileRules.FindProfile(root, node)?.Find("nic") is not null
+                && bond.ItemsOf("members").Any(member => member.Find("name") is null)
+            )
+            {
+                findings.Error(
+                    profile,
+                    $"the profile {profile.Text} has NIC settings, but the bond members have no names",
+                    "members by name",
+                    "NIC settings need the name of each NIC"
+                );
+            }
+        }
+    }
+
+    private static void CheckMembers(SpecValue node, SpecValue bond, SpecFindings findings)
+    {
+        var members = bond.ItemsOf("members").ToList();
+        if (members.Count == 0 && bond.Find("members") is { } none)
+        {
+            findings.Error(none, "a bond without members", "at least one NIC", "'slipway init' shows each node's links");
+        }
+
+        var seen = new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
+        foreach (var member in members)
+        {
+            if ((member.Find("name") ?? member.Find("mac") ?? member.Find("pci")) is not { } mark)
+            {
+                continue;
+            }
+
+            if (!seen.TryAdd(mark.Text, mark.Line))
+            {
+                findings.Error(mark, $"{mark.Text} is already a member (line {seen[mark.Text]})", "each NIC once");
+            }
+
+            if (mark.Text == node.TextOf("interface", "name"))
+            {
+                findings.Error(
+                    mark,
+                    $"{mark.Text} is the name of the bond",
+                    "another name, such as bond0",
+                    "members are NICs of the machine"
+                );
+            }
+        }
+
+        if (
+            members.Any(member => member.Find("name") is not null)
+            && members.FirstOrDefault(member => member.Find("name") is null) is { } other
+        )
+        {
+            findings.Error(
+                other,
+                "some members have a name and some do not",
+                "all by name, or all by mac and pci",
+                "Talos before 1.12 does not support both"
+            );
+        }
+    }
+
+    private static void CheckBondMode(SpecValue bond, SpecFindings findings)
+    {
+        var mode = bond.TextOf("mode") ?? BondSpec.DefaultMode;
+        if (bond.Find("lacpRate") is { } rate && mode != "802.3ad")
+        {
+            findings.Error(
+                rate,
+                $"lacpRate with the mode {mode}",
+                "mode: 802.3ad, or no lacpRate",
+                "only the mode 802.3ad uses LACP; Talos rejects other combinations"
+            );
+        }
+
+        if (bond.Find("xmitHashPolicy") is { } hash && !HashingModes.Contains(mode))
+        {
+            findings.Error(
+                hash,
+                $"xmitHashPolicy with the mode {mode}",
+                $"one of the modes {string.Join(", ", HashingModes)}, or no xmitHashPolicy",
+                "the other modes do not use it"
+            );
+        }
+    }
+}

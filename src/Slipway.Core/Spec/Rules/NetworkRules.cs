@@ -1,0 +1,296 @@
+using Slipway.Core.Spec.Reading;
+using Slipway.MachineConfig.Formats;
+
+namespace Slipway.Core.Spec.Rules;
+
+/// <summary>Rules about the cluster's address ranges, its endpoint and its operators.</summary>
+internal static class NetworkRules
+{
+    /// <summary>The endpoint leads to control planes, and to more than one of them where there is more than one.</summary>
+    public static void CheckEndpoint(SpecValue root, SpecFindings findings)
+    {
+        if (SpecNetworks.Endpoint(root) is not var (at, host))
+        {
+            return;
+        }
+
+        var nodes = root.ItemsOf("nodes");
+        var owner = nodes.FirstOrDefault(node => IpText.Canonical(node.TextOf("address") ?? "") == host.ToString());
+        if (owner?.TextOf("role") is not { } role)
+        {
+            return;
+        }
+
+        var name = owner.TextOf("name") ?? owner.Path;
+        if (role == "worker")
+        {
+            findings.Error(
+                at,
+                $"the endpoint is the address of the worker {name}",
+                "an address of a control plane",
+                "workers run no API server"
+            );
+        }
+        else if (nodes.Count(node => node.TextOf("role") == "controlplane") > 1)
+        {
+            findings.Warning(
+                at,
+                $"the endpoint is the address of only one control plane, {name}",
+                "a virtual IP, DNS name or load balancer for all of them",
+                $"when {name} is down, operators and kubelets lose the API"
+            );
+        }
+    }
+
+    /// <summary>
+    /// Pods, services, nodes and operators have addresses of their own: where two could have the same one, packets go to the wrong one of
+    /// them.
+    /// </summary>
+    public static void CheckOverlap(SpecValue root, SpecFindings findings)
+    {
+        List<Range> inner =
+        [
+            .. Ranges(root, "podCIDRs", NetworkSpec.DefaultPodCidr, "pod"),
+            .. Ranges(root, "serviceCIDRs", NetworkSpec.DefaultServiceCidr, "service"),
+        ];
+        CheckEachOther(inner, root, findings);
+        CheckNodesOutside(inner, root, findings);
+        CheckOperatorsOutside(inner, root, findings);
+    }
+
+    private static void CheckEachOther(List<Range> inner, SpecValue root, SpecFindings findings)
+    {
+        for (var i = 0; i < inner.Count; i++)
+        {
+            foreach (var before in inner.Take(i).Where(before => before.Cidr.Overlaps(inner[i].Cidr)))
+            {
+                findings.Error(inner[i].At ?? before.At ?? root, $"{inner[i]} overlaps {before}", "ranges that do not overlap");
+            }
+        }
+    }
+
+    private static void CheckNodesOutside(List<Range> inner, SpecValue root, SpecFindings findings)
+    {
+        foreach (var (at, address, name) in SpecNetworks.NodeAddresses(root))
+        {
+            foreach (var range in inner.Where(range => range.Cidr.Contains(address)))
+            {
+                findings.Error(
+                    at,
+                    $"address {address} of node {name} is in the {range}",
+                    "node addresses outside the pod and service ranges",
+                    $"choose another range under network.{range.What}CIDRs"
+                );
+            }
+        }
+
+        foreach (var (at, cidr) in root.ItemsOf("nodes").SelectMany(SpecNetworks.StaticAddresses))
+        {
+            foreach (var range in inner.Where(range => cidr.Overlaps(range.Cidr) && !range.Cidr.Contains(cidr.Address)))
+            {
+                findings.Error(
+                    at,
+                    $"the network of {cidr} ({cidr.Network}) overlaps the {range}",
+                    "pod and service ranges outside the nodes' network",
+                    $"choose another range under network.{range.What}CIDRs"
+                );
+            }
+        }
+
+        if (SpecNetworks.Endpoint(root) is var (endpoint, host) && inner.FirstOrDefault(range => range.Cidr.Contains(host)) is { } hit)
+        {
+            findings.Error(endpoint, $"the endpoint's address {host} is in the {hit}", "an address outside the pod and service ranges");
+        }
+    }
+
+    private static void CheckOperatorsOutside(List<Range> inner, SpecValue root, SpecFindings findings)
+    {
+        foreach (var (at, cidr) in SpecNetworks.Read(root.Find("network", "operatorCIDRs")).Where(entry => entry.Cidr.Prefix > 0))
+        {
+            foreach (var range in inner)
+            {
+                if (range.Cidr.Contains(cidr))
+                {
+                    findings.Error(
+                        at,
+                        $"the operator network {cidr} is in the {range}",
+                        "networks outside the pod and service ranges",
+                        "replies to operators would stay inside the cluster"
+                    );
+                }
+                else if (cidr.Overlaps(range.Cidr))
+                {
+                    findings.Warning(
+                        at,
+                        $"the operator network {cidr} includes the {range}, so {range.What}s would be treated as operators",
+                        "smaller networks without it"
+                    );
+                }
+            }
+        }
+    }
+
+    private static IEnumerable<Range> Ranges(SpecValue root, string key, string fallback, string what)
+    {
+        var list = root.Find("network") is { } network ? network.Find(key) : null;
+        if (list is not null)
+        {
+            return SpecNetworks.Read(list).Select(entry => new Range(entry.At, entry.Cidr, what));
+        }
+
+        // When the whole section is wrong nobody knows what was meant, and the default is no better guess than any.
+        return root.Find("network") is { IsWhole: false } || !Cidr.TryParse(fallback, out var cidr) ? [] : [new Range(null, cidr, what)];
+    }
+
+    /// <summary>
+    /// Dual-stack: at most one range a family, and services of the families that pods have (Kubernetes, "IPv4/IPv6 dual-stack").
+    /// </summary>
+    public static void CheckAddressFamilies(SpecValue root, SpecFindings findings)
+    {
+        var pods = SpecNetworks.Read(root.Find("network", "podCIDRs")).ToList();
+        var services = SpecNetworks.Read(root.Find("network", "serviceCIDRs")).ToList();
+        CheckTwice(pods, "pod", findings);
+        CheckTwice(services, "service", findings);
+        if (pods.Count == 0 || services.Count == 0)
+        {
+            return;
+        }
+
+        foreach (var (at, cidr) in services.Where(service => pods.All(pod => pod.Cidr.IsIpv6 != service.Cidr.IsIpv6)))
+        {
+            findings.Error(at, $"services have {Family(cidr)} addresses, but pods do not", $"an additional {Family(cidr)} pod range");
+        }
+    }
+
+    private static void CheckTwice(List<(SpecValue At, Cidr Cidr)> ranges, string what, SpecFindings findings)
+    {
+        foreach (var (at, cidr) in ranges.Skip(1).Where(range => range.Cidr.IsIpv6 == ranges[0].Cidr.IsIpv6))
+        {
+            findings.Error(at, $"a second {Family(cidr)} range for {what}s", "one range, or one IPv4 and one IPv6");
+        }
+    }
+
+    private static string Family(Cidr cidr) => cidr.IsIpv6 ? "IPv6" : "IPv4";
+
+    /// <summary>
+    /// kube-controller-manager gives each node a /24 of the IPv4 pod range and a /64 of the IPv6 one (its --node-cidr-mask-size defaults);
+    /// a node that gets none stays without pods.
+    /// </summary>
+    public static void CheckPodRangeSize(SpecValue root, SpecFindings findings)
+    {
+        if (root.Find("nodes") is not { } nodes)
+        {
+            return;
+        }
+
+        var written = SpecNetworks.Read(root.Find("network", "podCIDRs")).ToList();
+        var isDefault =
+            root.Find("network") is null || (root.Find("network") is { IsWhole: true } network && network.Find("podCIDRs") is null);
+        if (isDefault && Cidr.TryParse(NetworkSpec.DefaultPodCidr, out var fallback))
+        {
+            written.Add((nodes, fallback));
+        }
+
+        foreach (var (at, cidr) in written)
+        {
+            var share = cidr.IsIpv6 ? 64 : 24;
+            // 2^24 shares are more than there can be nodes; no need to count further.
+            var room = cidr.Prefix > share ? 0 : 1L << Math.Min(share - cidr.Prefix, 24);
+            if (room < nodes.Items.Count)
+            {
+                var bits = share - (int)Math.Ceiling(Math.Log2(nodes.Items.Count));
+                findings.Error(
+                    at,
+                    $"pod range {cidr} is large enough for {room} nodes, but there are {nodes.Items.Count}",
+                    $"a prefix of /{bits} or shorter",
+                    $"each node uses a /{share}"
+                );
+            }
+        }
+    }
+
+    /// <summary>Operators are named, and nothing that is denied covers them, the nodes or the API endpoint.</summary>
+    public static void CheckOperatorNetworks(SpecValue root, SpecFindings findings)
+    {
+        var network = root.Find("network");
+        var list = network?.Find("operatorCIDRs");
+        if (network is { IsWhole: true } or null && (list is null || (list.Items.Count == 0 && list.IsWhole)))
+        {
+            findings.Warning(
+                list ?? network ?? root,
+                "no operator networks are set",
+                "network.operatorCIDRs with the networks that you administer from",
+                "without them, policies and the filter may block you"
+            );
+        }
+
+        var operators = SpecNetworks.Read(list).ToList();
+        foreach (var (at, cidr) in operators.Where(entry => entry.Cidr.Prefix == 0))
+        {
+            findings.Warning(at, "all addresses would be treated as operators", "the networks that you administer from");
+        }
+
+        List<(string Who, Cidr Cidr)> keep =
+        [
+            .. operators.Where(entry => entry.Cidr.Prefix > 0).Select(entry => ("operators", entry.Cidr)),
+            .. SpecNetworks
+                .NodeAddresses(root)
+                .Select(entry => ($"node {entry.Name}", new Cidr(entry.Address, entry.Address.GetAddressBytes().Length * 8))),
+        ];
+        foreach (var (at, denied) in SpecNetworks.Read(root.Find("policies", "denyCIDRs")))
+        {
+            foreach (var (who, cidr) in keep.Where(entry => denied.Overlaps(entry.Cidr)).Take(1))
+            {
+                findings.Error(
+                    at,
+                    $"denies {denied}, which overlaps {cidr} ({who})",
+                    "networks without operators and nodes",
+                    "this would lock you out or disconnect nodes"
+                );
+            }
+        }
+    }
+
+    /// <summary>
+    /// A firewall that blocks all but what is named must know operators and nodes by their addresses, or it cuts them off.
+    /// </summary>
+    public static void CheckHostFirewall(SpecValue root, SpecFindings findings)
+    {
+        if (root.BooleanOf("policies", "hostFirewall") is not true)
+        {
+            return;
+        }
+
+        var key = root.Find("policies", "hostFirewall")!;
+        if (root.ItemsOf("network", "operatorCIDRs").Count == 0)
+        {
+            findings.Error(
+                key,
+                "the host firewall would block all operators: network.operatorCIDRs is empty",
+                "network.operatorCIDRs",
+                "with false only Cilium's policies apply"
+            );
+        }
+
+        foreach (
+            var address in root.ItemsOf("nodes")
+                .Select(node => node.Find("address"))
+                .OfType<SpecValue>()
+                .Where(address => !IpText.TryParse(address.Text, out _))
+        )
+        {
+            findings.Error(
+                address,
+                $"the host firewall needs IP addresses of nodes, but {address.Text} is a DNS name",
+                "an IP address",
+                "or policies.hostFirewall: false"
+            );
+        }
+    }
+
+    /// <param name="At">Null for a default.</param>
+    private sealed record Range(SpecValue? At, Cidr Cidr, string What)
+    {
+        public override string ToString() => $"{What} range {Cidr}{(At is null ? " (the default)" : "")}";
+    }
+}

@@ -1,0 +1,135 @@
+using Slipway.Core.Spec.Reading;
+using Slipway.MachineConfig.Formats;
+
+namespace Slipway.Core.Spec.Rules;
+
+/// <summary>Rules about the list of nodes: roles, identities, disks and labels.</summary>
+internal static class NodeRules
+{
+    /// <summary>
+    /// etcd needs a majority: an even number of members survives no more failures than one fewer, and two survive less than one.
+    /// </summary>
+    public static void CheckControlPlaneCount(SpecValue root, SpecFindings findings)
+    {
+        // A node whose role could not be read would make the count a guess.
+        if (root.Find("nodes") is not { IsWhole: true } nodes || nodes.Items.Any(node => node.Find("role") is null))
+        {
+            return;
+        }
+
+        var count = nodes.Items.Count(node => node.TextOf("role") == "controlplane");
+        if (count == 0)
+        {
+            findings.Error(
+                nodes,
+                "no node is a control plane",
+                "an odd number: 1, 3 or 5",
+                "set 'role: controlplane' for one or three nodes"
+            );
+        }
+        else if (count % 2 == 0)
+        {
+            findings.Error(
+                nodes,
+                $"{count} nodes are control planes",
+                "an odd number: 1, 3 or 5",
+                $"etcd with {count} members tolerates no more failures than with {count - 1}; add a control plane or make one a worker"
+            );
+        }
+    }
+
+    /// <summary>No two nodes share a name, an address, a mark of identity, a disk or a static address.</summary>
+    public static void CheckUnique(SpecValue root, SpecFindings findings)
+    {
+        var nodes = root.ItemsOf("nodes");
+        Unique(nodes, findings, "name", node => One(node.Find("name")));
+        Unique(nodes, findings, "address", node =>
+            One(node.Find("address"), text => $"{IpText.Canonical(text)} port {node.IntegerOf("port") ?? 50000}")
+        );
+        Unique(nodes, findings, "identity", node => One(node.Find("identity", "uuid"), Lower));
+        Unique(nodes, findings, "identity", node => One(node.Find("identity", "mac"), Lower));
+        Unique(nodes, findings, "identity", node => One(node.Find("identity", "serial")));
+        Unique(nodes, findings, "disk", node => Disks(node, "serial"));
+        Unique(nodes, findings, "disk", node => Disks(node, "wwid"));
+        Unique(nodes, findings, "fingerprint", node => One(node.Find("maintenanceFingerprint")));
+        Unique(nodes, findings, "static address", StaticAddresses);
+    }
+
+    private static void Unique(
+        IEnumerable<SpecValue> nodes,
+        SpecFindings findings,
+        string what,
+        Func<SpecValue, IEnumerable<(SpecValue At, string Key)>> keys
+    )
+    {
+        var seen = new Dictionary<string, (SpecValue At, SpecValue Node)>(StringComparer.Ordinal);
+        foreach (var node in nodes)
+        {
+            foreach (var (at, key) in keys(node))
+            {
+                if (seen.TryAdd(key, (at, node)))
+                {
+                    continue;
+                }
+
+                var (first, owner) = seen[key];
+                var whose =
+                    owner == node ? "the same node"
+                    : owner.TextOf("name") is { } name ? $"node {name}"
+                    : owner.Path;
+                findings.Error(at, $"{what} '{key}' is also used by {whose} (line {first.Line})", Expected(what, owner == node));
+            }
+        }
+    }
+
+    private static string Expected(string what, bool isSameNode) => isSameNode ? $"another {what}" : $"a different {what} for each node";
+
+    /// <summary>A volume on the install disk, or two on one disk, would destroy each other.</summary>
+    private static IEnumerable<(SpecValue At, string Key)> Disks(SpecValue node, string mark) =>
+        One(node.Find("install", mark)).Concat(node.Find("disks")?.Entries.Values.SelectMany(disk => One(disk.Find(mark))) ?? []);
+
+    private static IEnumerable<(SpecValue At, string Key)> One(SpecValue? value, Func<string, string>? normal = null) =>
+        value is null ? [] : [(value, normal is null ? value.Text : normal(value.Text))];
+
+    private static IEnumerable<(SpecValue At, string Key)> StaticAddresses(SpecValue node) =>
+        node.ItemsOf("interface", "addresses")
+            .Concat(node.ItemsOf("interface", "vlan", "addresses"))
+            .Where(item => Cidr.TryParse(item.Text, out _))
+            .Select(item => (item, IpText.Canonical(item.Text[..item.Text.IndexOf('/', StringComparison.Ordinal)])));
+
+    private static string Lower(string text) => text.ToLowerInvariant();
+
+    /// <summary>A disk is only ever wiped by a name that no other disk can have.</summary>
+    public static void CheckWipe(SpecValue root, SpecFindings findings)
+    {
+        foreach (var install in root.ItemsOf("nodes").Select(node => node.Find("install")).OfType<SpecValue>())
+        {
+            if (
+                install.BooleanOf("wipe") is true
+                && install.Find("disk") is not null
+                && install.Find("serial") is null
+                && install.Find("wwid") is null
+            )
+            {
+                findings.Error(
+                    install.Find("wipe")!,
+                    $"would wipe {install.TextOf("disk")}, but after a reboot this name may belong to another disk",
+                    "serial or wwid with wipe",
+                    "'slipway init' shows the serial and WWID of each disk"
+                );
+            }
+        }
+    }
+
+    /// <summary>No worker has a label that Kubernetes lets it not give itself.</summary>
+    public static void CheckLabels(SpecValue root, SpecFindings findings)
+    {
+        foreach (var node in root.ItemsOf("nodes").Where(node => node.TextOf("role") == "worker"))
+        {
+            foreach (var (key, value) in node.Find("labels")?.Entries.Where(label => NodeRestriction.Forbids(label.Key)) ?? [])
+            {
+                findings.Error(value, NodeRestriction.Message(key), NodeRestriction.Expected, NodeRestriction.Hint);
+            }
+        }
+    }
+}

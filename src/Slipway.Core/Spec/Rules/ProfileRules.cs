@@ -1,0 +1,261 @@
+using Slipway.Core.Spec.Reading;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Spec.Rules;
+
+/// <summary>Rules about profiles: their names, CPUs, kernel arguments and NICs.</summary>
+internal static class ProfileRules
+{
+    /// <summary>Talos refuses to boot without slab_nomerge and pti=on (pkg/kernel/kspp/kspp.go).</summary>
+    private static readonly string[] s_mandatory = ["pti", "nopti", "slab_nomerge", "slab_merge", "slub_merge", "slub_nomerge"];
+
+    private static readonly Dictionary<string, string> s_derived = new()
+    {
+        ["isolcpus"] = "cpus.isolation",
+        ["irqaffinity"] = "cpus.housekeeping and cpus.network",
+        ["nohz_full"] = "cpus.tickless",
+        ["rcu_nocbs"] = "cpus.tickless",
+        ["cpufreq.default_governor"] = "cpus.governor",
+        ["amd_pstate"] = "cpus.frequencyDriver",
+        ["intel_pstate"] = "cpus.frequencyDriver",
+        ["processor.max_cstate"] = "cpus.shallowIdle",
+        ["intel_idle.max_cstate"] = "cpus.shallowIdle",
+        ["hugepagesz"] = "hugepages",
+        ["hugepages"] = "hugepages",
+        ["default_hugepagesz"] = "hugepages",
+    };
+
+    /// <summary>
+    /// A node's profile is declared, or is called after a client; a slip of the pen would leave a validator without its settings.
+    /// </summary>
+    public static void CheckNames(SpecValue root, SpecFindings findings)
+    {
+        var declared = root.Find("profiles")?.Entries ?? new Dictionary<string, SpecValue>();
+        List<string> known = [.. declared.Keys, .. ValidatorClients.Names];
+        foreach (
+            var profile in root.ItemsOf("nodes")
+                .Select(node => node.Find("profile"))
+                .OfType<SpecValue>()
+                .Where(profile => !known.Contains(profile.Text))
+        )
+        {
+            var similar = DidYouMean.Suggest(profile.Text, known);
+            var message = $"the profile '{profile.Text}' does not exist, so it has no effect";
+            var expected = $"a name under profiles, or {string.Join(", ", ValidatorClients.Names.SkipLast(1))}";
+            var hint = similar is null ? null : $"did you mean '{similar}'?";
+            // If profiles are declared, the name must match one; otherwise it may be just a label.
+            if (declared.Count > 0)
+            {
+                findings.Error(profile, message, expected, hint);
+            }
+            else
+            {
+                findings.Warning(profile, message, expected, hint);
+            }
+        }
+    }
+
+    /// <summary>The CPU sets of a profile do not contradict each other, its client, or the kernel of Talos.</summary>
+    public static void CheckCpuLayout(SpecValue root, SpecFindings findings)
+    {
+        foreach (var (name, profile) in root.Find("profiles")?.Entries ?? new Dictionary<string, SpecValue>())
+        {
+            if (profile.Find("cpus") is not { } cpus)
+            {
+                continue;
+            }
+
+            CheckOverlap(cpus, findings);
+            CheckIsolation(name, profile, cpus, findings);
+            CheckValidatorCpus(name, profile, cpus, findings);
+            CheckTickless(root, profile, cpus, findings);
+        }
+    }
+
+    private static void CheckOverlap(SpecValue cpus, SpecFindings findings)
+    {
+        string[] sets = ["housekeeping", "network", "workload"];
+        for (var i = 0; i < sets.Length; i++)
+        {
+            for (var j = i + 1; j < sets.Length; j++)
+            {
+                if (
+                    Set(cpus, sets[i]) is { } first
+                    && cpus.Find(sets[j]) is { } at
+                    && first.Intersect(CpuSet.Parse(at.Text)) is { Count: > 0 } both
+                    // Network CPUs that are the housekeeping CPUs are the same as none named.
+                    && !(sets[j] == "network" && first.Equals(CpuSet.Parse(at.Text)))
+                )
+                {
+                    findings.Error(
+                        at,
+                        $"{(both.Count == 1 ? "CPU" : "CPUs")} {both} {(both.Count == 1 ? "is" : "are")} in both "
+                            + $"{sets[i]} and {sets[j]}",
+                        "each CPU in one set",
+                        sets[j] == "network" ? "without 'network', the housekeeping CPUs serve the NIC" : null
+                    );
+                }
+            }
+        }
+    }
+
+    private static void CheckIsolation(string name, SpecValue profile, SpecValue cpus, SpecFindings findings)
+    {
+        var isolation = cpus.Find("isolation");
+        if (Set(cpus, "workload") is { } workload && workload.Contains(0))
+        {
+            findings.Warning(
+                cpus.Find("workload")!,
+                "CPU 0 is a workload CPU, but the kernel uses it for timers and interrupts",
+                "CPU 0 as a housekeeping CPU"
+            );
+        }
+
+        var client = ValidatorClients.Named(profile.TextOf("client") ?? name);
+        if (isolation?.Text == "full" && client is not (ValidatorClient.Firedancer or ValidatorClient.None))
+        {
+            findings.Warning(
+                isolation,
+                $"with full isolation the scheduler does not balance the workload CPUs: most threads of {client.Text()} would "
+                    + $"run on one CPU",
+                "interrupts, or none"
+            );
+        }
+    }
+
+    private static void CheckValidatorCpus(string name, SpecValue profile, SpecValue cpus, SpecFindings findings)
+    {
+        var wholeCores = cpus.BooleanOf("wholeCores") is true;
+        if (
+            ValidatorClients.Named(profile.TextOf("client") ?? name) != ValidatorClient.None
+            && Set(cpus, "workload") is { } workload
+            && ValidatorCpus.Count(workload, wholeCores) == 0
+        )
+        {
+            findings.Warning(
+                cpus.Find("workload")!,
+                "the validator gets no exclusive CPU: other pods, such as Cilium's, need one core of the workload CPUs",
+                $"at least {ValidatorCpus.LeastWorkload(wholeCores)} workload CPUs",
+                "with fewer, the validator shares all CPUs with everything else on the node"
+            );
+        }
+    }
+
+    /// <summary>siderolabs/pkgs, kernel/build/config-amd64: neither NO_HZ_FULL nor RCU_NOCB_CPU is set.</summary>
+    private static void CheckTickless(SpecValue root, SpecValue profile, SpecValue cpus, SpecFindings findings)
+    {
+        if (cpus.BooleanOf("tickless") is not true)
+        {
+            return;
+        }
+
+        var tickless = cpus.Find("tickless")!;
+        if (!VersionRules.NamesInstaller(profile) && !VersionRules.NamesInstaller(root.Find("talos")))
+        {
+            findings.Error(
+                tickless,
+                "Talos' kernel is built without nohz_full and rcu_nocbs, so both arguments would have no effect",
+                "false",
+                "this needs a custom installer with a custom kernel"
+            );
+        }
+        else
+        {
+            findings.Warning(
+                tickless,
+                "nohz_full and rcu_nocbs need a custom kernel; Talos' own is built without them",
+                "an installer with such a kernel",
+                "after booting, check /sys/devices/system/cpu/nohz_full"
+            );
+        }
+    }
+
+    public static SpecValue? FindProfile(SpecValue root, SpecValue node) =>
+        node.TextOf("profile") is { } name ? root.Find("profiles")?.Entries.GetValueOrDefault(name) : null;
+
+    private static CpuSet? Set(SpecValue cpus, string key) => cpus.TextOf(key) is { } text ? CpuSet.Parse(text) : null;
+
+    /// <summary>
+    /// Own kernel arguments neither take away what Talos cannot boot without, nor say a second time what follows from the layout: the tools
+    /// that build images put arguments of one name together, and which of two counts is then the kernel's business.
+    /// </summary>
+    public static void CheckKernelArguments(SpecValue root, SpecFindings findings)
+    {
+        foreach (var profile in root.Find("profiles")?.Entries.Values ?? [])
+        {
+            var seen = new HashSet<string>(StringComparer.Ordinal);
+            foreach (var argument in profile.ItemsOf("kernelArgs"))
+            {
+                CheckArgument(argument, findings);
+                if (!seen.Add(argument.Text))
+                {
+                    findings.Error(argument, $"duplicate argument '{argument.Text}'", "each argument once");
+                }
+            }
+        }
+    }
+
+    private static void CheckArgument(SpecValue argument, SpecFindings findings)
+    {
+        var name = argument.Text.Split('=')[0];
+        // The kernel reads '-' and '_' in names alike (kernel/params.c, dash2underscore).
+        var plain = name.Replace('-', '_');
+        if (s_mandatory.Contains(plain))
+        {
+            findings.Error(
+                argument,
+                $"Talos needs its own arguments pti=on and slab_nomerge; '{argument.Text}' would override one of them",
+                "neither of them here",
+                "remove the argument"
+            );
+        }
+        else if (s_derived.TryGetValue(plain, out var key))
+        {
+            findings.Error(argument, $"{name} is set by the CPU layout", $"{key} of the profile");
+        }
+        else if (argument.Text == "mitigations=off")
+        {
+            findings.Warning(
+                argument,
+                "mitigations=off disables protection against all known CPU vulnerabilities (except pti=on, which Talos needs)",
+                "no such argument",
+                "no Solana client recommends it"
+            );
+        }
+    }
+
+    /// <summary>A profile's NIC settings find their NIC, and its queues their CPUs.</summary>
+    public static void CheckNicLayout(SpecValue root, SpecFindings findings)
+    {
+        foreach (var node in root.ItemsOf("nodes"))
+        {
+            if (node.Find("profile") is { } profile && FindProfile(root, node)?.Find("nic") is not null && node.Find("interface") is null)
+            {
+                findings.Error(
+                    profile,
+                    $"the profile {profile.Text} has NIC settings, but the node has no interface",
+                    "interface.name",
+                    "'slipway init' shows each node's links"
+                );
+            }
+        }
+
+        foreach (var profile in root.Find("profiles")?.Entries.Values ?? [])
+        {
+            if (
+                profile.Find("nic", "queues") is { } queues
+                && (profile.TextOf("cpus", "network") ?? profile.TextOf("cpus", "housekeeping")) is { } text
+                && CpuSet.Parse(text) is var cpus
+                && queues.IntegerOf() > cpus.Count
+            )
+            {
+                findings.Warning(
+                    queues,
+                    $"{queues.Text} queues for {cpus.Count} network {(cpus.Count == 1 ? "CPU" : "CPUs")} ({cpus}): some CPUs "
+                        + $"would handle more than one queue",
+                    $"at most {cpus.Count}"
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,215 @@
+using Slipway.Core.Cilium;
+using Slipway.Core.Spec.Reading;
+using Slipway.MachineConfig.Versions;
+
+namespace Slipway.Core.Spec.Rules;
+
+/// <summary>Rules about the versions of Talos, Kubernetes and Cilium, and the images and charts that bring them.</summary>
+internal static class VersionRules
+{
+    /// <summary>Every Talos is one that Slipway speaks to, and Kubernetes one that all of them support.</summary>
+    public static void CheckVersions(SpecValue root, SpecFindings findings)
+    {
+        CheckPair(root.Find("talos", "version"), root.Find("kubernetes", "version"), findings);
+        foreach (var node in root.ItemsOf("nodes"))
+        {
+            CheckPair(node.Find("talos", "version"), root.Find("kubernetes", "version"), findings);
+        }
+    }
+
+    private static void CheckPair(SpecValue? talosValue, SpecValue? kubernetesValue, SpecFindings findings)
+    {
+        if (talosValue is null)
+        {
+            return;
+        }
+
+        var talos = ReleaseVersion.Parse(talosValue.Text);
+        if (TalosRelease.ForVersion(talos) is not { } release)
+        {
+            findings.Error(talosValue, $"Talos {talos} is not supported", $"a release of {TalosRelease.SupportedRange}");
+            return;
+        }
+
+        if (kubernetesValue is not null && ReleaseVersion.Parse(kubernetesValue.Text) is var kubernetes && !release.Supports(kubernetes))
+        {
+            var fitting = TalosRelease.Supported.Where(other => other.Supports(kubernetes)).Select(other => other.Line).ToList();
+            findings.Error(
+                talosValue.Path == "talos.version" ? kubernetesValue : talosValue,
+                $"Talos {talos} does not support Kubernetes {kubernetes}",
+                $"Kubernetes {release.KubernetesRange}",
+                fitting.Count == 0 ? null : $"supported by Talos {string.Join(", ", fitting)}"
+            );
+        }
+    }
+
+    /// <summary>An installer image installs the Talos that its tag names, whatever the spec says beside it.</summary>
+    public static void CheckInstallers(SpecValue root, SpecFindings findings)
+    {
+        var image = root.Find("talos", "installer");
+        if (image is not null && Mismatch(image, root.Find("talos", "version")) is { } tag)
+        {
+            findings.Error(
+                image,
+                $"the installer's tag is {tag.Installed}, but talos.version is {tag.Wanted}",
+                "the same version in both places"
+            );
+        }
+
+        CheckOwnInstallers(root, findings);
+        foreach (var node in root.ItemsOf("nodes"))
+        {
+            var version = node.Find("talos", "version") ?? root.Find("talos", "version");
+            var profile = ProfileRules.FindProfile(root, node);
+            if (
+                node.Find("talos", "installer") is null
+                && profile?.Find("installer") is { } shared
+                && Mismatch(shared, version) is { } other
+            )
+            {
+                findings.Error(
+                    node.Find("profile")!,
+                    $"the node has Talos {other.Wanted}, but the installer of its profile has {other.Installed}",
+                    "the same version in both places"
+                );
+            }
+        }
+    }
+
+    private static void CheckOwnInstallers(SpecValue root, SpecFindings findings)
+    {
+        var image = root.Find("talos", "installer");
+        foreach (var node in root.ItemsOf("nodes").Where(node => node.Find("talos", "version") is not null))
+        {
+            var (version, own) = (node.Find("talos", "version"), node.Find("talos", "installer"));
+            if (own is not null && Mismatch(own, version) is { } mismatch)
+            {
+                findings.Error(
+                    own,
+                    $"the installer's tag is {mismatch.Installed}, but the node's version is {mismatch.Wanted}",
+                    "the same version in both places"
+                );
+            }
+            else if (own is null && image is not null && Mismatch(image, version) is { } other)
+            {
+                findings.Error(
+                    version!,
+                    $"the node has Talos {other.Wanted}, but talos.installer has {other.Installed}",
+                    "talos.installer of the node with the same version"
+                );
+            }
+        }
+    }
+
+    private static (string Installed, ReleaseVersion Wanted)? Mismatch(SpecValue image, SpecValue? version)
+    {
+        var name = image.Text.Split('@')[0];
+        var tag =
+            name[(name.LastIndexOf('/') + 1)..] is var last && last.Contains(':', StringComparison.Ordinal)
+                ? last[(last.IndexOf(':', StringComparison.Ordinal) + 1)..]
+                : "";
+        return
+            version is not null
+            && ReleaseVersion.Parse(version.Text) is var wanted
+            && ReleaseVersion.TryParse(tag, out var installed)
+            && installed != wanted
+            ? (tag, wanted)
+            : null;
+    }
+
+    /// <summary>Nodes take images that are sent to them since Talos 1.13 (ImageService.Import).</summary>
+    public static void CheckInstallerArchive(SpecValue root, SpecFindings findings)
+    {
+        foreach (var node in root.ItemsOf("nodes"))
+        {
+            var version = node.Find("talos", "version") ?? root.Find("talos", "version");
+            if (
+                version is not null
+                && !ReleaseVersion.Parse(version.Text).IsAtLeast(1, 13)
+                && FindInstallerChoice(root, node)?.Find("installerArchive") is { } archive
+            )
+            {
+                findings.Error(
+                    archive,
+                    $"{node.TextOf("name")} has Talos {version.Text}, which does not support installer archives",
+                    "Talos 1.13 or later, or no archive",
+                    "push the archive to a registry (skopeo copy docker-archive:FILE docker://REFERENCE) and set 'installer' "
+                        + "to the reference"
+                );
+                return;
+            }
+        }
+    }
+
+    /// <summary>The section that chooses a node's installer: the node's goes before its profile's, and that before the cluster's.</summary>
+    public static SpecValue? FindInstallerChoice(SpecValue root, SpecValue node) =>
+        new[] { node.Find("talos"), ProfileRules.FindProfile(root, node), root.Find("talos") }.FirstOrDefault(NamesInstaller);
+
+    public static bool NamesInstaller(SpecValue? section) => (section?.Find("installer") ?? section?.Find("installerArchive")) is not null;
+
+    /// <summary>Cilium is one whose values Slipway writes; outside what it was tested on upstream is told, not refused.</summary>
+    public static void CheckCiliumVersion(SpecValue root, SpecFindings findings)
+    {
+        var value = root.Find("cilium", "version");
+        var cilium = value is null ? CiliumSpec.DefaultVersion : ReleaseVersion.Parse(value.Text);
+        if (CiliumRelease.ForVersion(cilium) is not { } release)
+        {
+            findings.Error(value ?? root, $"Cilium {cilium} is not supported", $"a release of {CiliumRelease.SupportedRange}");
+            return;
+        }
+
+        if (root.Find("kubernetes", "version") is not { } at)
+        {
+            return;
+        }
+
+        var kubernetes = ReleaseVersion.Parse(at.Text);
+        if (release.TestedRange is null)
+        {
+            findings.Advice(
+                value ?? at,
+                $"Slipway does not know which Kubernetes versions were tested with Cilium {release.Line}",
+                null,
+                $"check Kubernetes {kubernetes.Line} at https://docs.cilium.io/en/v{release.Line}/network/kubernetes/compatibility/"
+            );
+        }
+        else if (release.WasTestedOn(kubernetes) is false)
+        {
+            findings.Advice(
+                value ?? at,
+                $"Cilium {release.Line} was not tested with Kubernetes {kubernetes.Line}",
+                $"Kubernetes {release.TestedRange}",
+                "try it on a test cluster first, or use a newer Cilium"
+            );
+        }
+    }
+
+    /// <summary>Helm checks no signature: the repository's server chooses what runs on every node.</summary>
+    public static void CheckChartDigest(SpecValue root, SpecFindings findings)
+    {
+        var chart = root.Find("cilium", "chart");
+        if (chart?.Find("digest") is { } digest && (chart.Find("folder") ?? chart.Find("standIn")) is not null)
+        {
+            findings.Error(
+                digest,
+                "only chart archives have a digest",
+                "'digest' with repository, oci or archive",
+                "'helm package' creates an archive from a folder"
+            );
+        }
+
+        if (
+            chart?.Find("digest") is null
+            && chart?.Find("repository") is { } repository
+            && repository.Text?.StartsWith("http://", StringComparison.Ordinal) == true
+        )
+        {
+            findings.Warning(
+                repository,
+                "over http the chart could be replaced by an attacker",
+                "https, or a 'digest'",
+                "'sha256sum' of the chart's .tgz is its digest"
+            );
+        }
+    }
+}
