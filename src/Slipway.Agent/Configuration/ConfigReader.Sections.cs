@@ -14,6 +14,8 @@ internal static partial class ConfigReader
     {
         var defaults = new StakeConfig();
         section.RequireOneOf("rpc", "file");
+        section.Ignore("identity", "the validator on the node tells its identity");
+        section.Ignore("cache", "the last stake is kept in the agent's state folder");
         return new StakeConfig
         {
             Rpc = section.Value<Uri?>("rpc", null, TryRpc),

@@ -14,7 +14,7 @@ internal sealed class ConfigSection(ConfigValue place)
     private const int MostKeys = 64;
 
     private readonly HashSet<string> _known = new(StringComparer.Ordinal);
-    private string? _formerKey;
+    private readonly HashSet<string> _former = new(StringComparer.Ordinal);
 
     public static T Read<T>(ConfigValue value, T fallback, Func<ConfigSection, T> read)
     {
@@ -50,17 +50,22 @@ internal sealed class ConfigSection(ConfigValue place)
         var value = Find(key);
         if (value is null && formerly is not null && Has(formerly))
         {
-            _formerKey = formerly;
+            _former.Add(formerly);
             value = Member(formerly);
-            place.File.Warnings.Add(
-                place.File.At(JsonMarshal.GetRawUtf8Value(value.Json), value.Path, $"the key is called {key} now") with
-                {
-                    Hint = "the old name keeps working",
-                }
-            );
+            Warn(value, $"the key is called {key} now", "the old name keeps working");
         }
 
         return value is null ? fallback : Read(value, fallback, read);
+    }
+
+    /// <summary>Accepts a key that an earlier release knew: refusing it would refuse the whole file.</summary>
+    public void Ignore(string key, string why)
+    {
+        _former.Add(key);
+        if (Has(key))
+        {
+            Warn(Member(key), $"the key is ignored: {why}", "remove it");
+        }
     }
 
     public T Value<T>(string key, T fallback, ValueReader<T> read) =>
@@ -150,6 +155,9 @@ internal sealed class ConfigSection(ConfigValue place)
         }
     }
 
+    private void Warn(ConfigValue value, string message, string hint) =>
+        place.File.Warnings.Add(place.File.At(JsonMarshal.GetRawUtf8Value(value.Json), value.Path, message) with { Hint = hint });
+
     private ConfigValue Member(string key) =>
         place with
         {
@@ -168,7 +176,7 @@ internal sealed class ConfigSection(ConfigValue place)
             {
                 place.File.Findings.Add(finding with { Message = "the key stands here twice" });
             }
-            else if (!_known.Contains(member.Name) && member.Name != _formerKey)
+            else if (!_known.Contains(member.Name) && !_former.Contains(member.Name))
             {
                 place.File.Findings.Add(
                     finding with

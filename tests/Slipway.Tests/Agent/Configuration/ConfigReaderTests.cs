@@ -96,6 +96,17 @@ public sealed class ConfigReaderTests
     [Fact]
     public void An_empty_object_observes_with_the_defaults() => Assert.Equivalent(AgentConfig.Default, Good("{}"));
 
+    [Theory]
+    [InlineData("identity")]
+    [InlineData("cache")]
+    public void A_key_that_has_no_use_any_more_is_ignored_and_the_check_says_so(string key)
+    {
+        var result = Read($$$"""{"stake": {"file": "/a", "{{{key}}}": "/b"}}""");
+
+        Assert.Equal(Good("""{"stake": {"file": "/a"}}""").Stake, result.Config?.Stake);
+        Assert.Contains($"stake.{key}: the key is ignored", Assert.Single(result.Warnings).In("x.json"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_key_that_was_renamed_keeps_working_and_the_check_says_so()
     {
@@ -191,7 +202,7 @@ public sealed class ConfigReaderTests
     [InlineData("{\"stake\": {\"rpc\": \"ftp://127.0.0.1\"}}", "found no URL of an RPC")]
     [InlineData("{\"stake\": {}}", "neither rpc nor file is set")]
     [InlineData("{\"stake\": {\"file\": \"stake.json\"}}", "found \"stake.json\"")]
-    [InlineData("{\"stake\": {\"file\": \"/a\", \"identity\": \"Vote111111111111111111111111111111111111111\"}}", "there is no such key")]
+    [InlineData("{\"stake\": {\"file\": \"/a\", \"owner\": \"me\"}}", "there is no such key")]
     [InlineData("{\"metrics\": {\"listen\": \"localhost:9810\"}}", "found \"localhost:9810\"")]
     [InlineData("{\"metrics\": {\"listen\": \"127.0.0.1:1\", \"socket\": \"/s\"}}", "both listen and socket are set")]
     [InlineData("{\"audit\": {\"path\": \"/var/../etc/shadow\"}}", "found \"/var/../etc/shadow\"")]
