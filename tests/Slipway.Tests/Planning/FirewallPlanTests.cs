@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
