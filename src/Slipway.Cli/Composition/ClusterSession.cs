@@ -1,7 +1,11 @@
 using Slipway.Cli.Commands;
+using Slipway.Cli.Commands.Clusters;
+using Slipway.Cli.Input;
+using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Cli.Reporting;
 using Slipway.Core.Journal;
+using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
@@ -63,18 +67,42 @@ public sealed partial record ClusterSession : IAsyncDisposable
         {
             Approved = approved,
             Desired = Desired,
-            Ports = new RunPorts
-            {
-                Fleet = Fleet,
-                Clusters = Clusters,
-                Helm = Helm,
-                Factory = Factory,
-                Reporter = reporter,
-                Time = Time,
-            },
+            Ports = Ports(reporter),
             Options = Options,
             Folder = Folder,
             Journal = journal,
+        };
+
+    /// <summary>Runs operations on this cluster, with the command's terminal as approver and its output for notes and progress.</summary>
+    /// <param name="observer">Second reporter that gets the events of a run.</param>
+    public OperationRunner Operations(CommandContext context, IReporter? observer = null) =>
+        new(Desired, Ports(observer ?? new NoReporter()), Options, Folder, new TerminalApprover(context))
+        {
+            Note = text => context.Output.Note($"{text}"),
+            Warn = context.Output.Warn,
+            Progress = () => Reporters.For(context),
+            Journal = context.Environment.Journal,
+            PlanJson = plan => Json.Document("Plan", plan).ToJsonString(Json.Pretty),
+        };
+
+    /// <summary>The spec for an operation that changes it.</summary>
+    internal static SpecSource Source(CommandContext context, SpecInput input) =>
+        new(input.File, context.Settings.File == TextFiles.StandardInput ? null : context.FullPath(input.File), input.Text, async spec =>
+        {
+            await using var changed = context.Environment.Sessions(input with { Place = _ => input.Place(spec) });
+            context.Output.Redactor.Register(changed.Secrets);
+            return changed.Desired;
+        });
+
+    private RunPorts Ports(IReporter reporter) =>
+        new()
+        {
+            Fleet = Fleet,
+            Clusters = Clusters,
+            Helm = Helm,
+            Factory = Factory,
+            Reporter = reporter,
+            Time = Time,
         };
 
     public ValueTask DisposeAsync()

@@ -10,6 +10,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Layouts;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Operating;
 using Slipway.Core.Preparing;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -166,16 +167,12 @@ internal sealed class RehearseCommand : SlipwayCommand
         }
 
         var wall = context.Environment.Time.GetTimestamp();
-        var plan = (await GatherStatusAsync(session, cancellationToken)).Pending;
         // Rehearsed machines need nobody's approval, also when a fault makes the run do more than the first look showed.
-        var report = await UpCommand.RunAsync(
-            context,
-            session.Cluster,
-            plan,
-            approved: null,
-            new PhaseFaults(session.Host),
-            cancellationToken
-        );
+        var operations = session.Cluster.Operations(context, new PhaseFaults(session.Host)) with
+        {
+            Approver = new YesApprover { ApprovesUnplanned = true },
+        };
+        var report = await operations.RunAsync(UpOperation.Create(), cancellationToken);
         var again = await GatherStatusAsync(session, cancellationToken);
         var result = new Rehearsed(report, again.Converged, again.Pending.Actions.Count, context.Environment.Time.GetElapsedTime(wall));
         context.Output.Write("Rehearsal", result, console =>

@@ -9,7 +9,8 @@ namespace Slipway.Talos.Adapters;
 /// <summary>The nodes of one cluster, each contacted directly.</summary>
 public sealed class TalosFleet : ITalosFleet
 {
-    private readonly ConcurrentDictionary<string, TalosNode> _nodes = new(StringComparer.Ordinal);
+    // A name may stand for another machine within one command: 'node replace' gives it another address, a wipe another fingerprint.
+    private readonly ConcurrentDictionary<(string Name, string Address, int Port, string? Fingerprint), TalosNode> _nodes = new();
     private readonly ClientCredentials _credentials;
     private readonly TalosChannelFactory _channels;
 
@@ -24,7 +25,10 @@ public sealed class TalosFleet : ITalosFleet
     }
 
     public ITalosNode Node(NodeSpec node) =>
-        _nodes.GetOrAdd(node.Name, _ => new TalosNode(node, new NodeConnections(node, _credentials, _channels)));
+        _nodes.GetOrAdd((node.Name, node.Address, node.Port, node.MaintenanceFingerprint), _ => new TalosNode(
+            node,
+            new NodeConnections(node, _credentials, _channels)
+        ));
 
     public ValueTask DisposeAsync()
     {

@@ -65,13 +65,14 @@ public sealed class ArchitectureTests
     {
         var keepers = typeof(RunContext)
             .Assembly.GetTypes()
-            .Where(type => !type.IsDefined(typeof(CompilerGeneratedAttribute)))
+            // The state machine of an async lambda is not marked itself, only the class around it.
+            .Where(type => !new[] { type, type.DeclaringType }.Any(own => own?.IsDefined(typeof(CompilerGeneratedAttribute)) == true))
             .Where(type =>
                 type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
                     .Any(field => field.FieldType == typeof(RunContext))
             );
 
-        Assert.Equal(["ConnectPhase", "ReinstallCheck", "Runner"], keepers.Select(type => type.Name).Order());
+        Assert.Equal(["ConnectPhase", "PhaseRunner", "ReinstallCheck", "Runner"], keepers.Select(type => type.Name).Order());
     }
 
     /// <summary>A plan and a run must see a cluster by the same code, or they come to two opinions about it.</summary>

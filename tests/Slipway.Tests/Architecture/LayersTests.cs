@@ -89,6 +89,6 @@ public sealed partial class LayersTests
     }
 
     /// <summary>As src/Slipway.Core/.editorconfig lists them.</summary>
-    [GeneratedRegex("^(Common/Files|Engine/(Gathering|Journal|Phases|Ports|Running)|Operations/Preparing)/|/Effects/")]
+    [GeneratedRegex("^(Common/Files|Engine/(Gathering|Journal|Operating|Phases|Ports|Running)|Operations/Preparing)/|/Effects/")]
     private static partial Regex Worldly();
 }

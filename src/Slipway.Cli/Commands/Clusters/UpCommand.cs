@@ -8,6 +8,7 @@ using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Refusals.Effects;
@@ -19,9 +20,6 @@ namespace Slipway.Cli.Commands.Clusters;
 
 public sealed class UpCommand : SlipwayCommand
 {
-    /// <summary>If the plan changes more often than this, somebody else is changing the cluster.</summary>
-    private const int MaxPlans = 5;
-
     private readonly Option<bool> _untested = new("--allow-untested-network-change")
     {
         Description = "apply network changes that cannot be tested first; if they are wrong, only the console reaches the node",
@@ -80,13 +78,7 @@ public sealed class UpCommand : SlipwayCommand
             context
         );
         TalosconfigWarnings.Print(context, session);
-        using var held = RunLock.Acquire(session.Folder);
-        if (context.Get(_bootstrap))
-        {
-            new BootstrapFile(session.Folder).AllowBootstrap();
-        }
-
-        var report = await ApproveAndRunAsync(context, session, cancellationToken);
+        var report = await session.Operations(context).RunAsync(UpOperation.Create(context.Get(_bootstrap)), cancellationToken);
         context.Output.Write("RunReport", report, console => ReportView.Write(console, report));
         return ExitCodes.Ok;
     }
@@ -103,41 +95,16 @@ public sealed class UpCommand : SlipwayCommand
                 },
             };
 
-    /// <summary>
-    /// Shows the plan, asks for approval and applies it. If a node that did not answer before needs more changes than the plan shows,
-    /// the run stops first, and a new plan is shown for approval.
-    /// </summary>
-    public static async Task<RunReport> ApproveAndRunAsync(
-        CommandContext context,
-        ClusterSession session,
-        CancellationToken cancellationToken
-    )
-    {
-        for (var plans = 1; ; plans++)
-        {
-            var readOnly = session.ReadOnlyContext();
-            var plan = (await ClusterStatus.GatherAsync(readOnly, cancellationToken)).Pending;
-            await Approval.RequireAsync(context, plan, RefusedPlan.Find(readOnly), cancellationToken, Unchanged(session));
-            try
-            {
-                return await RunAsync(context, session, plan, approved: plan, new NoReporter(), cancellationToken);
-            }
-            catch (SlipwayException error) when (error.Reason == FailureReason.NotApproved && plans < MaxPlans)
-            {
-                context.Output.Warn($"{error.Message}. The new plan:");
-            }
-        }
-    }
+    /// <summary>Shows the plan of 'up', asks for approval and applies it. The caller holds the lock of the state folder.</summary>
+    public static Task<RunReport> ApproveAndRunAsync(CommandContext context, ClusterSession session, CancellationToken cancellationToken) =>
+        (session.Operations(context) with { HoldsLock = true }).RunAsync(UpOperation.Create(), cancellationToken);
 
-    private static string? Unchanged(ClusterSession session) =>
-        session.Desired.Scope is { } scope ? $"Nothing to change on {string.Join(", ", scope)}." : null;
-
-    /// <summary>Runs the plan and reports progress as --progress says. The progress view is closed when this returns.</summary>
-    /// <param name="plan">Saved beside the journal.</param>
+    /// <summary>Runs a plan that is approved already. The caller holds the lock of the state folder.</summary>
+    /// <param name="plan">Saved beside the journal when <paramref name="approved"/> is null.</param>
     /// <param name="approved">The run makes only the changes in this plan; null (no limit) only for rehearsed machines.</param>
     /// <param name="observer">Second reporter that gets the same events.</param>
     /// <param name="phases">Phases of another kind of run; null for those of day 0.</param>
-    public static async Task<RunReport> RunAsync(
+    public static Task<RunReport> RunAsync(
         CommandContext context,
         ClusterSession session,
         Plan plan,
@@ -147,54 +114,15 @@ public sealed class UpCommand : SlipwayCommand
         RunPhases? phases = null
     )
     {
-        ReportInterruptedRun(context, JournalReader.Last(session.Folder, session.Time.GetUtcNow()));
-        using var file = FileJournal.Start(session.Folder, session.Time);
-        var journal = context.Environment.Journal(file);
-        journal.Keep("plan.json", Json.Document("Plan", plan).ToJsonString(Json.Pretty));
-        var reporter = Reporters.For(context);
-        try
+        var operations = session.Operations(context, observer) with
         {
-            return await new Runner(session.Context(journal, new CompositeReporter(reporter, observer), approved), phases).RunAsync(
-                cancellationToken
-            );
-        }
-        catch (Exception error)
-        {
-            // Close the live view before printing anything else.
-            await StopAsync(reporter);
-            context.Output.Note($"journal: {journal.Folder}");
-            // A run that stopped for a new plan has done nothing wrong.
-            if (
-                error is not SlipwayException { Reason: FailureReason.NotApproved }
-                && Rollback.IsOffered(journal.Folder)
-                && !Rollback.IsUnfinished(journal.Folder)
-            )
-            {
-                context.Output.Note($"to undo this run: slipway rollback {Path.GetFileName(journal.Folder)}");
-            }
-
-            throw;
-        }
-        finally
-        {
-            await StopAsync(reporter);
-        }
-    }
-
-    private static void ReportInterruptedRun(CommandContext context, RunRecord? last)
-    {
-        if (last is { Finished: false })
-        {
-            var where = last.Unfinished is [var line, ..] ? $" during: {line.Target}: {line.Text}" : "";
-            context.Output.Note($"the last run was interrupted{where}; continuing from the current state");
-        }
-    }
-
-    private static async ValueTask StopAsync(IReporter reporter)
-    {
-        if (reporter is IAsyncDisposable view)
-        {
-            await view.DisposeAsync();
-        }
+            HoldsLock = true,
+            MaxPlans = 1,
+            Approver = new YesApprover { ApprovesUnplanned = approved is null },
+        };
+        return operations.RunAsync(
+            (_, _) => Task.FromResult(new Proposal(approved ?? plan, phases ?? UpOperation.Phases)),
+            cancellationToken
+        );
     }
 }

@@ -11,6 +11,7 @@ using Slipway.Core.Filter.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Layouts;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals.Effects;
 using Slipway.Core.Spec;
@@ -18,7 +19,7 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Filter;
 
-internal sealed class XdpModeCommand : SlipwayCommand
+internal sealed class XdpModeCommand : OperationCommand
 {
     private readonly Argument<FilterMode> _mode = Choice.Argument<FilterMode>(
         "mode",
@@ -41,164 +42,33 @@ internal sealed class XdpModeCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var mode = context.Get(_mode);
-        var request = await SpecInput.ReadAsync(context, cancellationToken);
-        if (context.Settings.File == TextFiles.StandardInput)
-        {
-            throw TextFiles.Bad("-", "cannot be standard input: the new mode is written to the spec", "-f cluster.yaml");
-        }
-
-        var text = SpecText.WithXdpMode(request.File, request.Text, mode)
-            ?? throw TextFiles.Bad(
-                request.File,
-                "could not find where to write the mode",
-                "a mapping 'xdp' with the key 'mode'",
-                $"write 'xdp: {{mode: {mode.ToString().ToLowerInvariant()}}}' yourself, and run 'slipway up'"
-            );
-        await using var session = ClusterSession.Load(request with { Text = text });
-        context.Output.Redactor.Register(session.Secrets);
-        if (mode == FilterMode.Enforce && session.Spec.Xdp.Stake is null)
-        {
-            throw TextFiles.Bad(
-                request.File,
-                "xdp.mode: enforce needs a stake source: without one the filter cannot recognize validators and would drop their packets",
-                "xdp.stake with 'rpc' or 'file'",
-                "'stake: {rpc: \"http://127.0.0.1:8899\"}' uses the validator on each node, which needs --full-rpc-api"
-            );
-        }
-
-        DiagnosticsView.Write(context, session.Warnings);
-        if (mode != FilterMode.Off && !session.Spec.Nodes.Any(node => AgentConfigJson.IsWanted(session.Spec, node)))
-        {
-            throw TextFiles.Bad(
-                request.File,
-                "no node in the spec is marked as a validator, so no node has the filter",
-                "a node with a validator's profile"
-            );
-        }
-
+        var input = await SpecInput.ReadAsync(context, cancellationToken);
+        var source = ClusterSession.Source(context, input);
+        await using var session = ClusterSession.Open(context, input with { Text = FilterModeOperation.Edit(source, mode).After });
         if (
             mode == FilterMode.Observe
-            && await ObserveAtOnceAsync(context, session, () => UserFiles.Rewrite(context.FullPath(request.File), text), cancellationToken)
-                is { } code
+            && !IsDryRun(context)
+            && await EmergencySwitches.ObserveFiltersAsync(session.Operations(context), source, cancellationToken) is { } filters
         )
         {
-            return code;
+            context.Output.Write("XdpMode", filters, console => Write(console, filters));
+            return filters.Problems.Count == 0 ? ExitCodes.Ok : ExitCodes.Failure;
         }
 
-        using var held = RunLock.Acquire(session.Folder);
-        var readOnly = session.ReadOnlyContext();
-        var plan = (await ClusterStatus.GatherAsync(readOnly, cancellationToken)).Pending;
-        ThrowIfRefused(plan);
-        await Approval.RequireAsync(context, plan, RefusedPlan.Find(readOnly), cancellationToken);
-        Write(context.FullPath(request.File), text);
-        var report = await UpCommand.RunAsync(context, session, plan, approved: plan, new NoReporter(), cancellationToken);
-        context.Output.Write("RunReport", report, console => ReportView.Write(console, report));
+        await RunAsync(context, session, FilterModeOperation.Create(source, mode), cancellationToken);
         return ExitCodes.Ok;
     }
 
-    /// <summary>
-    /// Emergency exit for a filter that drops too much: takes no lock, and needs neither the rest of the cluster nor a disk to write to.
-    /// </summary>
-    /// <returns>The exit code; null when no node has a filter yet.</returns>
-    private static async Task<int?> ObserveAtOnceAsync(
-        CommandContext context,
-        ClusterSession session,
-        Action keepInSpec,
-        CancellationToken cancellationToken
-    )
+    private static void Write(IAnsiConsole console, ObservingFilters filters)
     {
-        if (await FilterSettingsChange.PrepareAsync(session.ReadOnlyContext(), cancellationToken) is not { } settings)
-        {
-            return null;
-        }
-
-        await Approval.RequireAsync(
-            context,
-            settings.Plan,
-            refusal: null,
-            cancellationToken,
-            unchanged: "No changes to the filter's settings; other settings were not checked."
+        console.WriteLine(
+            filters.Nodes.Count > 0
+                ? $"mode observe sent to: {string.Join(", ", filters.Nodes)}; check with 'slipway xdp status'"
+                : "no changes needed"
         );
-        using var journal = new OptionalJournal(session.Folder, session.Time);
-        var problems = await settings.SendAsync(session.Context(journal, new NoReporter(), settings.Plan), cancellationToken);
-        if (journal.Problem is { } unrecorded)
+        foreach (var problem in filters.Problems)
         {
-            context.Output.Warn($"this change is not in the journal: {unrecorded}");
-        }
-
-        try
-        {
-            keepInSpec();
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            context.Output.Warn(
-                $"the spec still has the old mode, which the next 'slipway up' would restore; write 'mode: observe' there: {error.Message}"
-            );
-        }
-
-        var observing = settings.Plan.Actions.Select(action => action.Target).Where(node => !problems.ContainsKey(node)).ToList();
-        var failed = settings
-            .Plan.Unknown.Select(part => part.ToString())
-            .Concat(problems.Select(problem => $"{problem.Key}: {problem.Value}"))
-            .ToList();
-        context.Output.Write("XdpMode", new ModeChange(observing, failed), console =>
-        {
-            console.WriteLine(
-                observing.Count > 0
-                    ? $"mode observe sent to: {string.Join(", ", observing)}; check with 'slipway xdp status'"
-                    : "no changes needed"
-            );
-            failed.ForEach(line => console.WriteLine($"failed: {line}"));
-        });
-        if (RunLock.IsHeld(session.Folder))
-        {
-            context.Output.Note(
-                $"[yellow]warning:[/] another run is active and may restore the old mode; run this command again when that run has ended"
-            );
-        }
-
-        return failed.Count == 0 ? ExitCodes.Ok : ExitCodes.Failure;
-    }
-
-    /// <summary>Changing the filter mode must not trigger other changes, such as a node upgrade.</summary>
-    private static void ThrowIfRefused(Plan plan)
-    {
-        if (
-            // Access files are only on this machine.
-            plan
-                .Actions.Where(action => action.Phase != PhaseIds.Access)
-                .FirstOrDefault(action =>
-                    action.Changes.Count == 0 || action.Changes.Any(change => change.Document != FilterSettings.Document)
-                ) is
-            { } other
-        )
-        {
-            throw new SlipwayException(FailureReason.Unsafe, "more than the filter's mode would change")
-            {
-                Expected = "a cluster that matches the spec, except for the mode",
-                Found = $"{other.Target}: {other.Summary}",
-                Hint = "'slipway plan' shows all changes; 'slipway up' applies them",
-            };
+            console.WriteLine($"failed: {problem}");
         }
     }
-
-    private static void Write(string path, string text)
-    {
-        try
-        {
-            UserFiles.Rewrite(path, text);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new SlipwayException(FailureReason.LocalState, $"could not write the mode to {path}: {error.Message}", error)
-            {
-                Hint = "nothing was sent to any node",
-            };
-        }
-    }
-
-    /// <param name="Nodes">Nodes that got the new mode.</param>
-    /// <param name="Problems">Errors of the other nodes.</param>
-    private sealed record ModeChange(IReadOnlyList<string> Nodes, IReadOnlyList<string> Problems);
 }

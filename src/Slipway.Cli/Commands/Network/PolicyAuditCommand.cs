@@ -3,6 +3,7 @@ using Slipway.Cli.Composition;
 using Slipway.Cli.Reporting;
 using Slipway.Core.Cilium;
 using Slipway.Core.Journal;
+using Slipway.Core.Operating;
 using Slipway.Core.Policies.Effects;
 using Spectre.Console;
 
@@ -20,14 +21,7 @@ internal sealed class PolicyAuditCommand()
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        await Approval.RequireAsync(context, EnforcementStop.Plan, refusal: null, cancellationToken);
-        using var journal = new OptionalJournal(session.Folder, session.Time);
-        var stopped = await EnforcementStop.RunAsync(session.Context(journal, new NoReporter()), cancellationToken);
-        if (journal.Problem is { } unrecorded)
-        {
-            context.Output.Warn($"this change is not in the journal: {unrecorded}");
-        }
-
+        var stopped = await EmergencySwitches.AuditPoliciesAsync(session.Operations(context), cancellationToken);
         context.Output.Write("PolicyAudit", stopped, console =>
         {
             console.WriteLine(

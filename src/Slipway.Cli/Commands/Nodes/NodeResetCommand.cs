@@ -2,6 +2,7 @@ using System.CommandLine;
 using Slipway.Cli.Composition;
 using Slipway.Core.Leaving;
 using Slipway.Core.Leaving.Effects;
+using Slipway.Core.Operating;
 
 namespace Slipway.Cli.Commands.Nodes;
 
@@ -22,8 +23,6 @@ internal sealed class NodeResetCommand : LeavingCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var input = await SpecInput.ReadAsync(context, cancellationToken);
-        await using var before = ClusterSession.Open(context, input);
-        var node = Find(before.Spec, context.Get(_name)!);
-        return await RunAsync(context, before, input, new LeavingRun([new Departure(node)], GoesOn: false), cancellationToken);
+        return await RunAsync(context, input, NodeOperations.Reset(context.Get(_name)!), cancellationToken);
     }
 }

@@ -2,11 +2,12 @@ using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Commands.Recovery;
 using Slipway.Cli.Composition;
 using Slipway.Core.Journal;
+using Slipway.Core.Operating;
 using Slipway.Core.Reboots.Effects;
 
 namespace Slipway.Cli.Commands.Nodes;
 
-internal sealed class RebootCommand : SlipwayCommand
+internal sealed class RebootCommand : OperationCommand
 {
     private readonly NodeChoice _nodes;
 
@@ -34,11 +35,7 @@ internal sealed class RebootCommand : SlipwayCommand
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
         session.Options = _windows.Into(session.Options with { Drain = _drain.Read(context) }, context);
-        var nodes = _nodes.Select(context, session);
-        using var held = RunLock.Acquire(session.Folder);
-        var readOnly = session.ReadOnlyContext();
-        var reboots = await NodeReboots.PrepareAsync(readOnly, nodes, cancellationToken);
-        await RollbackCommand.ApplyAsync(context, session, reboots.Plan, reboots.Phases, "", cancellationToken);
+        await RunAsync(context, session, RebootOperation.Create(_nodes.Select(context, session)), cancellationToken);
         return ExitCodes.Ok;
     }
 }

@@ -3,6 +3,7 @@ using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
 using Slipway.Core.Leaving;
 using Slipway.Core.Leaving.Effects;
+using Slipway.Core.Operating;
 
 namespace Slipway.Cli.Commands.Nodes;
 
@@ -35,14 +36,6 @@ internal sealed class ReprovisionCommand : LeavingCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var input = (await SpecInput.ReadAsync(context, cancellationToken)) with { Place = spec => _trusted.Into(spec, context) };
-        await using var before = ClusterSession.Open(context, input);
-        var node = Find(before.Spec, context.Get(_name)!);
-        return await RunAsync(
-            context,
-            before,
-            input,
-            new LeavingRun([new Departure(node) { Returns = true }], GoesOn: true),
-            cancellationToken
-        );
+        return await RunAsync(context, input, NodeOperations.Reprovision(context.Get(_name)!), cancellationToken);
     }
 }

@@ -4,10 +4,11 @@ using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Journal;
+using Slipway.Core.Operating;
 
 namespace Slipway.Cli.Commands.Recovery;
 
-internal sealed class EtcdRestoreCommand : SlipwayCommand
+internal sealed class EtcdRestoreCommand : OperationCommand
 {
     private readonly FileArgument _path = new(
         "file",
@@ -42,11 +43,11 @@ internal sealed class EtcdRestoreCommand : SlipwayCommand
         session.Options = _windows.Into(session.Options, context);
         var snapshot = await SnapshotFile.CheckAsync(context.FullPath(context.Get(_path)!), cancellationToken);
         var dead = ChosenNodes.Select(session.Spec, [], context.Get(_dead) ?? []);
-        using var held = RunLock.Acquire(session.Folder);
-        var readOnly = session.ReadOnlyContext();
-        var restore = await EtcdRestore.PrepareAsync(readOnly, snapshot, [.. dead.Select(node => node.Name)], cancellationToken);
-        var wanted = session with { Desired = restore.Desired };
-        await RollbackCommand.ApplyAsync(context, wanted, restore.Plan, restore.Phases, "", cancellationToken);
+        if (!await RunAsync(context, session, RestoreOperation.Create(snapshot, [.. dead.Select(node => node.Name)]), cancellationToken))
+        {
+            return ExitCodes.Ok;
+        }
+
         context.Output.Hint(
             "pods that watch Kubernetes may not notice that its data went back; restart Cilium's: "
                 + "kubectl -n kube-system rollout restart daemonset/cilium deployment/cilium-operator"

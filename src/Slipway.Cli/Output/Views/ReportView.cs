@@ -9,6 +9,12 @@ public static class ReportView
 {
     public static void Write(IAnsiConsole console, RunReport report)
     {
+        // No run was needed, and the plan has said so.
+        if (report is { Phases: [], Done: [] })
+        {
+            return;
+        }
+
         var table = new Table().Border(TableBorder.None).AddColumns("NODE", "ADDRESS", "ROLE", "TALOS", "STATE");
         foreach (var node in report.Nodes)
         {

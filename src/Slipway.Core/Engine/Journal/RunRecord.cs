@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Slipway.Core.Journal;
 
 /// <summary>The record of one past run.</summary>
@@ -8,6 +10,13 @@ public sealed record RunRecord(string Folder, int Effects, IReadOnlyList<Journal
 {
     /// <summary>False also for a run that goes on.</summary>
     public bool Succeeded { get; init; }
+
+    /// <summary>For an operator: <c>succeeded</c>, <c>failed</c> or <c>interrupted</c>.</summary>
+    [JsonIgnore]
+    public string Result =>
+        Succeeded ? "succeeded"
+        : Finished ? "failed"
+        : "interrupted";
 
     /// <summary>True when it ran the phases of 'up'.</summary>
     public bool IsUp { get; init; }

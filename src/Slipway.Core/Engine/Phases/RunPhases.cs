@@ -3,7 +3,7 @@ using Slipway.Core.Planning;
 
 namespace Slipway.Core.Running;
 
-/// <summary>The phases of another run than 'up', such as one that goes back to a former state or takes nodes out.</summary>
+/// <summary>The phases of an operation, in their order.</summary>
 public sealed class RunPhases
 {
     internal RunPhases(params IReadOnlyList<PhaseDefinition> all) => All = all;
@@ -12,6 +12,15 @@ public sealed class RunPhases
 
     /// <summary>Called before the first phase, to keep files beside the record of the run.</summary>
     internal Action<EffectRecorder>? Begin { get; init; }
+
+    /// <summary>True for a run towards the spec, which continues an unfinished one before it.</summary>
+    internal bool IsUp { get; init; }
+
+    /// <summary>Plans again after the last phase, for the warnings of the report.</summary>
+    internal Func<DesiredState, ObservedState, Plan>? Remaining { get; init; }
+
+    /// <summary>True when the run ends with a check of the cluster.</summary>
+    internal bool Verifies => All.Any(phase => phase.Id == PhaseIds.Verify);
 
     /// <summary>Plans the actions of the phases.</summary>
     public IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>

@@ -23,4 +23,7 @@ public static class PhaseIds
     public const string Nodes = "nodes";
     public const string Policies = "policies";
     public const string Verify = "verify";
+
+    internal const string Reset = "reset";
+    internal const string Restore = "restore";
 }

@@ -55,6 +55,13 @@ public sealed record PlannedAction
     /// <summary>Set when a running node's network is changed.</summary>
     public NetworkTrial? Trial { get; init; }
 
+    /// <summary>True when it overwrites a disk, starts a new etcd, or deletes what no rollback brings back.</summary>
+    internal bool IsIrreversible =>
+        Cost == ActionCost.Install
+        || Disks is not null
+        || Phase is PhaseIds.Bootstrap or PhaseIds.Reset or PhaseIds.Restore
+        || (Kind == ActionKind.Delete && Phase != PhaseIds.Policies);
+
     public static PlannedAction Create(string target, string summary, ActionCost cost = ActionCost.Live) =>
         For(ActionKind.Create, target, summary, cost);
 

@@ -75,7 +75,11 @@ internal sealed class EffectRecorder(
     /// </exception>
     public void ThrowIfNotApproved(PlannedAction action)
     {
-        windows?.ThrowIfClosed(action);
+        if (windows?.FindRefusal(action) is { } closed)
+        {
+            throw closed;
+        }
+
         if (approved?.Covers(action) == false)
         {
             throw new SlipwayException(FailureReason.NotApproved, $"{action.Target}: not in the approved plan: {action.Summary}")

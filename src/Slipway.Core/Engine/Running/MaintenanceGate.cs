@@ -9,8 +9,18 @@ namespace Slipway.Core.Maintenance.Effects;
 /// <summary>Lets nothing disruptive begin outside the spec's maintenance windows. Work in progress is finished.</summary>
 internal sealed class MaintenanceGate(IReadOnlyList<MaintenanceWindow> windows, RunClock clock)
 {
-    /// <exception cref="SlipwayException">Unsafe: the windows are closed.</exception>
-    public void ThrowIfClosed(PlannedAction action)
+    public static MaintenanceGate For(RunContext run) => new(run.Desired.Spec.MaintenanceWindows, run.Clock);
+
+    /// <returns>The refusal of a plan that has to wait for a window; null when it may begin now.</returns>
+    public SlipwayException? FindRefusal(Plan plan)
+    {
+        var refusal = plan.Actions.Select(FindRefusal).FirstOrDefault(found => found is not null);
+        refusal?.Phase = PhaseIds.Preflight;
+        return refusal;
+    }
+
+    /// <returns>Unsafe while the windows are closed to it, else null.</returns>
+    public SlipwayException? FindRefusal(PlannedAction action)
     {
         if (
             !clock.Options.KeepsWindows
@@ -18,11 +28,11 @@ internal sealed class MaintenanceGate(IReadOnlyList<MaintenanceWindow> windows, 
             || Disruptions.ClosedUntil(windows, clock.Time.GetUtcNow()) is not { } opens
         )
         {
-            return;
+            return null;
         }
 
         var next = opens.ToString("ddd yyyy-MM-dd HH:mm zzz", CultureInfo.InvariantCulture);
-        throw new SlipwayException(FailureReason.Unsafe, $"{action.Target}: not now: {action.Summary}")
+        return new SlipwayException(FailureReason.Unsafe, $"{action.Target}: not now: {action.Summary}")
         {
             Expected = $"a maintenance window: {string.Join("; ", windows)}",
             Found = $"the next one opens on {next}",

@@ -1,5 +1,6 @@
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Journal;
+using Slipway.Core.Maintenance.Effects;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
@@ -43,11 +44,22 @@ public sealed class RunContext
 
     internal ClusterLock Lock => field ??= new(Kubernetes, Folder, Desired, Facts, Log, Clock);
 
-    internal EffectRecorder Effects => field ??= new(Journal, Log, Ports.Time, Approved, new(Desired.Spec.MaintenanceWindows, Clock), Lock);
+    internal EffectRecorder Effects => field ??= new(Journal, Log, Ports.Time, Approved, MaintenanceGate.For(this), Lock);
 
     internal InstallWatch Installs => field ??= new(Ports.Fleet, Log, Clock);
 
     internal FailingServices Services => field ??= new(Ports.Fleet, Desired, Facts, Log, Clock);
+
+    /// <summary>A context with the same ports and journal for another desired state; it has no facts yet.</summary>
+    internal RunContext For(DesiredState desired) =>
+        new()
+        {
+            Desired = desired,
+            Ports = Ports,
+            Options = Options,
+            Folder = Folder,
+            Journal = Journal,
+        };
 
     /// <summary>Goes on as if the spec did not name these nodes. Objects that were made before this call still know them.</summary>
     internal void LeaveOut(IReadOnlyList<NodeSpec> nodes)

@@ -12,7 +12,7 @@ public static class DeparturePlanner
 {
     public const string DrainId = "drain";
     public const string EtcdId = "leave-etcd";
-    public const string ResetId = "reset";
+    public const string ResetId = PhaseIds.Reset;
     public const string ValidatorId = "delete-validator";
     public const string DeleteId = "delete-node";
 

@@ -9,7 +9,7 @@ namespace Slipway.Core.Etcd;
 /// </summary>
 internal static class RestorePlanner
 {
-    public const string Phase = "restore";
+    public const string Phase = PhaseIds.Restore;
 
     public const string Target = "etcd";
 

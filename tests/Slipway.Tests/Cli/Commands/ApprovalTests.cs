@@ -3,6 +3,7 @@ using Slipway.Cli.Commands;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Output;
 using Slipway.Core.Failures;
+using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 
 namespace Slipway.Tests.Cli.Commands;
@@ -123,10 +124,8 @@ public sealed class ApprovalTests
         };
         var settings = new GlobalSettings { Yes = yes };
         using var output = new CliOutput(environment, settings, new Redactor());
-        await Approval.RequireAsync(
-            new CommandContext(CommandTree.Build().Parse([]), settings, output, environment),
-            s_plan,
-            refusal,
+        await new TerminalApprover(new CommandContext(CommandTree.Build().Parse([]), settings, output, environment)).ApproveAsync(
+            new Proposal(s_plan, UpOperation.Phases) { Refusal = refusal },
             cancellationToken
         );
     }

@@ -3,6 +3,7 @@ using Slipway.Core.Configs.Effects;
 using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Etcd;
 using Slipway.Core.Identity;
+using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Running;
@@ -102,7 +103,7 @@ public sealed record ClusterStatus
                 .. desired.Spec.Nodes.Select(node =>
                 {
                     var seen = observed.Nodes[node.Name];
-                    var row = Runner.Row(node, seen);
+                    var row = PhaseRunner.Row(node, seen);
                     var registered = observed.Cluster.NodeFor(node);
                     return new NodeStatus(
                         row.Name,

@@ -7,7 +7,7 @@ namespace Slipway.Core.Maintenance.Effects;
 /// <summary>Ends a run before its first change when it would have to stop at a closed maintenance window later.</summary>
 internal sealed class MaintenanceCheck(MaintenanceGate gate, DesiredState desired, IFacts latest) : IPreflightCheck
 {
-    public static MaintenanceCheck For(RunContext run) => new(new(run.Desired.Spec.MaintenanceWindows, run.Clock), run.Wanted, run.Facts);
+    public static MaintenanceCheck For(RunContext run) => new(MaintenanceGate.For(run), run.Wanted, run.Facts);
 
     public Task RunAsync(CancellationToken cancellationToken)
     {
@@ -15,13 +15,11 @@ internal sealed class MaintenanceCheck(MaintenanceGate gate, DesiredState desire
         return Task.CompletedTask;
     }
 
-    public void ThrowIfRefused() => ThrowIfClosed(Planner.Plan(desired, latest.Snapshot()));
-
-    public void ThrowIfClosed(Plan plan)
+    public void ThrowIfRefused()
     {
-        foreach (var action in plan.Actions)
+        if (gate.FindRefusal(Planner.Plan(desired, latest.Snapshot())) is { } closed)
         {
-            gate.ThrowIfClosed(action);
+            throw closed;
         }
     }
 }

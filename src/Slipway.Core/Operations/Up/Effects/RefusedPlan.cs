@@ -16,8 +16,7 @@ public static class RefusedPlan
         ?? Catch(PhaseIds.Preflight, DayZero.Preflight(run).ThrowIfRefused);
 
     /// <returns>The refusal of a plan that has to wait for a maintenance window; null when it may begin now.</returns>
-    public static SlipwayException? FindClosedWindow(RunContext run, Plan plan) =>
-        Catch(PhaseIds.Preflight, () => MaintenanceCheck.For(run).ThrowIfClosed(plan));
+    public static SlipwayException? FindClosedWindow(RunContext run, Plan plan) => MaintenanceGate.For(run).FindRefusal(plan);
 
     private static SlipwayException? Catch(string phase, Action check)
     {

@@ -1,27 +1,24 @@
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
-using Slipway.Core.Planning;
+using Slipway.Core.Operating;
 
 namespace Slipway.Cli.Commands.Clusters;
 
-/// <summary>Shows the plan and asks the operator to approve it. Every command that changes a cluster uses this.</summary>
-internal static class Approval
+/// <summary>Shows the plan, and asks at the terminal unless the plan is empty or <c>--yes</c> is given.</summary>
+internal sealed class TerminalApprover(CommandContext context) : IApprover
 {
-    /// <summary>Returns when the plan is approved (<c>--yes</c>, or the answer "yes") or empty.</summary>
-    /// <param name="refusal">Error with which a run would refuse the plan; thrown instead of asking.</param>
-    /// <param name="unchanged">Message for an empty plan that covers only part of the cluster; null when it covers all.</param>
-    /// <exception cref="SlipwayException">Unsafe: the plan was not approved; nothing was changed.</exception>
-    public static async Task RequireAsync(
-        CommandContext context,
-        Plan plan,
-        SlipwayException? refusal,
-        CancellationToken cancellationToken,
-        string? unchanged = null
-    )
+    public bool IsPerson => !context.Settings.Yes;
+
+    public async Task ApproveAsync(Proposal proposal, CancellationToken cancellationToken)
     {
+        foreach (var note in proposal.Notes)
+        {
+            context.Output.Note($"{note}");
+        }
+
         // Also with --yes: the log of a pipeline must show the plan.
-        PlanView.Write(context.Output.Notes, plan, context.Settings.Verbose, unchanged);
-        if (plan.IsEmpty || context.Settings.Yes)
+        PlanView.Write(context.Output.Notes, proposal.Plan, context.Settings.Verbose, proposal.Unchanged);
+        if (proposal.Plan.IsEmpty || context.Settings.Yes)
         {
             return;
         }
@@ -37,7 +34,7 @@ internal static class Approval
             };
         }
 
-        if (refusal is not null)
+        if (proposal.Refusal is { } refusal)
         {
             throw refusal;
         }

@@ -1,0 +1,55 @@
+using System.CommandLine;
+using Slipway.Cli.Composition;
+using Slipway.Cli.Output.Views;
+using Slipway.Core.Operating;
+
+namespace Slipway.Cli.Commands.Clusters;
+
+/// <summary>Base of the commands that run an operation and print its report, or only its plan.</summary>
+internal abstract class OperationCommand : SlipwayCommand
+{
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "show the plan and change nothing" };
+
+    protected OperationCommand(string name, string description)
+        : base(name, description) => AddOptions(_dryRun);
+
+    /// <returns>False after a dry run.</returns>
+    protected async Task<bool> RunAsync(
+        CommandContext context,
+        ClusterSession session,
+        Operation operation,
+        CancellationToken cancellationToken
+    )
+    {
+        TalosconfigWarnings.Print(context, session);
+        var operations = session.Operations(context);
+        if (IsDryRun(context))
+        {
+            Print(context, await operations.PlanAsync(operation, cancellationToken));
+            return false;
+        }
+
+        var report = await operations.RunAsync(operation, cancellationToken);
+        context.Output.Write("RunReport", report, console => ReportView.Write(console, report));
+        return true;
+    }
+
+    protected bool IsDryRun(CommandContext context) => context.Get(_dryRun);
+
+    /// <summary>Prints the result of a dry run, and throws its refusal.</summary>
+    protected static void Print(CommandContext context, Proposal proposal)
+    {
+        foreach (var note in proposal.Notes)
+        {
+            context.Output.Note($"{note}");
+        }
+
+        context.Output.Write("Plan", proposal.Plan, console =>
+            PlanView.Write(console, proposal.Plan, context.Settings.Verbose, proposal.Unchanged)
+        );
+        if (proposal.Refusal is { } refusal)
+        {
+            throw refusal;
+        }
+    }
+}

@@ -1,0 +1,154 @@
+using System.Text.Json;
+using Slipway.Core.Failures;
+using Slipway.Core.Journal;
+using Slipway.Core.Maintenance.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Rollbacks.Effects;
+using Slipway.Core.Running;
+
+namespace Slipway.Core.Operating;
+
+/// <summary>
+/// The one way to change a cluster: lock, plan, refuse or approve, run and journal. The state folder is locked from before the plan;
+/// the cluster's lease is taken before the first change (<see cref="PhaseRunner"/>), so that a plan on a screen blocks no colleague.
+/// </summary>
+public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOptions Options, StateFolder Folder, IApprover Approver)
+{
+    /// <summary>The most plans for one operation. If its plan changes more often, somebody else is changing the cluster.</summary>
+    public int MaxPlans { get; init; } = 5;
+
+    /// <summary>True when the caller holds the folder's <see cref="RunLock"/>.</summary>
+    public bool HoldsLock { get; init; }
+
+    /// <summary>Gets sentences for the operator, never while a run reports its progress.</summary>
+    public Action<string> Note { get; init; } = _ => { };
+
+    /// <inheritdoc cref="Note"/>
+    public Action<string> Warn { get; init; } = _ => { };
+
+    /// <summary>Makes a reporter for one run, beside that of the ports. It is disposed when the run ends, if it can be.</summary>
+    public Func<IReporter> Progress { get; init; } = () => new CompositeReporter();
+
+    /// <summary>Wraps the journal of a run, for a host that has to see each effect.</summary>
+    public Func<IJournal, IJournal> Journal { get; init; } = journal => journal;
+
+    /// <summary>Writes the approved plan for plan.json in the run's folder.</summary>
+    public Func<Plan, string> PlanJson { get; init; } = plan => JsonSerializer.Serialize(plan, FileJournal.Json);
+
+    /// <summary>A dry run: the proposal with its refusal. Takes no lock and changes nothing.</summary>
+    public async Task<Proposal> PlanAsync(Operation operation, CancellationToken cancellationToken)
+    {
+        var readOnly = ReadOnlyContext();
+        var proposal = await operation(readOnly, cancellationToken);
+        return proposal with { Refusal = proposal.Refusal ?? MaintenanceGate.For(readOnly).FindRefusal(proposal.Plan) };
+    }
+
+    /// <summary>
+    /// Makes only the changes of an approved plan. If the run finds more to do, such as on a node that did not answer before, it stops
+    /// first, and a new plan goes to the approver.
+    /// </summary>
+    /// <returns>A report without phases when there was nothing to do and nothing to check.</returns>
+    /// <exception cref="SlipwayException">Unsafe: locked, refused or not approved. Else the run failed.</exception>
+    public async Task<RunReport> RunAsync(Operation operation, CancellationToken cancellationToken)
+    {
+        using var held = HoldsLock ? null : RunLock.Acquire(Folder);
+        for (var plans = 1; ; plans++)
+        {
+            var proposal = await ApproveAsync(await PlanAsync(operation, cancellationToken), cancellationToken);
+            try
+            {
+                return await CarryOutAsync(proposal, cancellationToken);
+            }
+            catch (SlipwayException error) when (error.Reason == FailureReason.NotApproved && plans < MaxPlans)
+            {
+                Warn($"{error.Message}. The new plan:");
+            }
+        }
+    }
+
+    /// <summary>
+    /// For a change that must not wait: it takes neither lock, knows no maintenance window, reads no earlier journal, and is made also
+    /// when its own journal cannot be written.
+    /// </summary>
+    internal async Task<T> RunUnlockedAsync<T>(Proposal proposal, Func<RunContext, Task<T>> change, CancellationToken cancellationToken)
+    {
+        await ApproveAsync(proposal, cancellationToken);
+        using var journal = new OptionalJournal(Folder, Ports.Time);
+        var result = await change(Context(Desired, journal, Ports.Reporter, proposal.Plan));
+        if (journal.Problem is { } unrecorded)
+        {
+            Warn($"this change is not in the journal: {unrecorded}");
+        }
+
+        return result;
+    }
+
+    internal RunContext ReadOnlyContext() => Context(Desired, new ReadOnlyJournal(Folder.Path), new CompositeReporter(), approved: null);
+
+    private async Task<Proposal> ApproveAsync(Proposal proposal, CancellationToken cancellationToken)
+    {
+        proposal = proposal with { Refusal = proposal.Refusal ?? (Approver.IsPerson ? null : proposal.Unconfirmed) };
+        await Approver.ApproveAsync(proposal, cancellationToken);
+        return proposal is { Refusal: { } refusal, RunRefusesItself: false } ? throw refusal : proposal;
+    }
+
+    private async Task<RunReport> CarryOutAsync(Proposal proposal, CancellationToken cancellationToken)
+    {
+        var last = JournalReader.Last(Folder, Ports.Time.GetUtcNow());
+        // After an interruption the waits are still to be done, although no change is left.
+        var continues = last is { Finished: false } && proposal.Phases.All.Count > 0;
+        if (proposal.Plan.IsEmpty && !proposal.Phases.Verifies && !continues)
+        {
+            return new PhaseRunner(ReadOnlyContext(), proposal.Phases).Report(Ports.Time.GetUtcNow(), TimeSpan.Zero);
+        }
+
+        if (continues)
+        {
+            var where = last!.Unfinished is [var line, ..] ? $" during: {line.Target}: {line.Text}" : "";
+            Note($"the last run was interrupted{where}; continuing from the current state");
+        }
+
+        proposal.Begin?.Invoke();
+        using var file = FileJournal.Start(Folder, Ports.Time);
+        var journal = Journal(file);
+        journal.Keep("plan.json", PlanJson(proposal.Plan));
+        try
+        {
+            var progress = Progress();
+            await using (progress as IAsyncDisposable)
+            {
+                var approved = Approver.ApprovesUnplanned ? null : proposal.Plan;
+                var run = Context(proposal.Desired ?? Desired, journal, new CompositeReporter(progress, Ports.Reporter), approved);
+                return await new PhaseRunner(run, proposal.Phases).RunAsync(cancellationToken);
+            }
+        }
+        catch (Exception error)
+        {
+            Note($"journal: {journal.Folder}");
+            // A run that stopped for a new plan has done nothing wrong, and a rollback that failed is continued, not undone.
+            if (
+                error is not SlipwayException { Reason: FailureReason.NotApproved }
+                && FormerFiles.CanUndo(journal.Folder)
+                && FormerFiles.FindUndone(journal.Folder) is null
+            )
+            {
+                Note($"to undo this run: slipway rollback {Path.GetFileName(journal.Folder)}");
+            }
+
+            throw;
+        }
+    }
+
+    private RunContext Context(DesiredState desired, IJournal journal, IReporter reporter, Plan? approved) =>
+        new()
+        {
+            Approved = approved,
+            Desired = desired,
+            Ports = Ports with { Reporter = reporter },
+            Options = Options,
+            Folder = Folder,
+            Journal = journal,
+        };
+}

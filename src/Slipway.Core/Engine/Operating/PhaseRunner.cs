@@ -1,0 +1,214 @@
+using System.Text.Json;
+using Slipway.Core.Failures;
+using Slipway.Core.Identity;
+using Slipway.Core.Journal;
+using Slipway.Core.Leaving.Effects;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Rollbacks.Effects;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Operating;
+
+/// <summary>
+/// Carries a run through its phases: observe, plan, apply, verify. Actions follow from what is desired and
+/// what is seen, so the same call continues a run that was cut off, and does nothing on a cluster that is as wanted.
+/// </summary>
+internal sealed class PhaseRunner(RunContext run, RunPhases phases)
+{
+    private readonly List<PhaseReport> _phases = [];
+
+    /// <exception cref="SlipwayException">The run ended before its end; the journal says where, and another run goes on.</exception>
+    public async Task<RunReport> RunAsync(CancellationToken cancellationToken)
+    {
+        var (started, clock) = (run.Ports.Time.GetUtcNow(), run.Ports.Time.GetTimestamp());
+        run.Log.Report(new RunStarted(run.Wanted.Spec.Name, run.Wanted.Spec.Nodes.Count, run.Journal.Folder) { Time = started });
+        try
+        {
+            if (phases.IsUp)
+            {
+                run.Journal.Note(JournalReporter.Up, true);
+                FormerFiles.Continue(run);
+            }
+
+            phases.Begin?.Invoke(run.Effects);
+            for (var i = 0; i < phases.All.Count; i++)
+            {
+                await PhaseAsync(phases.All[i], i + 1, cancellationToken);
+            }
+
+            ForgetWipes();
+            ThrowIfLeftOut();
+        }
+        catch (Exception error)
+        {
+            var ended = Explain(error, cancellationToken);
+            run.Log.Report(
+                new RunFinished(false, run.Effects.Done.Count, run.Ports.Time.GetElapsedTime(clock), ended.Message)
+                {
+                    Time = run.Ports.Time.GetUtcNow(),
+                }
+            );
+            if (ReferenceEquals(ended, error))
+            {
+                throw;
+            }
+
+            throw ended;
+        }
+        finally
+        {
+            await run.Installs.StopAsync();
+            await run.Lock.DisposeAsync();
+        }
+
+        var report = Report(started, run.Ports.Time.GetElapsedTime(clock));
+        run.Journal.Keep("report.json", JsonSerializer.Serialize(report, FileJournal.Json));
+        run.Log.Report(new RunFinished(true, run.Effects.Done.Count, report.Elapsed) { Time = run.Ports.Time.GetUtcNow() });
+        return report;
+    }
+
+    /// <summary>
+    /// Nodes that an interrupted run had wiped are back, whichever run did the rest: from now on they can be wiped again.
+    /// </summary>
+    private void ForgetWipes()
+    {
+        var wiped = phases.Verifies ? new ResetFile(run.Folder).FindUnfinished(run.Ports.Time.GetUtcNow()) : new HashSet<string>();
+        foreach (var name in wiped.Where(name => run.Facts.Nodes.GetValueOrDefault(name) is { Mode: NodeMode.Configured }))
+        {
+            new ResetFile(run.Folder).Note(name, wiped: null);
+        }
+    }
+
+    private void ThrowIfLeftOut()
+    {
+        if (run.Wanted.LeftOut.Where(node => run.Desired.Concerns(node.Name)).ToList() is [var first, ..] silent)
+        {
+            var names = $"{UnreachableNodes.Names(silent)} did not answer and {(silent.Count == 1 ? "was" : "were")} skipped";
+            throw new SlipwayException(FailureReason.Unreachable, $"{names}; all other nodes match the spec")
+            {
+                Node = first.Name,
+                Phase = PhaseIds.Connect,
+                Expected = "every node answers on its Talos API",
+                Found = $"no answer within {run.Options.ConnectTimeout.TotalMinutes:0.#} minutes",
+                Hint = run.Desired.Spec.ControlPlanes.All(node => run.Facts.Blank.Contains(node.Name))
+                    ? "run the same command again: a worker that has its config from an earlier run is silent until a control plane runs. "
+                        + "If it stays silent, check the machine's console and the network"
+                    : "check the machine's console and the network, then run the same command again, or remove the node from the spec",
+            };
+        }
+    }
+
+    private async Task PhaseAsync(PhaseDefinition phase, int number, CancellationToken cancellationToken)
+    {
+        var (started, before) = (run.Ports.Time.GetTimestamp(), run.Effects.Done.Count);
+        run.Log.Report(new PhaseStarted(phase.Id, phase.Title, number, phases.All.Count) { Time = run.Ports.Time.GetUtcNow() });
+        try
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            run.Log.Phase = phase.Id;
+            var carrier = phase.Create(run);
+            var actions = await PlanAsync(phase, carrier, cancellationToken);
+            if (new Plan(actions, []).ChangesCluster && await run.Lock.AcquireAsync(cancellationToken))
+            {
+                // Another run may have done some of it before it gave the lock back.
+                actions = await PlanAsync(phase, carrier, cancellationToken);
+            }
+
+            foreach (var action in actions)
+            {
+                // Before the first of them: a phase is not left half done for the sake of one node.
+                run.Effects.ThrowIfNotApproved(action);
+            }
+
+            await carrier.ApplyAsync(actions, cancellationToken);
+            var poller = new ConditionPoller(run.Log, run.Ports.Time, run.Options, run.Services);
+            for (var verification = carrier.Verify(); verification is not null; verification = verification.Then)
+            {
+                await poller.WaitAsync(phase.Id, verification.Conditions, verification.Timeout, cancellationToken);
+            }
+
+            Finish(phase, actions.Count > 0 ? PhaseOutcome.Changed : PhaseOutcome.Unchanged, actions.Count, started, null);
+        }
+        catch (Exception error)
+        {
+            Finish(phase, PhaseOutcome.Failed, run.Effects.Done.Count - before, started, EffectRecorder.Describe(error));
+            if (error is SlipwayException failure)
+            {
+                failure.Phase ??= phase.Id;
+                if (failure.Reason == FailureReason.TimedOut && !cancellationToken.IsCancellationRequested)
+                {
+                    throw await run.Services.ExplainAsync(failure, cancellationToken);
+                }
+            }
+
+            throw;
+        }
+    }
+
+    private async Task<IReadOnlyList<PlannedAction>> PlanAsync(PhaseDefinition phase, Phase carrier, CancellationToken cancellationToken)
+    {
+        await carrier.ObserveAsync(cancellationToken);
+        return phase.Plan(run.Wanted, run.Facts.Snapshot());
+    }
+
+    private void Finish(PhaseDefinition phase, PhaseOutcome outcome, int effects, long started, string? message)
+    {
+        var elapsed = run.Ports.Time.GetElapsedTime(started);
+        _phases.Add(new PhaseReport(phase.Id, phase.Title, outcome, effects, elapsed));
+        run.Log.Report(new PhaseFinished(phase.Id, outcome, elapsed, message) { Time = run.Ports.Time.GetUtcNow() });
+    }
+
+    private Exception Explain(Exception error, CancellationToken cancellationToken) =>
+        // A call that is cut off may throw an error of its own.
+        cancellationToken.IsCancellationRequested && error is (OperationCanceledException or SlipwayException)
+            ? new SlipwayException(
+                FailureReason.Interrupted,
+                $"interrupted after {Changes(run.Effects.Done.Count)}; run the same command to continue",
+                error
+            )
+            {
+                Phase = _phases.LastOrDefault()?.Phase,
+            }
+            : error;
+
+    internal RunReport Report(DateTimeOffset started, TimeSpan elapsed)
+    {
+        var left = phases.Remaining?.Invoke(run.Wanted, run.Facts.Snapshot()) ?? new Plan([], []);
+        return new RunReport
+        {
+            Cluster = run.Wanted.Spec.Name,
+            Started = started,
+            Elapsed = elapsed,
+            Phases = _phases,
+            Done = [.. run.Effects.Done],
+            Nodes = [.. run.Wanted.Spec.Nodes.Select(node => Row(node, run.Facts.Nodes.GetValueOrDefault(node.Name)))],
+            Kubeconfig = run.Folder.Kubeconfig,
+            Talosconfig = run.Folder.Talosconfig,
+            JournalFolder = run.Journal.Folder,
+            Simulated = SimulationWatch.IsSimulated,
+            Warnings =
+            [
+                .. left.Warnings,
+                .. left.Unknown.Select(part => $"unknown: {part}"),
+                .. left.Leftovers,
+                .. left.Edits.Select(edit => $"edited outside helm: {edit.Document}").Distinct(),
+            ],
+        };
+    }
+
+    internal static NodeReport Row(NodeSpec node, NodeObservation? seen) =>
+        new(
+            node.Name,
+            node.Address,
+            NodeIdentityCheck.TalosName(node.Role),
+            seen?.Talos?.ToString(),
+            seen is null ? "not contacted" : NodeDescription.Brief(seen)
+        );
+
+    private static string Changes(int count) => count == 1 ? "1 change" : $"{count} changes";
+}

@@ -1,0 +1,232 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Identity;
+using Slipway.Core.Leaving;
+using Slipway.Core.Leaving.Effects;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Refusals;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Spec.Drafting;
+using Slipway.Core.Spec.Editing;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Operating;
+
+/// <summary>Operations that take nodes out of their cluster: for good, or to let a machine join by the same name.</summary>
+public static class NodeOperations
+{
+    /// <summary>'slipway node reset': the machine is blank afterwards, and stays in the spec.</summary>
+    public static Operation Reset(string name) =>
+        (readOnly, cancellationToken) =>
+            ProposeAsync(readOnly, readOnly.Desired, new([new(Find(readOnly, name))], GoesOn: false), false, cancellationToken);
+
+    /// <summary>'slipway reprovision': the machine is wiped and installed again.</summary>
+    public static Operation Reprovision(string name) =>
+        (readOnly, cancellationToken) =>
+        {
+            var leaving = new LeavingRun([new(Find(readOnly, name)) { Returns = true }], GoesOn: true);
+            return ProposeAsync(readOnly, readOnly.Desired, leaving, switchedOff: false, cancellationToken);
+        };
+
+    /// <summary>'slipway node remove': the nodes leave the cluster and the spec.</summary>
+    /// <param name="names">Nodes of the spec, or nodes that are left over from a former one.</param>
+    /// <param name="dead">The machines are gone for good.</param>
+    /// <param name="switchedOff">An operator has confirmed that the dead machines are switched off.</param>
+    public static Operation Remove(SpecSource source, IReadOnlyList<string> names, bool dead = false, bool switchedOff = false) =>
+        async (readOnly, cancellationToken) =>
+        {
+            var before = readOnly.Desired.Spec;
+            var nodes = new List<NodeSpec>();
+            foreach (var name in names.Distinct())
+            {
+                nodes.Add(
+                    await LeavingRun.FindNodeAsync(readOnly, name, cancellationToken)
+                        ?? throw Bad(
+                            "NAME",
+                            $"{name} is neither in the spec nor in the cluster",
+                            OneOf(before),
+                            "if an interrupted run removed it already, 'slipway up' does what is left"
+                        )
+                );
+            }
+
+            ThrowIfEven(before, [.. nodes.Where(before.Nodes.Contains)]);
+            var known = nodes.Where(before.Nodes.Contains).Select(node => node.Name).ToList();
+            var summary = $"delete {string.Join(", ", known)} under nodes";
+            var edit = known.Count == 0 ? null : source.Edit(NodeStanzas.Without(source.File, source.Text, known), summary);
+            var spec = source.Read(source.Text);
+            var wanted = await source.Build(spec with { Nodes = [.. spec.Nodes.Where(node => !known.Contains(node.Name))] });
+            var leaving = new LeavingRun([.. nodes.Select(node => new Departure(node) { IsDead = dead, IsRemoved = true })], true, edit);
+            var proposal = await ProposeAsync(readOnly, wanted, leaving, switchedOff, cancellationToken);
+            return known.Count > 0 && edit is null
+                ? proposal with
+                {
+                    Notes = [$"warning: {source.File} cannot be edited here: {summary} yourself when this command has ended"],
+                }
+                : proposal;
+        };
+
+    /// <summary>'slipway node replace': another machine takes the name and role of a dead one.</summary>
+    /// <param name="address">Of the other machine, which is in maintenance mode; null for the address of the dead one.</param>
+    /// <param name="switchedOff">An operator has confirmed that the dead machine is switched off.</param>
+    /// <param name="fingerprints">Those that an operator has compared with a console, each as <c>node=fingerprint</c>.</param>
+    public static Operation Replace(
+        SpecSource source,
+        string name,
+        string? address = null,
+        bool switchedOff = false,
+        IReadOnlyList<string>? fingerprints = null
+    ) =>
+        async (readOnly, cancellationToken) =>
+        {
+            var node = Find(readOnly, name);
+            var at = address ?? node.Address;
+            var (old, seen) = await ObserveMachinesAsync(readOnly.Ports.Fleet, node, at, cancellationToken);
+            if (old.Mode == NodeMode.Configured && NodeIdentityCheck.Mismatches(node, old).Count == 0)
+            {
+                return KeepLiving(node, at);
+            }
+
+            var text = NodeStanzas.Changed(source.File, source.Text, name, NodeDraft.ForMachine(readOnly.Desired.Spec, node, at, seen))
+                ?? throw Bad(
+                    source.File,
+                    $"could not change the machine of {name}",
+                    "a list 'nodes' with one item for each node",
+                    "set address, identity and install of the new machine yourself, then run 'slipway node remove --dead' and 'slipway up'"
+                );
+            var spec = source.Read(text);
+            var departure = new Departure(spec.Nodes.First(other => other.Name == name)) { IsDead = true, Returns = true };
+            var leaving = new LeavingRun([departure], GoesOn: true, source.Edit(text, $"name the machine at {at} as {name}"));
+            var proposal = await ProposeAsync(readOnly, await source.Build(spec), leaving, switchedOff, cancellationToken);
+            return node.Role == NodeRole.ControlPlane && seen is { Mode: NodeMode.Maintenance, Fingerprint: { } fingerprint }
+                ? proposal with
+                {
+                    Notes = [$"The machine at {at} gets all keys of the cluster. Compare its fingerprint with its console: {fingerprint}"],
+                    Unconfirmed = FindUnconfirmed(name, at, $"{name}={fingerprint}", fingerprints ?? []) ?? proposal.Unconfirmed,
+                }
+                : proposal;
+        };
+
+    /// <param name="before">The cluster as its spec is now.</param>
+    /// <param name="wanted">The cluster afterwards.</param>
+    private static async Task<Proposal> ProposeAsync(
+        RunContext before,
+        DesiredState wanted,
+        LeavingRun leaving,
+        bool switchedOff,
+        CancellationToken cancellationToken
+    )
+    {
+        var skipsDrain = before.Options.Drain.Skip;
+        leaving = leaving with { Departures = [.. leaving.Departures.Select(departure => departure with { SkipsDrain = skipsDrain })] };
+        leaving = await leaving.FindValidatorsAsync(before, cancellationToken);
+        var plan = await leaving.PlanAsync(before.For(wanted), before.Desired, cancellationToken);
+        var shown = leaving.Complete(plan.Plan);
+        var wiped = leaving
+            .Departures.Select(departure => departure.Node)
+            .Where(node => shown.Actions.Any(action => action.Phase == DeparturePlanner.ResetId && action.Target == node.Name));
+        // A machine that is wiped has another fingerprint afterwards.
+        var resets = new ResetFile(before.Folder);
+        var stale = wiped.ToDictionary(node => node.Name, node => new ResetRecord(node.MaintenanceFingerprint, null));
+        wanted = wanted with { Spec = ResetRecord.WithoutStale(wanted.Spec, stale) };
+        return new Proposal(shown, leaving.CreatePhases(wanted.Spec, before.Desired.Spec))
+        {
+            Desired = leaving.Limit(wanted, shown),
+            Unchanged = "Nothing is left to do.",
+            Refusal = plan.Refusal is { } refusal ? LeavingRun.Refuse(refusal) : null,
+            Unconfirmed = plan.MustBeOff.Count > 0 && !switchedOff ? NotSwitchedOff(plan.MustBeOff) : null,
+            Begin = () => resets.Begin(wiped),
+        };
+    }
+
+    /// <summary>Also what is found when everything was done already.</summary>
+    private static Proposal KeepLiving(NodeSpec node, string address) =>
+        address == node.Address
+            ? new Proposal(new Plan([], []), new RunPhases())
+            {
+                Notes = [$"{node.Name} answers at {node.Address} and is the machine in the spec: nothing to replace"],
+                Unchanged = "To install it anew run 'slipway reprovision'; to take it out of the cluster, 'slipway node remove'.",
+            }
+            : throw new SlipwayException(FailureReason.Unsafe, $"not dead: it answers at {node.Address}")
+            {
+                Node = node.Name,
+                Expected = $"no answer at {node.Address}",
+                Found = "the machine in the spec",
+                Hint = "nothing was changed. If another machine shall take its place, shut it down first",
+            };
+
+    private static SlipwayException NotSwitchedOff(IReadOnlyList<string> validators) =>
+        LeavingRun.Refuse(
+            new ChangeRefusal(
+                validators,
+                "nobody has confirmed that the old machine is switched off: its validator may still run",
+                "a machine that is switched off",
+                "no answer from it, which proves nothing",
+                "switch it off, then add --switched-off"
+            )
+        );
+
+    private static SlipwayException? FindUnconfirmed(string name, string address, string confirmation, IReadOnlyList<string> confirmed) =>
+        confirmed.Contains(confirmation)
+            ? null
+            : new(
+                FailureReason.Unsafe,
+                $"the machine at {address} would get all keys of the cluster, and nobody has confirmed its fingerprint"
+            )
+            {
+                Node = name,
+                Expected = "a fingerprint that was compared with the machine's console",
+                Found = confirmation,
+                Hint = $"nothing was changed. {BlankMachineCheck.KeyRenewal}. If they match, add --trust-fingerprint {confirmation}",
+            };
+
+    /// <summary>Looks at the machine in the spec and at the one that takes its place, whatever keys this one has by now.</summary>
+    private static async Task<(NodeObservation Old, NodeObservation New)> ObserveMachinesAsync(
+        ITalosFleet fleet,
+        NodeSpec node,
+        string address,
+        CancellationToken cancellationToken
+    )
+    {
+        var old = await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
+        var machine = node with { Name = address, Address = address, Identity = new NodeIdentity(), MaintenanceFingerprint = null };
+        var seen = await fleet.Node(machine).ObserveAsync(ObservationDepth.Full, cancellationToken);
+        return seen.Mode != NodeMode.Unreachable || old.Mode == NodeMode.Configured
+            ? (old, seen)
+            : throw new SlipwayException(FailureReason.Unreachable, $"no machine answers at {address}")
+            {
+                Node = node.Name,
+                Expected = "a machine in maintenance mode",
+                Found = seen.Failure?.Message,
+                Hint =
+                    seen.Failure?.IsLate == true
+                        ? $"check the address; {LateAnswer.Hint}"
+                        : "boot the new machine from a Talos image; 'slipway discover' finds it; name its address with --with",
+            };
+    }
+
+    private static void ThrowIfEven(ClusterSpec spec, IReadOnlyList<NodeSpec> leaving)
+    {
+        var (left, gone) = (spec.ControlPlanes.Except(leaving).Count(), leaving.Where(node => node.Role == NodeRole.ControlPlane).ToList());
+        if (gone.Count > 0 && left % 2 == 0)
+        {
+            throw Bad(
+                "NAME",
+                $"{left} control planes would be left",
+                "an odd number",
+                $"let another machine take its place ('slipway node replace {gone[0].Name}'), or remove two control planes in one command"
+            );
+        }
+    }
+
+    private static NodeSpec Find(RunContext run, string name) =>
+        run.Desired.Spec.Nodes.FirstOrDefault(node => node.Name == name)
+        ?? throw Bad("NAME", $"the spec has no node '{name}'", OneOf(run.Desired.Spec));
+
+    private static string OneOf(ClusterSpec spec) => $"one of {string.Join(", ", spec.Nodes.Select(node => node.Name).Take(20))}";
+
+    private static BadInputException Bad(string name, string message, string expected, string? hint = null) =>
+        new([Diagnostic.ForFile(name, message, expected, hint)]);
+}

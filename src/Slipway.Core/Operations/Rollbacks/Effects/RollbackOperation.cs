@@ -1,0 +1,78 @@
+using System.Globalization;
+using Slipway.Core.Failures;
+using Slipway.Core.Journal;
+using Slipway.Core.Rollbacks.Effects;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Operating;
+
+/// <summary>'slipway rollback'.</summary>
+public static class RollbackOperation
+{
+    /// <param name="name">The run to undo, by the name of its folder; null for the last one that changed something.</param>
+    public static Operation Create(string? name = null)
+    {
+        string? chosen = null;
+        return async (readOnly, cancellationToken) =>
+        {
+            // Once: when it plans again, the last run is this rollback itself.
+            chosen ??= Find(readOnly.Folder, readOnly.Ports.Time.GetUtcNow(), name);
+            var run = Rollback.FindTarget(chosen);
+            var rollback = await Rollback.PrepareAsync(readOnly, run, cancellationToken);
+            return new Proposal(rollback.Plan, rollback.Phases)
+            {
+                Desired = rollback.Desired,
+                Notes = [.. Describe(chosen, run)],
+                Unchanged =
+                    rollback.Plan.Warnings.Count > 0
+                        ? "Nothing was undone: the changes above stay."
+                        : "Nothing to undo: the cluster is as it was before that run.",
+            };
+        };
+    }
+
+    /// <summary>Folders of the runs that can be undone, oldest first.</summary>
+    public static IReadOnlyList<string> FindRuns(StateFolder folder, DateTimeOffset now) =>
+        [.. JournalReader.Runs(folder, now).Where(Rollback.IsOffered)];
+
+    private static string Find(StateFolder folder, DateTimeOffset now, string? name)
+    {
+        var undoable = FindRuns(folder, now);
+        if (name is null)
+        {
+            return undoable is [.., var last]
+                ? last
+                : throw new SlipwayException(FailureReason.NotFound, "no run can be undone")
+                {
+                    Expected = "a run on this machine that changed something, in the last 30 days",
+                    Found = $"none in {folder.Runs}",
+                };
+        }
+
+        return undoable.FirstOrDefault(run => Path.GetFileName(run) == name)
+            ?? throw new BadInputException([
+                Diagnostic.ForFile(
+                    name,
+                    "no run of this name can be undone",
+                    undoable.Count == 0 ? "none can" : $"one of {string.Join(", ", undoable.Select(Path.GetFileName).TakeLast(5))}",
+                    "'slipway rollback --list' shows them"
+                ),
+            ]);
+    }
+
+    private static IEnumerable<string> Describe(string chosen, string run)
+    {
+        if (run != chosen)
+        {
+            yield return $"Rollback {Path.GetFileName(chosen)} did not come to its end and is continued.";
+        }
+
+        var record = JournalReader.Read(run);
+        var began = string.Create(CultureInfo.InvariantCulture, $"{record.Times?.First:yyyy-MM-dd HH:mm}Z");
+        yield return $"Undoing run {Path.GetFileName(run)}: began {began}, {record.Result}, {record.Effects} changes.";
+        if (FormerFiles.FindContinued(run) is { } first)
+        {
+            yield return $"It continued run {first}, which is undone with it.";
+        }
+    }
+}

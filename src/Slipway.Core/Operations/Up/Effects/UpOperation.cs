@@ -1,0 +1,32 @@
+using Slipway.Core.Etcd.Effects;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Refusals.Effects;
+using Slipway.Core.Running;
+
+namespace Slipway.Core.Operating;
+
+/// <summary>'slipway up': makes the cluster match its spec, as far as <see cref="DesiredState.Scope"/> allows.</summary>
+public static class UpOperation
+{
+    public static RunPhases Phases { get; } = new(DayZero.Phases) { IsUp = true, Remaining = Planner.Plan };
+
+    /// <param name="allowBootstrap">Bootstraps etcd although the machines were configured already. The state folder remembers it.</param>
+    public static Operation Create(bool allowBootstrap = false) =>
+        async (readOnly, cancellationToken) =>
+        {
+            if (allowBootstrap)
+            {
+                new BootstrapFile(readOnly.Folder).AllowBootstrap();
+                // Once: a later plan must see that the first run has used it.
+                allowBootstrap = false;
+            }
+
+            return new Proposal((await ClusterStatus.GatherAsync(readOnly, cancellationToken)).Pending, Phases)
+            {
+                Refusal = RefusedPlan.Find(readOnly),
+                RunRefusesItself = true,
+                Unchanged = readOnly.Desired.Scope is { } scope ? $"Nothing to change on {string.Join(", ", scope)}." : null,
+            };
+        };
+}
