@@ -49,8 +49,11 @@ public sealed record PlannedAction
     /// <summary>Losses, irreversible changes and new restrictions; a sentence each.</summary>
     public IReadOnlyList<string> Consequences { get; init; } = [];
 
-    /// <summary>Set when a machine is wiped: what becomes of each of its disks.</summary>
+    /// <summary>Set when a machine is wiped, installed or gets a volume: what becomes of its disks.</summary>
     public IReadOnlyList<PlannedDisk>? Disks { get; init; }
+
+    /// <summary>Set when data is destroyed: the machine that was seen. Null also when it did not answer.</summary>
+    internal PlannedMachine? Machine { get; init; }
 
     /// <summary>Set when a running node's network is changed.</summary>
     public NetworkTrial? Trial { get; init; }

@@ -13,25 +13,64 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     /// <summary>Partitions that a config may put on another disk than Talos' own.</summary>
     private static readonly string[] s_data = ["EPHEMERAL", "ETCD", "CRI", "KUBELET", "LOG"];
 
+    /// <summary>Labels that Talos gives to the partitions of its own disk (Talos: pkg/machinery/constants).</summary>
+    private static readonly string[] s_talos = ["EFI", "BIOS", "BOOT", "META", "STATE", "IMAGECACHE", .. s_data];
+
+    /// <summary>File systems and partitions that are not Talos' own, as they were seen; null when the node did not tell.</summary>
+    internal string? Holds { get; init; }
+
     /// <summary>Every disk of a node. Talos' own disk loses its config and data; ledgers, accounts and snapshots lie on others.</summary>
-    public static IReadOnlyList<PlannedDisk> Find(NodeSpec node, NodeObservation seen)
+    public static IReadOnlyList<PlannedDisk> Find(NodeSpec node, NodeObservation seen) =>
+        ForWipe(node, seen, "machine config (STATE), and data of pods and etcd (EPHEMERAL)");
+
+    /// <param name="lost">The loss on Talos' own disk.</param>
+    internal static IReadOnlyList<PlannedDisk> ForWipe(NodeSpec node, NodeObservation seen, string lost)
     {
         var system = seen.Disks.FirstOrDefault(disk => disk.IsSystemDisk) ?? InstallDisk.Find(node.Install, seen.Disks);
+        return Create(node, seen, (disk, _) =>
+            disk == system ? lost
+            : s_data.Intersect(Labels(disk.Content)).ToList() is { Count: > 0 } labels ? $"data of pods and etcd ({string.Join(", ", labels)})"
+            : null
+        );
+    }
+
+    internal static string[] Labels(string? content) => content?.Split(", ", StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    /// <summary>Device names can change at a boot, so they count only for disks without a serial number.</summary>
+    internal bool IsSame(PlannedDisk other) => Serial == other.Serial && Size == other.Size && (Serial is not null || Device == other.Device);
+
+    /// <param name="lose">Tells the loss of a disk with the volume that the spec puts on it.</param>
+    private static IReadOnlyList<PlannedDisk> Create(NodeSpec node, NodeObservation seen, Func<DiskObservation, string?, string?> lose)
+    {
         var volumes = node.Disks.ToLookup(volume => InstallDisk.Find(volume.Value, seen.Disks), volume => volume.Key);
         return
         [
-            .. seen
-                .Disks.Where(disk => !disk.ReadOnly)
-                .Select(disk => new PlannedDisk(
-                    disk.Device,
-                    disk.Serial is { Length: > 0 } serial ? serial : null,
-                    disk.Size,
-                    disk == system ? "machine config (STATE), and data of pods and etcd (EPHEMERAL)"
-                        : s_data.Intersect(disk.Content?.Split(", ") ?? []).ToList() is { Count: > 0 } labels
-                            ? $"data of pods and etcd ({string.Join(", ", labels)})"
-                        : null,
-                    volumes[disk].FirstOrDefault()
-                )),
+            .. from disk in seen.Disks
+            where !disk.ReadOnly
+            let volume = volumes[disk].FirstOrDefault()
+            select new PlannedDisk(disk.Device, disk.Serial is { Length: > 0 } ? disk.Serial : null, disk.Size, lose(disk, volume), volume)
+            {
+                Holds = disk.Content is null ? null : string.Join(", ", Labels(disk.Content).Except(s_talos)),
+            },
         ];
     }
+}
+
+/// <summary>A machine as a plan saw it. Marks that it did not tell are null.</summary>
+/// <param name="SystemDisk">Serial number or device of the disk that a node runs from.</param>
+internal sealed record PlannedMachine(string? Uuid, string? Serial, string? SystemDisk, string? EtcdMemberId, string? BootId)
+{
+    /// <summary>Null for a machine that did not answer.</summary>
+    public static PlannedMachine? From(NodeObservation? seen) =>
+        seen is null or { Mode: NodeMode.Unreachable } or { Uuid: null, Disks.Count: 0 }
+            ? null
+            : new(
+                seen.Uuid,
+                seen.Serial,
+                seen.Disks.Where(disk => disk.IsSystemDisk && seen.Mode == NodeMode.Configured)
+                    .Select(disk => disk.Serial is { Length: > 0 } serial ? serial : disk.Device)
+                    .FirstOrDefault(),
+                seen.EtcdMemberId,
+                seen.BootId
+            );
 }

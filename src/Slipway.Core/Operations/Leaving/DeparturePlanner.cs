@@ -45,6 +45,12 @@ public static class DeparturePlanner
             ) with
             {
                 Consequences = left < LeastToLoseOne ? ["no control plane may fail afterwards: etcd would lose its quorum"] : [],
+                Machine = (
+                    PlannedMachine.From(observed.Nodes.GetValueOrDefault(departure.Node.Name)) ?? new(null, null, null, null, null)
+                ) with
+                {
+                    EtcdMemberId = member.Id,
+                },
             },
         ];
     }
@@ -60,6 +66,7 @@ public static class DeparturePlanner
                     Disks = observed.Nodes.GetValueOrDefault(departure.Node.Name) is { } seen
                         ? PlannedDisk.Find(departure.Node, seen)
                         : null,
+                    Machine = PlannedMachine.From(observed.Nodes.GetValueOrDefault(departure.Node.Name)),
                 },
             ]
             : [];
@@ -120,7 +127,7 @@ public static class DeparturePlanner
         Runs(departure, observed) && FindNode(departure, observed) is not null;
 
     /// <summary>Whether there is a machine to be drained and wiped. One that is silent may be there.</summary>
-    private static bool Runs(Departure departure, ObservedState observed) =>
+    internal static bool Runs(Departure departure, ObservedState observed) =>
         !departure.IsDead && !IsBack(departure, observed) && !IsBlank(observed.Nodes.GetValueOrDefault(departure.Node.Name));
 
     /// <summary>An earlier run got so far that the blank machine was configured: it must not be wiped again.</summary>

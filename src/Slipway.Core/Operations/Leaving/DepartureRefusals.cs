@@ -1,7 +1,7 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
-using Slipway.Core.Identity;
+using Slipway.Core.Guard;
 using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
@@ -17,7 +17,7 @@ public static class DepartureRefusals
     {
         var node = departure.Node;
         var seen = observed.Nodes.GetValueOrDefault(node.Name);
-        return WrongMachine(node, seen)
+        return DataLossRules.FindOtherMachine(spec, node, seen)
             ?? (departure is { IsDead: true, Returns: false } && seen is { Mode: NodeMode.Configured } ? Alive(node) : null)
             ?? (departure.IsDead && DeparturePlanner.FindNode(departure, observed) is { Ready: true } ? Ready(node) : null)
             ?? (departure.Returns && DeparturePlanner.Reset(departure, observed).Count > 0 ? OtherDisk(node, seen) : null)
@@ -40,17 +40,6 @@ public static class DepartureRefusals
                 )
                 : null
         );
-
-    private static ChangeRefusal? WrongMachine(NodeSpec node, NodeObservation? seen) =>
-        seen is not null && NodeIdentityCheck.Mismatches(node, seen) is [var mismatch, ..]
-            ? new ChangeRefusal(
-                [node.Name],
-                $"another machine answers at {node.Address}: its {mismatch.Mark} is {mismatch.Found}",
-                $"{mismatch.Mark} {mismatch.Expected}",
-                mismatch.Found,
-                "correct the node's address or identity in the spec"
-            )
-            : null;
 
     private static ChangeRefusal Alive(NodeSpec node) =>
         new(

@@ -55,7 +55,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                 [
                     .. mustBeOff.Select(SwitchOff),
                     .. departures.SelectMany(ValidatorWarnings),
-                    .. silent.Select(name => $"{name} does not answer: nothing is done before it does"),
+                    .. silent.Select(name => $"{name} does not answer: nothing is done before it does, and it is not wiped by this plan"),
                     .. late.Count == 0
                         ? (string[])[]
                         : [$"other changes are pending for {string.Join(", ", late)}; they learn of this one with the next 'slipway up'"],

@@ -1,3 +1,4 @@
+using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 
@@ -22,7 +23,11 @@ internal static class RestorePlanner
                     ActionCost.Reboot,
                     "delete etcd's data (the partition EPHEMERAL, and ETCD if there is one), and reboot",
                     "images, logs and emptyDir volumes on this node are lost too"
-                )
+                ) with
+                {
+                    Machine = PlannedMachine.From(observed.Nodes[node.Name]),
+                    Disks = PlannedDisk.ForWipe(node, observed.Nodes[node.Name], "data of pods and etcd (EPHEMERAL)"),
+                }
             ),
             Action(
                 Target,

@@ -1,6 +1,5 @@
-using Slipway.Core.Draining.Effects;
-using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Guard.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
@@ -129,92 +128,47 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                 },
         };
 
-    public static SlipwayException Refuse(ChangeRefusal refusal, string state = "nothing was changed") =>
-        new(FailureReason.Unsafe, refusal.ToString())
-        {
-            Node = refusal.Nodes.Count > 0 ? refusal.Nodes[0] : null,
-            Expected = refusal.Expected,
-            Found = refusal.Found,
-            Hint = $"{refusal.Hint}; {state}",
-        };
+    public static SlipwayException Refuse(ChangeRefusal refusal, string state = "nothing was changed") => DataGuard.Refuse(refusal, state);
 
     private static IEnumerable<PhaseDefinition> Leave(Departure departure, ClusterSpec before, ClusterSpec wanted)
     {
         var name = departure.Node.Name;
-        return
-        [
-            new("look", $"Find {name}", null, run => new FindPhase(
-                departure,
-                before,
-                wanted,
-                Facts(run),
-                new ReinstallCheck(run),
-                run.Facts
-            )),
-            .. departure.SkipsDrain ? RestartWindow() : [Drain()],
-            new(
-                DeparturePlanner.EtcdId,
-                $"Take {name} out of etcd",
-                (_, seen) => DeparturePlanner.LeaveEtcd(departure, seen),
-                run => new LeaveEtcdPhase(departure, Guard(run), run.Ports.Fleet, run.Facts, run.Effects, run.Clock)
-            ),
-            new(
-                DeparturePlanner.ResetId,
-                $"Wipe {name}",
-                (_, seen) => DeparturePlanner.Reset(departure, seen),
-                run => new ResetPhase(
-                    departure,
-                    Guard(run),
-                    run.Ports.Fleet,
-                    DownRequest.For(run),
-                    NodeWaiter.For(run),
-                    new ResetFile(run.Folder),
-                    run.Facts,
-                    run.Effects,
-                    run.Clock
-                )
-            ),
-            .. departure.IsRemoved ? [DeleteValidator()] : (PhaseDefinition[])[],
-            new(
-                DeparturePlanner.DeleteId,
-                $"Delete {name} from Kubernetes",
-                (_, seen) => DeparturePlanner.DeleteNode(departure, seen),
-                run => new DeleteNodePhase(departure, run.Kubernetes, KubernetesFacts.For(run), run.Facts, run.Effects)
-            ),
-        ];
-
-        PhaseDefinition Drain() =>
-            new(
-                DeparturePlanner.DrainId,
-                $"Drain {name}",
-                (_, seen) => DeparturePlanner.Drain(departure, seen),
-                run => new DrainPhase(departure.Node, NodeDrain.For(run), run.Effects)
+        yield return Step("look", $"Find {name}", null, steps => new(steps.FindAsync, null));
+        if (!departure.SkipsDrain)
+        {
+            yield return Step(DeparturePlanner.DrainId, $"Drain {name}", DeparturePlanner.Drain, steps => new(null, steps.DrainAsync));
+        }
+        else if (departure.Node.Client.Votes())
+        {
+            yield return Step("restart-window", $"Wait until the validator of {name} may stop", null, steps =>
+                new(null, (_, token) => steps.AwaitValidatorAsync(token))
             );
+        }
 
-        PhaseDefinition[] RestartWindow() =>
-            departure.Node.Client.Votes()
-                ?
-                [
-                    new("restart-window", $"Wait until the validator of {name} may stop", null, run => new RestartWindowPhase(
-                        departure,
-                        NodeDrain.For(run),
-                        run.Facts
-                    )),
-                ]
-                : [];
-
-        PhaseDefinition DeleteValidator() =>
-            new(
+        yield return Step(DeparturePlanner.EtcdId, $"Take {name} out of etcd", DeparturePlanner.LeaveEtcd, steps =>
+            new(steps.ObserveMembersAsync, steps.LeaveEtcdAsync)
+        );
+        yield return Step(DeparturePlanner.ResetId, $"Wipe {name}", DeparturePlanner.Reset, steps => new(null, steps.ResetAsync));
+        if (departure.IsRemoved)
+        {
+            yield return Step(
                 DeparturePlanner.ValidatorId,
                 $"Delete the validator of {name}, if it has one",
-                (_, seen) => DeparturePlanner.DeleteValidators(departure, seen),
-                run => new DeleteValidatorPhase(departure, run.Kubernetes, KubernetesFacts.For(run), run.Effects, run.Log)
+                DeparturePlanner.DeleteValidators,
+                steps => new(null, steps.DeleteValidatorsAsync)
             );
+        }
 
-        DepartureFacts Facts(RunContext run) =>
-            new(departure, LocalFacts.For(run), NodeFacts.For(run), KubernetesFacts.For(run), NodeWaiter.For(run), run.Options);
+        yield return Step(DeparturePlanner.DeleteId, $"Delete {name} from Kubernetes", DeparturePlanner.DeleteNode, steps =>
+            new(steps.ObserveKubernetesAsync, steps.DeleteNodeAsync)
+        );
 
-        DepartureGuard Guard(RunContext run) => new(departure, before, wanted, NodeFacts.For(run), EtcdBackup.For(run), run.Facts);
+        PhaseDefinition Step(
+            string id,
+            string title,
+            Func<Departure, ObservedState, IReadOnlyList<PlannedAction>>? plan,
+            Func<DepartureSteps, StepPhase> create
+        ) => new(id, title, plan is null ? null : (_, seen) => plan(departure, seen), run => create(new(departure, before, wanted, run)));
     }
 
     /// <summary>
@@ -223,6 +177,32 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     /// </summary>
     private bool IsGone => Departures.All(departure => !departure.Returns);
 
+    /// <summary>A run that is cut off before the spec is written finds in it what it still has to do.</summary>
     private IEnumerable<PhaseDefinition> Write() =>
-        Edit is { } edit ? [new(SpecId, "Write the spec", (_, _) => [edit.Describe()], run => new SpecPhase(edit, run.Effects))] : [];
+        Edit is { } edit
+            ? [new(SpecId, "Write the spec", (_, _) => [edit.Describe()], run => new StepPhase(null, (actions, _) => WriteAsync(run, edit, actions)))]
+            : [];
+
+    private static async Task WriteAsync(RunContext run, SpecEdit edit, IReadOnlyList<PlannedAction> actions)
+    {
+        foreach (var action in actions)
+        {
+            await run.Effects.EffectAsync(action, () =>
+            {
+                edit.Write();
+                return Task.CompletedTask;
+            });
+        }
+    }
+
+    private sealed class StepPhase(
+        Func<CancellationToken, Task>? observe,
+        Func<IReadOnlyList<PlannedAction>, CancellationToken, Task>? apply
+    ) : Phase
+    {
+        public override Task ObserveAsync(CancellationToken cancellationToken) => observe?.Invoke(cancellationToken) ?? Task.CompletedTask;
+
+        public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) =>
+            apply?.Invoke(actions, cancellationToken) ?? Task.CompletedTask;
+    }
 }

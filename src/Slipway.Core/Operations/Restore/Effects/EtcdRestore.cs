@@ -1,5 +1,6 @@
 using Slipway.Core.ControlPlane.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Guard.Effects;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
@@ -48,13 +49,14 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         }
 
         var health = await EtcdSurvey.AskAsync(run.Ports.Fleet, [.. run.Wanted.Spec.ControlPlanes], cancellationToken);
-        var planned = new PlannedEtcd(run.Facts.Snapshot().Nodes, health.HasQuorum);
+        var whole = run.Desired.Spec;
+        Plan? shown = null;
         var phases = new RunPhases(
             new PhaseDefinition(
                 RestorePlanner.Phase,
                 "Start etcd from the snapshot",
                 (desired, observed) => RestorePlanner.Plan(snapshot.Age, desired, observed),
-                run => EtcdRestorePhase.For(run, planned, snapshot.Path)
+                run => new EtcdRestorePhase(snapshot.Path, health.HasQuorum, DataGuard.For(run, whole, shown), run)
             ),
             new PhaseDefinition(PhaseIds.Etcd, "etcd members", null, EtcdPhase.For),
             new PhaseDefinition(PhaseIds.ControlPlane, "Kubernetes control plane", null, ControlPlanePhase.For),
@@ -85,7 +87,8 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
                     )
                 ),
         ];
-        return new EtcdRestore(phases, new Plan(phases.Plan(run.Wanted, run.Facts.Snapshot()), warnings), run.Wanted);
+        shown = new Plan(phases.Plan(run.Wanted, run.Facts.Snapshot()), warnings);
+        return new EtcdRestore(phases, shown, run.Wanted);
     }
 
     private static void ThrowIfOfOther(DesiredState desired, EtcdSnapshot snapshot)

@@ -1,0 +1,124 @@
+using Slipway.Core.Etcd.Effects;
+using Slipway.Core.Failures;
+using Slipway.Core.Leaving;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Refusals;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Guard.Effects;
+
+/// <summary>
+/// The last check before data is destroyed: the machine says who it is and what its disks hold, and that must be what the approved plan
+/// showed. A drain takes minutes and a prompt may wait for hours, in which machines are swapped and others change the cluster.
+/// Every check throws a <see cref="SlipwayException"/>: Unsafe, or TimedOut for a machine that does not answer.
+/// </summary>
+/// <param name="spec">With all nodes, also those that leave or that the run leaves out.</param>
+/// <param name="approved">Null where nobody saw a plan: then the action stands for itself.</param>
+internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fleet, NodeWaiter waiter, IFacts latest, RunOptions options)
+{
+    public static DataGuard For(RunContext run, ClusterSpec? spec = null, Plan? approved = null) =>
+        new(spec ?? run.Desired.Spec, approved ?? run.Approved, run.Ports.Fleet, NodeWaiter.For(run), run.Facts, run.Options);
+
+    /// <param name="state">Tells what was left undone.</param>
+    public static SlipwayException Refuse(ChangeRefusal refusal, string state) =>
+        new(FailureReason.Unsafe, refusal.ToString())
+        {
+            Node = refusal.Nodes.Count > 0 ? refusal.Nodes[0] : null,
+            Expected = refusal.Expected,
+            Found = refusal.Found,
+            Hint = $"{refusal.Hint}; {state}",
+        };
+
+    /// <inheritdoc cref="Refuse"/>
+    public static void ThrowIfRefused(ChangeRefusal? refusal, string state)
+    {
+        if (refusal is not null)
+        {
+            throw Refuse(refusal, state);
+        }
+    }
+
+    /// <summary>Before a running node is wiped. The members of etcd were listed just now.</summary>
+    /// <inheritdoc cref="Refuse"/>
+    public async Task CheckWipeAsync(NodeSpec node, PlannedAction action, string state, CancellationToken cancellationToken)
+    {
+        var (planned, seen) = (FindApproved(action), await AskAsync(node, cancellationToken));
+        ThrowIfRefused(
+            FindStranger(node, planned, seen)
+                ?? DataLossRules.FindUnplannedLoss(planned, PlannedDisk.Find(node, seen)),
+            state
+        );
+    }
+
+    /// <summary>Before a member is taken out of etcd. The members were listed just now.</summary>
+    /// <param name="runs">True when its own machine is told to leave, which deletes its data there.</param>
+    public async Task CheckRemovalAsync(
+        NodeSpec node,
+        EtcdMember member,
+        bool runs,
+        PlannedAction action,
+        CancellationToken cancellationToken
+    )
+    {
+        var planned = FindApproved(action);
+        ThrowIfRefused(
+            (planned.Machine?.EtcdMemberId is { } id && id != member.Id ? DataLossRules.Changed(planned, "member of etcd", id, member.Id) : null)
+                ?? (runs ? FindStranger(node, planned, await AskAsync(node, cancellationToken)) : null),
+            "etcd was not changed"
+        );
+    }
+
+    /// <summary>
+    /// Before control planes lose etcd's data. A restore mostly begins without an API, and so without the lease that would tell of another
+    /// run: that one may have restored etcd since. Every restore reboots the control planes.
+    /// </summary>
+    /// <param name="hadQuorum">As the plan saw it.</param>
+    public async Task CheckRestoreAsync(
+        IReadOnlyList<(NodeSpec Node, PlannedAction Action)> wipes,
+        bool hadQuorum,
+        CancellationToken cancellationToken
+    )
+    {
+        const string State = "no data were deleted";
+        var health = await EtcdSurvey.AskAsync(fleet, [.. wipes.Select(wipe => wipe.Node)], cancellationToken);
+        var answers = await InParallel.SelectAsync(wipes, (wipe, token) => AskAsync(wipe.Node, token), cancellationToken);
+        foreach (var ((node, action), seen) in wipes.Zip(answers))
+        {
+            var planned = FindApproved(action);
+            ThrowIfRefused(FindStranger(node, planned, seen), State);
+            ThrowIfRefused(planned.Machine?.BootId is { } boot && boot != seen.BootId ? Restored([node.Name], $"{node.Name} has rebooted") : null, State);
+        }
+
+        ThrowIfRefused(health.HasQuorum && !hadQuorum ? Restored([], "etcd has a quorum again") : null, State);
+
+        static ChangeRefusal Restored(IReadOnlyList<string> nodes, string found) =>
+            new(
+                nodes,
+                "etcd has changed since the plan was made",
+                "control planes and etcd as they were then",
+                found,
+                "another run may have restored etcd: check 'slipway etcd status' before you run the same command again"
+            );
+    }
+
+    private ChangeRefusal? FindStranger(NodeSpec node, PlannedAction planned, NodeObservation seen) =>
+        seen.Mode != NodeMode.Configured
+            ? DataLossRules.Changed(planned, "mode", "running", "maintenance")
+            : DataLossRules.FindOtherMachine(spec, node, seen) ?? DataLossRules.FindOtherThanPlanned(planned, seen);
+
+    private PlannedAction FindApproved(PlannedAction action) =>
+        approved?.Actions.FirstOrDefault(planned => planned.Phase == action.Phase && planned.Target == action.Target) ?? action;
+
+    private Task<NodeObservation> AskAsync(NodeSpec node, CancellationToken cancellationToken) =>
+        waiter.WaitAsync(
+            node,
+            "the machine says who it is, before any of its data is deleted",
+            options.ConnectTimeout,
+            seen => seen.IsBlank || seen.Mode == NodeMode.Configured,
+            cancellationToken
+        );
+}
