@@ -209,6 +209,7 @@ internal sealed partial class TalosNode
         }
 
         var type = facts.MachineTypeAsync(cancellationToken);
+        var hostname = facts.HostnameAsync(cancellationToken);
         var config = facts.ConfigAsync(cancellationToken);
         var active = facts.ActiveConfigAsync(cancellationToken);
         var boot = new LifecycleApi(connection).BootIdAsync(cancellationToken);
@@ -216,10 +217,11 @@ internal sealed partial class TalosNode
         var time = facts.TimeSyncedAsync(cancellationToken);
         var install = facts.InstallFailureAsync(cancellationToken);
         var booted = new BootFacts(connection).ReadAsync(cancellationToken);
-        await Task.WhenAll(type, config, active, boot, member, time, install, booted);
+        await Task.WhenAll(type, hostname, config, active, boot, member, time, install, booted);
         return seen with
         {
             MachineType = await type,
+            Hostname = await hostname,
             Config = Checked(connection, await config),
             ActiveConfig = (await active)?.Reveal() == (await config)?.Reveal() ? null : Checked(connection, await active),
             BootId = await boot,

@@ -84,6 +84,7 @@ internal static class Sample
             Mode = NodeMode.Configured,
             Stage = NodeStage.Running,
             Ready = true,
+            Hostname = node.Name,
             MachineType = NodeIdentityCheck.TalosName(node.Role),
             Config = desired.Configs[node.Name],
             Disks = [new DiskObservation("/dev/sda", $"S{node.Name}", null, "disk", 500_000_000_000, true, false)],

@@ -49,6 +49,9 @@ public sealed record NodeObservation
 
     public string? Serial { get; init; }
 
+    /// <summary>The name that a configured machine goes by, in etcd and Kubernetes too.</summary>
+    public string? Hostname { get; init; }
+
     /// <summary>The machine says that it is simulated. A loopback address does not tell: it may be a tunnel to a real one.</summary>
     public bool IsRehearsed { get; init; }
 

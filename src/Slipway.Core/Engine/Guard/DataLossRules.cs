@@ -23,17 +23,51 @@ internal static class DataLossRules
             return null;
         }
 
-        var mismatch = NodeIdentityCheck.Mismatches(node, seen).FirstOrDefault();
-        return mismatch is null
-            ? null
-            : new ChangeRefusal(
+        var isKnown = spec.Nodes.Any(known => known.Name == node.Name);
+        var mismatch =
+            (isKnown && NodeIdentityCheck.Mismatches(node, seen) is [var first, ..] ? first : null)
+            ?? (IsCalledOtherwise(node, seen) ? new IdentityMismatch("hostname", node.Name, seen.Hostname!) : null);
+        if (mismatch is not null)
+        {
+            return Refuse($"another machine answers at {node.Address}: its {mismatch.Mark} is {mismatch.Found}", mismatch);
+        }
+
+        // A node that was renamed in the spec still goes by its old name, and leaves by that one.
+        if ((isKnown || seen.Hostname is null) && FindOwner(spec, node, seen) is { } owner)
+        {
+            return Refuse($"the machine at {node.Address} has the identity of {owner.Name}", new("identity of", node.Name, owner.Name));
+        }
+
+        return seen is { Mode: NodeMode.Configured, Hostname: null } && node.Identity.IsEmpty
+            ? Refuse($"the machine at {node.Address} does not tell its name, and the spec has no identity for it", new("hostname", node.Name, "nothing"))
+            : null;
+
+        ChangeRefusal Refuse(string message, IdentityMismatch mark) =>
+            new(
                 [node.Name],
-                $"another machine answers at {node.Address}: its {mismatch.Mark} is {mismatch.Found}",
-                $"{mismatch.Mark} {mismatch.Expected}",
-                mismatch.Found,
-                $"find the machine of {node.Name} ('kubectl get nodes -o wide', 'slipway discover') and correct its address in the spec"
+                message,
+                $"{mark.Mark} {mark.Expected}",
+                mark.Found,
+                "the spec may be out of date: compare its names and addresses with 'kubectl get nodes -o wide'. If the machine of "
+                    + $"{node.Name} is gone for good, delete {node.Name} in the spec; 'slipway node remove {node.Name}' then spares a "
+                    + "machine of another name"
             );
     }
+
+    /// <summary>Whether a running machine says that it is another node. Addresses are reused, and a spec needs no identity.</summary>
+    public static bool IsCalledOtherwise(NodeSpec node, NodeObservation? seen) =>
+        seen is { Mode: NodeMode.Configured, Hostname: { } hostname } && !node.Name.Equals(hostname, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The other node of the spec whose identity the machine has.</summary>
+    public static NodeSpec? FindOwner(ClusterSpec spec, NodeSpec node, NodeObservation seen) =>
+        // Cheap boards share UUIDs and serial numbers, so a node's own marks go first.
+        node.Identity.IsEmpty
+            ? spec.Nodes.FirstOrDefault(other =>
+                other.Name != node.Name
+                && !other.Identity.IsEmpty
+                && NodeIdentityCheck.Mismatches(other, seen with { MachineType = null }).Count == 0
+            )
+            : null;
 
     /// <summary>Null when the machine is the one that the plan saw, or the plan saw none.</summary>
     public static ChangeRefusal? FindOtherThanPlanned(PlannedAction planned, NodeObservation seen)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Slipway.Core.Guard;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
@@ -103,14 +104,23 @@ public static class DeparturePlanner
             : [];
 
     /// <summary>The member of etcd that has to go; null when there is none, or when it is that of the machine's new life.</summary>
-    public static EtcdMember? FindMember(Departure departure, ObservedState observed) =>
-        IsBack(departure, observed) ? null : observed.Cluster.Etcd?.FirstOrDefault(member => member.IsOn(departure.Node));
+    /// <remarks>An address alone does not tell: another control plane may have it by now.</remarks>
+    public static EtcdMember? FindMember(Departure departure, ObservedState observed)
+    {
+        var members = IsBack(departure, observed) ? [] : observed.Cluster.Etcd ?? [];
+        var own = HasLostAddress(departure, observed) ? null : observed.Nodes.GetValueOrDefault(departure.Node.Name)?.EtcdMemberId;
+        return members.FirstOrDefault(member => member.Hostname == departure.Node.Name)
+            ?? members.FirstOrDefault(member =>
+                member.IsOn(departure.Node) && (member.Id == own || (member.Hostname.Length == 0 && !HasLostAddress(departure, observed)))
+            );
+    }
 
     /// <summary>The node as Kubernetes knows it; null as with <see cref="FindMember"/>.</summary>
     public static KubernetesNode? FindNode(Departure departure, ObservedState observed) =>
         IsBack(departure, observed)
             ? null
-            : observed.Cluster.Nodes?.FirstOrDefault(node => node.Name == departure.Node.Name) ?? observed.Cluster.NodeFor(departure.Node);
+            : observed.Cluster.Nodes?.FirstOrDefault(node => node.Name == departure.Node.Name)
+                ?? (Runs(departure, observed) ? observed.Cluster.NodeFor(departure.Node) : null);
 
     /// <summary>
     /// Whether an operator must have switched the old machine off. Silence proves nothing, and a second validator of the same identity
@@ -128,7 +138,14 @@ public static class DeparturePlanner
 
     /// <summary>Whether there is a machine to be drained and wiped. One that is silent may be there.</summary>
     internal static bool Runs(Departure departure, ObservedState observed) =>
-        !departure.IsDead && !IsBack(departure, observed) && !IsBlank(observed.Nodes.GetValueOrDefault(departure.Node.Name));
+        !departure.IsDead
+        && !IsBack(departure, observed)
+        && !HasLostAddress(departure, observed)
+        && !IsBlank(observed.Nodes.GetValueOrDefault(departure.Node.Name));
+
+    /// <summary>Another node answers at the address. It is left alone, and the one that leaves counts as dead.</summary>
+    internal static bool HasLostAddress(Departure departure, ObservedState observed) =>
+        DataLossRules.IsCalledOtherwise(departure.Node, observed.Nodes.GetValueOrDefault(departure.Node.Name));
 
     /// <summary>An earlier run got so far that the blank machine was configured: it must not be wiped again.</summary>
     private static bool IsBack(Departure departure, ObservedState observed) =>

@@ -17,11 +17,14 @@ public static class DepartureRefusals
     {
         var node = departure.Node;
         var seen = observed.Nodes.GetValueOrDefault(node.Name);
-        return DataLossRules.FindOtherMachine(spec, node, seen)
-            ?? (departure is { IsDead: true, Returns: false } && seen is { Mode: NodeMode.Configured } ? Alive(node) : null)
-            ?? (departure.IsDead && DeparturePlanner.FindNode(departure, observed) is { Ready: true } ? Ready(node) : null)
+        // A Node that no spec names may be all that is left of it, while another machine has its address.
+        var isLeftover = DeparturePlanner.HasLostAddress(departure, observed) && spec.Nodes.All(known => known.Name != node.Name);
+        var isDead = departure.IsDead || isLeftover;
+        return (isLeftover ? null : DataLossRules.FindOtherMachine(spec, node, seen))
+            ?? (departure is { IsDead: true, Returns: false } && !isLeftover && seen is { Mode: NodeMode.Configured } ? Alive(node) : null)
+            ?? (isDead && DeparturePlanner.FindNode(departure, observed) is { Ready: true } ? Ready(node) : null)
             ?? (departure.Returns && DeparturePlanner.Reset(departure, observed).Count > 0 ? OtherDisk(node, seen) : null)
-            ?? (node.Role == NodeRole.ControlPlane ? ControlPlane(departure, spec, wanted, observed) : null)
+            ?? (node.Role == NodeRole.ControlPlane ? ControlPlane(departure with { IsDead = isDead }, spec, wanted, observed) : null)
             ?? (departure is { IsDead: true, Returns: true } ? OthersAway(departure, wanted, observed) : null);
     }
 
@@ -47,7 +50,7 @@ public static class DepartureRefusals
             $"it answers at {node.Address}, so it is not dead",
             "no answer",
             "a running node",
-            "run the command without --dead: then it is drained and wiped"
+            $"this machine is {node.Name} and runs. Only if it shall be drained and wiped, run the command without --dead"
         );
 
     /// <summary>Its Talos API may be cut off from here, while its pods run.</summary>
@@ -57,7 +60,8 @@ public static class DepartureRefusals
             "Kubernetes says that the node is Ready, so its machine runs and so do its pods",
             "a node that is NotReady",
             "Ready",
-            "switch the machine off, and run the same command again after a minute"
+            $"Kubernetes notices a dead machine after a minute. If {node.Name} stays Ready, find its machine with 'kubectl get node "
+                + $"{node.Name} -o wide', switch that one off, and run the same command again"
         );
 
     /// <summary>The install overwrites the disk that the spec names, which may hold a ledger by now.</summary>
@@ -77,7 +81,7 @@ public static class DepartureRefusals
     private static ChangeRefusal? ControlPlane(Departure departure, ClusterSpec spec, ClusterSpec wanted, ObservedState observed)
     {
         var node = departure.Node;
-        if (spec.Endpoint.Host.Trim('[', ']') == node.Address)
+        if (spec.Endpoint.Host.Trim('[', ']') == node.Address && !DeparturePlanner.HasLostAddress(departure, observed))
         {
             return new ChangeRefusal(
                 [node.Name],

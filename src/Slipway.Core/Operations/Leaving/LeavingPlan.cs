@@ -1,4 +1,5 @@
 using Slipway.Core.Doctor;
+using Slipway.Core.Guard;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
@@ -55,6 +56,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                 [
                     .. mustBeOff.Select(SwitchOff),
                     .. departures.SelectMany(ValidatorWarnings),
+                    .. departures.SelectMany(departure => MachineWarnings(departure, desired.Spec, observed)),
                     .. silent.Select(name => $"{name} does not answer: nothing is done before it does, and it is not wiped by this plan"),
                     .. late.Count == 0
                         ? (string[])[]
@@ -76,6 +78,24 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 
     private static string SwitchOff(string node) =>
         $"first switch the old machine of {node} off: if its validator still runs, a second one would vote with the same identity";
+
+    /// <summary>Names every other node that has the machine or the address of the one that leaves.</summary>
+    private static IEnumerable<string> MachineWarnings(Departure departure, ClusterSpec spec, ObservedState observed)
+    {
+        var (node, seen) = (departure.Node, observed.Nodes.GetValueOrDefault(departure.Node.Name));
+        if (DeparturePlanner.HasLostAddress(departure, observed))
+        {
+            yield return $"the machine at {node.Address} is {seen!.Hostname}, not {node.Name}: it is left as it is";
+        }
+        else if (seen is { Mode: NodeMode.Configured } && DeparturePlanner.Runs(departure, observed))
+        {
+            var renamed = spec.Nodes.FirstOrDefault(other => other.Name != node.Name && other.Address == node.Address && other.Port == node.Port);
+            if ((renamed ?? DataLossRules.FindOwner(spec, node, seen)) is { } owner)
+            {
+                yield return $"the machine that runs as {node.Name} is {owner.Name} in the spec: it is wiped, and 'slipway up' installs it again";
+            }
+        }
+    }
 
     private static IEnumerable<string> ValidatorWarnings(Departure departure) =>
         departure.Validators is null ? [$"Kubernetes did not say whether {departure.Node.Name} has a validator"]
@@ -154,6 +174,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             Failure = null,
             Stage = NodeStage.Maintenance,
             MachineType = null,
+            Hostname = null,
             Config = null,
             ActiveConfig = null,
             EtcdMemberId = null,

@@ -105,6 +105,12 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
     /// <summary>Wipes the machine, and waits until it is in maintenance mode: only then is it certain that it forgot the cluster.</summary>
     public async Task ResetAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
+        if (DeparturePlanner.HasLostAddress(departure, Seen))
+        {
+            // No wipe is planned then. If the address changed hands during the run, the node may still run elsewhere.
+            DataGuard.ThrowIfRefused(DepartureRefusals.Find(departure, before, wanted, Seen), Untouched);
+        }
+
         foreach (var action in actions)
         {
             await ObserveOthersAsync(cancellationToken);

@@ -1,6 +1,8 @@
 using Slipway.Core.ControlPlane.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Guard;
 using Slipway.Core.Guard.Effects;
+using Slipway.Core.Identity;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
@@ -46,6 +48,11 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
                 ),
                 Hint = "install one with 'slipway up', which then waits for etcd; stop it there, and run the same command again",
             };
+        }
+
+        foreach (var node in run.Wanted.Spec.ControlPlanes)
+        {
+            DataGuard.ThrowIfRefused(DataLossRules.FindOtherMachine(run.Desired.Spec, node, run.Facts.Nodes[node.Name]), "nothing was changed");
         }
 
         var health = await EtcdSurvey.AskAsync(run.Ports.Fleet, [.. run.Wanted.Spec.ControlPlanes], cancellationToken);
@@ -106,13 +113,18 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
 
     private static void ThrowIfAlive(IEnumerable<NodeSpec> gone, ObservedState observed)
     {
-        if (gone.FirstOrDefault(node => observed.Nodes[node.Name].Mode == NodeMode.Configured) is { } alive)
+        if (gone.FirstOrDefault(Answers) is { } alive)
         {
             throw new SlipwayException(FailureReason.Unsafe, $"{alive.Name} is not dead: it answers at {alive.Address}")
             {
                 Node = alive.Name,
-                Hint = $"run the command without --dead {alive.Name}",
+                Hint = $"etcd may be well with it: check 'slipway etcd status' before you run the command without --dead {alive.Name}",
             };
         }
+
+        // A worker that has got the address of a dead node has no part in etcd.
+        bool Answers(NodeSpec node) =>
+            observed.Nodes[node.Name] is { Mode: NodeMode.Configured } seen
+            && !(seen.MachineType == NodeIdentityCheck.TalosName(NodeRole.Worker) && DataLossRules.IsCalledOtherwise(node, seen));
     }
 }
