@@ -114,6 +114,11 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
             new NodeResources(new ResourceState(connection)).UserVolumesAsync(cancellationToken)
         );
 
+    public Task<IReadOnlyList<string>> DiscoveredControlPlanesAsync(CancellationToken cancellationToken) =>
+        QueryAsync(maintenance: false, connection =>
+            new NodeResources(new ResourceState(connection)).DiscoveredControlPlanesAsync(cancellationToken)
+        );
+
     public Task RebootAsync(CancellationToken cancellationToken) =>
         CallAsync(maintenance: false, connection => new LifecycleApi(connection).RebootAsync(powerCycle: false, cancellationToken));
 

@@ -66,6 +66,8 @@ public static class CosiKinds
     /// <summary>Since 1.10.</summary>
     public static CosiKind EthernetStatus { get; } = new("network", "EthernetStatuses.net.talos.dev");
 
+    internal static CosiKind ClusterMember { get; } = new("cluster", "Members.cluster.talos.dev");
+
     public static CosiKind EtcdMember { get; } = new("etcd", "EtcdMembers.etcd.talos.dev", "local");
 
     public static CosiKind NodeStatus { get; } = new("k8s", "NodeStatuses.kubernetes.talos.dev");

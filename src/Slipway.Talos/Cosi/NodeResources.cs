@@ -82,6 +82,14 @@ public sealed class NodeResources(ResourceState state)
                 .Select(volume => volume.Id),
         ];
 
+    /// <summary>Hostnames without their domains (Talos: pkg/machinery/resources/cluster/member.go).</summary>
+    internal async Task<IReadOnlyList<string>> DiscoveredControlPlanesAsync(CancellationToken cancellationToken) =>
+        [
+            .. (await state.ListAsync(CosiKinds.ClusterMember, cancellationToken))
+                .Where(member => member.Text("machineType") is "controlplane" or "init")
+                .Select(member => (member.Text("hostname") ?? member.Id).Split('.')[0]),
+        ];
+
     /// <summary>Volumes of UserVolumeConfig documents (Talos: constants.UserVolumePrefix).</summary>
     public async Task<IReadOnlyList<VolumeObservation>> UserVolumesAsync(CancellationToken cancellationToken)
     {

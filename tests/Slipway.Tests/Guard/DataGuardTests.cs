@@ -1,3 +1,4 @@
+using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Leaving;
@@ -55,6 +56,41 @@ public sealed class DataGuardTests : RunTests
 
         await RunAsync(await ApproveAsync("w1"));
         Assert.Equal(1, Fake.Nodes["w1"].Resets);
+    }
+
+    [Theory]
+    [InlineData("cp3", true, "etcd has members that the spec lacks: cp3")]
+    [InlineData("cp2 cp3", true, "etcd has members that the spec lacks: cp2, cp3")]
+    [InlineData("cp3", false, "Talos knows control planes that the spec lacks: cp3")]
+    [InlineData("cp2 cp3", false, "the etcd of cp1 runs and has no leader, so it has members that the spec lacks")]
+    public async Task A_spec_that_lacks_control_planes_restores_nothing(string missing, bool hasQuorum, string found)
+    {
+        await UpAsync();
+        var path = Path.Combine(Fake.Folder.Path, "etcd.db");
+        await SnapshotFile.SaveAsync(Fake.Nodes["cp1"], path, replace: false, Cancel);
+        var snapshot = await SnapshotFile.CheckAsync(path, Cancel);
+        Fake.EtcdLeaderFrom = hasQuorum ? DateTimeOffset.MinValue : DateTimeOffset.MaxValue;
+        Fake.Nodes["cp2"].Discovered = ["cp1", "cp2", "cp3"];
+        await EtcdRestore.PrepareAsync(Look(), snapshot, [], Cancel);
+        ChangeNodes(nodes => nodes.Where(node => !missing.Contains(node.Name, StringComparison.Ordinal)));
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => EtcdRestore.PrepareAsync(Look(), snapshot, [], Cancel));
+
+        Assert.Equal((FailureReason.Unsafe, found), (error.Reason, error.Found));
+    }
+
+    [Theory]
+    [InlineData("w1")]
+    [InlineData("cp2")]
+    public async Task A_spec_that_lacks_a_control_plane_wipes_no_node(string name)
+    {
+        await UpAsync();
+        ChangeNodes(nodes => nodes.Where(node => node.Name != "cp3"));
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(async () => await RunAsync(await ApproveAsync(name)));
+
+        Assert.Equal("etcd has members that the spec lacks: cp3", error.Found);
+        Assert.Empty(Fake.Work.Cordons);
     }
 
     private static DiskObservation Disk(string serial, string? content) =>

@@ -190,6 +190,11 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         ]);
     }
 
+    /// <summary>Empty as with cluster discovery turned off.</summary>
+    public IReadOnlyList<string> Discovered { get; set; } = [];
+
+    public Task<IReadOnlyList<string>> DiscoveredControlPlanesAsync(CancellationToken cancellationToken) => Task.FromResult(Discovered);
+
     /// <summary>False for an etcd that tells its status and then fails.</summary>
     public bool ListsMembers { get; set; } = true;
 

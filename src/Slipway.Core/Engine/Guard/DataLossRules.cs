@@ -1,3 +1,4 @@
+using Slipway.Core.Etcd;
 using Slipway.Core.Identity;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
@@ -69,6 +70,49 @@ internal static class DataLossRules
             )
             : null;
 
+    /// <summary>
+    /// Refuses a spec that lacks members of etcd: it is older than the cluster, so its other entries may be wrong too. A control plane
+    /// that it lacks may still be removed by its name.
+    /// </summary>
+    public static ChangeRefusal? FindUnknownMembers(ClusterSpec spec, NodeSpec leaving, ObservedState observed) =>
+        spec.Nodes.All(node => node.Name != leaving.Name)
+        && (
+            leaving.Role == NodeRole.ControlPlane
+            // After an interruption it may have left etcd already.
+            || observed.Nodes.GetValueOrDefault(leaving.Name)?.MachineType == NodeIdentityCheck.TalosName(NodeRole.ControlPlane)
+        )
+            ? null
+            : FindUnknownMembers(spec, observed.Cluster.Etcd ?? [], observed.Nodes);
+
+    public static ChangeRefusal? FindUnknownMembers(
+        ClusterSpec spec,
+        IEnumerable<EtcdMember> members,
+        IReadOnlyDictionary<string, NodeObservation> nodes
+    ) =>
+        members
+            .Where(member => !spec.ControlPlanes.Any(node => IsOn(member, node, nodes.GetValueOrDefault(node.Name))))
+            .Select(member => member.Hostname.Length > 0 ? member.Hostname : member.Id)
+            .ToList()
+            is [_, ..] unknown
+            ? OldSpec(
+                $"etcd has members that the spec lacks: {string.Join(", ", unknown)}",
+                "Only if they shall leave the cluster, remove them first: 'slipway plan' names the commands"
+            )
+            : null;
+
+    /// <summary>Without a quorum nobody lists the members, so other signs of a larger cluster count.</summary>
+    /// <param name="discovered">Hostnames of the control planes that Talos' cluster discovery knows.</param>
+    public static ChangeRefusal? FindUnknownControlPlanes(ClusterSpec spec, EtcdHealth health, IEnumerable<string> discovered)
+    {
+        const string Dead = "Name machines that are gone for good with --dead";
+        var unknown = discovered.Except(spec.ControlPlanes.Select(node => node.Name), StringComparer.OrdinalIgnoreCase).ToList();
+        return unknown.Count > 0 ? OldSpec($"Talos knows control planes that the spec lacks: {string.Join(", ", unknown)}", Dead)
+            // A single member elects itself.
+            : spec.ControlPlanes.Count() == 1 && health.Nodes is [{ Status.LeaderId: null } only]
+                ? OldSpec($"the etcd of {only.Node} runs and has no leader, so it has members that the spec lacks", Dead)
+            : null;
+    }
+
     /// <summary>Null when the machine is the one that the plan saw, or the plan saw none.</summary>
     public static ChangeRefusal? FindOtherThanPlanned(PlannedAction planned, NodeObservation seen)
     {
@@ -104,6 +148,19 @@ internal static class DataLossRules
 
     public static ChangeRefusal Changed(PlannedAction planned, string mark, string expected, string found) =>
         new([planned.Target], $"the machine has changed since the plan was made: its {mark} is {found}", $"{mark} {expected}", found, NewPlan);
+
+    /// <summary>An address alone does not tell: a new control plane may have got that of one which the spec still names.</summary>
+    private static bool IsOn(EtcdMember member, NodeSpec node, NodeObservation? seen) =>
+        member.Hostname == node.Name || (member.IsOn(node) && (member.Hostname.Length == 0 || member.Id == seen?.EtcdMemberId));
+
+    private static ChangeRefusal OldSpec(string found, string otherwise) =>
+        new(
+            [],
+            $"the spec is out of date, so no data is deleted: {found}",
+            "a spec with every control plane of the cluster",
+            found,
+            $"use the current spec, or add the missing control planes to this one. {otherwise}"
+        );
 
     private static bool Covers(PlannedDisk then, PlannedDisk now) =>
         then.IsSame(now) && (now.Holds is null ? then.Holds is null : !PlannedDisk.Labels(now.Holds).Except(PlannedDisk.Labels(then.Holds)).Any());

@@ -24,6 +24,8 @@ public static class DepartureRefusals
             ?? (departure is { IsDead: true, Returns: false } && !isLeftover && seen is { Mode: NodeMode.Configured } ? Alive(node) : null)
             ?? (isDead && DeparturePlanner.FindNode(departure, observed) is { Ready: true } ? Ready(node) : null)
             ?? (departure.Returns && DeparturePlanner.Reset(departure, observed).Count > 0 ? OtherDisk(node, seen) : null)
+            ?? (Destroys(departure, observed) ? DataLossRules.FindUnknownMembers(spec, node, observed) : null)
+            ?? (node.Role == NodeRole.Worker && Destroys(departure, observed) ? Unlisted(node, observed) : null)
             ?? (node.Role == NodeRole.ControlPlane ? ControlPlane(departure with { IsDead = isDead }, spec, wanted, observed) : null)
             ?? (departure is { IsDead: true, Returns: true } ? OthersAway(departure, wanted, observed) : null);
     }
@@ -43,6 +45,20 @@ public static class DepartureRefusals
                 )
                 : null
         );
+
+    private static bool Destroys(Departure departure, ObservedState observed) =>
+        DeparturePlanner.Runs(departure, observed) || DeparturePlanner.FindMember(departure, observed) is not null;
+
+    private static ChangeRefusal? Unlisted(NodeSpec node, ObservedState observed) =>
+        observed.Cluster.Etcd is { Count: > 0 }
+            ? null
+            : new ChangeRefusal(
+                [node.Name],
+                "no control plane lists the members of etcd, so it is unknown whether the cluster can do without this node",
+                "etcd with a quorum",
+                observed.Cluster.Gaps.Etcd ?? "no members",
+                "start the other control planes; 'slipway status' shows them"
+            );
 
     private static ChangeRefusal Alive(NodeSpec node) =>
         new(
@@ -94,13 +110,7 @@ public static class DepartureRefusals
 
         if (observed.Cluster.Etcd is not { Count: > 0 })
         {
-            return new ChangeRefusal(
-                [node.Name],
-                "no control plane lists the members of etcd, so it is unknown whether it can do without this one",
-                "etcd with a quorum",
-                observed.Cluster.Gaps.Etcd ?? "no members",
-                "start the other control planes; 'slipway status' shows them"
-            );
+            return Unlisted(node, observed);
         }
 
         if (DeparturePlanner.Reset(departure, observed).Count > 0 && EtcdRemoval.FindMissing(wanted, observed, node) is [_, ..] missing)

@@ -1,3 +1,4 @@
+using Slipway.Core.Etcd;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Leaving;
@@ -49,6 +50,7 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
         var (planned, seen) = (FindApproved(action), await AskAsync(node, cancellationToken));
         ThrowIfRefused(
             FindStranger(node, planned, seen)
+                ?? DataLossRules.FindUnknownMembers(spec, node, latest.Snapshot())
                 ?? DataLossRules.FindUnplannedLoss(planned, PlannedDisk.Find(node, seen)),
             state
         );
@@ -67,6 +69,7 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
         var planned = FindApproved(action);
         ThrowIfRefused(
             (planned.Machine?.EtcdMemberId is { } id && id != member.Id ? DataLossRules.Changed(planned, "member of etcd", id, member.Id) : null)
+                ?? DataLossRules.FindUnknownMembers(spec, node, latest.Snapshot())
                 ?? (runs ? FindStranger(node, planned, await AskAsync(node, cancellationToken)) : null),
             "etcd was not changed"
         );
@@ -85,6 +88,7 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
     {
         const string State = "no data were deleted";
         var health = await EtcdSurvey.AskAsync(fleet, [.. wipes.Select(wipe => wipe.Node)], cancellationToken);
+        await CheckMembersAsync(health, cancellationToken);
         var answers = await InParallel.SelectAsync(wipes, (wipe, token) => AskAsync(wipe.Node, token), cancellationToken);
         foreach (var ((node, action), seen) in wipes.Zip(answers))
         {
@@ -103,6 +107,20 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
                 found,
                 "another run may have restored etcd: check 'slipway etcd status' before you run the same command again"
             );
+    }
+
+    /// <summary>Before a restore, and for its plan: a member that the spec lacks would keep the old etcd.</summary>
+    public async Task CheckMembersAsync(EtcdHealth health, CancellationToken cancellationToken)
+    {
+        var refusal = DataLossRules.FindUnknownMembers(spec, health.Members ?? [], latest.Nodes);
+        if (health.Members is null)
+        {
+            var running = spec.ControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured).ToList();
+            var known = await InParallel.SelectAsync(running, (node, token) => fleet.Node(node).DiscoveredControlPlanesAsync(token), cancellationToken);
+            refusal = DataLossRules.FindUnknownControlPlanes(spec, health, known.SelectMany(names => names));
+        }
+
+        ThrowIfRefused(refusal, "no data were deleted");
     }
 
     private ChangeRefusal? FindStranger(NodeSpec node, PlannedAction planned, NodeObservation seen) =>

@@ -56,6 +56,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         }
 
         var health = await EtcdSurvey.AskAsync(run.Ports.Fleet, [.. run.Wanted.Spec.ControlPlanes], cancellationToken);
+        await DataGuard.For(run).CheckMembersAsync(health, cancellationToken);
         var whole = run.Desired.Spec;
         Plan? shown = null;
         var phases = new RunPhases(
