@@ -1,3 +1,5 @@
+using Slipway.Core;
+using Slipway.Core.Configs;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
@@ -7,6 +9,8 @@ using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig;
+using Slipway.Tests.Planning;
 using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Guard;
@@ -91,6 +95,59 @@ public sealed class DataGuardTests : RunTests
 
         Assert.Equal("etcd has members that the spec lacks: cp3", error.Found);
         Assert.Empty(Fake.Work.Cordons);
+    }
+
+    [Theory]
+    [InlineData("u-ledger", "holds u-ledger, which the install would destroy")]
+    [InlineData("EFI, r-osd", "holds r-osd")]
+    [InlineData(null, "so it may hold data")]
+    public async Task Talos_is_not_installed_over_a_volume_or_a_disk_that_it_has_not_examined(string? content, string message)
+    {
+        Fake.Nodes["w1"].Disks = [Disk("Sw1", content), Disk("L", "")];
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Equal((FailureReason.Unsafe, PhaseIds.Preflight), (error.Reason, error.Phase));
+        Assert.Contains(message, error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "ext4", false)]
+    [InlineData("ext4", "ext4", true)]
+    public async Task An_install_overwrites_only_what_its_plan_showed(string planned, string found, bool installs)
+    {
+        Fake.Nodes["w1"].Disks = [Disk("Sw1", planned)];
+        var look = Look();
+        await DayZero.Gatherer(look).ObserveAllAsync(Cancel);
+        Fake.Approved = Planner.Plan(Fake.Desired, look.Facts.Snapshot());
+        Fake.Nodes["w1"].Disks = [Disk("Sw1", found)];
+
+        var error = await Record.ExceptionAsync(UpAsync);
+
+        Assert.Equal(installs ? 1 : 0, Fake.Nodes["w1"].Applies);
+        Assert.True(installs || error!.Message.Contains("the approved plan does not show", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_plan_names_the_disks_that_are_overwritten_formatted_and_kept()
+    {
+        var disks = new Dictionary<string, DataDiskSpec> { ["ledger"] = new() { Serial = "L" }, ["accounts"] = new() { Serial = "A" } };
+        ChangeNodes(nodes => nodes.Where(node => node.Name == "w1").Select(node => node with { Disks = disks }));
+        var node = Fake.Desired.Spec.Nodes[0];
+        var running = Sample.Configured(Fake.Desired, node);
+        var volumes = disks.Keys.Select(name => $"---\napiVersion: v1alpha1\nkind: UserVolumeConfig\nname: {name}\n");
+        Fake.Desired = Fake.Desired with { Configs = new Dictionary<string, Sensitive> { ["w1"] = new(Sample.Config(node) + string.Concat(volumes)) } };
+        const string Formatted = "formatted as xfs for the volume accounts; it is empty";
+
+        Assert.Equal(["Talos is installed; it holds ext4", null, Formatted], Losses(Sample.Maintenance(node)));
+        Assert.Equal([null, null, Formatted], Losses(running));
+
+        IEnumerable<string?> Losses(NodeObservation seen)
+        {
+            var nodes = new Dictionary<string, NodeObservation> { ["w1"] = seen with { Disks = [Disk("Sw1", "ext4"), Disk("L", "u-ledger"), Disk("A", "")] } };
+            var action = Assert.Single(ConfigPlanner.Workers(Fake.Desired, Sample.Blank(Fake.Desired) with { Nodes = nodes }));
+            return action.Disks!.Select(disk => disk.Lost);
+        }
     }
 
     private static DiskObservation Disk(string serial, string? content) =>

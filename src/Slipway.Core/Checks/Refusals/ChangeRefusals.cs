@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
+using Slipway.Core.Guard;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -33,6 +34,7 @@ public static class ChangeRefusals
             .. GroupByMessage(
                 Nodes(desired, observed)
                     .SelectMany(node => Check(desired, observed, node.Node, node.Before, node.After))
+                    .Concat(DataLossRules.FindForInstalls(desired.Spec, observed))
                     .Concat(DataDiskRefusals.Find(desired, observed))
                     .Concat(Cilium(desired, observed))
                     .Concat(UpgradeRefusals.Find(desired, observed))

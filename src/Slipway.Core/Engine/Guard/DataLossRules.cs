@@ -1,3 +1,4 @@
+using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
 using Slipway.Core.Identity;
 using Slipway.Core.Leaving;
@@ -5,6 +6,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Guard;
 
@@ -110,6 +112,44 @@ internal static class DataLossRules
             // A single member elects itself.
             : spec.ControlPlanes.Count() == 1 && health.Nodes is [{ Status.LeaderId: null } only]
                 ? OldSpec($"the etcd of {only.Node} runs and has no leader, so it has members that the spec lacks", Dead)
+            : null;
+    }
+
+    /// <summary>Installs of a plan that would overwrite a volume, or a disk whose content is not known yet.</summary>
+    public static IEnumerable<ChangeRefusal> FindForInstalls(ClusterSpec spec, ObservedState observed) =>
+        spec.Nodes.Select(node => observed.Nodes.GetValueOrDefault(node.Name) is { } seen ? FindForInstall(node, seen) : null).OfType<ChangeRefusal>();
+
+    /// <remarks>A machine that was booted from the disk has Talos there already: it is not installed again, and keeps its volumes.</remarks>
+    public static ChangeRefusal? FindForInstall(NodeSpec node, NodeObservation seen)
+    {
+        if (seen.Mode != NodeMode.Maintenance || InstallDisk.Find(node.Install, seen.Disks) is not { IsSystemDisk: false } disk)
+        {
+            return null;
+        }
+
+        var name = $"the install disk {disk.Device} ({InstallDisk.Describe(node.Install)})";
+        // Talos labels user volumes u-NAME and raw ones r-NAME.
+        if (PlannedDisk.Labels(disk.Content).Where(label => label is ['u' or 'r', '-', ..]).ToList() is [_, ..] volumes)
+        {
+            var held = Excerpt.Clean(string.Join(", ", volumes), 200);
+            return new ChangeRefusal(
+                [node.Name],
+                $"{name} holds {held}, which the install would destroy",
+                "an install disk without data volumes",
+                held,
+                $"set install of {node.Name} in the spec to another disk. Slipway overwrites no data volume"
+            );
+        }
+
+        // Where a machine tells of no disk's content, the plan says that it is unknown.
+        return disk.Content is null && seen.Disks.Any(other => other.Content is not null)
+            ? new ChangeRefusal(
+                [node.Name],
+                $"Talos has not examined {name}, so it may hold data",
+                "the content of the disk",
+                "unknown",
+                "run the same command again in a minute; if it stays so, check the disk on the machine's console"
+            )
             : null;
     }
 

@@ -1,6 +1,7 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Leaving;
 
@@ -32,6 +33,30 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
             : s_data.Intersect(Labels(disk.Content)).ToList() is { Count: > 0 } labels ? $"data of pods and etcd ({string.Join(", ", labels)})"
             : null
         );
+    }
+
+    /// <summary>
+    /// The installer overwrites its disk whatever it holds (Talos: cmd/installer/pkg/install/install.go, always called with force). A data
+    /// disk is formatted only where no partition has the label of its volume (controllers/block/internal/volumes).
+    /// </summary>
+    /// <param name="volumes">The user volumes that the config brings to the machine.</param>
+    internal static IReadOnlyList<PlannedDisk> ForConfig(NodeSpec node, NodeObservation seen, IEnumerable<string> volumes)
+    {
+        var install = seen.Mode == NodeMode.Configured ? null : InstallDisk.Find(node.Install, seen.Disks);
+        return Create(node, seen, (disk, volume) =>
+            disk == install ? $"Talos is installed; {Describe(disk)}"
+            : volume is not null && volumes.Contains(volume) && !Labels(disk.Content).Contains($"u-{volume}")
+                ? $"formatted as {node.Disks[volume].Filesystem} for the volume {volume}; {Describe(disk)}"
+            : null
+        );
+
+        static string Describe(DiskObservation disk) =>
+            disk.Content switch
+            {
+                null => "its content is unknown",
+                "" => "it is empty",
+                var content => $"it holds {Excerpt.Clean(content, 200)}",
+            };
     }
 
     internal static string[] Labels(string? content) => content?.Split(", ", StringSplitOptions.RemoveEmptyEntries) ?? [];

@@ -43,6 +43,27 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
         }
     }
 
+    /// <summary>Before a config is sent. Asks nothing unless it installs Talos or brings a volume.</summary>
+    public async Task CheckConfigAsync(NodeSpec node, PlannedAction action, CancellationToken cancellationToken)
+    {
+        if (action.Disks is null)
+        {
+            return;
+        }
+
+        var (planned, seen) = (FindApproved(action), await AskAsync(node, cancellationToken));
+        var volumes = action.Cost == ActionCost.Install ? node.Disks.Keys : action.Disks.Where(disk => disk.Lost is not null).Select(disk => disk.Volume).OfType<string>();
+        // After an interruption a plan may not have seen a machine that was rebooting. Its disks may then hold nothing but Talos.
+        var disks = PlannedDisk.ForConfig(node, seen, volumes).Where(disk => planned.Machine is not null || disk.Holds is { Length: > 0 });
+        ThrowIfRefused(
+            DataLossRules.FindOtherMachine(spec, node, seen)
+                ?? DataLossRules.FindOtherThanPlanned(planned, seen)
+                ?? DataLossRules.FindForInstall(node, seen)
+                ?? DataLossRules.FindUnplannedLoss(planned, disks),
+            "no config was sent to the machine"
+        );
+    }
+
     /// <summary>Before a running node is wiped. The members of etcd were listed just now.</summary>
     /// <inheritdoc cref="Refuse"/>
     public async Task CheckWipeAsync(NodeSpec node, PlannedAction action, string state, CancellationToken cancellationToken)

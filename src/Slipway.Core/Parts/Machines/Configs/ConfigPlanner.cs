@@ -1,6 +1,7 @@
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Identity;
 using Slipway.Core.KubernetesUpgrades;
+using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
@@ -99,6 +100,8 @@ public static class ConfigPlanner
             Cost = ActionCost.Install,
             Summary = $"install Talos {desired.Spec.TalosOf(node)} as {NodeIdentityCheck.TalosName(node.Role)} on {DiskName(node, seen)}",
             Consequences = [$"{DiskInFull(node, seen)}: all data is overwritten"],
+            Disks = PlannedDisk.ForConfig(node, seen, node.Disks.Keys),
+            Machine = PlannedMachine.From(seen),
         };
 
     private static PlannedAction? Change(DesiredState desired, NodeSpec node, NodeObservation seen, string live)
@@ -121,8 +124,11 @@ public static class ConfigPlanner
         var talos = seen.Boot is null ? seen.Talos : desired.Spec.TalosOf(node);
         var cost = ApplyCost.Estimate(changes, talos);
         var trial = NetworkTrial.For(changes, cost, talos, () => NetworkFirst.Select(live, wanted, talos) is not null);
+        var added = UserVolumes.Read(desired.Configs[node.Name]).Keys.Except(UserVolumes.Names(seen)).ToList();
         return new PlannedAction
         {
+            Disks = added.Count == 0 ? null : PlannedDisk.ForConfig(node, seen, added),
+            Machine = added.Count == 0 ? null : PlannedMachine.From(seen),
             Target = node.Name,
             Kind = ActionKind.Update,
             Cost = cost,

@@ -1,3 +1,4 @@
+using Slipway.Core.Guard.Effects;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -13,11 +14,12 @@ internal sealed class NodeConfigurer(
     ConfigDelivery delivery,
     ConfiguredNode configured,
     InstallWatch installs,
+    DataGuard guard,
     EffectRecorder effects
 )
 {
     public static NodeConfigurer For(RunContext run) =>
-        new(NodeConnector.For(run), ConfigRecord.For(run), ConfigDelivery.For(run), ConfiguredNode.For(run), run.Installs, run.Effects);
+        new(NodeConnector.For(run), ConfigRecord.For(run), ConfigDelivery.For(run), ConfiguredNode.For(run), run.Installs, DataGuard.For(run), run.Effects);
 
     public async Task ConfigureAsync(NodeSpec node, PlannedAction action, CancellationToken cancellationToken)
     {
@@ -30,6 +32,7 @@ internal sealed class NodeConfigurer(
             await installs.BeginAsync(node, before, cancellationToken);
         }
 
+        await guard.CheckConfigAsync(node, action, cancellationToken);
         await effects.EffectAsync(action, () => delivery.DeliverAsync(node, config, before, action, cancellationToken));
         await configured.AwaitReturnAsync(node, before, pods, action.Cost == ActionCost.Reboot, cancellationToken);
     }
