@@ -212,6 +212,61 @@ public sealed class RollbackTests : RunTests
         Assert.DoesNotContain(warnings, warning => warning.Contains("w1 stays out", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("UUID")]
+    [InlineData("journal")]
+    [InlineData("install disk")]
+    public async Task A_node_that_was_installed_anew_keeps_its_config_and_the_others_go_back(string sign)
+    {
+        Want("Sw1", "60");
+        await UpAsync();
+        Want("Sw1", "1");
+        await UpAsync();
+        var undone = LastRun;
+        if (sign == "UUID")
+        {
+            Fake.Nodes["w1"].Uuid = "another";
+            var nodes = Fake.Desired.Spec.Nodes.Select(node => node with { Identity = new() });
+            Fake.Desired = Fake.Desired with { Spec = Fake.Desired.Spec with { Nodes = [.. nodes] } };
+        }
+        else
+        {
+            // As a released version left it.
+            Directory.Delete(Path.Combine(undone, FileJournal.FormerFolder, "machines"), recursive: true);
+        }
+
+        if (sign == "journal")
+        {
+            Fake.Nodes["w1"].Config = null;
+            await UpAsync();
+        }
+        else if (sign == "install disk")
+        {
+            Want("new", "1");
+            Fake.Nodes["w1"].Config = Fake.Desired.Configs["w1"];
+            Fake.Nodes["w1"].Disks = [new DiskObservation("/dev/sda", "new", null, null, 500_000_000_000, true, false)];
+        }
+
+        var plan = (await PrepareAsync(undone)).Plan;
+
+        Assert.Equal(["cp1", "cp2", "cp3", "w2"], plan.Actions.Select(action => action.Target));
+        Assert.StartsWith("cannot be undone: w1 keeps its config", Assert.Single(plan.Warnings), StringComparison.Ordinal);
+
+        void Want(string disk, string swappiness) =>
+            Fake.Desired = Fake.Desired with
+            {
+                Configs = Fake.Desired.Spec.Nodes.ToDictionary(
+                    node => node.Name,
+                    node =>
+                        With(
+                            With(new Sensitive(Sample.Config(node)), "sysctls", $"{{vm.swappiness: \"{swappiness}\"}}"),
+                            "install",
+                            $"{{diskSelector: {{serial: {disk}}}}}"
+                        )
+                ),
+            };
+    }
+
     private async Task AssertIs(DesiredState wanted)
     {
         Assert.All(Fake.Nodes, node => Assert.Equal(wanted.Configs[node.Key].Reveal(), node.Value.Config!.Reveal()));

@@ -11,6 +11,9 @@ public sealed record FormerState
     /// <summary>Machine configs by node.</summary>
     public IReadOnlyDictionary<string, Sensitive> Configs { get; init; } = new Dictionary<string, Sensitive>();
 
+    /// <summary>UUIDs of the machines that had these configs; empty where one told none. Runs of older releases kept none.</summary>
+    internal IReadOnlyDictionary<string, string> Machines { get; init; } = new Dictionary<string, string>();
+
     public FormerRelease? Release { get; init; }
 
     /// <summary>All policies that Slipway had applied; null when the run changed none.</summary>

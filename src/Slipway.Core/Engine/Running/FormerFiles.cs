@@ -20,6 +20,7 @@ public static class FormerFiles
 {
     private const string Configs = "configs";
     private const string Talos = "talos";
+    private const string Machines = "machines";
     private const string Release = "release.json";
     private const string Policies = "policies.json";
 
@@ -35,6 +36,7 @@ public static class FormerFiles
         if (seen is { Mode: NodeMode.Configured, Config: { } config })
         {
             effects.KeepFormer($"{Configs}/{seen.Name}.yaml", config);
+            effects.KeepFormer($"{Machines}/{seen.Name}", new Sensitive(seen.Uuid ?? ""));
         }
     }
 
@@ -107,7 +109,7 @@ public static class FormerFiles
         new[] { Release, Policies }
             .Where(name => File.Exists(Path.Combine(folder, name)))
             .Concat(
-                new[] { Configs, Talos }
+                new[] { Configs, Talos, Machines }
                     .Where(name => Directory.Exists(Path.Combine(folder, name)))
                     .SelectMany(name => Directory.EnumerateFiles(Path.Combine(folder, name)))
                     .Select(path => Path.GetRelativePath(folder, path))
@@ -124,6 +126,7 @@ public static class FormerFiles
             {
                 Configs = In(Configs).ToDictionary(path => Path.GetFileNameWithoutExtension(path), path => new Sensitive(Text(path))),
                 Talos = In(Talos).ToDictionary(path => Path.GetFileName(path), path => ReleaseVersion.Parse(Text(path).Trim())),
+                Machines = In(Machines).ToDictionary(path => Path.GetFileName(path), Text),
                 Release = Find(Release) is { } release ? JsonSerializer.Deserialize<FormerRelease>(release, FileJournal.Json) : null,
                 Policies = Find(Policies) is { } policies
                     ? [.. JsonNode.Parse(policies)!.AsArray().Select(policy => Manifest.Read(policy!.AsObject()))]

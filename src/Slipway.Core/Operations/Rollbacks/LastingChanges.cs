@@ -8,12 +8,14 @@ internal static class LastingChanges
 {
     /// <param name="effects">Effects of the run that is undone.</param>
     /// <param name="removed">Nodes that left the cluster in that run or after it.</param>
+    /// <param name="reinstalled">Nodes that the run changed, and that were installed anew since.</param>
     public static IEnumerable<string> Find(
         DesiredState now,
         ObservedState seen,
         FormerState former,
         IReadOnlyList<(string? Phase, string? Target)> effects,
-        IEnumerable<string> removed
+        IEnumerable<string> removed,
+        IReadOnlyList<string> reinstalled
     )
     {
         foreach (var name in removed)
@@ -27,7 +29,13 @@ internal static class LastingChanges
             yield return "etcd stays: the run created this cluster";
         }
 
-        foreach (var node in now.Spec.Nodes)
+        foreach (var name in reinstalled)
+        {
+            yield return $"{name} keeps its config: it is another machine than the run changed, or was wiped since; correct the spec and "
+                + "run 'slipway up'";
+        }
+
+        foreach (var node in now.Spec.Nodes.Where(node => !reinstalled.Contains(node.Name)))
         {
             var found = seen.Nodes.GetValueOrDefault(node.Name);
             var config = former.Configs.GetValueOrDefault(node.Name);

@@ -1,10 +1,15 @@
+using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
+using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Guard;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Rollbacks;
@@ -20,6 +25,8 @@ internal static class RollbackTarget
         var nodes = now
             .Spec.Nodes.Where(node => seen.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured, Config: not null })
             .Select(node => node with { Talos = seen.Nodes[node.Name].Talos ?? now.Spec.TalosOf(node) })
+            // The former config goes to the machine that the plan saw, also where the spec names none.
+            .Select(node => node with { Identity = node.Identity with { Uuid = node.Identity.Uuid ?? seen.Nodes[node.Name].Uuid } })
             .ToList();
         return now with
         {
@@ -32,6 +39,70 @@ internal static class RollbackTarget
             CiliumValues = former.Release?.Values ?? now.CiliumValues,
             Policies = former.Policies ?? now.Policies,
         };
+    }
+
+    public static IReadOnlyList<PlannedAction> PlanCilium(FormerRelease former, DesiredState desired, ObservedState observed) =>
+        [
+            .. CiliumPlanner
+                .Plan(desired, observed)
+                .Select(action =>
+                    action with
+                    {
+                        Summary = $"roll the release back to revision {former.Revision} ({former.Chart}) with helm",
+                        Consequences = [.. action.Consequences, "Cilium's custom resource definitions keep their version"],
+                    }
+                ),
+        ];
+
+    /// <summary>
+    /// Finds nodes that are not the installation which the run changed. A former config has the disks, addresses and encryption of that one.
+    /// </summary>
+    /// <param name="installed">Nodes that were installed or wiped in that run or after it, as far as this machine's journals tell.</param>
+    public static IReadOnlyList<string> FindReinstalled(DesiredState now, ObservedState seen, FormerState former, IEnumerable<string> installed) =>
+        [
+            .. now.Spec.Nodes.Where(node =>
+                    (former.Configs.ContainsKey(node.Name) || former.Talos.ContainsKey(node.Name))
+                    && (installed.Contains(node.Name) || IsOtherMachine(node, seen.Nodes.GetValueOrDefault(node.Name), former))
+                )
+                .Select(node => node.Name),
+        ];
+
+    /// <summary>Somebody may have replaced it from another checkout, whose journals are not here.</summary>
+    private static bool IsOtherMachine(NodeSpec node, NodeObservation? seen, FormerState former)
+    {
+        if (seen is not { Mode: NodeMode.Configured, Config: { } live, Talos: { } talos })
+        {
+            return false;
+        }
+
+        if (DataLossRules.IsCalledOtherwise(node, seen))
+        {
+            return true;
+        }
+
+        if (former.Machines.GetValueOrDefault(node.Name) is { Length: > 0 } uuid && uuid != seen.Uuid)
+        {
+            return true;
+        }
+
+        // Runs of older releases kept no UUID, but their configs name the install disk.
+        return former.Configs.GetValueOrDefault(node.Name) is { } config
+            && InstallMark(config, talos) is { } mark
+            && mark != InstallMark(live, talos)
+            && !seen.Disks.Any(disk => disk.IsSystemDisk && (mark == disk.Serial || mark == disk.Wwid));
+    }
+
+    /// <summary>Serial number or WWID of the install disk; null where the config names a device.</summary>
+    private static string? InstallMark(Sensitive text, ReleaseVersion talos)
+    {
+        var config = new BaseConfig(talos, MachineConfigText.Parse("config", text.Reveal(), new List<Diagnostic>()));
+        return config.Text(ConfigDocument.LegacyKind, "machine.install.diskSelector.serial")
+            ?? config.Text(ConfigDocument.LegacyKind, "machine.install.diskSelector.wwid")
+            ?? (
+                config.Text("UnattendedInstallConfig", "provisioning.diskSelector.match")?.Split('"') is ["disk.serial == " or "disk.wwid == ", var mark, ..]
+                    ? mark
+                    : null
+            );
     }
 
     /// <summary>

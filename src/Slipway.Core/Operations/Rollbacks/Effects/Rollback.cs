@@ -43,6 +43,15 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
                 Objects = seen.Cluster.Objects.Concat(seen.Cluster.OwnedPolicies).DistinctBy(pair => pair.Key).ToDictionary(),
             },
         };
+        var since = JournalReader.Runs(run.Folder).SkipWhile(other => other != runFolder).ToList();
+        var effects = since.SelectMany(JournalReader.Effects).ToList();
+        var left = Targets(effects.Where(effect => effect.Phase is DeparturePlanner.ResetId or DeparturePlanner.DeleteId));
+        var reinstalled = RollbackTarget.FindReinstalled(now, seen, former, [.. left, .. Targets(effects.Where(IsInstall))]);
+        former = former with
+        {
+            Configs = former.Configs.ExceptBy(reinstalled, pair => pair.Key).ToDictionary(),
+            Talos = former.Talos.ExceptBy(reinstalled, pair => pair.Key).ToDictionary(),
+        };
         var interrupted =
             JournalReader.Runs(run.Folder, run.Ports.Time.GetUtcNow()).LastOrDefault(IsOffered) is { } last
             && last != runFolder
@@ -54,7 +63,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             CreatePhases(
                 former,
                 former.Release is { } release && seen.Cluster.Release is { } live && CiliumPlanner.EndsAudit(live.Values, release.Values),
-                effects => FormerFiles.KeepUndone(effects, runFolder, interrupted)
+                recorder => FormerFiles.KeepUndone(recorder, runFolder, interrupted)
             )
         );
         var lasting = LastingChanges.Find(
@@ -62,7 +71,8 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             seen,
             former,
             [.. JournalReader.Effects(runFolder).Select(effect => (effect.Phase, effect.Target))],
-            FindRemoved(run, runFolder)
+            left.Except(run.Desired.Spec.Nodes.Select(node => node.Name)),
+            reinstalled
         );
         return new Rollback(
             desired,
@@ -71,15 +81,11 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         );
     }
 
-    private static IEnumerable<string> FindRemoved(RunContext run, string runFolder) =>
-        JournalReader
-            .Runs(run.Folder)
-            .SkipWhile(other => other != runFolder)
-            .SelectMany(JournalReader.Effects)
-            .Where(effect => effect.Phase is DeparturePlanner.ResetId or DeparturePlanner.DeleteId)
-            .Select(effect => effect.Target)
-            .OfType<string>()
-            .Except(run.Desired.Spec.Nodes.Select(node => node.Name));
+    private static List<string> Targets(IEnumerable<JournalLine> effects) => [.. effects.Select(effect => effect.Target).OfType<string>()];
+
+    /// <summary>Journals of released versions tell an install from another config by its summary alone.</summary>
+    private static bool IsInstall(JournalLine effect) =>
+        effect.Phase is PhaseIds.ControlPlanes or PhaseIds.Workers && effect.Text?.StartsWith("install Talos ", StringComparison.Ordinal) == true;
 
     /// <summary>
     /// The run that is undone when an operator wants to undo this one. A rollback that did not come to its end is continued: to undo it
@@ -109,7 +115,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
                 new(
                     PhaseIds.Cilium,
                     "Roll back Cilium",
-                    (desired, observed) => RollbackPlanner.Cilium(release, desired, observed),
+                    (desired, observed) => RollbackTarget.PlanCilium(release, desired, observed),
                     run => CiliumRollbackPhase.For(run, release.Revision)
                 ),
             ];
