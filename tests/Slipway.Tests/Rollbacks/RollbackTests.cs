@@ -4,6 +4,7 @@ using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
+using Slipway.Core.Ports;
 using Slipway.Core.Reboots.Effects;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
@@ -265,6 +266,29 @@ public sealed class RollbackTests : RunTests
                         )
                 ),
             };
+    }
+
+    [Fact]
+    public async Task Plan_and_report_say_that_a_new_image_of_the_same_version_stays_until_the_node_boots_the_former_one()
+    {
+        await UpAsync();
+        var former = new BootObservation { Cmdline = "isolcpus=6-63" };
+        using (var journal = FileJournal.Start(Fake.Folder, Fake.Time))
+        {
+            var seen = await Fake.Nodes["w1"].ObserveAsync(ObservationDepth.Full, Cancel);
+            FormerFiles.KeepTalos(Fake.Context(journal).Effects, seen with { Boot = former });
+        }
+
+        Fake.Nodes["w1"].Boot = former with { Cmdline = "" };
+        var undone = LastRun;
+        var rollback = await PrepareAsync(undone);
+
+        var warning = Assert.Single(rollback.Plan.Warnings);
+        Assert.Contains("w1 keeps its new boot image", warning, StringComparison.Ordinal);
+        Assert.EndsWith("'slipway rollback --boot w1' boots the former one", warning, StringComparison.Ordinal);
+        Assert.Contains(warning, (await RunAsync(rollback)).Warnings);
+        Fake.Nodes["w1"].Boot = former;
+        Assert.Empty((await PrepareAsync(undone)).Plan.Warnings);
     }
 
     private async Task AssertIs(DesiredState wanted)

@@ -111,6 +111,11 @@ internal sealed class RollbackCommand : OperationCommand
                 yield return $"configs of {string.Join(", ", former.Configs.Keys.Order(StringComparer.Ordinal))}";
             }
 
+            if (former.Talos.Count > 0)
+            {
+                yield return $"boot images of {string.Join(", ", former.Talos.Keys.Order(StringComparer.Ordinal))}";
+            }
+
             if (former.Release is { } release)
             {
                 yield return $"Cilium (from {release.Chart}, revision {release.Revision})";

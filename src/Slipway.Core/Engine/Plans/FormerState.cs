@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
@@ -22,8 +23,15 @@ public sealed record FormerState
     /// <summary>Talos of each node that was upgraded.</summary>
     public IReadOnlyDictionary<string, ReleaseVersion> Talos { get; init; } = new Dictionary<string, ReleaseVersion>();
 
+    /// <summary>The image that each upgraded node had booted, as <see cref="DescribeBoot"/> tells it. Older releases kept none.</summary>
+    internal IReadOnlyDictionary<string, string> Boots { get; init; } = new Dictionary<string, string>();
+
     /// <summary>True when there is nothing to go back to.</summary>
-    public bool IsEmpty => Configs.Count == 0 && Release is null && Policies is null;
+    public bool IsEmpty => Configs.Count == 0 && Talos.Count == 0 && Release is null && Policies is null;
+
+    /// <summary>Tells two images of the same version apart.</summary>
+    internal static string DescribeBoot(NodeObservation seen) =>
+        string.Join('\n', [$"{seen.Talos}", seen.Boot?.Entry, seen.Boot?.SchematicId, seen.Boot?.Cmdline, .. (seen.Boot?.Extensions ?? []).Select(extension => $"{extension.Name} {extension.Version}")]);
 }
 
 /// <summary>A revision of the Cilium release.</summary>

@@ -21,6 +21,7 @@ public static class FormerFiles
     private const string Configs = "configs";
     private const string Talos = "talos";
     private const string Machines = "machines";
+    private const string Boots = "boots";
     private const string Release = "release.json";
     private const string Policies = "policies.json";
 
@@ -45,6 +46,7 @@ public static class FormerFiles
         if (seen is { Mode: NodeMode.Configured, Talos: { } talos })
         {
             effects.KeepFormer($"{Talos}/{seen.Name}", new Sensitive(talos.ToString()));
+            effects.KeepFormer($"{Boots}/{seen.Name}", new Sensitive(FormerState.DescribeBoot(seen)));
         }
     }
 
@@ -109,7 +111,7 @@ public static class FormerFiles
         new[] { Release, Policies }
             .Where(name => File.Exists(Path.Combine(folder, name)))
             .Concat(
-                new[] { Configs, Talos, Machines }
+                new[] { Configs, Talos, Machines, Boots }
                     .Where(name => Directory.Exists(Path.Combine(folder, name)))
                     .SelectMany(name => Directory.EnumerateFiles(Path.Combine(folder, name)))
                     .Select(path => Path.GetRelativePath(folder, path))
@@ -127,6 +129,7 @@ public static class FormerFiles
                 Configs = In(Configs).ToDictionary(path => Path.GetFileNameWithoutExtension(path), path => new Sensitive(Text(path))),
                 Talos = In(Talos).ToDictionary(path => Path.GetFileName(path), path => ReleaseVersion.Parse(Text(path).Trim())),
                 Machines = In(Machines).ToDictionary(path => Path.GetFileName(path), Text),
+                Boots = In(Boots).ToDictionary(path => Path.GetFileName(path), Text),
                 Release = Find(Release) is { } release ? JsonSerializer.Deserialize<FormerRelease>(release, FileJournal.Json) : null,
                 Policies = Find(Policies) is { } policies
                     ? [.. JsonNode.Parse(policies)!.AsArray().Select(policy => Manifest.Read(policy!.AsObject()))]

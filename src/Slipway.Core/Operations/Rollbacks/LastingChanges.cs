@@ -9,13 +9,15 @@ internal static class LastingChanges
     /// <param name="effects">Effects of the run that is undone.</param>
     /// <param name="removed">Nodes that left the cluster in that run or after it.</param>
     /// <param name="reinstalled">Nodes that the run changed, and that were installed anew since.</param>
+    /// <param name="upgradedAgain">Nodes that a later run upgraded: their other boot entry is not the former one.</param>
     public static IEnumerable<string> Find(
         DesiredState now,
         ObservedState seen,
         FormerState former,
         IReadOnlyList<(string? Phase, string? Target)> effects,
         IEnumerable<string> removed,
-        IReadOnlyList<string> reinstalled
+        IReadOnlyList<string> reinstalled,
+        IReadOnlyList<string> upgradedAgain
     )
     {
         foreach (var name in removed)
@@ -57,10 +59,26 @@ internal static class LastingChanges
                 yield return $"{node.Name} keeps its version of Kubernetes, which cannot be downgraded";
             }
 
-            if (former.Talos.GetValueOrDefault(node.Name) is { } version && found?.Talos is { } runs && runs != version)
+            if (found is not null && FindKeptImage(node.Name, found, former, upgradedAgain.Contains(node.Name)) is { } kept)
             {
-                yield return $"{node.Name} keeps Talos {runs}; 'slipway rollback --boot {node.Name}' boots {version} again";
+                yield return kept;
             }
         }
+    }
+
+    /// <summary>'rollback --boot' switches between two images: on a node that is back already, it would boot the unwanted one.</summary>
+    private static string? FindKeptImage(string name, NodeObservation seen, FormerState former, bool isUpgradedAgain)
+    {
+        var boot = former.Boots.GetValueOrDefault(name);
+        if (former.Talos.GetValueOrDefault(name) is not { } version || boot == FormerState.DescribeBoot(seen))
+        {
+            return null;
+        }
+
+        var (command, isOtherVersion) = ($"'slipway rollback --boot {name}'", seen.Talos is { } runs && runs != version);
+        var kept = isOtherVersion ? $"{name} keeps Talos {seen.Talos}" : $"{name} keeps its new boot image, with its kernel arguments and extensions";
+        return isUpgradedAgain ? $"{kept}; it was upgraded again since, so correct the spec and run 'slipway up'"
+            : isOtherVersion ? $"{kept}; {command} boots {version} again"
+            : $"{kept}; {command} boots the former one{(boot is null || seen.Boot is null ? ", unless the node was switched back already" : "")}";
     }
 }

@@ -72,13 +72,11 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             former,
             [.. JournalReader.Effects(runFolder).Select(effect => (effect.Phase, effect.Target))],
             left.Except(run.Desired.Spec.Nodes.Select(node => node.Name)),
-            reinstalled
+            reinstalled,
+            [.. since.Skip(1).Where(later => FormerFiles.FindContinued(later) is null).SelectMany(later => FormerFiles.Read(later).Talos.Keys)]
         );
-        return new Rollback(
-            desired,
-            phases,
-            new Plan(phases.Plan(desired, seen), [.. lasting.Select(change => $"cannot be undone: {change}")])
-        );
+        string[] remains = [.. lasting.Select(change => $"cannot be undone: {change}")];
+        return new Rollback(desired, new RunPhases(phases.All) { Begin = phases.Begin, Remaining = (_, _) => new Plan([], remains) }, new Plan(phases.Plan(desired, seen), remains));
     }
 
     private static List<string> Targets(IEnumerable<JournalLine> effects) => [.. effects.Select(effect => effect.Target).OfType<string>()];
