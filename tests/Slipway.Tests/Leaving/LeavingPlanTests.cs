@@ -313,6 +313,22 @@ public sealed class LeavingPlanTests
         );
     }
 
+    [Theory]
+    [InlineData(true, false, false, "w1 stays cordoned")]
+    [InlineData(false, false, true, "w1 is cordoned, and will not be when it joins again")]
+    [InlineData(true, true, true, null)]
+    public void The_cordon_of_an_operator_outlasts_a_new_install_or_the_plan_says_that_it_ends(bool returns, bool isOurs, bool deletes, string? warning)
+    {
+        var nodes = s_running.Cluster.Nodes!.Select(node => node with { IsCordoned = node.Name == "w1", IsCordonedByUs = isOurs && node.Name == "w1" });
+        var seen = s_running with { Cluster = s_running.Cluster with { Nodes = [.. nodes] } };
+        var departure = new Departure(s_desired.Spec.Workers.First()) { Returns = returns };
+
+        var plan = LeavingPlan.Create([departure], s_desired, s_desired, seen, goesOn: returns).Plan;
+
+        Assert.Equal(deletes, plan.Actions.Any(action => action.Phase == DeparturePlanner.DeleteId));
+        Assert.Equal(warning, plan.Warnings.SingleOrDefault()?.Split(':')[0]);
+    }
+
     private static DesiredState With(DesiredState desired, params (NodeSpec Node, string Sysctl)[] changes)
     {
         var configs = desired.Configs.ToDictionary();

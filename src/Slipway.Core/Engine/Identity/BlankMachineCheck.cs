@@ -50,7 +50,10 @@ public static class BlankMachineCheck
         [
             .. nodes
                 .Select(node =>
-                    observed.Nodes.TryGetValue(node.Name, out var seen) ? Find(node, seen, observed.Cluster, isBootstrapped) : null
+                    observed.Nodes.TryGetValue(node.Name, out var seen)
+                        // A worker that Slipway has just wiped is judged as a new one, also where its Node was kept.
+                        ? Find(node, seen, observed.Cluster, isBootstrapped && !observed.Local.Wiped.Contains(node.Name))
+                        : null
                 )
                 .OfType<UnprovenMachine>(),
         ];

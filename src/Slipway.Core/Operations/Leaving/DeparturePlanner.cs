@@ -99,7 +99,7 @@ public static class DeparturePlanner
             : [];
 
     public static IReadOnlyList<PlannedAction> DeleteNode(Departure departure, ObservedState observed) =>
-        FindNode(departure, observed) is { } node
+        FindNode(departure, observed) is { } node && !KeepsCordon(departure, observed)
             ? [Act(departure, ActionKind.Delete, $"delete the node {node.Name} from Kubernetes")]
             : [];
 
@@ -131,6 +131,16 @@ public static class DeparturePlanner
 
     /// <summary>In maintenance mode, whatever its fingerprint is.</summary>
     public static bool IsBlank(NodeObservation? seen) => seen is { IsBlank: true };
+
+    internal static bool HasForeignCordon(Departure departure, ObservedState observed) =>
+        FindNode(departure, observed) is { IsCordoned: true, IsCordonedByUs: false };
+
+    /// <summary>
+    /// The Node of a machine that returns at once is kept for its cordon. A cordon that was set again afterwards would come too late for a
+    /// validator that starts with the node, and never after a kill.
+    /// </summary>
+    internal static bool KeepsCordon(Departure departure, ObservedState observed) =>
+        departure is { Returns: true, IsDead: false } && HasForeignCordon(departure, observed);
 
     /// <summary>Whether a machine runs that Kubernetes may have given pods.</summary>
     internal static bool HasPods(Departure departure, ObservedState observed) =>

@@ -56,6 +56,9 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                 [
                     .. mustBeOff.Select(SwitchOff),
                     .. departures.SelectMany(ValidatorWarnings),
+                    .. departures
+                        .Where(departure => !departure.IsRemoved && DeparturePlanner.HasForeignCordon(departure, observed))
+                        .Select(departure => CordonWarning(departure.Node.Name, DeparturePlanner.KeepsCordon(departure, observed))),
                     .. departures.SelectMany(departure => MachineWarnings(departure, desired.Spec, observed)),
                     .. silent.Select(name => $"{name} does not answer: nothing is done before it does, and it is not wiped by this plan"),
                     .. late.Count == 0
@@ -78,6 +81,11 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 
     private static string SwitchOff(string node) =>
         $"first switch the old machine of {node} off: if its validator still runs, a second one would vote with the same identity";
+
+    private static string CordonWarning(string node, bool stays) =>
+        stays
+            ? $"{node} stays cordoned: its Node is kept, with its labels and taints"
+            : $"{node} is cordoned, and will not be when it joins again: its Node is deleted";
 
     /// <summary>Names every other node that has the machine or the address of the one that leaves.</summary>
     private static IEnumerable<string> MachineWarnings(Departure departure, ClusterSpec spec, ObservedState observed)

@@ -122,6 +122,7 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
         if (departure.Returns && DeparturePlanner.IsBlank(run.Facts.Nodes.GetValueOrDefault(_node.Name)))
         {
             new ResetFile(run.Folder).Note(_node.Name, run.Clock.Time.GetUtcNow());
+            LocalFacts.For(run).Observe();
         }
     }
 
