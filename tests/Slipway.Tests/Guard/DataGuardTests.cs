@@ -131,12 +131,19 @@ public sealed class DataGuardTests : RunTests
     [Fact]
     public void A_plan_names_the_disks_that_are_overwritten_formatted_and_kept()
     {
-        var disks = new Dictionary<string, DataDiskSpec> { ["ledger"] = new() { Serial = "L" }, ["accounts"] = new() { Serial = "A" } };
+        var disks = new Dictionary<string, DataDiskSpec>
+        {
+            ["ledger"] = new() { Serial = "L" },
+            ["accounts"] = new() { Serial = "A" },
+        };
         ChangeNodes(nodes => nodes.Where(node => node.Name == "w1").Select(node => node with { Disks = disks }));
         var node = Fake.Desired.Spec.Nodes[0];
         var running = Sample.Configured(Fake.Desired, node);
         var volumes = disks.Keys.Select(name => $"---\napiVersion: v1alpha1\nkind: UserVolumeConfig\nname: {name}\n");
-        Fake.Desired = Fake.Desired with { Configs = new Dictionary<string, Sensitive> { ["w1"] = new(Sample.Config(node) + string.Concat(volumes)) } };
+        Fake.Desired = Fake.Desired with
+        {
+            Configs = new Dictionary<string, Sensitive> { ["w1"] = new(Sample.Config(node) + string.Concat(volumes)) },
+        };
         const string Formatted = "formatted as xfs for the volume accounts; it is empty";
 
         Assert.Equal(["Talos is installed; it holds ext4", null, Formatted], Losses(Sample.Maintenance(node)));
@@ -144,7 +151,10 @@ public sealed class DataGuardTests : RunTests
 
         IEnumerable<string?> Losses(NodeObservation seen)
         {
-            var nodes = new Dictionary<string, NodeObservation> { ["w1"] = seen with { Disks = [Disk("Sw1", "ext4"), Disk("L", "u-ledger"), Disk("A", "")] } };
+            var nodes = new Dictionary<string, NodeObservation>
+            {
+                ["w1"] = seen with { Disks = [Disk("Sw1", "ext4"), Disk("L", "u-ledger"), Disk("A", "")] },
+            };
             var action = Assert.Single(ConfigPlanner.Workers(Fake.Desired, Sample.Blank(Fake.Desired) with { Nodes = nodes }));
             return action.Disks!.Select(disk => disk.Lost);
         }

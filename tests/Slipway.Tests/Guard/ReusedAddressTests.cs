@@ -55,7 +55,13 @@ public sealed class ReusedAddressTests
     {
         var node = s_desired.Spec.Workers.First();
         var seen = Sample.Converged(s_desired);
-        seen = seen with { Nodes = seen.Nodes.ToDictionary(pair => pair.Key, pair => pair.Key == "w1" ? pair.Value with { Hostname = hostname } : pair.Value) };
+        seen = seen with
+        {
+            Nodes = seen.Nodes.ToDictionary(
+                pair => pair.Key,
+                pair => pair.Key == "w1" ? pair.Value with { Hostname = hostname } : pair.Value
+            ),
+        };
         var departure = new Departure(hasMarks ? node : node with { Identity = new NodeIdentity() }) { IsDead = isDead };
 
         var refusal = DepartureRefusals.Find(departure, s_desired.Spec, s_desired.Spec, seen);
@@ -72,11 +78,19 @@ public sealed class ReusedAddressTests
             Nodes = [.. seen.Cluster.Nodes!, new KubernetesNode("old", false, null, "v1.34.1", [address])],
             Etcd =
             [
-                .. s_desired.Spec.ControlPlanes.Select(node => new EtcdMember(node.Name, node.Name, [$"https://{node.Address}:2380"], false)),
+                .. s_desired.Spec.ControlPlanes.Select(node => new EtcdMember(
+                    node.Name,
+                    node.Name,
+                    [$"https://{node.Address}:2380"],
+                    false
+                )),
                 .. member ? [new EtcdMember("0d", "old", [$"https://{address}:2380"], false)] : (EtcdMember[])[],
             ],
         };
-        var nodes = seen.Nodes.ToDictionary(pair => pair.Key, pair => pair.Value with { EtcdMemberId = pair.Key[0] == 'c' ? pair.Key : null });
+        var nodes = seen.Nodes.ToDictionary(
+            pair => pair.Key,
+            pair => pair.Value with { EtcdMemberId = pair.Key[0] == 'c' ? pair.Key : null }
+        );
         nodes["old"] = nodes[owner] with { Hostname = hostname };
         var departure = new Departure(Leftovers.FindNode(cluster, "old")!) { IsDead = isDead, IsRemoved = true };
         return LeavingPlan.Create([departure], s_desired, s_desired, seen with { Nodes = nodes, Cluster = cluster }, goesOn: false);

@@ -317,9 +317,20 @@ public sealed class LeavingPlanTests
     [InlineData(true, false, false, "w1 stays cordoned")]
     [InlineData(false, false, true, "w1 is cordoned, and will not be when it joins again")]
     [InlineData(true, true, true, null)]
-    public void The_cordon_of_an_operator_outlasts_a_new_install_or_the_plan_says_that_it_ends(bool returns, bool isOurs, bool deletes, string? warning)
+    public void The_cordon_of_an_operator_outlasts_a_new_install_or_the_plan_says_that_it_ends(
+        bool returns,
+        bool isOurs,
+        bool deletes,
+        string? warning
+    )
     {
-        var nodes = s_running.Cluster.Nodes!.Select(node => node with { IsCordoned = node.Name == "w1", IsCordonedByUs = isOurs && node.Name == "w1" });
+        var nodes = s_running.Cluster.Nodes!.Select(node =>
+            node with
+            {
+                IsCordoned = node.Name == "w1",
+                IsCordonedByUs = isOurs && node.Name == "w1",
+            }
+        );
         var seen = s_running with { Cluster = s_running.Cluster with { Nodes = [.. nodes] } };
         var departure = new Departure(s_desired.Spec.Workers.First()) { Returns = returns };
 

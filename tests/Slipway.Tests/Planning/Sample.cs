@@ -75,7 +75,7 @@ internal static class Sample
             Uuid = node.Identity.Uuid,
             Stage = NodeStage.Maintenance,
             Fingerprint = Fingerprint(node.Name),
-            Disks = [new DiskObservation("/dev/sda", $"S{node.Name}", null, "disk", 500_000_000_000, false, false)],
+            Disks = [new DiskObservation("/dev/sda", $"S{node.Name}", null, "disk", 500_000_000_000, false, false) { Content = "" }],
         };
 
     public static NodeObservation Configured(DesiredState desired, NodeSpec node) =>

@@ -27,8 +27,7 @@ internal static class DataLossRules
         }
 
         var isKnown = spec.Nodes.Any(known => known.Name == node.Name);
-        var mismatch =
-            (isKnown && NodeIdentityCheck.Mismatches(node, seen) is [var first, ..] ? first : null)
+        var mismatch = (isKnown && NodeIdentityCheck.Mismatches(node, seen) is [var first, ..] ? first : null)
             ?? (IsCalledOtherwise(node, seen) ? new IdentityMismatch("hostname", node.Name, seen.Hostname!) : null);
         if (mismatch is not null)
         {
@@ -42,7 +41,10 @@ internal static class DataLossRules
         }
 
         return seen is { Mode: NodeMode.Configured, Hostname: null } && node.Identity.IsEmpty
-            ? Refuse($"the machine at {node.Address} does not tell its name, and the spec has no identity for it", new("hostname", node.Name, "nothing"))
+            ? Refuse(
+                $"the machine at {node.Address} does not tell its name, and the spec has no identity for it",
+                new("hostname", node.Name, "nothing")
+            )
             : null;
 
         ChangeRefusal Refuse(string message, IdentityMismatch mark) =>
@@ -117,9 +119,11 @@ internal static class DataLossRules
 
     /// <summary>Installs of a plan that would overwrite a volume, or a disk whose content is not known yet.</summary>
     public static IEnumerable<ChangeRefusal> FindForInstalls(ClusterSpec spec, ObservedState observed) =>
-        spec.Nodes.Select(node => observed.Nodes.GetValueOrDefault(node.Name) is { } seen ? FindForInstall(node, seen) : null).OfType<ChangeRefusal>();
+        spec
+            .Nodes.Select(node => observed.Nodes.GetValueOrDefault(node.Name) is { } seen ? FindForInstall(node, seen) : null)
+            .OfType<ChangeRefusal>();
 
-    /// <remarks>A machine that was booted from the disk has Talos there already: it is not installed again, and keeps its volumes.</remarks>
+    /// <remarks>Talos does not install again onto the disk that has it already, so volumes there are kept.</remarks>
     public static ChangeRefusal? FindForInstall(NodeSpec node, NodeObservation seen)
     {
         if (seen.Mode != NodeMode.Maintenance || InstallDisk.Find(node.Install, seen.Disks) is not { IsSystemDisk: false } disk)
@@ -187,7 +191,13 @@ internal static class DataLossRules
             .FirstOrDefault();
 
     public static ChangeRefusal Changed(PlannedAction planned, string mark, string expected, string found) =>
-        new([planned.Target], $"the machine has changed since the plan was made: its {mark} is {found}", $"{mark} {expected}", found, NewPlan);
+        new(
+            [planned.Target],
+            $"the machine has changed since the plan was made: its {mark} is {found}",
+            $"{mark} {expected}",
+            found,
+            NewPlan
+        );
 
     /// <summary>An address alone does not tell: a new control plane may have got that of one which the spec still names.</summary>
     private static bool IsOn(EtcdMember member, NodeSpec node, NodeObservation? seen) =>
@@ -203,5 +213,6 @@ internal static class DataLossRules
         );
 
     private static bool Covers(PlannedDisk then, PlannedDisk now) =>
-        then.IsSame(now) && (now.Holds is null ? then.Holds is null : !PlannedDisk.Labels(now.Holds).Except(PlannedDisk.Labels(then.Holds)).Any());
+        then.IsSame(now)
+        && (now.Holds is null ? then.Holds is null : !PlannedDisk.Labels(now.Holds).Except(PlannedDisk.Labels(then.Holds)).Any());
 }

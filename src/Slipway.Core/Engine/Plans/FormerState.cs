@@ -31,7 +31,16 @@ public sealed record FormerState
 
     /// <summary>Tells two images of the same version apart.</summary>
     internal static string DescribeBoot(NodeObservation seen) =>
-        string.Join('\n', [$"{seen.Talos}", seen.Boot?.Entry, seen.Boot?.SchematicId, seen.Boot?.Cmdline, .. (seen.Boot?.Extensions ?? []).Select(extension => $"{extension.Name} {extension.Version}")]);
+        string.Join(
+            '\n',
+            [
+                $"{seen.Talos}",
+                seen.Boot?.Entry,
+                seen.Boot?.SchematicId,
+                seen.Boot?.Cmdline,
+                .. (seen.Boot?.Extensions ?? []).Select(extension => $"{extension.Name} {extension.Version}"),
+            ]
+        );
 }
 
 /// <summary>A revision of the Cilium release.</summary>

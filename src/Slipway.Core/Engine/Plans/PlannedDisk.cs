@@ -28,11 +28,10 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     internal static IReadOnlyList<PlannedDisk> ForWipe(NodeSpec node, NodeObservation seen, string lost)
     {
         var system = seen.Disks.FirstOrDefault(disk => disk.IsSystemDisk) ?? InstallDisk.Find(node.Install, seen.Disks);
-        return Create(node, seen, (disk, _) =>
-            disk == system ? lost
-            : s_data.Intersect(Labels(disk.Content)).ToList() is { Count: > 0 } labels ? $"data of pods and etcd ({string.Join(", ", labels)})"
-            : null
-        );
+        return Create(node, seen, (disk, _) => disk == system ? lost
+            : s_data.Intersect(Labels(disk.Content)).ToList() is { Count: > 0 } labels
+                ? $"data of pods and etcd ({string.Join(", ", labels)})"
+            : null);
     }
 
     /// <summary>
@@ -43,12 +42,10 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     internal static IReadOnlyList<PlannedDisk> ForConfig(NodeSpec node, NodeObservation seen, IEnumerable<string> volumes)
     {
         var install = seen.Mode == NodeMode.Configured ? null : InstallDisk.Find(node.Install, seen.Disks);
-        return Create(node, seen, (disk, volume) =>
-            disk == install ? $"Talos is installed; {Describe(disk)}"
+        return Create(node, seen, (disk, volume) => disk == install ? $"Talos is installed; {Describe(disk)}"
             : volume is not null && volumes.Contains(volume) && !Labels(disk.Content).Contains($"u-{volume}")
                 ? $"formatted as {node.Disks[volume].Filesystem} for the volume {volume}; {Describe(disk)}"
-            : null
-        );
+            : null);
 
         static string Describe(DiskObservation disk) =>
             disk.Content switch
@@ -62,7 +59,8 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     internal static string[] Labels(string? content) => content?.Split(", ", StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     /// <summary>Device names can change at a boot, so they count only for disks without a serial number.</summary>
-    internal bool IsSame(PlannedDisk other) => Serial == other.Serial && Size == other.Size && (Serial is not null || Device == other.Device);
+    internal bool IsSame(PlannedDisk other) =>
+        Serial == other.Serial && Size == other.Size && (Serial is not null || Device == other.Device);
 
     /// <param name="lose">Tells the loss of a disk with the volume that the spec puts on it.</param>
     private static IReadOnlyList<PlannedDisk> Create(NodeSpec node, NodeObservation seen, Func<DiskObservation, string?, string?> lose)

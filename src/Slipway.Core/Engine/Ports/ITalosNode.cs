@@ -38,7 +38,8 @@ public interface ITalosNode : INodeServices
     Task<IReadOnlyList<EtcdMember>> EtcdMembersAsync(bool local, CancellationToken cancellationToken);
 
     /// <summary>Hostnames of the control planes that Talos' cluster discovery knows, without etcd. Empty where it is turned off.</summary>
-    Task<IReadOnlyList<string>> DiscoveredControlPlanesAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
+    Task<IReadOnlyList<string>> DiscoveredControlPlanesAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([]);
 
     /// <summary>The node's own etcd, with or without a leader.</summary>
     Task<EtcdStatus> EtcdStatusAsync(CancellationToken cancellationToken);

@@ -97,10 +97,13 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         }
         else if (seen is { Mode: NodeMode.Configured } && DeparturePlanner.Runs(departure, observed))
         {
-            var renamed = spec.Nodes.FirstOrDefault(other => other.Name != node.Name && other.Address == node.Address && other.Port == node.Port);
+            var renamed = spec.Nodes.FirstOrDefault(other =>
+                other.Name != node.Name && other.Address == node.Address && other.Port == node.Port
+            );
             if ((renamed ?? DataLossRules.FindOwner(spec, node, seen)) is { } owner)
             {
-                yield return $"the machine that runs as {node.Name} is {owner.Name} in the spec: it is wiped, and 'slipway up' installs it again";
+                yield return $"the machine that runs as {node.Name} is {owner.Name} in the spec: it is wiped, and 'slipway up' "
+                    + "installs it again";
             }
         }
     }

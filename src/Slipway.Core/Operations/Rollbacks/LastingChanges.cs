@@ -76,9 +76,12 @@ internal static class LastingChanges
         }
 
         var (command, isOtherVersion) = ($"'slipway rollback --boot {name}'", seen.Talos is { } runs && runs != version);
-        var kept = isOtherVersion ? $"{name} keeps Talos {seen.Talos}" : $"{name} keeps its new boot image, with its kernel arguments and extensions";
+        var kept = isOtherVersion
+            ? $"{name} keeps Talos {seen.Talos}"
+            : $"{name} keeps its new boot image, with its kernel arguments and extensions";
         return isUpgradedAgain ? $"{kept}; it was upgraded again since, so correct the spec and run 'slipway up'"
             : isOtherVersion ? $"{kept}; {command} boots {version} again"
-            : $"{kept}; {command} boots the former one{(boot is null || seen.Boot is null ? ", unless the node was switched back already" : "")}";
+            : boot is null || seen.Boot is null ? $"{kept}; {command} boots the former one, unless the node was switched back already"
+            : $"{kept}; {command} boots the former one";
     }
 }

@@ -55,12 +55,18 @@ internal static class RollbackTarget
         ];
 
     /// <summary>
-    /// Finds nodes that are not the installation which the run changed. A former config has the disks, addresses and encryption of that one.
+    /// Finds nodes that were installed anew since the run. A former config has the disks, addresses and encryption of the old machine.
     /// </summary>
     /// <param name="installed">Nodes that were installed or wiped in that run or after it, as far as this machine's journals tell.</param>
-    public static IReadOnlyList<string> FindReinstalled(DesiredState now, ObservedState seen, FormerState former, IEnumerable<string> installed) =>
+    public static IReadOnlyList<string> FindReinstalled(
+        DesiredState now,
+        ObservedState seen,
+        FormerState former,
+        IEnumerable<string> installed
+    ) =>
         [
-            .. now.Spec.Nodes.Where(node =>
+            .. now
+                .Spec.Nodes.Where(node =>
                     (former.Configs.ContainsKey(node.Name) || former.Talos.ContainsKey(node.Name))
                     && (installed.Contains(node.Name) || IsOtherMachine(node, seen.Nodes.GetValueOrDefault(node.Name), former))
                 )
@@ -99,7 +105,8 @@ internal static class RollbackTarget
         return config.Text(ConfigDocument.LegacyKind, "machine.install.diskSelector.serial")
             ?? config.Text(ConfigDocument.LegacyKind, "machine.install.diskSelector.wwid")
             ?? (
-                config.Text("UnattendedInstallConfig", "provisioning.diskSelector.match")?.Split('"') is ["disk.serial == " or "disk.wwid == ", var mark, ..]
+                config.Text("UnattendedInstallConfig", "provisioning.diskSelector.match")?.Split('"')
+                    is ["disk.serial == " or "disk.wwid == ", var mark, ..]
                     ? mark
                     : null
             );

@@ -52,7 +52,10 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
         }
 
         var (planned, seen) = (FindApproved(action), await AskAsync(node, cancellationToken));
-        var volumes = action.Cost == ActionCost.Install ? node.Disks.Keys : action.Disks.Where(disk => disk.Lost is not null).Select(disk => disk.Volume).OfType<string>();
+        var volumes =
+            action.Cost == ActionCost.Install
+                ? node.Disks.Keys
+                : action.Disks.Where(disk => disk.Lost is not null).Select(disk => disk.Volume).OfType<string>();
         // After an interruption a plan may not have seen a machine that was rebooting. Its disks may then hold nothing but Talos.
         var disks = PlannedDisk.ForConfig(node, seen, volumes).Where(disk => planned.Machine is not null || disk.Holds is { Length: > 0 });
         ThrowIfRefused(
@@ -89,7 +92,11 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
     {
         var planned = FindApproved(action);
         ThrowIfRefused(
-            (planned.Machine?.EtcdMemberId is { } id && id != member.Id ? DataLossRules.Changed(planned, "member of etcd", id, member.Id) : null)
+            (
+                planned.Machine?.EtcdMemberId is { } id && id != member.Id
+                    ? DataLossRules.Changed(planned, "member of etcd", id, member.Id)
+                    : null
+            )
                 ?? DataLossRules.FindUnknownMembers(spec, node, latest.Snapshot())
                 ?? (runs ? FindStranger(node, planned, await AskAsync(node, cancellationToken)) : null),
             "etcd was not changed"
@@ -115,7 +122,10 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
         {
             var planned = FindApproved(action);
             ThrowIfRefused(FindStranger(node, planned, seen), State);
-            ThrowIfRefused(planned.Machine?.BootId is { } boot && boot != seen.BootId ? Restored([node.Name], $"{node.Name} has rebooted") : null, State);
+            ThrowIfRefused(
+                planned.Machine?.BootId is { } boot && boot != seen.BootId ? Restored([node.Name], $"{node.Name} has rebooted") : null,
+                State
+            );
         }
 
         ThrowIfRefused(health.HasQuorum && !hadQuorum ? Restored([], "etcd has a quorum again") : null, State);
@@ -137,7 +147,11 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
         if (health.Members is null)
         {
             var running = spec.ControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured).ToList();
-            var known = await InParallel.SelectAsync(running, (node, token) => fleet.Node(node).DiscoveredControlPlanesAsync(token), cancellationToken);
+            var known = await InParallel.SelectAsync(
+                running,
+                (node, token) => fleet.Node(node).DiscoveredControlPlanesAsync(token),
+                cancellationToken
+            );
             refusal = DataLossRules.FindUnknownControlPlanes(spec, health, known.SelectMany(names => names));
         }
 

@@ -10,6 +10,7 @@ using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;
@@ -20,8 +21,27 @@ namespace Slipway.Core.Leaving.Effects;
 /// <summary>Carries out the steps of one node that leaves its cluster, in the order of this file.</summary>
 /// <param name="before">The spec with all nodes that leave.</param>
 /// <param name="wanted">The spec without the nodes that leave for good.</param>
-/// <param name="run">The first step narrows it, so helpers are made where they are used.</param>
-internal sealed class DepartureSteps(Departure departure, ClusterSpec before, ClusterSpec wanted, RunContext run)
+internal sealed class DepartureSteps(
+    Departure departure,
+    ClusterSpec before,
+    ClusterSpec wanted,
+    LocalFacts local,
+    NodeFacts nodes,
+    KubernetesFacts api,
+    NodeWaiter waiter,
+    ReinstallCheck reinstall,
+    NodeDrain drain,
+    EtcdBackup backup,
+    DataGuard guard,
+    DownRequest request,
+    ResetFile resets,
+    ITalosFleet fleet,
+    ICluster kubernetes,
+    IFacts latest,
+    EffectRecorder effects,
+    RunLog log,
+    RunClock clock
+)
 {
     private const string Blank = "the machine is blank, in maintenance mode";
 
@@ -29,33 +49,47 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
 
     private IEnumerable<NodeSpec> Others => before.ControlPlanes.Where(other => other.Name != _node.Name);
 
-    private ObservedState Seen => run.Facts.Snapshot();
+    private ObservedState Seen => latest.Snapshot();
 
-    private NodeDrain Drain => NodeDrain.For(run);
+    public static DepartureSteps For(RunContext run, Departure departure, ClusterSpec before, ClusterSpec wanted) =>
+        new(
+            departure,
+            before,
+            wanted,
+            LocalFacts.For(run),
+            NodeFacts.For(run),
+            KubernetesFacts.For(run),
+            NodeWaiter.For(run),
+            new ReinstallCheck(run),
+            NodeDrain.For(run),
+            EtcdBackup.For(run),
+            DataGuard.For(run, before),
+            DownRequest.For(run),
+            new ResetFile(run.Folder),
+            run.Ports.Fleet,
+            run.Kubernetes,
+            run.Facts,
+            run.Effects,
+            run.Log,
+            run.Clock
+        );
 
     /// <summary>Observes the node and all that must do without it, and ends the run before it makes a change that harms.</summary>
     public async Task FindAsync(CancellationToken cancellationToken)
     {
-        LocalFacts.For(run).Observe();
-        await NodeFacts.For(run).ObserveAsync(Others.Prepend(_node), ObservationDepth.Full, cancellationToken);
+        local.Observe();
+        await nodes.ObserveAsync(Others.Prepend(_node), ObservationDepth.Full, cancellationToken);
         if (departure.Returns || !departure.IsDead)
         {
             await AwaitAnswerAsync(cancellationToken);
         }
 
-        await NodeFacts.For(run).ObserveEtcdHealthAsync(before.ControlPlanes, cancellationToken);
+        await nodes.ObserveEtcdHealthAsync(before.ControlPlanes, cancellationToken);
         await ObserveKubernetesAsync(cancellationToken);
         DataGuard.ThrowIfRefused(DepartureRefusals.Find(departure, before, wanted, Seen), "nothing was changed");
         if (departure.Returns && DeparturePlanner.Reset(departure, Seen).Count > 0)
         {
-            // The preflight comes after the wipe, too late to find that the machine cannot be installed. It needs every control plane.
-            await new ConnectPhase(run).ObserveAsync(cancellationToken);
-            foreach (var check in DayZero.InstallChecks(run))
-            {
-                await check.RunAsync(cancellationToken);
-            }
-
-            await ConfigDryRun.For(run).RunAsync([_node], cancellationToken);
+            await reinstall.RunAsync(_node, cancellationToken);
         }
     }
 
@@ -63,17 +97,17 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
     {
         foreach (var action in actions)
         {
-            await Drain.CheckAsync([_node], cancellationToken);
-            await run.Effects.EffectAsync(action, () => Drain.DrainAsync(_node, cancellationToken));
+            await drain.CheckAsync([_node], cancellationToken);
+            await effects.EffectAsync(action, () => drain.DrainAsync(_node, cancellationToken));
         }
     }
 
     /// <summary>Stands in the place of a drain that was turned off: a validator is still not stopped before it is idle.</summary>
     public Task AwaitValidatorAsync(CancellationToken cancellationToken) =>
-        DeparturePlanner.HasPods(departure, Seen) ? Drain.AwaitValidatorAsync(_node, cancellationToken) : Task.CompletedTask;
+        DeparturePlanner.HasPods(departure, Seen) ? drain.AwaitValidatorAsync(_node, cancellationToken) : Task.CompletedTask;
 
     /// <summary>As the others list them: the node that leaves may know less than they do.</summary>
-    public Task ObserveMembersAsync(CancellationToken cancellationToken) => NodeFacts.For(run).ObserveEtcdAsync(Others, cancellationToken);
+    public Task ObserveMembersAsync(CancellationToken cancellationToken) => nodes.ObserveEtcdAsync(Others, cancellationToken);
 
     /// <summary>Takes a member out of etcd, which is saved first: by its own node while that runs, else by another control plane.</summary>
     public async Task LeaveEtcdAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
@@ -82,10 +116,9 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
         {
             await ObserveOthersAsync(cancellationToken);
             DataGuard.ThrowIfRefused(DepartureRefusals.Find(departure, before, wanted, Seen), Untouched);
-            await EtcdBackup.For(run).SaveAsync(cancellationToken);
-            await run.Effects.EffectAsync(action, () =>
-                run.Clock.RetryUntilAsync(
-                    run.Options.EtcdTimeout,
+            await backup.SaveAsync(cancellationToken);
+            await effects.EffectAsync(action, () => clock.RetryUntilAsync(
+                    clock.Options.EtcdTimeout,
                     token => TryToLeaveAsync(action, token),
                     reason => new SlipwayException(FailureReason.TimedOut, $"{_node.Name} ({_node.Address}) could not be taken out of etcd")
                     {
@@ -97,8 +130,7 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
                             + "command to continue",
                     },
                     cancellationToken
-                )
-            );
+                ));
         }
     }
 
@@ -115,14 +147,14 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
         {
             await ObserveOthersAsync(cancellationToken);
             DataGuard.ThrowIfRefused(DepartureRefusals.FindBeforeWipe(departure, before, wanted, Seen), Untouched);
-            await DataGuard.For(run, before).CheckWipeAsync(_node, action, Untouched, cancellationToken);
-            await run.Effects.EffectAsync(action, () => WipeAsync(cancellationToken));
+            await guard.CheckWipeAsync(_node, action, Untouched, cancellationToken);
+            await effects.EffectAsync(action, () => WipeAsync(cancellationToken));
         }
 
-        if (departure.Returns && DeparturePlanner.IsBlank(run.Facts.Nodes.GetValueOrDefault(_node.Name)))
+        if (departure.Returns && DeparturePlanner.IsBlank(latest.Nodes.GetValueOrDefault(_node.Name)))
         {
-            new ResetFile(run.Folder).Note(_node.Name, run.Clock.Time.GetUtcNow());
-            LocalFacts.For(run).Observe();
+            resets.Note(_node.Name, clock.Time.GetUtcNow());
+            local.Observe();
         }
     }
 
@@ -132,20 +164,19 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
     /// </summary>
     public async Task DeleteValidatorsAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
-        var api = KubernetesFacts.For(run);
         List<DeployedValidator> found = [];
-        await api.AwaitAsync(async token => found = [.. await ValidatorFacts.FindAsync(run.Kubernetes, _node, token)], cancellationToken);
+        await api.AwaitAsync(async token => found = [.. await ValidatorFacts.FindAsync(kubernetes, _node, token)], cancellationToken);
         foreach (var (action, planned) in actions.Zip(departure.Validators ?? []))
         {
             if (found.Find(validator => validator.StatefulSet == planned.StatefulSet) is not { } now)
             {
-                run.Log.Notice($"{planned.StatefulSet} is not the validator of {_node.Name} any more; nothing of it is deleted");
+                log.Notice($"{planned.StatefulSet} is not the validator of {_node.Name} any more; nothing of it is deleted");
                 continue;
             }
 
             found.Remove(now);
             var agreed = now.Secret == planned.Secret ? now : now with { Secret = null };
-            await run.Effects.EffectAsync(action, () => api.AwaitAsync(token => DeleteAsync(agreed, token), cancellationToken));
+            await effects.EffectAsync(action, () => api.AwaitAsync(token => DeleteAsync(agreed, token), cancellationToken));
         }
 
         if (found is [var other, ..])
@@ -158,8 +189,7 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
         }
     }
 
-    public Task ObserveKubernetesAsync(CancellationToken cancellationToken) =>
-        KubernetesFacts.For(run).AwaitAsync(_ => Task.CompletedTask, cancellationToken);
+    public Task ObserveKubernetesAsync(CancellationToken cancellationToken) => api.AwaitAsync(_ => Task.CompletedTask, cancellationToken);
 
     /// <summary>Kubernetes then deletes what is left of the node's pods.</summary>
     public async Task DeleteNodeAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
@@ -167,9 +197,7 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
         foreach (var action in actions)
         {
             var id = new ManifestId("v1", "Node", "", DeparturePlanner.FindNode(departure, Seen)!.Name);
-            await run.Effects.EffectAsync(action, () =>
-                KubernetesFacts.For(run).AwaitAsync(token => run.Kubernetes.DeleteAsync(id, token), cancellationToken)
-            );
+            await effects.EffectAsync(action, () => api.AwaitAsync(token => kubernetes.DeleteAsync(id, token), cancellationToken));
         }
     }
 
@@ -182,18 +210,17 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
     /// <summary>A drain takes minutes, and a run may have been stopped for hours, in which control planes may have come or gone.</summary>
     private async Task ObserveOthersAsync(CancellationToken cancellationToken)
     {
-        await NodeFacts.For(run).ObserveAsync(Others, ObservationDepth.Full, cancellationToken);
-        await NodeFacts.For(run).ObserveEtcdHealthAsync(Others, cancellationToken);
+        await nodes.ObserveAsync(Others, ObservationDepth.Full, cancellationToken);
+        await nodes.ObserveEtcdHealthAsync(Others, cancellationToken);
     }
 
     /// <summary>A machine that an earlier run has wiped may be on its way back, and must not be drained meanwhile.</summary>
     private async Task AwaitAnswerAsync(CancellationToken cancellationToken)
     {
-        var waiter = NodeWaiter.For(run);
         var isLate = false;
         try
         {
-            await waiter.WaitAsync(_node, "the machine answers on its Talos API", run.Options.InstallTimeout, Answers, cancellationToken);
+            await waiter.WaitAsync(_node, "the machine answers on its Talos API", clock.Options.InstallTimeout, Answers, cancellationToken);
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut)
         {
@@ -223,9 +250,9 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
         try
         {
             await ObserveMembersAsync(cancellationToken);
-            if (run.Facts.Cluster.Etcd is null)
+            if (latest.Cluster.Etcd is null)
             {
-                return run.Facts.Cluster.Gaps.Etcd ?? "no control plane lists the members of etcd";
+                return latest.Cluster.Gaps.Etcd ?? "no control plane lists the members of etcd";
             }
 
             if (DeparturePlanner.FindMember(departure, Seen) is not { } member)
@@ -233,9 +260,9 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
                 return null;
             }
 
-            var runs = DeparturePlanner.Runs(departure, Seen) && run.Facts.Nodes.GetValueOrDefault(_node.Name)?.EtcdMemberId == member.Id;
-            await DataGuard.For(run, before).CheckRemovalAsync(_node, member, runs, action, cancellationToken);
-            await (runs ? run.Ports.Fleet.Node(_node).EtcdLeaveAsync(cancellationToken) : RemoveAsync(member, cancellationToken));
+            var runs = DeparturePlanner.Runs(departure, Seen) && latest.Nodes.GetValueOrDefault(_node.Name)?.EtcdMemberId == member.Id;
+            await guard.CheckRemovalAsync(_node, member, runs, action, cancellationToken);
+            await (runs ? fleet.Node(_node).EtcdLeaveAsync(cancellationToken) : RemoveAsync(member, cancellationToken));
             await ObserveMembersAsync(cancellationToken);
             return DeparturePlanner.FindMember(departure, Seen) is null ? null : "etcd still lists the member";
         }
@@ -246,15 +273,21 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
     }
 
     private Task RemoveAsync(EtcdMember member, CancellationToken cancellationToken) =>
-        run
-            .Ports.Fleet.Node(Others.First(other => run.Facts.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null }))
+        fleet
+            .Node(Others.First(other => latest.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null }))
             .EtcdRemoveMemberAsync(ulong.Parse(member.Id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture), cancellationToken);
 
     private async Task WipeAsync(CancellationToken cancellationToken)
     {
-        var (running, machine, waiter) = (run.Facts.Nodes[_node.Name], run.Ports.Fleet.Node(_node), NodeWaiter.For(run));
-        await DownRequest.For(run).SendAsync(_node, running, () => machine.ResetAsync(CancellationToken.None), cancellationToken);
-        var after = await waiter.WaitAsync(_node, Blank, run.Options.InstallTimeout, seen => seen.IsBlank || HasRebooted(seen), cancellationToken);
+        var (running, machine) = (latest.Nodes[_node.Name], fleet.Node(_node));
+        await request.SendAsync(_node, running, () => machine.ResetAsync(CancellationToken.None), cancellationToken);
+        var after = await waiter.WaitAsync(
+            _node,
+            Blank,
+            clock.Options.InstallTimeout,
+            seen => seen.IsBlank || HasRebooted(seen),
+            cancellationToken
+        );
         if (!after.IsBlank)
         {
             throw new SlipwayException(FailureReason.Rejected, $"{_node.Name} ({_node.Address}) rebooted, but it was not wiped")
@@ -275,9 +308,25 @@ internal sealed class DepartureSteps(Departure departure, ClusterSpec before, Cl
     {
         if (validator.Secret is { } secret)
         {
-            await run.Kubernetes.DeleteAsync(secret, cancellationToken);
+            await kubernetes.DeleteAsync(secret, cancellationToken);
         }
 
-        await run.Kubernetes.DeleteAsync(validator.StatefulSet, cancellationToken);
+        await kubernetes.DeleteAsync(validator.StatefulSet, cancellationToken);
+    }
+}
+
+/// <summary>The preflight comes after the wipe, when it is too late to find that the machine cannot be installed again.</summary>
+internal sealed class ReinstallCheck(RunContext run)
+{
+    public async Task RunAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        // 'up' needs every control plane.
+        await new ConnectPhase(run).ObserveAsync(cancellationToken);
+        foreach (var check in DayZero.InstallChecks(run))
+        {
+            await check.RunAsync(cancellationToken);
+        }
+
+        await ConfigDryRun.For(run).RunAsync([node], cancellationToken);
     }
 }

@@ -168,7 +168,10 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
             string title,
             Func<Departure, ObservedState, IReadOnlyList<PlannedAction>>? plan,
             Func<DepartureSteps, StepPhase> create
-        ) => new(id, title, plan is null ? null : (_, seen) => plan(departure, seen), run => create(new(departure, before, wanted, run)));
+        ) =>
+            new(id, title, plan is null ? null : (_, seen) => plan(departure, seen), run =>
+                create(DepartureSteps.For(run, departure, before, wanted))
+            );
     }
 
     /// <summary>
@@ -180,7 +183,15 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     /// <summary>A run that is cut off before the spec is written finds in it what it still has to do.</summary>
     private IEnumerable<PhaseDefinition> Write() =>
         Edit is { } edit
-            ? [new(SpecId, "Write the spec", (_, _) => [edit.Describe()], run => new StepPhase(null, (actions, _) => WriteAsync(run, edit, actions)))]
+            ?
+            [
+                new(
+                    SpecId,
+                    "Write the spec",
+                    (_, _) => [edit.Describe()],
+                    run => new StepPhase(null, (actions, _) => WriteAsync(run, edit, actions))
+                ),
+            ]
             : [];
 
     private static async Task WriteAsync(RunContext run, SpecEdit edit, IReadOnlyList<PlannedAction> actions)

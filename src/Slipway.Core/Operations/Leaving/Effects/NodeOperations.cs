@@ -1,4 +1,5 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Guard;
 using Slipway.Core.Identity;
 using Slipway.Core.Leaving;
 using Slipway.Core.Leaving.Effects;
@@ -84,9 +85,26 @@ public static class NodeOperations
             var node = Find(readOnly, name);
             var at = address ?? node.Address;
             var (old, seen) = await ObserveMachinesAsync(readOnly.Ports.Fleet, node, at, cancellationToken);
-            if (old.Mode == NodeMode.Configured && NodeIdentityCheck.Mismatches(node, old).Count == 0)
+            if (
+                old.Mode == NodeMode.Configured
+                && NodeIdentityCheck.Mismatches(node, old).Count == 0
+                && !DataLossRules.IsCalledOtherwise(node, old)
+            )
             {
                 return KeepLiving(node, at);
+            }
+
+            if (DataLossRules.IsCalledOtherwise(node, seen))
+            {
+                throw LeavingRun.Refuse(
+                    new ChangeRefusal(
+                        [name],
+                        $"the machine at {at} runs as {seen.Hostname}",
+                        "a machine in maintenance mode",
+                        seen.Hostname!,
+                        "name a blank machine with --with; 'slipway discover' finds one"
+                    )
+                );
             }
 
             var text = NodeStanzas.Changed(source.File, source.Text, name, NodeDraft.ForMachine(readOnly.Desired.Spec, node, at, seen))

@@ -52,7 +52,10 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
 
         foreach (var node in run.Wanted.Spec.ControlPlanes)
         {
-            DataGuard.ThrowIfRefused(DataLossRules.FindOtherMachine(run.Desired.Spec, node, run.Facts.Nodes[node.Name]), "nothing was changed");
+            DataGuard.ThrowIfRefused(
+                DataLossRules.FindOtherMachine(run.Desired.Spec, node, run.Facts.Nodes[node.Name]),
+                "nothing was changed"
+            );
         }
 
         var health = await EtcdSurvey.AskAsync(run.Ports.Fleet, [.. run.Wanted.Spec.ControlPlanes], cancellationToken);
@@ -64,7 +67,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
                 RestorePlanner.Phase,
                 "Start etcd from the snapshot",
                 (desired, observed) => RestorePlanner.Plan(snapshot.Age, desired, observed),
-                run => new EtcdRestorePhase(snapshot.Path, health.HasQuorum, DataGuard.For(run, whole, shown), run)
+                run => EtcdRestorePhase.For(run, snapshot.Path, health.HasQuorum, DataGuard.For(run, whole, shown))
             ),
             new PhaseDefinition(PhaseIds.Etcd, "etcd members", null, EtcdPhase.For),
             new PhaseDefinition(PhaseIds.ControlPlane, "Kubernetes control plane", null, ControlPlanePhase.For),

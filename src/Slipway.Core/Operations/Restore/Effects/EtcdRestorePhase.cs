@@ -4,6 +4,8 @@ using Slipway.Core.Identity.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
@@ -14,29 +16,64 @@ namespace Slipway.Core.Etcd.Effects;
 /// back alone would join those that still have theirs.
 /// </summary>
 /// <param name="hadQuorum">As the plan saw it.</param>
-internal sealed class EtcdRestorePhase(string snapshot, bool hadQuorum, DataGuard guard, RunContext run) : Phase
+internal sealed class EtcdRestorePhase(
+    string snapshot,
+    bool hadQuorum,
+    DataGuard guard,
+    ClusterSpec spec,
+    LocalFacts local,
+    NodeConnector connector,
+    NodeWaiter waiter,
+    EtcdBackup backup,
+    DownRequest request,
+    EtcdStarter starter,
+    ClusterLock held,
+    ITalosFleet fleet,
+    IFacts latest,
+    EffectRecorder effects,
+    RunLog log,
+    RunClock clock
+) : Phase
 {
-    private readonly ClusterSpec _spec = run.Wanted.Spec;
+    public static EtcdRestorePhase For(RunContext run, string snapshot, bool hadQuorum, DataGuard guard) =>
+        new(
+            snapshot,
+            hadQuorum,
+            guard,
+            run.Wanted.Spec,
+            LocalFacts.For(run),
+            NodeConnector.For(run),
+            NodeWaiter.For(run),
+            EtcdBackup.For(run),
+            DownRequest.For(run),
+            EtcdStarter.For(run),
+            run.Lock,
+            run.Ports.Fleet,
+            run.Facts,
+            run.Effects,
+            run.Log,
+            run.Clock
+        );
 
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
-        LocalFacts.For(run).Observe();
-        return NodeConnector.For(run).ReachAsync(_spec.Nodes, cancellationToken);
+        local.Observe();
+        return connector.ReachAsync(spec.Nodes, cancellationToken);
     }
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         var planned = actions.ToLookup(action => action.Target);
-        NodeSpec[] controlPlanes = [.. _spec.ControlPlanes];
-        if ((await EtcdSurvey.AskAsync(run.Ports.Fleet, controlPlanes, cancellationToken)).HasQuorum)
+        NodeSpec[] controlPlanes = [.. spec.ControlPlanes];
+        if ((await EtcdSurvey.AskAsync(fleet, controlPlanes, cancellationToken)).HasQuorum)
         {
             // This snapshot undoes a restore from the wrong file.
-            await EtcdBackup.For(run).SaveAsync(cancellationToken);
+            await backup.SaveAsync(cancellationToken);
         }
 
         await guard.CheckRestoreAsync([.. controlPlanes.Select(node => (node, planned[node.Name].First()))], hadQuorum, cancellationToken);
         await ForEachAsync(controlPlanes, WipeAsync);
-        if (controlPlanes.FirstOrDefault(node => run.Facts.Nodes[node.Name].EtcdMemberId is not null) is { } member)
+        if (controlPlanes.FirstOrDefault(node => latest.Nodes[node.Name].EtcdMemberId is not null) is { } member)
         {
             throw new SlipwayException(FailureReason.Unsafe, $"{member.Name} still is a member of etcd, so no other cluster was started")
             {
@@ -45,27 +82,25 @@ internal sealed class EtcdRestorePhase(string snapshot, bool hadQuorum, DataGuar
             };
         }
 
-        run.Lock.ExpectFormerData();
-        var first = EtcdBootstrap.Choose(_spec, run.Facts.Nodes);
-        await run.Effects.EffectAsync(planned[RestorePlanner.Target].First(), () =>
-            EtcdStarter.For(run).RecoverAsync(first, snapshot, cancellationToken)
-        );
-        await ForEachAsync([.. _spec.Workers], RestartKubeletAsync);
+        held.ExpectFormerData();
+        var first = EtcdBootstrap.Choose(spec, latest.Nodes);
+        await effects.EffectAsync(planned[RestorePlanner.Target].First(), () => starter.RecoverAsync(first, snapshot, cancellationToken));
+        await ForEachAsync([.. spec.Workers], RestartKubeletAsync);
 
         Task ForEachAsync(NodeSpec[] nodes, Func<NodeSpec, CancellationToken, Task> effect) =>
-            NodeTasks.WhenAllAsync(nodes, node => run.Effects.EffectAsync(planned[node.Name].First(), () => effect(node, cancellationToken)));
+            NodeTasks.WhenAllAsync(nodes, node => effects.EffectAsync(planned[node.Name].First(), () => effect(node, cancellationToken)));
     }
 
     /// <summary>Deletes etcd's data on one control plane, and waits until it has rebooted.</summary>
     private async Task WipeAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        var (before, machine, waiter) = (run.Facts.Nodes[node.Name], run.Ports.Fleet.Node(node), NodeWaiter.For(run));
-        run.Log.Report(node, "deleting etcd's data");
-        await DownRequest.For(run).SendAsync(node, before, () => machine.WipeDataAsync(CancellationToken.None), cancellationToken);
+        var (before, machine) = (latest.Nodes[node.Name], fleet.Node(node));
+        log.Report(node, "deleting etcd's data");
+        await request.SendAsync(node, before, () => machine.WipeDataAsync(CancellationToken.None), cancellationToken);
         await waiter.WaitAsync(
             node,
             "the node is back without etcd's data",
-            run.Options.InstallTimeout,
+            clock.Options.InstallTimeout,
             seen => seen is { Mode: NodeMode.Configured, Stage: NodeStage.Booting or NodeStage.Running } && seen.BootId != before.BootId,
             cancellationToken
         );
@@ -73,13 +108,13 @@ internal sealed class EtcdRestorePhase(string snapshot, bool hadQuorum, DataGuar
 
     /// <summary>A lost answer does not end the run here: the next one would delete the restored data again.</summary>
     private Task RestartKubeletAsync(NodeSpec node, CancellationToken cancellationToken) =>
-        run.Clock.RetryUntilAsync(
-            run.Options.CheckupTime,
+        clock.RetryUntilAsync(
+            clock.Options.CheckupTime,
             async token =>
             {
                 try
                 {
-                    await run.Ports.Fleet.Node(node).RestartKubeletAsync(token);
+                    await fleet.Node(node).RestartKubeletAsync(token);
                     return null;
                 }
                 catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))

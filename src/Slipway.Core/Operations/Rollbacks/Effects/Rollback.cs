@@ -73,17 +73,27 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             [.. JournalReader.Effects(runFolder).Select(effect => (effect.Phase, effect.Target))],
             left.Except(run.Desired.Spec.Nodes.Select(node => node.Name)),
             reinstalled,
-            [.. since.Skip(1).Where(later => FormerFiles.FindContinued(later) is null).SelectMany(later => FormerFiles.Read(later).Talos.Keys)]
+            [
+                .. since
+                    .Skip(1)
+                    .Where(later => FormerFiles.FindContinued(later) is null)
+                    .SelectMany(later => FormerFiles.Read(later).Talos.Keys),
+            ]
         );
         string[] remains = [.. lasting.Select(change => $"cannot be undone: {change}")];
-        return new Rollback(desired, new RunPhases(phases.All) { Begin = phases.Begin, Remaining = (_, _) => new Plan([], remains) }, new Plan(phases.Plan(desired, seen), remains));
+        return new Rollback(
+            desired,
+            new RunPhases(phases.All) { Begin = phases.Begin, Remaining = (_, _) => new Plan([], remains) },
+            new Plan(phases.Plan(desired, seen), remains)
+        );
     }
 
     private static List<string> Targets(IEnumerable<JournalLine> effects) => [.. effects.Select(effect => effect.Target).OfType<string>()];
 
     /// <summary>Journals of released versions tell an install from another config by its summary alone.</summary>
     private static bool IsInstall(JournalLine effect) =>
-        effect.Phase is PhaseIds.ControlPlanes or PhaseIds.Workers && effect.Text?.StartsWith("install Talos ", StringComparison.Ordinal) == true;
+        effect.Phase is PhaseIds.ControlPlanes or PhaseIds.Workers
+        && effect.Text?.StartsWith("install Talos ", StringComparison.Ordinal) == true;
 
     /// <summary>
     /// The run that is undone when an operator wants to undo this one. A rollback that did not come to its end is continued: to undo it

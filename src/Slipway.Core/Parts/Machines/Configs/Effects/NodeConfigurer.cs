@@ -19,7 +19,15 @@ internal sealed class NodeConfigurer(
 )
 {
     public static NodeConfigurer For(RunContext run) =>
-        new(NodeConnector.For(run), ConfigRecord.For(run), ConfigDelivery.For(run), ConfiguredNode.For(run), run.Installs, DataGuard.For(run), run.Effects);
+        new(
+            NodeConnector.For(run),
+            ConfigRecord.For(run),
+            ConfigDelivery.For(run),
+            ConfiguredNode.For(run),
+            run.Installs,
+            DataGuard.For(run),
+            run.Effects
+        );
 
     public async Task ConfigureAsync(NodeSpec node, PlannedAction action, CancellationToken cancellationToken)
     {
