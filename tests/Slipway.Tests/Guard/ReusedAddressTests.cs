@@ -1,3 +1,4 @@
+using Slipway.Core.Guard;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -67,6 +68,15 @@ public sealed class ReusedAddressTests
         var refusal = DepartureRefusals.Find(departure, s_desired.Spec, s_desired.Spec, seen);
 
         Assert.Equal(("hostname w1", hostname), (refusal?.Expected, refusal?.Found));
+    }
+
+    [Fact]
+    public void The_refusal_of_a_machine_that_replaced_the_node_does_not_point_to_a_command_that_wipes_it()
+    {
+        var node = s_desired.Spec.Workers.First();
+        var seen = Sample.Configured(s_desired, node) with { Uuid = "another" };
+
+        Assert.DoesNotContain("node remove", DataLossRules.FindOtherMachine(s_desired.Spec, node, seen)!.Hint, StringComparison.Ordinal);
     }
 
     /// <param name="owner">The node of the spec that has the address of the Node 'old'.</param>

@@ -7,7 +7,7 @@ namespace Slipway.Tests.Refusals;
 
 public sealed class DataDiskRefusalsTests
 {
-    private static readonly DiskObservation System = new("/dev/sda", "Sw1", null, null, 480_000_000_000, false, false);
+    private static readonly DiskObservation System = new("/dev/sda", "Sw1", null, null, 480_000_000_000, false, false) { Content = "" };
 
     private static readonly DiskObservation Data = new("/dev/nvme0n1", "D1", "eui.1", null, 3_840_000_000_000, false, false);
 

@@ -53,9 +53,14 @@ internal static class DataLossRules
                 message,
                 $"{mark.Mark} {mark.Expected}",
                 mark.Found,
-                "the spec may be out of date: compare its names and addresses with 'kubectl get nodes -o wide'. If the machine of "
-                    + $"{node.Name} is gone for good, delete {node.Name} in the spec; 'slipway node remove {node.Name}' then spares a "
-                    + "machine of another name"
+                "the spec may be out of date: compare its names and addresses with 'kubectl get nodes -o wide'"
+                    // A machine of the same name has replaced the node, and 'node remove' would wipe it.
+                    + (
+                        IsCalledOtherwise(node, seen)
+                            ? $". If the machine of {node.Name} is gone for good, delete {node.Name} in the spec; 'slipway node remove "
+                                + $"{node.Name}' then leaves {seen.Hostname} alone"
+                            : ""
+                    )
             );
     }
 

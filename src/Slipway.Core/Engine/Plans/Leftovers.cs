@@ -16,7 +16,9 @@ public static class Leftovers
             var isMember = members.RemoveAll(member => member.Hostname == node.Name) > 0;
             yield return $"{node.Name}{(address is null ? "" : $" ({address})")} is a node of the cluster"
                 + $"{(isMember ? " and an etcd member" : "")}, but not in the spec: add it to the spec, or remove it with "
-                + $"'slipway node remove {node.Name}'";
+                + $"'slipway node remove {node.Name}'"
+                // An older spec shows a colleague's new node as a leftover.
+                + (node.Ready ? " (it is Ready, and that command wipes its machine: first check that the spec is the current one)" : "");
         }
 
         foreach (var member in members)
