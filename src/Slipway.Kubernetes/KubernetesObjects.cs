@@ -31,7 +31,7 @@ internal static class KubernetesObjects
             [.. addresses.Where(address => address.Length > 0)]
         )
         {
-            Labels = (node["metadata"]?["labels"] as JsonObject ?? []).ToDictionary(label => label.Key, label => $"{label.Value}"),
+            Labels = Labels(node),
             IsCordoned = IsCordoned(node),
             IsCordonedByUs = IsCordonedByUs(node),
         };
@@ -39,7 +39,21 @@ internal static class KubernetesObjects
 
     public static bool IsCordoned(JsonObject node) => (bool?)node["spec"]?["unschedulable"] ?? false;
 
-    public static bool IsCordonedByUs(JsonObject node) => node["metadata"]?["annotations"]?[CordonMark.Annotation] is not null;
+    /// <summary>
+    /// Our mark outlives a 'kubectl uncordon'. A cordon after that is the operator's, and only the field's manager tells.
+    /// </summary>
+    public static bool IsCordonedByUs(JsonObject node) =>
+        node["metadata"]?["annotations"]?[CordonMark.Annotation] is not null
+        && !(
+            IsCordoned(node)
+            && Items(node["metadata"]?["managedFields"])
+                .Any(entry =>
+                    (string?)entry["manager"] != ServerSideApply.Manager && entry["fieldsV1"]?["f:spec"]?["f:unschedulable"] is not null
+                )
+        );
+
+    private static Dictionary<string, string> Labels(JsonObject item) =>
+        (item["metadata"]?["labels"] as JsonObject ?? []).ToDictionary(label => label.Key, label => $"{label.Value}");
 
     public static NodePod Pod(JsonObject pod) =>
         new()
@@ -54,6 +68,8 @@ internal static class KubernetesObjects
             // Kubernetes: pkg/kubelet/types, ConfigMirrorAnnotationKey.
             IsMirror = pod["metadata"]?["annotations"]?["kubernetes.io/config.mirror"] is not null,
             HasEmptyDir = Items(pod["spec"]?["volumes"]).Any(volume => volume["emptyDir"] is not null),
+            HasHostNetwork = (bool?)pod["spec"]?["hostNetwork"] ?? false,
+            Labels = Labels(pod),
             IsOfCilium =
                 (string?)pod["metadata"]?["namespace"] == CiliumPlanner.ReleaseNamespace
                 && (string?)pod["metadata"]?["labels"]?["app.kubernetes.io/part-of"] == CiliumPlanner.Release,

@@ -41,7 +41,8 @@ public sealed class RehearsalHost : IAsyncDisposable
                 store,
                 options.Time,
                 (fault, node) => _simulation!.Has(fault, node),
-                new PolicyTrials(options.Time, EnforcePolicies)
+                new PolicyTrials(options.Time, EnforcePolicies),
+                node => _ledger.Entries.Count(entry => entry.Kind == LedgerKind.Booted && entry.Node == node)
             )
         );
         Endpoint = options.Site?.Endpoint ?? new Uri($"https://{block.VirtualAddress}:6443");

@@ -51,7 +51,7 @@ public enum Misconfiguration
     /// <summary>The node's API server starts with the settings that it was installed with, and with no others.</summary>
     ApiServerRefusesChanges,
 
-    /// <summary>A validator runs on the node, and is leader every five minutes of the first half hour.</summary>
+    /// <summary>A validator runs on the node. It leads every five minutes of the first half hour, and lags after a reboot.</summary>
     ValidatorLeads,
 
     /// <summary>A validator runs on the node, and its RPC does not answer.</summary>

@@ -1,3 +1,4 @@
+using Slipway.Core.Draining;
 using Slipway.Rehearsal;
 
 namespace Slipway.EndToEnd.Tests.Upgrades;
@@ -24,6 +25,12 @@ public sealed class DrainTests
         Assert.Contains("uncordon: an interrupted run left it cordoned", plan.Out, StringComparison.Ordinal);
         Assert.True(next.ExitCode == 0, next.Error);
         Assert.Equal(["w2"], await lab.CordonedAsync());
+
+        // Slipway's mark stays on a node that the operator takes back by hand. A later cordon is not ours all the same.
+        await lab.KubectlAsync("annotate", "node", "w1", $"{CordonMark.Annotation}=left by an earlier run");
+        await lab.KubectlAsync("cordon", "w1");
+        Assert.Equal(0, (await lab.Lab.UpAsync()).ExitCode);
+        Assert.Equal(["w1", "w2"], await lab.CordonedAsync());
     }
 
     [Fact]

@@ -45,6 +45,24 @@ public sealed class RebootTests : RunTests
         Assert.Equal("reboot without a drain", Assert.Single(reboots.Plan.Actions).Summary);
     }
 
+    [Theory]
+    [InlineData("cp1", true, 1)]
+    [InlineData("cp1", false, 0)]
+    [InlineData("w1", false, 0)]
+    public async Task Etcd_is_saved_before_a_member_reboots(string node, bool isMember, int snapshots)
+    {
+        await UpAsync();
+        Fake.Nodes[node].EtcdMember = isMember;
+        int? saved = null;
+        Fake.OnReboot = _ => saved = Directory.GetFiles(Fake.Folder.Runs, "etcd-reboot.db", SearchOption.AllDirectories).Length;
+        var reboots = await NodeReboots.PrepareAsync(Look, [Find(node)], Cancel);
+
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        await new Runner(Fake.Context(journal), reboots.Phases).RunAsync(Cancel);
+
+        Assert.Equal(snapshots, saved);
+    }
+
     private NodeSpec Find(string name) => Fake.Desired.Spec.Nodes.First(node => node.Name == name);
 
     private async Task<SlipwayException> RefusedAsync(NodeReboots reboots)

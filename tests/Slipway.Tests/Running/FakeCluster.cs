@@ -218,7 +218,7 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
     /// <summary>Agents follow the release at once.</summary>
     private string Enforcement => (bool?)Release?.Values["policyAuditMode"] == true ? "audit-ingress" : "ingress";
 
-    /// <summary>Agents only tell how their node is guarded.</summary>
+    /// <summary>Agents only tell how their node is guarded, and that no validator runs on it.</summary>
     public Task<CommandResult> ExecAsync(
         ClusterPod pod,
         string container,
@@ -230,6 +230,7 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
         command.SequenceEqual(AgentQuestions.Host) ? Task.FromResult(new CommandResult(0, EndpointText.Host(Enforcement, 2, 2), ""))
         : command.SequenceEqual(EnforcementSwitch.EndAll) ? Task.FromResult(new CommandResult(0, "", ""))
         : OnExec?.Invoke(pod.Node, command) is { } answer ? Task.FromResult(new CommandResult(answer.ExitCode, answer.Output, answer.Error))
+        : command is ["cat", "/proc/net/udp", ..] ? Task.FromResult(new CommandResult(0, "no sockets", ""))
         : Task.FromResult(new CommandResult(127, "", $"agents of this world do not know '{string.Join(' ', command)}'"));
 
     public Task<JsonObject?> GetAsync(ManifestId id, CancellationToken cancellationToken) =>

@@ -353,6 +353,12 @@ public sealed class UpgradeTests : IAsyncLifetime
         };
         await Assert.ThrowsAsync<SlipwayException>(UpAsync);
 
+        // No other node waits for an upgrade, or the run would stop before it.
+        foreach (var node in _world.Nodes.Values)
+        {
+            node.Talos = new ReleaseVersion(1, 14, 0);
+        }
+
         var failed = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
         var status = await ClusterStatus.JudgeAsync(
             _world.Context(new ReadOnlyJournal("")),

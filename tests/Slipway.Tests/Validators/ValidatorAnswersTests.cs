@@ -9,6 +9,22 @@ public sealed class ValidatorAnswersTests
 {
     private const string Key = "7Np41oeYqPefeNQEHSv1UDhYrehxin3NStELsSKCT4K2";
 
+    [Theory]
+    [InlineData("current", 100L)]
+    [InlineData("delinquent", 100L)]
+    [InlineData("nowhere", null)]
+    public void The_last_vote_is_compared_with_that_of_most_others(string list, long? lag)
+    {
+        var own = $$"""{"nodePubkey":"{{Key}}","lastVote":327}""";
+        var others = """{"nodePubkey":"a","lastVote":427},{"nodePubkey":"b","lastVote":9999},{"nodePubkey":"c","lastVote":426}""";
+        var (current, delinquent) = (list == "current" ? $"{own},{others}" : others, list == "delinquent" ? own : "");
+
+        Assert.Equal(
+            new SlotCount(lag),
+            ValidatorAnswers.VoteLag($$$"""{"result":{"current":[{{{current}}}],"delinquent":[{{{delinquent}}}]}}""", Key)
+        );
+    }
+
     [Fact]
     public void What_an_RPC_says_is_read()
     {

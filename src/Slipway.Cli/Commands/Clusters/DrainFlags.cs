@@ -38,7 +38,12 @@ internal sealed class DrainFlags
         Description = "stop validators without asking them when they are leader; they may miss blocks and votes",
     };
 
-    public IEnumerable<Option> All => [_timeout, _emptyDir, _force, _skip, _minIdleTime, _skipRestartWindow];
+    private readonly Option<bool> _skipCatchUp = new("--skip-catch-up")
+    {
+        Description = "do not wait for validators that are down or behind; several may be down at the same time",
+    };
+
+    public IEnumerable<Option> All => [_timeout, _emptyDir, _force, _skip, _minIdleTime, _skipRestartWindow, _skipCatchUp];
 
     public DrainOptions Read(CommandContext context) =>
         new()
@@ -50,6 +55,7 @@ internal sealed class DrainFlags
             RestartWindow = new RestartWindowOptions
             {
                 Skip = context.Get(_skipRestartWindow),
+                SkipCatchUp = context.Get(_skipCatchUp),
                 MinIdleTime = context.Get(_minIdleTime) ?? new RestartWindowOptions().MinIdleTime,
             },
         };

@@ -49,6 +49,11 @@ public sealed record UpgradeRecord(string Image, string? WrittenIn)
 {
     /// <summary>In the place of an image: the node did not boot the new one.</summary>
     public const string Former = "the image from before its last upgrade";
+
+    /// <summary>Extensions that the node had before that upgrade and lacked after it; null for none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<string>? LostExtensions { get; init; }
 }
 
 /// <summary>

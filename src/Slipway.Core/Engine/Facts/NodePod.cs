@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 namespace Slipway.Core.Draining;
 
 /// <summary>A pod on a node, as far as it matters to whoever wants the node empty.</summary>
@@ -16,6 +18,10 @@ public sealed record NodePod
     public bool IsMirror { get; init; }
 
     public bool HasEmptyDir { get; init; }
+
+    public bool HasHostNetwork { get; init; }
+
+    public IReadOnlyDictionary<string, string> Labels { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>True for a pod of the release that Slipway installs, such as hubble-ui: its emptyDirs hold scratch files alone.</summary>
     public bool IsOfCilium { get; init; }

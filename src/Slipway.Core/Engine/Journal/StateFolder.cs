@@ -19,6 +19,8 @@ public sealed class StateFolder(string path)
 
     internal string UpgradeRecord => System.IO.Path.Combine(Path, "upgrades.json");
 
+    internal string ValidatorRecord => System.IO.Path.Combine(Path, "validators.json");
+
     internal string ResetRecord => System.IO.Path.Combine(Path, "resets.json");
 
     /// <summary>Tells this folder's runs from those of others.</summary>

@@ -35,6 +35,10 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
         ];
     }
 
+    /// <summary>Whether Kubernetes is to run a validator on the node: one that was scaled to 0 is retired.</summary>
+    internal static bool IsWanted(NodeSpec node, IEnumerable<Manifest> workloads) =>
+        workloads.Any(set => IsValidatorOf(node, set) && set.Content["spec"]?["replicas"]?.ToString() != "0");
+
     /// <summary>For blank machines that get the name of a node whose validator is still in Kubernetes.</summary>
     internal static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
         from node in desired.NodesInScope

@@ -51,6 +51,21 @@ internal static class ValidatorAnswers
             return current + delinquent > 0 ? new StakeBalance(delinquent, current + delinquent) : null;
         });
 
+    public static SlotCount? Slot(string body) =>
+        JsonAnswer.Read(body, answer => answer["result"].Number is >= 0 and var slot ? new SlotCount(slot) : null);
+
+    /// <summary>Reads from getVoteAccounts by how many slots the validator's last vote is older than that of half of the others.</summary>
+    /// <returns>No count for a validator without a vote account.</returns>
+    public static SlotCount? VoteLag(string body, string identity) => JsonAnswer.Read(body, answer =>
+        {
+            var (current, delinquent) = (answer["result"]["current"], answer["result"]["delinquent"]);
+            var own = current.Items.Concat(delinquent.Items).Where(IsOwn).Max(account => account["lastVote"].Number);
+            var others = current.Items.Where(account => !IsOwn(account)).Select(account => account["lastVote"].Number).Order().ToList();
+            return current.IsList ? new SlotCount((others.ElementAtOrDefault(others.Count / 2) ?? own) - own) : null;
+
+            bool IsOwn(JsonAnswer account) => account["nodePubkey"].Text == identity;
+        });
+
     /// <summary>Whether /proc/net/udp has a socket on one of these ports, which every validator that runs has.</summary>
     public static bool HasSocket(string table, int first, int last) =>
         table
@@ -68,3 +83,5 @@ internal static class ValidatorAnswers
     /// <summary>Base58 of 32 bytes: it goes into the next question.</summary>
     private static bool IsKey(string text) => text.Length is >= 32 and <= 44 && text.All(char.IsAsciiLetterOrDigit);
 }
+
+internal sealed record SlotCount(long? Slots);

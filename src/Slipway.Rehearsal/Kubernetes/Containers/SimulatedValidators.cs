@@ -1,13 +1,15 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers;
 
 /// <summary>
-/// Validators in the nodes' own network, as far as somebody asks when they are leader. One runs only where a fault says so; it leads every
-/// five minutes of its first half hour.
+/// Validators in the nodes' own network, as far as somebody asks when they are leader and whether they have caught up. One runs
+/// only where a fault says so. It leads every five minutes of its first half hour, and is behind for ten minutes after a reboot.
 /// </summary>
-internal sealed class SimulatedValidators(TimeProvider time, Func<Misconfiguration, string, bool> has)
+/// <param name="boots">How often a node has booted; null where none reboots.</param>
+internal sealed class SimulatedValidators(TimeProvider time, Func<Misconfiguration, string, bool> has, Func<string, int>? boots = null)
 {
     private const string Identity = "7Np41oeYqPefeNQEHSv1UDhYrehxin3NStELsSKCT4K2";
 
@@ -18,7 +20,17 @@ internal sealed class SimulatedValidators(TimeProvider time, Func<Misconfigurati
     /// <summary>By so many slots a final block is older than the newest.</summary>
     private const long FinalAfter = 32;
 
+    /// <summary>Agave calls itself healthy this close to the cluster (DELINQUENT_VALIDATOR_SLOT_DISTANCE).</summary>
+    private const long HealthyBehind = 128;
+
+    private const double BehindAfterReboot = 600;
+
+    private const double GainPerMinute = 60;
+
     private readonly DateTimeOffset _start = time.GetUtcNow();
+
+    /// <summary>The boot in which each validator was last asked, and when it was first asked in it; null for its first boot.</summary>
+    private readonly ConcurrentDictionary<string, (int Boot, DateTimeOffset? Since)> _restarts = [];
 
     /// <summary>Answers to the commands that Slipway runs beside a validator; null for any other.</summary>
     public CommandAnswer? Run(string node, IReadOnlyList<string> words) =>
@@ -32,7 +44,10 @@ internal sealed class SimulatedValidators(TimeProvider time, Func<Misconfigurati
         // Time leaps only to what somebody waits for, and whoever asks waits for another answer.
         time.CreateTimer(_ => { }, null, TimeSpan.FromMinutes(1), Timeout.InfiniteTimeSpan);
         return has(Misconfiguration.ValidatorLeads, node)
-            ? new CommandAnswer(0, $"HTTP/1.0 200 OK\r\ncontent-type: application/json\r\n\r\n{Answer(JsonNode.Parse(request)!)}\n")
+            ? new CommandAnswer(
+                0,
+                $"HTTP/1.0 200 OK\r\ncontent-type: application/json\r\n\r\n{Answer(JsonNode.Parse(request)!, Behind(node))}\n"
+            )
             : new CommandAnswer(1, "", "slipway: connect: Connection refused\n");
     }
 
@@ -49,13 +64,26 @@ internal sealed class SimulatedValidators(TimeProvider time, Func<Misconfigurati
                 )
         );
 
-    private string Answer(JsonNode request)
+    private long Behind(string node)
+    {
+        var (boot, now) = (boots?.Invoke(node) ?? 0, time.GetUtcNow());
+        var (_, since) = _restarts.AddOrUpdate(node, (boot, null), (_, last) => last.Boot == boot ? last : (boot, now));
+        return since is null ? 0 : (long)Math.Max(0, BehindAfterReboot - ((now - since.Value).TotalMinutes * GainPerMinute));
+    }
+
+    private string Answer(JsonNode request, long behind)
     {
         var method = request["method"]!.ToString();
+        if (method == "getHealth" && behind > HealthyBehind)
+        {
+            return $$"""{"jsonrpc":"2.0","error":{"code":-32005,"message":"Node is behind by {{behind}} slots"},"id":1}""";
+        }
+
         JsonNode result = method switch
         {
             "getIdentity" => new JsonObject { ["identity"] = Identity },
             "getHealth" => "ok",
+            "getMaxShredInsertSlot" => EpochBegin + Slot + behind,
             "getEpochInfo" => new JsonObject
             {
                 ["absoluteSlot"] = EpochBegin + Slot,
@@ -71,8 +99,8 @@ internal sealed class SimulatedValidators(TimeProvider time, Func<Misconfigurati
             },
             "getVoteAccounts" => new JsonObject
             {
-                ["current"] = new JsonArray(new JsonObject { ["activatedStake"] = 99_000 }),
-                ["delinquent"] = new JsonArray(new JsonObject { ["activatedStake"] = 1_000 }),
+                ["current"] = new JsonArray(Account(Identity, 9_000, behind), Account("another", 90_000, 0)),
+                ["delinquent"] = new JsonArray(Account("a third", 1_000, 5_000)),
             },
             _ => throw new NotSupportedException($"a rehearsed validator does not know {method}"),
         };
@@ -83,6 +111,14 @@ internal sealed class SimulatedValidators(TimeProvider time, Func<Misconfigurati
             ["id"] = 1,
         }.ToJsonString(JsonAccess.Output);
     }
+
+    private JsonObject Account(string identity, long stake, long behind) =>
+        new()
+        {
+            ["nodePubkey"] = identity,
+            ["activatedStake"] = stake,
+            ["lastVote"] = EpochBegin + Slot - FinalAfter - behind,
+        };
 
     private long Slot => (long)((time.GetUtcNow() - _start).TotalMinutes * SlotsPerMinute);
 }

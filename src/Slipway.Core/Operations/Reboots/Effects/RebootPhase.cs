@@ -1,33 +1,109 @@
+using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
+using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Rollouts;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Reboots.Effects;
 
 /// <summary>Connects to the chosen nodes and reboots them.</summary>
+/// <param name="otherEntry">Boots the system from before the last upgrade.</param>
 internal sealed class RebootPhase(
     IReadOnlyCollection<string> nodes,
+    bool otherEntry,
     LocalFacts local,
     KubernetesFacts kubernetes,
     NodeConnector connector,
-    RebootOrder order,
-    DesiredState desired
-) : Phase
+    Rollout rollout,
+    DownRequest request,
+    ITalosFleet fleet,
+    DesiredState desired,
+    IFacts latest,
+    RunOptions options
+) : Phase, INodeChanger
 {
     public static RebootPhase For(RunContext run, IReadOnlyCollection<string> nodes, bool otherEntry) =>
-        new(nodes, LocalFacts.For(run), KubernetesFacts.For(run), NodeConnector.For(run), RebootOrder.For(run, otherEntry), run.Wanted);
-
-    private List<NodeSpec> Chosen => [.. desired.Spec.Nodes.Where(node => nodes.Contains(node.Name))];
+        new(
+            nodes,
+            otherEntry,
+            LocalFacts.For(run),
+            KubernetesFacts.For(run),
+            NodeConnector.For(run),
+            Rollout.For(run, ValidatorGate.For(run)),
+            DownRequest.For(run),
+            run.Ports.Fleet,
+            run.Wanted,
+            run.Facts,
+            run.Options
+        );
 
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
         local.Observe();
         await kubernetes.ObserveAsync(cancellationToken);
-        await connector.ReachAsync(Chosen, cancellationToken);
+        await connector.ReachAsync(desired.Spec.Nodes.Where(node => nodes.Contains(node.Name)), cancellationToken);
     }
 
-    public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) =>
-        order.RunAsync(Chosen, actions, cancellationToken);
+    public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        if (!latest.Cluster.ApiReady && !options.Drain.Skip)
+        {
+            throw new SlipwayException(
+                FailureReason.Unsafe,
+                "nothing was rebooted: the Kubernetes API does not answer, so no node can be drained"
+            )
+            {
+                Expected = "the Kubernetes API is ready",
+                Found = latest.Cluster.Gaps.Kubernetes,
+                Hint = "'slipway status' shows the control planes; --no-drain reboots nodes with whatever runs on them",
+            };
+        }
+
+        return rollout.RunAsync(actions, this, cancellationToken);
+    }
+
+    public async Task<NodeChange?> BeginAsync(
+        NodeSpec node,
+        PlannedAction action,
+        NodeObservation before,
+        CancellationToken cancellationToken
+    ) =>
+        new()
+        {
+            Act = token =>
+                otherEntry
+                    ? request.StepAsync(
+                        node,
+                        before,
+                        "boot the other system",
+                        () => fleet.Node(node).RollbackAsync(CancellationToken.None),
+                        token
+                    )
+                    : request.StepAsync(node, before, "reboot", () => fleet.Node(node).RebootAsync(CancellationToken.None), token),
+            Expected = "the node is running again",
+            Check = seen =>
+            {
+                if (otherEntry && IsSameSystem(before, seen))
+                {
+                    throw new SlipwayException(FailureReason.Rejected, $"{node.Name} ({node.Address}): booted the same system again")
+                    {
+                        Node = node.Name,
+                        Expected = "the system of the other boot entry",
+                        Found = $"Talos {seen.Talos}, as before",
+                        Hint = "the other system may not start on this machine: watch the console during the next attempt",
+                    };
+                }
+            },
+        };
+
+    private static bool IsSameSystem(NodeObservation before, NodeObservation after) =>
+        before.Talos == after.Talos
+        && before.Boot?.SchematicId == after.Boot?.SchematicId
+        && before.Boot?.Cmdline == after.Boot?.Cmdline
+        && (before.Boot?.Extensions ?? []).SequenceEqual(after.Boot?.Extensions ?? []);
 }

@@ -7,6 +7,8 @@ using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Configs;
 
@@ -133,12 +135,22 @@ public static class ConfigPlanner
             Kind = ActionKind.Update,
             Cost = cost,
             Summary = $"change {changes.Count} {(changes.Count == 1 ? "setting" : "settings")} of the machine config",
-            Consequences = [.. Unsaved(seen, desired.Configs[node.Name])],
+            Consequences = [.. RebootCause(changes, talos), .. Unsaved(seen, desired.Configs[node.Name])],
             Changes = trial is null
                 ? changes
                 : [.. changes.Select(change => NetworkChanges.Touches(change) ? change with { Note = trial.Note } : change)],
             Trial = trial,
         };
+    }
+
+    private static IEnumerable<string> RebootCause(IEnumerable<ConfigChange> changes, ReleaseVersion? talos)
+    {
+        var settings = changes
+            .Where(change => ApplyCost.NeedsReboot(change, talos))
+            .Select(change => change.Document == "v1alpha1" ? change.Path : $"{change.Document} {change.Path}".TrimEnd())
+            .Distinct()
+            .ToList();
+        return settings.Count == 0 ? [] : [$"reboots, because Talos applies {ShortList.Names(settings, 5)} only at boot"];
     }
 
     private static IEnumerable<string> Unsaved(NodeObservation seen, Sensitive wanted)

@@ -92,7 +92,21 @@ public static class UpgradePlanner
         NodeImage image,
         LocalObservation local,
         IReadOnlyList<ConfigChange> changes
-    ) => PlannedAction.Update(node.Name, $"upgrade to {image.Name}{Size(image, local)}", ActionCost.Upgrade) with { Changes = changes };
+    ) =>
+        PlannedAction.Update(node.Name, $"upgrade to {image.Name}{Size(image, local)}", ActionCost.Upgrade) with
+        {
+            Changes = changes,
+            Consequences = [$"reboots for {string.Join(", ", changes.Select(Cause).Distinct())}"],
+        };
+
+    private static string Cause(ConfigChange change) =>
+        change.Path.Split('.')[0] switch
+        {
+            "talos" => $"Talos {change.After}",
+            "kernelArguments" => "other kernel arguments",
+            "extensions" => "other extensions",
+            _ => "another installer image",
+        };
 
     private static string Size(NodeImage image, LocalObservation local) =>
         image.Archive is { } archive && local.Archives.GetValueOrDefault(archive) is { Problem: null } file

@@ -48,6 +48,6 @@ internal sealed class ValidatorFacts(ICluster kubernetes, KubernetesFacts api, F
         }
     }
 
-    private static Task<IReadOnlyList<Manifest>> StatefulSetsAsync(ICluster kubernetes, CancellationToken cancellationToken) =>
+    public static Task<IReadOnlyList<Manifest>> StatefulSetsAsync(ICluster kubernetes, CancellationToken cancellationToken) =>
         kubernetes.ObjectsAsync("apps/v1", "StatefulSet", cancellationToken);
 }

@@ -1,69 +1,228 @@
-using System.Globalization;
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Etcd;
-using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
+using Slipway.Core.Rollouts;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>
-/// Holds a node back from going down until its validator has no leader slots for some time, as its RPC reports. A wrong answer costs
-/// at most the time that the run waits, or the slots that were to be saved.
+/// Holds a node back from going down until the other validators have caught up and its own has no leader slots for some time, as their
+/// RPCs report. A wrong answer costs at most the time that the run waits, or the slots that were to be saved.
 /// </summary>
-internal sealed class ValidatorGate(AgentPods agents, CiliumFacts facts, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
+/// <param name="spec">With the nodes that the run leaves out: their validators count too.</param>
+internal sealed class ValidatorGate(
+    ClusterSpec spec,
+    AgentPods agents,
+    CiliumFacts facts,
+    ICluster kubernetes,
+    StateFolder folder,
+    IFacts latest,
+    RunLog log,
+    RunClock clock
+) : IValidatorGate
 {
+    /// <summary>For so long a validator that Slipway stopped, and knows by nothing else, is expected back.</summary>
+    private static readonly TimeSpan Remembered = TimeSpan.FromDays(1);
+
+    /// <summary>Nodes that were let through and are not back, and whether their validator is expected to catch up.</summary>
+    private readonly Dictionary<string, bool> _away = [];
+
+    private readonly Lock _lock = new();
+
     public static ValidatorGate For(RunContext run) =>
-        new(AgentPods.For(run), CiliumFacts.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
+        new(run.Desired.Spec, AgentPods.For(run), CiliumFacts.For(run), run.Kubernetes, run.Folder, run.Facts, run.Log, run.Clock);
 
     private RestartWindowOptions Options => clock.Options.Drain.RestartWindow;
 
-    /// <summary>Returns when the validator may be stopped, and at once where none runs.</summary>
-    /// <exception cref="SlipwayException">TimedOut: it was never idle for long enough. Unsafe: it runs and does not answer.</exception>
-    public async Task WaitAsync(NodeSpec node, CancellationToken cancellationToken)
+    public async Task<bool> IsStoppedAsync(NodeSpec node, CancellationToken cancellationToken) =>
+        await MayRunAsync(node, cancellationToken) && (await AskAsync(node, cancellationToken)).State == ValidatorState.Stopped;
+
+    /// <exception cref="SlipwayException">TimedOut: its turn did not come. Unsafe: it runs and does not answer.</exception>
+    public async Task AwaitTurnAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        if (Options.Skip || !node.Client.Votes() || !await MayRunAsync(node, cancellationToken))
+        if (!await MayRunAsync(node, cancellationToken))
         {
             return;
         }
 
-        var (started, answered, backoff) = (clock.Time.GetTimestamp(), clock.Time.GetTimestamp(), clock.StartBackoff());
-        while (await AskAsync(node, cancellationToken) is { } problem)
-        {
-            if (!problem.IsSilent)
-            {
-                answered = clock.Time.GetTimestamp();
-            }
+        var (answered, isHeldByOthers) = (clock.Time.GetTimestamp(), false);
+        await clock.RetryUntilAsync(Options.Timeout, FindReasonAsync, OutOfTime, cancellationToken);
 
+        async Task<string?> FindReasonAsync(CancellationToken token)
+        {
+            var own = await AskAsync(node, token);
+            var runs = own.State is not (ValidatorState.Absent or ValidatorState.Stopped);
+            var down = runs && !Options.SkipCatchUp ? await FindDownAsync(node, token) : [];
+            var busy =
+                runs && !Options.Skip && node.Client.Votes() ? await (await RpcAsync(node, token)).FindBusyAsync(Options, token) : null;
+            answered = busy?.State == ValidatorState.Silent ? answered : clock.Time.GetTimestamp();
             if (clock.Time.GetElapsedTime(answered) >= Options.SilenceTimeout)
             {
-                throw Refuse(node, FailureReason.Unsafe, "its validator does not say when it is leader", problem.Reason);
+                throw Refuse(node, FailureReason.Unsafe, "its validator does not say when it is leader", busy?.Reason);
             }
 
-            if (clock.Time.GetElapsedTime(started) >= Options.Timeout)
+            // One step, or two nodes that ask side by side would both take the last place.
+            lock (_lock)
             {
-                throw Refuse(
+                foreach (var other in _away.Keys.Where(other => other != node.Name))
+                {
+                    down.TryAdd(other, "is being restarted");
+                }
+
+                isHeldByOthers = runs && !Options.SkipCatchUp && down.Count >= (clock.Options.AtOnce ?? 1);
+                if (!isHeldByOthers && busy is null)
+                {
+                    LetThrough(node, own);
+                    return null;
+                }
+            }
+
+            var reason = isHeldByOthers
+                ? string.Join("; ", down.Select(other => $"the validator of {other.Key} {other.Value}"))
+                : busy!.Reason;
+            log.Report(node, "waiting until its validator can restart", reason);
+            return reason;
+        }
+
+        SlipwayException OutOfTime(string reason) =>
+            isHeldByOthers
+                ? NotCaughtUp(node, "was not taken down: another validator is down or behind", reason)
+                : Refuse(
                     node,
                     FailureReason.TimedOut,
                     $"its validator was not idle for {Options.MinIdleTime.TotalMinutes:0.#} min within {Options.Timeout.TotalHours:0.#} h",
-                    problem.Reason
+                    reason
                 );
-            }
+    }
 
-            log.Report(node, "waiting until its validator can restart", problem.Reason);
-            await backoff.WaitAsync(cancellationToken);
+    /// <exception cref="SlipwayException">TimedOut.</exception>
+    public async Task AwaitCaughtUpAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        bool isExpected;
+        lock (_lock)
+        {
+            isExpected = _away.GetValueOrDefault(node.Name);
+        }
+
+        await clock.RetryUntilAsync(
+            Options.Timeout,
+            async token =>
+            {
+                if (!isExpected || await AskAsync(node, token) is not { IsDown: true } own)
+                {
+                    return null;
+                }
+
+                log.Report(node, "waiting until its validator has caught up", $"it {own.Reason}");
+                return $"the validator of {node.Name} {own.Reason}";
+            },
+            reason => NotCaughtUp(node, $"is back, but its validator did not catch up within {Options.Timeout.TotalHours:0.#} h", reason),
+            cancellationToken
+        );
+        lock (_lock)
+        {
+            if (_away.Remove(node.Name) && isExpected && File.Exists(folder.ValidatorRecord))
+            {
+                Forget(node);
+            }
         }
     }
 
-    /// <summary>False where no pod can run yet: on a machine that this run installed, and before there is a cluster with Cilium.</summary>
+    private void LetThrough(NodeSpec node, ValidatorStatus own)
+    {
+        if (own.State == ValidatorState.Absent || _away.ContainsKey(node.Name))
+        {
+            return;
+        }
+
+        var staysDown = !clock.Options.Drain.Skip && HasForeignCordon(node);
+        if (staysDown)
+        {
+            log.Notice($"{node.Name}: its validator cannot start again until you uncordon the node", warning: true);
+        }
+
+        // One that did not answer before its restart may have no RPC at all.
+        _away[node.Name] = !Options.SkipCatchUp && !staysDown && own.State != ValidatorState.Silent;
+        if (own is { IsDeployed: false, State: ValidatorState.CaughtUp or ValidatorState.Behind })
+        {
+            // No StatefulSet tells that it is missing while it is down, neither this run nor the next.
+            NodeRecords.Change<DateTimeOffset>(folder.ValidatorRecord, stopped => stopped[node.Name] = clock.Time.GetUtcNow());
+        }
+    }
+
+    /// <returns>Why each of the other validators that is down counts as that, by its node.</returns>
+    private async Task<Dictionary<string, string>> FindDownAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        var down = new Dictionary<string, string>();
+        foreach (var other in spec.Workers.Where(other => other.Name != node.Name && other.Client != ValidatorClient.None))
+        {
+            if (await AskAsync(other, cancellationToken) is { IsDown: true } status)
+            {
+                down[other.Name] = status.Reason + (HasForeignCordon(other) ? ", and the node is cordoned" : "");
+            }
+        }
+
+        return down;
+    }
+
+    private async Task<ValidatorStatus> AskAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        // No pod runs on a machine that has not joined, and nobody could tell.
+        var status =
+            latest.Cluster.Nodes is not null && latest.Cluster.NodeFor(node) is null
+                ? ValidatorStatus.Absent
+                : await (await RpcAsync(node, cancellationToken)).AskStatusAsync(cancellationToken);
+        bool isDeployed;
+        try
+        {
+            isDeployed = DeployedValidator.IsWanted(node, await ValidatorFacts.StatefulSetsAsync(kubernetes, cancellationToken));
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            return status.State == ValidatorState.Absent ? new(ValidatorState.Silent, $"cannot be looked up: {error.Message}") : status;
+        }
+
+        lock (_lock)
+        {
+            var stopped = NodeRecords.Read<DateTimeOffset>(folder.ValidatorRecord);
+            var wasStopped = stopped.TryGetValue(node.Name, out var at) && clock.Time.GetUtcNow() - at < Remembered;
+            if (wasStopped && status.State == ValidatorState.CaughtUp && !_away.ContainsKey(node.Name))
+            {
+                Forget(node);
+            }
+
+            return status.State == ValidatorState.Absent && (isDeployed || wasStopped)
+                ? new ValidatorStatus(ValidatorState.Stopped, "does not run")
+                : status with
+                {
+                    IsDeployed = isDeployed,
+                };
+        }
+    }
+
+    private void Forget(NodeSpec node) => NodeRecords.Change<DateTimeOffset>(folder.ValidatorRecord, stopped => stopped.Remove(node.Name));
+
+    private async Task<ValidatorRpc> RpcAsync(NodeSpec node, CancellationToken cancellationToken) =>
+        new((await agents.FindAsync([node], cancellationToken))[0].Agent, spec.Policies);
+
+    private bool HasForeignCordon(NodeSpec node) => latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: false };
+
+    /// <summary>False where no validator can run: on a machine that this run installed, and before there is Cilium.</summary>
     private async Task<bool> MayRunAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        if (latest.Blank.Contains(node.Name) || EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false)
+        if (
+            node.Client == ValidatorClient.None
+            || latest.Blank.Contains(node.Name)
+            || EtcdBootstrap.HasHappened(spec, latest.Snapshot()) == false
+        )
         {
             return false;
         }
@@ -84,64 +243,18 @@ internal sealed class ValidatorGate(AgentPods agents, CiliumFacts facts, Desired
         }
     }
 
-    /// <returns>Null when the node may go down.</returns>
-    private async Task<Problem?> AskAsync(NodeSpec node, CancellationToken cancellationToken)
-    {
-        var (_, agent) = (await agents.FindAsync([node], cancellationToken))[0];
-        var rpc = new ValidatorRpc(agent, desired.Spec.Policies.Rpc.First);
-        var identity = await rpc.AskAsync("getIdentity", "[]", ValidatorAnswers.Identity, cancellationToken);
-        if (identity.Value is not { } key)
+    private static SlipwayException NotCaughtUp(NodeSpec node, string what, string found) =>
+        new(FailureReason.TimedOut, $"{node.Name} ({node.Address}) {what}")
         {
-            return await RunsAsync(rpc, cancellationToken) ? Silent(identity) : null;
-        }
+            Node = node.Name,
+            Expected = "every validator has caught up before the next one stops",
+            Found = found,
+            Hint =
+                "check that validator's log, and that its node is not cordoned; then run the same command to continue. If it is down "
+                + "for good, scale its StatefulSet to 0, or add --skip-catch-up",
+        };
 
-        var health = await rpc.AskAsync("getHealth", "[]", ValidatorAnswers.Health, cancellationToken);
-        if (health.Value != "ok")
-        {
-            return health.Value is null ? Silent(health) : new Problem($"it is not healthy: {health.Value}");
-        }
-
-        var epoch = await rpc.AskAsync("getEpochInfo", """[{"commitment":"processed"}]""", ValidatorAnswers.Epoch, cancellationToken);
-        if (epoch.Value is not { } now)
-        {
-            return Silent(epoch);
-        }
-
-        // Without a slot it answers for the last final one, which lies in the former epoch for some seconds after a new one begins.
-        var schedule = await rpc.AskAsync(
-            "getLeaderSchedule",
-            string.Create(CultureInfo.InvariantCulture, $$"""[{{now.First}},{"identity":"{{key}}"}]"""),
-            body => ValidatorAnswers.LeaderSlots(body, key),
-            cancellationToken
-        );
-        if (schedule.Value is null)
-        {
-            return Silent(schedule);
-        }
-
-        if (RestartWindow.Problem(now, schedule.Value, Options.MinIdleTime) is { } busy)
-        {
-            return new Problem(busy);
-        }
-
-        var stake = await rpc.AskAsync("getVoteAccounts", "[]", ValidatorAnswers.Stake, cancellationToken);
-        return stake.Value is null ? Silent(stake)
-            : RestartWindow.Problem(stake.Value, Options.MaxDelinquentStake) is { } delinquent ? new Problem(delinquent)
-            : null;
-    }
-
-    /// <summary>A validator that starts or hangs has its sockets, and no RPC. Where nobody can tell, one may run.</summary>
-    private async Task<bool> RunsAsync(ValidatorRpc rpc, CancellationToken cancellationToken)
-    {
-        var ports = desired.Spec.Policies.Gossip;
-        var sockets = await rpc.AskSocketsAsync(cancellationToken);
-        return sockets.Value is null || ValidatorAnswers.HasSocket(sockets.Value, ports.First, ports.Last);
-    }
-
-    private static Problem Silent<T>(Answer<T> answer)
-        where T : class => new($"its RPC does not answer: {answer.Problem}", IsSilent: true);
-
-    private static SlipwayException Refuse(NodeSpec node, FailureReason reason, string what, string found) =>
+    private static SlipwayException Refuse(NodeSpec node, FailureReason reason, string what, string? found) =>
         new(reason, $"{node.Name} ({node.Address}) was not taken down: {what}")
         {
             Node = node.Name,
@@ -151,6 +264,4 @@ internal sealed class ValidatorGate(AgentPods agents, CiliumFacts facts, Desired
                 "the node was not changed; run the same command again later, or with a smaller --min-idle-time; "
                 + "--skip-restart-window takes the validator down at once, and it misses the blocks that it should produce",
         };
-
-    private sealed record Problem(string Reason, bool IsSilent = false);
 }

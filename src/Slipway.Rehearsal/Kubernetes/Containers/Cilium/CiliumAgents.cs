@@ -9,14 +9,20 @@ namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 /// move no packet.
 /// </summary>
 /// <param name="has">Whether a node has a fault on order.</param>
-internal sealed class CiliumAgents(KubernetesStore store, TimeProvider time, Func<Misconfiguration, string, bool> has, PolicyTrials trials)
-    : IContainers
+/// <param name="boots">How often a node has booted.</param>
+internal sealed class CiliumAgents(
+    KubernetesStore store,
+    TimeProvider time,
+    Func<Misconfiguration, string, bool> has,
+    PolicyTrials trials,
+    Func<string, int> boots
+) : IContainers
 {
     private const string Agent = "cilium-agent";
 
     private readonly SimulatedConnections _connections = new(store, time);
 
-    private readonly SimulatedValidators _validators = new(time, has);
+    private readonly SimulatedValidators _validators = new(time, has, boots);
 
     public Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken) =>
         Task.FromResult(

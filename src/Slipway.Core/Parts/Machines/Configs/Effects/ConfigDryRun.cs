@@ -26,7 +26,17 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
         return RunAsync(desired.Spec.Nodes, cancellationToken);
     }
 
-    public void ThrowIfRefused() => UntestedNetwork.ThrowIfAny(desired, latest, clock.Options);
+    /// <summary>Known before the first change, so that no node is changed beside one that is refused.</summary>
+    public void ThrowIfRefused() => ThrowIfUntested(ConfigPlanner.Untried(desired, latest.Snapshot()), clock.Options);
+
+    /// <exception cref="SlipwayException">Unsafe: a node's network would change untried, and nobody allowed it.</exception>
+    public static void ThrowIfUntested(IEnumerable<PlannedAction> actions, RunOptions options)
+    {
+        if (!options.MayLoseNodes && actions.FirstOrDefault(action => action.Trial is { Refusal: not null }) is { } untested)
+        {
+            throw Untested(untested);
+        }
+    }
 
     /// <summary>Asks some nodes, whatever way the config will take to them.</summary>
     /// <inheritdoc cref="RunAsync(CancellationToken)"/>
@@ -88,6 +98,20 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
                 cancellationToken
             );
     }
+
+    private static SlipwayException Untested(PlannedAction action) =>
+        new(FailureReason.Unsafe, $"{action.Target}: this network change cannot be tested first, because {action.Trial!.Refusal}")
+        {
+            Node = action.Target,
+            Expected = "a network change that Talos can revert by itself when the node does not answer",
+            Found = string.Join(
+                ", ",
+                action.Changes.Where(NetworkChanges.Touches).Select(change => $"{change.Document} {change.Path}".TrimEnd()).Take(5)
+            ),
+            Hint =
+                "nothing was sent to the node; apply the network change and the other changes in separate runs, or add "
+                + "--allow-untested-network-change if you can reach its console",
+        };
 
     private static SlipwayException Refused(IReadOnlyList<(NodeSpec Node, SlipwayException Error)> refusals)
     {

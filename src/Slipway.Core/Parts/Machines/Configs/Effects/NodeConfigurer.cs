@@ -1,47 +1,194 @@
+using Slipway.Core.ControlPlane;
+using Slipway.Core.ControlPlane.Effects;
+using Slipway.Core.Etcd;
 using Slipway.Core.Guard.Effects;
-using Slipway.Core.Identity.Effects;
+using Slipway.Core.Installers;
 using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Rollbacks.Effects;
+using Slipway.Core.Rollouts;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Upgrades.Effects;
+using Slipway.MachineConfig;
 
 namespace Slipway.Core.Configs.Effects;
 
-/// <summary>Changes the config of one node, and stays with it until it serves again.</summary>
+/// <summary>Brings one config onto a node: its network first, then the rest, with the reboot that it needs.</summary>
 internal sealed class NodeConfigurer(
-    NodeConnector connector,
-    ConfigRecord record,
-    ConfigDelivery delivery,
-    ConfiguredNode configured,
+    ConfigSender sender,
+    NetworkTrialRunner trials,
+    ControlPlanePods pods,
+    DownRequest request,
+    NodeWaiter waiter,
     InstallWatch installs,
     DataGuard guard,
-    EffectRecorder effects
-)
+    UpgradeFile upgrades,
+    ITalosFleet fleet,
+    DesiredState desired,
+    IFacts latest,
+    EffectRecorder effects,
+    RunLog log,
+    RunOptions options
+) : INodeChanger
 {
+    private const string Running = "the node is running with its new config";
+
     public static NodeConfigurer For(RunContext run) =>
         new(
-            NodeConnector.For(run),
-            ConfigRecord.For(run),
-            ConfigDelivery.For(run),
-            ConfiguredNode.For(run),
+            ConfigSender.For(run),
+            NetworkTrialRunner.For(run),
+            ControlPlanePods.For(run),
+            DownRequest.For(run),
+            NodeWaiter.For(run),
             run.Installs,
             DataGuard.For(run),
-            run.Effects
+            new(run.Folder),
+            run.Ports.Fleet,
+            run.Wanted,
+            run.Facts,
+            run.Effects,
+            run.Log,
+            run.Options
         );
 
-    public async Task ConfigureAsync(NodeSpec node, PlannedAction action, CancellationToken cancellationToken)
+    /// <summary>If a network change cuts off one node, the others are not cut off.</summary>
+    public bool GoesAhead(NodeSpec node, PlannedAction action) => action.Trial is not null;
+
+    public async Task<NodeChange?> BeginAsync(
+        NodeSpec node,
+        PlannedAction action,
+        NodeObservation before,
+        CancellationToken cancellationToken
+    )
     {
-        // Asked again right before the effect: a machine may have been swapped, or configured by someone, since the plan.
-        var before = await connector.ReachAsync(node, cancellationToken);
-        var config = record.Keep(node, before);
-        var pods = await configured.BeginAsync(node, before, cancellationToken);
+        Record(node, before);
+        var isControlPlane = node.Role == NodeRole.ControlPlane && before.Mode == NodeMode.Configured;
+        var podsBefore = isControlPlane ? await pods.BeginAsync(node, cancellationToken) : [];
         if (before.Mode == NodeMode.Maintenance)
         {
             await installs.BeginAsync(node, before, cancellationToken);
         }
 
         await guard.CheckConfigAsync(node, action, cancellationToken);
-        await effects.EffectAsync(action, () => delivery.DeliverAsync(node, config, before, action, cancellationToken));
-        await configured.AwaitReturnAsync(node, before, pods, action.Cost == ActionCost.Reboot, cancellationToken);
+        var trial = before.Mode == NodeMode.Configured && action.Trial is { Refusal: null } ? action.Trial : null;
+        var change = new NodeChange
+        {
+            Prepare = async token =>
+            {
+                log.Report(node, "sending the machine config");
+                await (trial is null ? Task.CompletedTask : ChangeNetworkAsync(node, before, trial, token));
+
+                // Talos does not drain a node for a changed config.
+                return Takedown.Drain;
+            },
+            Act = token => SendAsync(trial is null ? ApplyMode.Auto : ApplyMode.NoReboot, token),
+            Expected = Running,
+            AwaitServing = isControlPlane ? token => AwaitControlPlaneAsync(node, before, podsBefore, token) : null,
+        };
+        return action.Cost != ActionCost.Reboot
+            ? change
+            : change with
+            {
+                // Staged, so that a run which ends before the reboot leaves a node that says what it still needs.
+                Stage = async token =>
+                {
+                    // The disks may have changed during the drain.
+                    await guard.CheckConfigAsync(node, action, token);
+                    await SendAsync(ApplyMode.Staged, token);
+                },
+                Act = token =>
+                    request.StepAsync(
+                        node,
+                        before,
+                        "reboot into the new config",
+                        () => fleet.Node(node).RebootAsync(CancellationToken.None),
+                        token
+                    ),
+            };
+
+        async Task SendAsync(ApplyMode mode, CancellationToken token)
+        {
+            var outcome = await sender.SendAsync(node, desired.Configs[node.Name], before.Mode, mode, token);
+            foreach (var warning in outcome?.Warnings ?? [])
+            {
+                log.Notice($"{node.Name}: {warning}", warning: true);
+            }
+        }
+    }
+
+    private async Task AwaitControlPlaneAsync(
+        NodeSpec node,
+        NodeObservation before,
+        IReadOnlyList<ControlPlanePod> podsBefore,
+        CancellationToken cancellationToken
+    )
+    {
+        // Before etcd's bootstrap no node gets ready, and one that still installs says that it is. The control plane's pods tell more:
+        // settings that they refuse keep the node from getting ready at all.
+        var wasReady =
+            podsBefore.Count == 0
+            && before is { Ready: true, Stage: NodeStage.Running or NodeStage.Booting }
+            && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true;
+        await waiter.WaitAsync(
+            node,
+            Running,
+            options.InstallTimeout,
+            seen => seen is { Mode: NodeMode.Configured, Stage: NodeStage.Running or NodeStage.Booting } && (seen.Ready || !wasReady),
+            cancellationToken
+        );
+        await pods.AwaitNewSettingsAsync(node, podsBefore, changed: [], cancellationToken);
+    }
+
+    /// <summary>Tries the new network and, where the rest needs a reboot, keeps it before that.</summary>
+    private async Task ChangeNetworkAsync(NodeSpec node, NodeObservation before, NetworkTrial trial, CancellationToken cancellationToken)
+    {
+        var wanted = desired.Configs[node.Name];
+
+        // The node may have been upgraded since the plan was made, but not since it was observed.
+        var first =
+            trial.AheadOfReboot && ConfigPlanner.Start(before, wanted) is { } live
+                ? NetworkFirst.Select(live, wanted.Reveal(), before.Talos)
+                : null;
+        if (first is null)
+        {
+            await TryAsync(node, wanted, trial, cancellationToken);
+            return;
+        }
+
+        Keep($"{node.Name}.network-first.yaml", first);
+        await TryAsync(node, first, trial, cancellationToken);
+        await effects.StepAsync(node.Name, "confirm the new network settings; changes that need a reboot follow", () =>
+            sender.SendAsync(node, first, before.Mode, ApplyMode.NoReboot, cancellationToken)
+        );
+    }
+
+    private Task TryAsync(NodeSpec node, Sensitive config, NetworkTrial trial, CancellationToken cancellationToken) =>
+        effects.StepAsync(node.Name, $"test the new network settings, {trial.Note}", () =>
+            trials.RunAsync(node, config, trial, cancellationToken)
+        );
+
+    /// <summary>Keeps what a node had and gets, for whoever wonders later. The secrets have one home, and it is not here.</summary>
+    private void Record(NodeSpec node, NodeObservation before)
+    {
+        FormerFiles.KeepConfig(effects, before);
+        Keep($"{node.Name}.before.yaml", before.Config);
+        Keep($"{node.Name}.after.yaml", desired.Configs[node.Name]);
+        if (before.Mode == NodeMode.Maintenance && NodeImage.Select(desired.Spec, node) is { Archive: not null } image)
+        {
+            // Afterwards nothing else tells a node that still has to be upgraded from one that was.
+            upgrades.Note(node.Name, new UpgradeRecord(image.Reference, WrittenIn: null));
+        }
+    }
+
+    private void Keep(string name, Sensitive? config)
+    {
+        if (config is not null)
+        {
+            effects.Keep($"configs/{name}", ConfigRedactor.Redact(config.Reveal()));
+        }
     }
 }

@@ -1,22 +1,25 @@
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Rollouts;
 using Slipway.Core.Running;
+using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Upgrades.Effects;
 
-/// <summary>Brings installed nodes to the image that the spec wants.</summary>
+/// <summary>Brings installed nodes to the image that the spec wants. Nothing is begun when one of the upgrades would do harm.</summary>
 internal sealed class UpgradePhase(
     LocalFacts local,
-    SettledNode settled,
-    UpgradeOrder order,
+    Rollout rollout,
+    NodeUpgrader upgrader,
     DesiredState desired,
     IFacts latest,
     RunClock clock
 ) : Phase
 {
     public static UpgradePhase For(RunContext run, UpgradeStage stage) =>
-        new(LocalFacts.For(run), SettledNode.For(run), UpgradeOrder.For(run, stage), run.Wanted, run.Facts, run.Clock);
+        new(LocalFacts.For(run), Rollout.For(run, ValidatorGate.For(run)), NodeUpgrader.For(run, stage), run.Wanted, run.Facts, run.Clock);
 
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
@@ -26,10 +29,28 @@ internal sealed class UpgradePhase(
                 latest.Nodes.GetValueOrDefault(node.Name) is { Stage: NodeStage.Upgrading or NodeStage.Rebooting or NodeStage.ShuttingDown }
             ),
             clock.Parallel(cancellationToken),
-            async (node, token) => await settled.WaitAsync(node, token)
+            async (node, token) => await rollout.AwaitSettledAsync(node, token)
         );
     }
 
-    public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) =>
-        order.UpgradeAsync(actions, cancellationToken);
+    public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        var nodes = desired.Spec.Nodes.Where(node => actions.Any(action => action.Target == node.Name)).ToList();
+        foreach (var node in nodes)
+        {
+            if (UpgradeRefusals.Find(desired.Spec, node, latest.Nodes[node.Name]) is { } refusal)
+            {
+                throw new SlipwayException(FailureReason.Unsafe, $"{node.Name} ({node.Address}): {refusal.Message}")
+                {
+                    Node = node.Name,
+                    Expected = refusal.Expected,
+                    Found = refusal.Found,
+                    Hint = $"{refusal.Hint}; no node was upgraded",
+                };
+            }
+        }
+
+        UpgradeResult.ThrowIfFailedEarlier(nodes, desired, latest.Snapshot());
+        return rollout.RunAsync(actions, upgrader, cancellationToken);
+    }
 }

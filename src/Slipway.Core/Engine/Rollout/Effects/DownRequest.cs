@@ -1,3 +1,4 @@
+using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
@@ -7,14 +8,21 @@ namespace Slipway.Core.Observing.Effects;
 /// Asks a node to go down: to reboot, or to wipe itself. When the connection is lost around the call, the node tells whether it went down,
 /// before it is asked again.
 /// </summary>
-internal sealed class DownRequest(NodeWaiter waiter, RunClock clock)
+internal sealed class DownRequest(NodeWaiter waiter, EffectRecorder effects, RunLog log, RunClock clock)
 {
-    public static DownRequest For(RunContext run) => new(NodeWaiter.For(run), run.Clock);
+    public static DownRequest For(RunContext run) => new(NodeWaiter.For(run), run.Effects, run.Log, run.Clock);
 
     /// <param name="before">The node before the call.</param>
     /// <param name="ask">Not to be cancelled by Ctrl-C: a drained node that waits for its reboot helps nobody.</param>
     public Task SendAsync(NodeSpec node, NodeObservation before, Func<Task> ask, CancellationToken cancellationToken) =>
         Resend.UntilArrivedAsync(ask, async _ => HasGoneDown(before, await AwaitAnswerAsync(node, cancellationToken)), error => error);
+
+    /// <summary>The same as a step of the journal.</summary>
+    public Task StepAsync(NodeSpec node, NodeObservation before, string step, Func<Task> ask, CancellationToken cancellationToken)
+    {
+        log.Report(node, step);
+        return SendAsync(node, before, () => effects.StepAsync(node.Name, step, ask), cancellationToken);
+    }
 
     private async Task<NodeObservation> AwaitAnswerAsync(NodeSpec node, CancellationToken cancellationToken)
     {

@@ -1,3 +1,5 @@
+using Slipway.Core.Spec;
+
 namespace Slipway.Core.Draining;
 
 /// <summary>Which pods have to leave a node before it reboots, and which must not be made to (kubectl: pkg/drain/filters.go).</summary>
@@ -6,6 +8,14 @@ public static class DrainRules
     /// <summary>Those that can run elsewhere. Pods of DaemonSets and static pods belong to the node and go down with it.</summary>
     public static IReadOnlyList<NodePod> Leaving(IEnumerable<NodePod> pods) =>
         [.. pods.Where(pod => !pod.IsMirror && (pod.Owner != "DaemonSet" || pod.IsFinished))];
+
+    /// <summary>The pods with the labels of <c>policies.validatorPods</c>, or else those in the network of a validator's node.</summary>
+    internal static IReadOnlyList<NodePod> FindValidators(IReadOnlyList<NodePod> pods, NodeSpec node, ClusterSpec spec)
+    {
+        var labels = spec.Policies.ValidatorPods;
+        List<NodePod> labelled = [.. pods.Where(pod => labels.Count > 0 && !labels.Except(pod.Labels).Any())];
+        return labelled.Count > 0 || node.Client == ValidatorClient.None ? labelled : [.. pods.Where(pod => pod.HasHostNetwork)];
+    }
 
     /// <summary>
     /// Why a pod of <see cref="Leaving"/> is not evicted without the operator's word, and the option that is that word; null when it may

@@ -1,0 +1,350 @@
+using System.Globalization;
+using Slipway.Core.Etcd;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Rollouts;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Draining.Effects;
+
+/// <summary>
+/// Takes Kubernetes' work off a node before it goes down and gives the node back afterwards, as kubectl cordon, drain and uncordon
+/// do. Where there is no Kubernetes yet nothing is done.
+/// </summary>
+/// <param name="approved">Null approves whatever the run finds to do.</param>
+internal sealed class NodeDrain(
+    IValidatorGate validators,
+    ICluster kubernetes,
+    KubernetesFacts facts,
+    DesiredState desired,
+    Plan? approved,
+    IFacts latest,
+    EffectRecorder effects,
+    RunLog log,
+    RunClock clock
+)
+{
+    /// <summary>For kubelet to kill a pod whose grace period is over, and to report that.</summary>
+    private static readonly TimeSpan s_killTime = TimeSpan.FromMinutes(1);
+
+    public static NodeDrain For(RunContext run, IValidatorGate validators) =>
+        new(validators, run.Kubernetes, KubernetesFacts.For(run), run.Wanted, run.Approved, run.Facts, run.Effects, run.Log, run.Clock);
+
+    private DrainOptions Options => clock.Options.Drain;
+
+    /// <summary>False while there is no Kubernetes, and where the operator said so.</summary>
+    private bool IsWanted => !Options.Skip && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true;
+
+    /// <summary>Refuses, before any of the nodes is touched, when a pod must not be evicted without the operator's word.</summary>
+    /// <exception cref="SlipwayException">Unsafe.</exception>
+    public async Task CheckAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
+    {
+        foreach (var node in nodes)
+        {
+            if (await FindNameAsync(node, cancellationToken) is { } name)
+            {
+                Refuse(node, await FindLeavingAsync(name, cancellationToken), "no node was changed");
+            }
+        }
+    }
+
+    /// <summary>
+    /// Finishes the nodes that an earlier run drained and did not see come back. They must be ready, and take pods again, before other
+    /// nodes go down.
+    /// </summary>
+    /// <param name="next">The nodes that are to go down.</param>
+    /// <exception cref="SlipwayException">Unsafe: one of them is not back.</exception>
+    public async Task ResumeAsync(IReadOnlyList<NodeSpec> next, CancellationToken cancellationToken)
+    {
+        if (next.Count == 0 || !IsWanted)
+        {
+            return;
+        }
+
+        await facts.ObserveAsync(cancellationToken);
+        var others = desired.Spec.Nodes.Concat(desired.LeftOut).Except(next).Where(node => desired.Concerns(node.Name));
+        foreach (var node in others.Where(node => latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true }).ToList())
+        {
+            // Of several that went down together, those that still need the change are finished first.
+            if (!next.Any(other => latest.Cluster.NodeFor(other) is { IsCordonedByUs: true }))
+            {
+                await AwaitReadyAsync(node, cancellationToken);
+            }
+
+            if (latest.Cluster.NodeFor(node) is { Ready: true } && approved?.Actions.Any(action => action.Target == node.Name) != false)
+            {
+                await UncordonAsync(node, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>For a node that is not drained: returns when its validator, if it has one, may be stopped.</summary>
+    public Task AwaitValidatorAsync(NodeSpec node, CancellationToken cancellationToken) =>
+        validators.AwaitTurnAsync(node, cancellationToken);
+
+    /// <summary>Asks the validators' gate first, so that no pod moves for a refusal, and then empties the node.</summary>
+    public async Task DrainAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        await validators.AwaitTurnAsync(node, cancellationToken);
+        await EmptyAsync(node, cancellationToken);
+    }
+
+    /// <summary>
+    /// Returns when every pod that can run elsewhere has left. The validator leaves last: it can run on no other node, so it would stay
+    /// down for as long as another pod holds up the drain.
+    /// </summary>
+    /// <exception cref="SlipwayException">TimedOut: the node stays cordoned, as kubectl drain leaves it. Unsafe: a pod is not evicted
+    /// without the operator's word.</exception>
+    public async Task EmptyAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        if (await FindNameAsync(node, cancellationToken) is not { } name || !await CordonAsync(node, name, cancellationToken))
+        {
+            return;
+        }
+
+        // Those that are there now, and no others: a pod that tolerates the cordon may come back to the very node.
+        var leaving = await FindLeavingAsync(name, cancellationToken);
+        Refuse(node, leaving, "the node stays cordoned and was not rebooted");
+        var last = DrainRules.FindValidators(leaving, node, desired.Spec);
+        await effects.StepAsync(node.Name, "evict the node's pods", () => EvictAsync(node, name, leaving.Except(last), cancellationToken));
+        try
+        {
+            // The validator's idle time may have passed meanwhile.
+            await validators.AwaitTurnAsync(node, cancellationToken);
+        }
+        catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
+        {
+            await UncordonAsync(node, cancellationToken);
+            throw;
+        }
+
+        if (last.Count > 0)
+        {
+            await effects.StepAsync(node.Name, "evict the node's validator", () => EvictAsync(node, name, last, cancellationToken));
+        }
+    }
+
+    /// <summary>After the reboot. Only what carries our mark is uncordoned.</summary>
+    public Task UncordonAsync(NodeSpec node, CancellationToken cancellationToken) =>
+        IsWanted
+            ? effects.StepAsync(node.Name, "uncordon the node, if Slipway cordoned it", () =>
+                AskAsync(token => kubernetes.UncordonAsync(latest.Cluster.NodeFor(node)?.Name ?? node.Name, token), cancellationToken)
+            )
+            : Task.CompletedTask;
+
+    private Task AwaitReadyAsync(NodeSpec node, CancellationToken cancellationToken) =>
+        clock.RetryUntilAsync(
+            clock.Options.ReadyTimeout,
+            async token =>
+            {
+                await AskAsync(_ => Task.CompletedTask, token);
+
+                // Without a CNI no node is ready, and that tells nothing about this one.
+                if (latest.Cluster.NodeFor(node) is not { Ready: false } seen || !latest.Cluster.Nodes!.Any(other => other.Ready))
+                {
+                    return null;
+                }
+
+                log.Report(node, "waiting until it is back from an earlier run", seen.NotReadyReason);
+                return seen.NotReadyReason ?? "not ready";
+            },
+            reason => new SlipwayException(FailureReason.Unsafe, $"no node was taken down: {node.Name} is not back from an earlier run")
+            {
+                Node = node.Name,
+                Expected = $"{node.Name} is ready again",
+                Found = reason,
+                Hint =
+                    "check its console: the same change may break the next node. If it is down for another reason, "
+                    + $"'kubectl uncordon {latest.Cluster.NodeFor(node)?.Name}' lets the run continue without it",
+            },
+            cancellationToken
+        );
+
+    /// <summary>
+    /// Finds the node's name in Kubernetes, and gives a kubelet that has just started the time to register. A node that Kubernetes does
+    /// not know is not taken down, since what runs on it cannot be found.
+    /// </summary>
+    /// <returns>Null where no drain is wanted, and for a machine that this run has installed and that has not joined yet.</returns>
+    private async Task<string?> FindNameAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        if (IsWanted && latest.Cluster.NodeFor(node) is null)
+        {
+            await clock.RetryUntilAsync(clock.Options.CheckupTime, FindAsync, Unknown, cancellationToken);
+        }
+
+        return IsWanted ? latest.Cluster.NodeFor(node)?.Name : null;
+
+        async Task<string?> FindAsync(CancellationToken token)
+        {
+            await AskAsync(_ => Task.CompletedTask, token);
+            return latest.Cluster.NodeFor(node) is null && !latest.Blank.Contains(node.Name)
+                ? $"Kubernetes has no node with the name {node.Name} or the address {node.Address}"
+                : null;
+        }
+
+        SlipwayException Unknown(string reason) =>
+            new(FailureReason.Unsafe, $"{node.Name} ({node.Address}) cannot be drained: {reason}")
+            {
+                Node = node.Name,
+                Expected = $"{node.Name} among the nodes of the cluster",
+                Found = string.Join(", ", (latest.Cluster.Nodes ?? []).Select(other => other.Name).Take(10)),
+                Hint =
+                    "the node was not changed; check its kubelet ('slipway doctor') and 'kubectl get nodes -o wide'; --no-drain "
+                    + "reboots it without evicting pods",
+            };
+    }
+
+    /// <returns>False when there is no such node any more.</returns>
+    private async Task<bool> CordonAsync(NodeSpec node, string name, CancellationToken cancellationToken)
+    {
+        var outcome = CordonOutcome.NoNode;
+        await effects.StepAsync(node.Name, "cordon the node in Kubernetes", () =>
+            AskAsync(async token => outcome = await kubernetes.CordonAsync(name, token), cancellationToken)
+        );
+        if (outcome == CordonOutcome.Foreign)
+        {
+            log.Notice($"{node.Name}: already cordoned by somebody else; it stays cordoned after the reboot");
+        }
+
+        return outcome != CordonOutcome.NoNode;
+    }
+
+    private async Task<IReadOnlyList<NodePod>> FindLeavingAsync(string name, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<NodePod> pods = [];
+        await AskAsync(async token => pods = await kubernetes.PodsAsync(name, token), cancellationToken);
+        return DrainRules.Leaving(pods);
+    }
+
+    /// <summary>
+    /// Asks for evictions until all are granted. An eviction cannot be taken back, so a pod that is ending is then waited for until its
+    /// grace period is over: to give up earlier would leave it stopped, on a cordoned node.
+    /// </summary>
+    private async Task EvictAsync(NodeSpec node, string name, IEnumerable<NodePod> pods, CancellationToken cancellationToken)
+    {
+        var (started, left, told) = (clock.Time.GetTimestamp(), pods.ToList(), "");
+        await UntilAsync(() => left.TrueForAll(pod => pod.IsTerminating), Options.Timeout);
+        var granted = clock.Time.GetElapsedTime(started);
+        await UntilAsync(() => left.Count == 0, left.Select(pod => granted + GraceLeft(pod) + s_killTime).Append(Options.Timeout).Max());
+
+        Task UntilAsync(Func<bool> isDone, TimeSpan limit) =>
+            clock.RetryUntilAsync(
+                limit - clock.Time.GetElapsedTime(started),
+                async token =>
+                    isDone() ? null
+                    : await RoundAsync(token) is var reason && isDone() ? null
+                    : reason,
+                reason => OutOfTime(node, name, limit, reason),
+                cancellationToken
+            );
+
+        async Task<string> RoundAsync(CancellationToken token)
+        {
+            string reason;
+            try
+            {
+                (left, reason) = await RequestEvictionsAsync(name, left, token);
+            }
+            catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))
+            {
+                reason = error.Message;
+            }
+
+            if (reason != told)
+            {
+                log.Report(node, $"draining, {left.Count} {(left.Count == 1 ? "pod" : "pods")} left", told = reason);
+            }
+
+            return reason;
+        }
+    }
+
+    /// <returns>Those of the pods that are still there, and why.</returns>
+    private async Task<(List<NodePod> Left, string Reason)> RequestEvictionsAsync(
+        string name,
+        List<NodePod> pods,
+        CancellationToken cancellationToken
+    )
+    {
+        var (left, reasons) = (new List<NodePod>(), new List<string>());
+        foreach (var pod in (await kubernetes.PodsAsync(name, cancellationToken)).IntersectBy(pods.Select(pod => pod.Uid), pod => pod.Uid))
+        {
+            var denied = pod.IsTerminating ? null : await kubernetes.EvictAsync(pod, cancellationToken);
+            left.Add(pod with { IsTerminating = denied is null });
+            reasons.Add($"{pod}: {(denied is null ? Ending(pod) : pod.Problem is null ? denied : $"{denied} ({pod.Problem})")}");
+        }
+
+        return (left, ShortList.Sentences([.. reasons.Order(StringComparer.Ordinal)], 5));
+    }
+
+    /// <summary>Negative for a pod that has been stuck since before this drain.</summary>
+    private TimeSpan GraceLeft(NodePod pod) =>
+        pod.GraceEnds - clock.Time.GetUtcNow() is { } left && left < pod.GracePeriod ? left : pod.GracePeriod;
+
+    private static string Ending(NodePod pod) =>
+        string.Create(CultureInfo.InvariantCulture, $"is ending, with a grace period of {pod.GracePeriod.TotalSeconds:0} s")
+        + (pod.Finalizers.Count == 0 ? "" : $" and the finalizers {ShortList.Names(pod.Finalizers, 3)}");
+
+    /// <summary>Waits for the API where it is away, and tells an operator who upgrades for that very reason how to do it without.</summary>
+    private async Task AskAsync(Func<CancellationToken, Task> ask, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await facts.AwaitAsync(ask, cancellationToken);
+        }
+        catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && !latest.Cluster.ApiReady)
+        {
+            throw new SlipwayException(error.Reason, error.Message, error)
+            {
+                Expected = error.Expected,
+                Found = error.Found,
+                Hint = $"Slipway needs it to drain nodes before a reboot; --no-drain reboots them without evicting pods; {error.Hint}",
+            };
+        }
+    }
+
+    private void Refuse(NodeSpec node, IReadOnlyList<NodePod> leaving, string consequence)
+    {
+        var refused = leaving
+            .Where(pod => !pod.IsTerminating)
+            .Select(pod => DrainRules.Refusal(pod, Options))
+            .OfType<DrainRefusal>()
+            .ToList();
+        if (refused.Count > 0)
+        {
+            throw new SlipwayException(
+                FailureReason.Unsafe,
+                $"{node.Name} ({node.Address}) cannot be drained: "
+                    + $"{string.Join("; ", refused.Take(5).Select(refusal => $"pod {refusal.Pod}: {refusal.Why}"))}"
+            )
+            {
+                Node = node.Name,
+                Expected = "pods that can be evicted without losing data",
+                Found = string.Join(", ", refused.Select(refusal => refusal.Pod.ToString()).Take(10)),
+                Hint =
+                    $"{consequence}; move or delete the pods, or add "
+                    + $"{string.Join(" and ", refused.Select(refusal => refusal.Option).Distinct().Order(StringComparer.Ordinal))}; "
+                    + $"--no-drain reboots nodes without evicting pods",
+            };
+        }
+    }
+
+    private static SlipwayException OutOfTime(NodeSpec node, string name, TimeSpan limit, string reason)
+    {
+        var within = string.Create(CultureInfo.InvariantCulture, $"{limit.TotalMinutes:0.##} min");
+        return new SlipwayException(FailureReason.TimedOut, $"{node.Name} ({node.Address}): timed out after {within} draining the node")
+        {
+            Node = node.Name,
+            Expected = $"all pods that can run elsewhere are evicted from {node.Name}",
+            Found = reason,
+            Hint =
+                $"the node stays cordoned and was not rebooted; fix the pods or raise --drain-timeout, then run the same "
+                + $"command to continue; to use the node again now: 'kubectl uncordon {name}'",
+        };
+    }
+}

@@ -1,0 +1,278 @@
+using Slipway.Core.Draining.Effects;
+using Slipway.Core.Etcd;
+using Slipway.Core.Etcd.Effects;
+using Slipway.Core.Failures;
+using Slipway.Core.Identity.Effects;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Rollouts;
+
+/// <summary>
+/// Brings a change to nodes: control planes one at a time, then a few workers at a time, then validators one by one. For each node:
+/// gate, drain, act, and wait until it is back with all that was wanted. The first node that fails stops those that have not begun
+/// their drain.
+/// </summary>
+internal sealed class Rollout(
+    IValidatorGate validators,
+    QuorumGuard quorum,
+    EtcdBackup backup,
+    NodeDrain drain,
+    NodeConnector connector,
+    NodeWaiter waiter,
+    ITalosFleet fleet,
+    DesiredState desired,
+    IFacts latest,
+    EffectRecorder effects,
+    RunLog log,
+    RunClock clock
+)
+{
+    private const int ValidatorsAtOnce = 1;
+
+    private const int WorkersAtOnce = 4;
+
+    public static Rollout For(RunContext run, IValidatorGate validators) =>
+        new(
+            validators,
+            QuorumGuard.For(run),
+            EtcdBackup.For(run),
+            NodeDrain.For(run, validators),
+            NodeConnector.For(run),
+            NodeWaiter.For(run),
+            run.Ports.Fleet,
+            run.Wanted,
+            run.Facts,
+            run.Effects,
+            run.Log,
+            run.Clock
+        );
+
+    /// <param name="actions">One for each node. Its cost says whether the node goes down.</param>
+    public async Task RunAsync(IReadOnlyList<PlannedAction> actions, INodeChanger changer, CancellationToken cancellationToken)
+    {
+        var nodes = desired.Spec.Nodes.ToDictionary(node => node.Name);
+        var all = actions.Select(action => new Turn(nodes[action.Target], action)).ToList();
+        if (all.TrueForAll(turn => turn.IsUpgrade) && HasNoCluster())
+        {
+            await TogetherAsync(all, clock.Options.Parallelism, guardsEtcd: false);
+            return;
+        }
+
+        var down = all.FindAll(turn => turn.GoesDown);
+        await drain.CheckAsync([.. down.Where(turn => !DrainsItself(turn)).Select(turn => turn.Node)], cancellationToken);
+        await drain.ResumeAsync([.. down.Select(turn => turn.Node)], cancellationToken);
+
+        var controlPlanes = all.FindAll(turn => turn.Node.Role == NodeRole.ControlPlane);
+        if (controlPlanes.Exists(NeedsSnapshot))
+        {
+            await backup.SaveAsync(cancellationToken);
+        }
+
+        var (ahead, rest) = SplitOffAhead(controlPlanes);
+        await TogetherAsync([.. ahead, .. rest.OrderBy(turn => turn.GoesDown)], 1);
+
+        (ahead, rest) = SplitOffAhead([.. all.Except(controlPlanes)]);
+        await TogetherAsync(ahead, 1);
+        await TogetherAsync(rest.Where(turn => !turn.GoesDown), clock.Options.Parallelism);
+
+        // Validators go after all others have shown that the change works.
+        var workers = rest.Where(turn => turn.GoesDown).ToLookup(turn => turn.Node.Client != ValidatorClient.None);
+        await TogetherAsync(workers[false], AtMost(WorkersAtOnce));
+        await TogetherAsync(await StoppedFirstAsync(workers[true], cancellationToken), AtMost(ValidatorsAtOnce));
+
+        (List<Turn> Ahead, List<Turn> Others) SplitOffAhead(List<Turn> turns) =>
+            turns.Find(turn => changer.GoesAhead(turn.Node, turn.Action)) is { } first
+                ? ([first], turns.FindAll(turn => turn != first))
+                : ([], turns);
+
+        Task TogetherAsync(IEnumerable<Turn> turns, int most, bool guardsEtcd = true) =>
+            Parallel.ForEachAsync(
+                turns,
+                new ParallelOptions { MaxDegreeOfParallelism = most, CancellationToken = cancellationToken },
+                async (turn, anyFailed) => await ChangeAsync(turn, changer, guardsEtcd, anyFailed, cancellationToken)
+            );
+    }
+
+    /// <summary>Waits until a node finishes its current task, such as an upgrade that an earlier run began.</summary>
+    public Task<NodeObservation> AwaitSettledAsync(NodeSpec node, CancellationToken cancellationToken) =>
+        WaitAsync(node, "the node finishes its current task", seen => seen.Mode == NodeMode.Maintenance || IsUp(seen), cancellationToken);
+
+    /// <param name="anyFailed">Also cancelled when another node fails. It holds until the drain: no node is left half drained.</param>
+    private async Task ChangeAsync(
+        Turn turn,
+        INodeChanger changer,
+        bool guardsEtcd,
+        CancellationToken anyFailed,
+        CancellationToken cancellationToken
+    )
+    {
+        var (node, action) = turn;
+
+        // Asked again right before the effect: a machine may have been swapped, or changed by someone, since the plan.
+        var before = await connector.ReachAsync(node, anyFailed);
+        before = turn.GoesDown ? await AwaitSettledAsync(node, anyFailed) : before;
+        if (await changer.BeginAsync(node, action, before, anyFailed) is not { } change)
+        {
+            return;
+        }
+
+        if (!turn.GoesDown)
+        {
+            await effects.EffectAsync(action, async () =>
+            {
+                await (change.Prepare?.Invoke(anyFailed) ?? Task.CompletedTask);
+                await change.Act(anyFailed);
+            });
+            await (change.AwaitServing?.Invoke(anyFailed) ?? Task.CompletedTask);
+            return;
+        }
+
+        // A control plane whose etcd does not run may need a reboot to mend it, whatever the others do.
+        guardsEtcd &= node.Role == NodeRole.ControlPlane && (before.EtcdMemberId is not null || turn.IsUpgrade);
+        await AwaitQuorumAsync(anyFailed);
+        await effects.EffectAsync(action, async () =>
+        {
+            var takedown = change.Prepare is null ? Takedown.Drain : await change.Prepare(anyFailed);
+            if (takedown != Takedown.UnderWay)
+            {
+                await validators.AwaitTurnAsync(node, anyFailed);
+                await AwaitQuorumAsync(anyFailed);
+                anyFailed.ThrowIfCancellationRequested();
+                await (takedown == Takedown.Drain ? DrainAndActAsync() : change.Act(cancellationToken));
+            }
+
+            await AwaitBackAsync(node, before, change, cancellationToken);
+            if (takedown == Takedown.Drain)
+            {
+                await drain.UncordonAsync(node, cancellationToken);
+            }
+
+            await (guardsEtcd ? quorum.AwaitReturnAsync(node, cancellationToken) : Task.CompletedTask);
+            await validators.AwaitCaughtUpAsync(node, cancellationToken);
+        });
+
+        Task AwaitQuorumAsync(CancellationToken token) => guardsEtcd ? quorum.AwaitAsync(node, token) : Task.CompletedTask;
+
+        async Task DrainAndActAsync()
+        {
+            await drain.EmptyAsync(node, cancellationToken);
+            try
+            {
+                foreach (var step in new[] { change.Stage, change.Act }.OfType<Func<CancellationToken, Task>>())
+                {
+                    // The step before took minutes, in which another member may have gone away.
+                    await AwaitQuorumAsync(cancellationToken);
+                    await step(cancellationToken);
+                }
+            }
+            catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
+            {
+                await GiveBackAsync(node, before, cancellationToken);
+                throw;
+            }
+        }
+    }
+
+    private async Task AwaitBackAsync(NodeSpec node, NodeObservation before, NodeChange change, CancellationToken cancellationToken)
+    {
+        var booted = await WaitAsync(node, change.Expected, HasRebooted, cancellationToken);
+        NodeConnector.Identify(node, booted);
+        change.Check?.Invoke(booted);
+
+        // Before etcd's bootstrap no node gets ready, whatever it said while it was installed.
+        var wasReady = before.Ready && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) != false;
+        await WaitAsync(
+            node,
+            wasReady ? "ready after the reboot" : "running after the reboot",
+            seen => HasRebooted(seen) && (seen.Ready || !wasReady) && (before.EtcdMemberId is null || seen.EtcdMemberId is not null),
+            cancellationToken
+        );
+        await (change.AwaitServing?.Invoke(cancellationToken) ?? Task.CompletedTask);
+
+        bool HasRebooted(NodeObservation seen) => IsUp(seen) && seen.BootId != before.BootId;
+    }
+
+    /// <summary>A drained node that stays up after all takes pods again.</summary>
+    private async Task GiveBackAsync(NodeSpec node, NodeObservation before, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var seen = await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
+            if (IsUp(seen) && seen.BootId == before.BootId)
+            {
+                await drain.UncordonAsync(node, cancellationToken);
+                return;
+            }
+        }
+        catch (SlipwayException)
+        {
+            // The failure before this one says more.
+        }
+
+        log.Notice($"{node.Name}: stays cordoned; 'slipway up' uncordons it once it is back", warning: true);
+    }
+
+    /// <summary>The others would wait for ever for a validator that an interrupted run has stopped, or that needs this change.</summary>
+    private async Task<List<Turn>> StoppedFirstAsync(IEnumerable<Turn> turns, CancellationToken cancellationToken)
+    {
+        List<Turn> stopped = [];
+        foreach (var turn in turns)
+        {
+            if (
+                latest.Cluster.NodeFor(turn.Node) is { IsCordonedByUs: true }
+                || await validators.IsStoppedAsync(turn.Node, cancellationToken)
+            )
+            {
+                stopped.Add(turn);
+            }
+        }
+
+        return [.. stopped.Union(turns)];
+    }
+
+    /// <summary>
+    /// At most half of the workers, with those that do not answer: what is drained from one must have somewhere to go, or its budget
+    /// holds up the next for ever.
+    /// </summary>
+    private int AtMost(int usual)
+    {
+        var workers = desired.Spec.Workers.Count() + desired.LeftOut.Count(node => node.Role == NodeRole.Worker);
+        var silent = desired.LeftOut.Count(node => desired.Concerns(node.Name));
+        return Math.Clamp((workers / 2) - silent, 1, clock.Options.AtOnce ?? usual);
+    }
+
+    /// <summary>Where this run found every control plane blank there is no quorum to lose and no pod to move.</summary>
+    private bool HasNoCluster() =>
+        latest.Local.Bootstrap is null or { Node: null, Confirmed: false }
+        && desired.Spec.ControlPlanes.All(node => latest.Blank.Contains(node.Name));
+
+    /// <summary>A plain reboot must stay possible where etcd does not run and so cannot be saved.</summary>
+    private bool NeedsSnapshot(Turn turn) =>
+        turn.Action.Kind == ActionKind.Execute
+            ? latest.Nodes[turn.Node.Name].EtcdMemberId is not null
+            : turn.Action.Cost != ActionCost.Install;
+
+    private bool DrainsItself(Turn turn) => turn.IsUpgrade && latest.Nodes[turn.Node.Name].Talos?.IsAtLeast(1, 13) == false;
+
+    private Task<NodeObservation> WaitAsync(
+        NodeSpec node,
+        string expected,
+        Func<NodeObservation, bool> arrived,
+        CancellationToken cancellationToken
+    ) => waiter.WaitAsync(node, expected, clock.Options.UpgradeTimeout, arrived, cancellationToken);
+
+    private static bool IsUp(NodeObservation seen) => seen is { Mode: NodeMode.Configured, Stage: NodeStage.Running or NodeStage.Booting };
+
+    private sealed record Turn(NodeSpec Node, PlannedAction Action)
+    {
+        public bool IsUpgrade => Action.Cost == ActionCost.Upgrade;
+
+        public bool GoesDown => IsUpgrade || Action.Cost == ActionCost.Reboot;
+    }
+}

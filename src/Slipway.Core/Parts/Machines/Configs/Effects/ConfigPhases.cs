@@ -1,0 +1,88 @@
+using Slipway.Core.ControlPlane.Effects;
+using Slipway.Core.Etcd.Effects;
+using Slipway.Core.Identity.Effects;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Rollouts;
+using Slipway.Core.Running;
+using Slipway.Core.Validators.Effects;
+
+namespace Slipway.Core.Configs.Effects;
+
+/// <summary>Sends control planes their machine configs, one by one: one that runs must be back before the next is touched.</summary>
+internal sealed class ControlPlanesPhase(
+    NodeConnector connector,
+    Rollout rollout,
+    NodeConfigurer configurer,
+    ControlPlanePods pods,
+    BootstrapFile file,
+    DesiredState desired,
+    FactStore latest,
+    RunOptions options
+) : Phase
+{
+    public static ControlPlanesPhase For(RunContext run) =>
+        new(
+            NodeConnector.For(run),
+            Rollout.For(run, ValidatorGate.For(run)),
+            NodeConfigurer.For(run),
+            ControlPlanePods.For(run),
+            new(run.Folder),
+            run.Wanted,
+            run.Facts,
+            run.Options
+        );
+
+    public override Task ObserveAsync(CancellationToken cancellationToken) =>
+        connector.ReachAsync(desired.Spec.ControlPlanes, cancellationToken);
+
+    public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        ConfigDryRun.ThrowIfUntested(actions, options);
+        NoteBlank();
+        await rollout.RunAsync(await pods.BrokenFirstAsync(actions, cancellationToken), configurer, cancellationToken);
+    }
+
+    /// <summary>Once the first of them has a config, nothing else tells a new cluster from one that lost its etcd.</summary>
+    private void NoteBlank()
+    {
+        if (latest.Local.Bootstrap is null && desired.Spec.Nodes.All(node => latest.Blank.Contains(node.Name)))
+        {
+            var record = new BootstrapRecord(Node: null, Confirmed: false);
+            file.Write(record);
+            latest.Local = latest.Local with { Bootstrap = record };
+        }
+    }
+}
+
+/// <summary>Sends workers their machine configs.</summary>
+internal sealed class WorkersPhase(
+    NodeConnector connector,
+    Rollout rollout,
+    NodeConfigurer configurer,
+    ValidatorFacts validators,
+    DesiredState desired,
+    RunOptions options
+) : Phase
+{
+    public static WorkersPhase For(RunContext run) =>
+        new(
+            NodeConnector.For(run),
+            Rollout.For(run, ValidatorGate.For(run)),
+            NodeConfigurer.For(run),
+            ValidatorFacts.For(run),
+            run.Wanted,
+            run.Options
+        );
+
+    public override ObjectFacts Objects => validators;
+
+    public override Task ObserveAsync(CancellationToken cancellationToken) => connector.ReachAsync(desired.Spec.Workers, cancellationToken);
+
+    public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        ConfigDryRun.ThrowIfUntested(actions, options);
+        return rollout.RunAsync(actions, configurer, cancellationToken);
+    }
+}
