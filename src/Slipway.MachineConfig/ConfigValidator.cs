@@ -13,22 +13,6 @@ namespace Slipway.MachineConfig;
 /// </summary>
 public static class ConfigValidator
 {
-    /// <summary>Every rule is asked, none stops at the first finding.</summary>
-    private static readonly IReadOnlyList<IConfigRule> s_rules =
-    [
-        new KnownKindsRule(),
-        new KnownFieldsRule(),
-        new ControlPlaneOnlyRule(),
-        new OldAndNewFormRule(),
-        new SharedNamesRule(),
-        new KindRules(),
-        new V1Alpha1Rules(),
-        new WholeConfigRules(),
-        new KubeProxyRule(),
-        new RuntimeSpecRule(),
-        new ContainerLimitsRule(),
-    ];
-
     /// <summary>All findings by line; empty for a config that the version takes as far as can be told.</summary>
     public static IReadOnlyList<Diagnostic> Validate(string file, string config, ReleaseVersion talos)
     {
@@ -70,11 +54,18 @@ public static class ConfigValidator
             findings,
             sources
         );
-        foreach (var rule in s_rules)
-        {
-            rule.Check(rule is IDocumentRule ? own : context);
-        }
-
+        // Every rule is asked, none stops at the first finding. Those that look at one document at a time skip what was validated before.
+        KnownKindsRule.Check(own);
+        KnownFieldsRule.Check(own);
+        WholeConfigRules.CheckControlPlaneOnly(context);
+        OldAndNewFormRule.Check(context);
+        WholeConfigRules.CheckSharedNames(context);
+        KindRules.Check(own);
+        V1Alpha1Rules.Check(context);
+        WholeConfigRules.Check(context);
+        WholeConfigRules.CheckKubeProxy(context);
+        RuntimeSpecRule.Check(context);
+        ContainerLimitsRule.Check(context);
         return Sorted(findings);
     }
 
@@ -83,11 +74,9 @@ public static class ConfigValidator
     {
         var findings = new List<Diagnostic>();
         var context = new ValidationContext(file, [document], talos, findings, sources);
-        foreach (var rule in s_rules.OfType<IDocumentRule>())
-        {
-            rule.Check(context);
-        }
-
+        KnownKindsRule.Check(context);
+        KnownFieldsRule.Check(context);
+        KindRules.Check(context);
         return findings;
     }
 

@@ -12,14 +12,11 @@ internal static class ProtoFields
 
     public static byte[] Number(int number, long value) => [.. Varint((long)number << 3), .. Varint(value)];
 
-    private static IEnumerable<byte> Varint(long value)
+    private static byte[] Varint(long value)
     {
-        var rest = (ulong)value;
-        for (; rest >= 0x80; rest >>= 7)
-        {
-            yield return (byte)((rest & 0x7F) | 0x80);
-        }
-
-        yield return (byte)rest;
+        var bytes = new byte[CodedOutputStream.ComputeInt64Size(value)];
+        using var output = new CodedOutputStream(bytes);
+        output.WriteInt64(value);
+        return bytes;
     }
 }

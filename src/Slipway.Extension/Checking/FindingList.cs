@@ -9,8 +9,6 @@ internal sealed class FindingList(string image)
 
     private readonly List<Diagnostic> _all = [];
 
-    public string Image => image;
-
     public IReadOnlyList<Diagnostic> All => _all;
 
     /// <param name="path">Path in the image.</param>

@@ -10,13 +10,8 @@ internal static class ExtensionManifestReader
     private const string OnlyVersion = "v1alpha1";
 
     /// <returns>Null when there are errors; every finding is added to <paramref name="findings"/>.</returns>
-    public static ExtensionManifest? Read(string file, string text, ICollection<Diagnostic> findings)
-    {
-        var own = new List<Diagnostic>();
-        var manifest = MappingReader.Open(file, text, own) is { } root ? Read(root) : null;
-        own.ForEach(findings.Add);
-        return own.Any(finding => finding.Severity == Severity.Error) ? null : manifest;
-    }
+    public static ExtensionManifest? Read(string file, string text, ICollection<Diagnostic> findings) =>
+        MappingReader.Read(file, text, findings, Read);
 
     private static ExtensionManifest? Read(MappingReader root)
     {

@@ -12,8 +12,18 @@ internal sealed class MappingReader(string file, string path, YamlMappingNode ma
 {
     private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
 
+    /// <returns>Null when there are errors; every finding is added to <paramref name="findings"/>.</returns>
+    public static T? Read<T>(string file, string text, ICollection<Diagnostic> findings, Func<MappingReader, T?> read)
+        where T : class
+    {
+        var own = new List<Diagnostic>();
+        var value = Open(file, text, own) is { } root ? read(root) : null;
+        own.ForEach(findings.Add);
+        return own.Any(finding => finding.Severity == Severity.Error) ? null : value;
+    }
+
     /// <summary>Parses a text with one document as a mapping; null when there are errors.</summary>
-    public static MappingReader? Open(string file, string text, ICollection<Diagnostic> findings)
+    private static MappingReader? Open(string file, string text, List<Diagnostic> findings)
     {
         var roots = YamlText.Load(
             file,

@@ -250,3 +250,15 @@ public sealed class RegistryPusher(HttpClient http, Func<string, RegistryCredent
 /// <param name="Present">Blobs that were already in the registry.</param>
 /// <param name="Bytes">Bytes of the blobs that were uploaded.</param>
 public sealed record PushResult(string Digest, int Sent, int Present, long Bytes);
+
+/// <summary>Progress of a push.</summary>
+internal sealed class PushState
+{
+    public int Sent { get; set; }
+
+    public int Present { get; set; }
+
+    public long Bytes { get; set; }
+
+    public PushResult Result(string digest) => new(digest, Sent, Present, Bytes);
+}

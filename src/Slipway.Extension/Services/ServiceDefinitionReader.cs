@@ -14,13 +14,8 @@ public static partial class ServiceDefinitionReader
     private static readonly string[] s_restarts = ["always", "never", "untilSuccess"];
 
     /// <returns>Null when there are errors; every finding is added to <paramref name="findings"/>.</returns>
-    public static ServiceDefinition? Read(string file, string text, ICollection<Diagnostic> findings)
-    {
-        var own = new List<Diagnostic>();
-        var service = MappingReader.Open(file, text, own) is { } root ? Read(root) : null;
-        own.ForEach(findings.Add);
-        return own.Any(finding => finding.Severity == Severity.Error) ? null : service;
-    }
+    public static ServiceDefinition? Read(string file, string text, ICollection<Diagnostic> findings) =>
+        MappingReader.Read(file, text, findings, Read);
 
     private static ServiceDefinition? Read(MappingReader root)
     {

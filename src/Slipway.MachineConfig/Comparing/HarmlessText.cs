@@ -1,6 +1,6 @@
-using System.Text;
 using System.Text.RegularExpressions;
 using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 
@@ -31,16 +31,8 @@ internal static partial class HarmlessText
     public static bool IsFlag(string text) => text.Length <= 64 && FlagPattern().IsMatch(text);
 
     /// <summary>Certificates and public keys as PEM, also in base64 as Talos has them, and nothing beside them.</summary>
-    public static bool IsCertificate(string text)
-    {
-        if (text.StartsWith("LS0tLS1CRUdJTi", StringComparison.Ordinal))
-        {
-            var bytes = new byte[text.Length];
-            text = Convert.TryFromBase64String(text, bytes, out var length) ? Encoding.UTF8.GetString(bytes, 0, length) : "";
-        }
-
-        return CertificatePattern().IsMatch(text);
-    }
+    public static bool IsCertificate(string text) =>
+        CertificatePattern().IsMatch(text.StartsWith("LS0tLS1CRUdJTi", StringComparison.Ordinal) ? Base64Text.Decode(text) ?? "" : text);
 
     [GeneratedRegex(
         """

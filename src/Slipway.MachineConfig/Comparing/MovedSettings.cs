@@ -1,5 +1,5 @@
-using System.Text;
 using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Formats;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Comparing;
@@ -63,13 +63,6 @@ internal static class MovedSettings
         : $"{key}={text}";
 
     /// <summary>Certificates and keys are base64 in v1alpha1, and PEM in documents.</summary>
-    private static string Decode(string text)
-    {
-        var bytes = new byte[text.Length];
-        return (
-            text.StartsWith("LS0tLS1CRUdJTi", StringComparison.Ordinal) && Convert.TryFromBase64String(text, bytes, out var length)
-                ? Encoding.UTF8.GetString(bytes, 0, length)
-                : text
-        ).Trim();
-    }
+    private static string Decode(string text) =>
+        (text.StartsWith("LS0tLS1CRUdJTi", StringComparison.Ordinal) ? Base64Text.Decode(text) ?? text : text).Trim();
 }

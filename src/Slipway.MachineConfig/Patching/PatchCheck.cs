@@ -20,8 +20,8 @@ internal static class PatchCheck
     {
         var found = new List<Diagnostic>();
         var context = new ValidationContext(file, documents, talos, found);
-        new KnownKindsRule().Check(context);
-        new KnownFieldsRule().Check(context);
+        KnownKindsRule.Check(context);
+        KnownFieldsRule.Check(context);
         return found;
     }
 }

@@ -8,12 +8,12 @@ namespace Slipway.MachineConfig.Validation;
 /// Resource limits with which Linux lets no container start: setrlimit(2) answers EPERM for more open files than fs.nr_open, even to
 /// root, and EINVAL for a soft limit above the hard one.
 /// </summary>
-internal sealed class ContainerLimitsRule : IConfigRule
+internal static class ContainerLimitsRule
 {
     /// <summary>Linux: fs/file.c, sysctl_nr_open. Talos leaves it.</summary>
     private const ulong DefaultOpenFiles = 1_048_576;
 
-    public void Check(ValidationContext context)
+    public static void Check(ValidationContext context)
     {
         var setting = context
             .Documents.Where(document => document.Kind == "SysctlConfig")

@@ -10,14 +10,14 @@ namespace Slipway.MachineConfig.Validation;
 /// Fields that the version does not know, and values of another form than the field. Two tables are asked: the schemas say
 /// since when a field is there but hide deprecated ones; Talos' own types have those.
 /// </summary>
-internal sealed class KnownFieldsRule : IDocumentRule
+internal static class KnownFieldsRule
 {
     private static readonly MergeType s_text = new(MergeForm.Text) { Format = ScalarFormat.Text };
 
     /// <summary>The placeholder that talosctl writes for a key, and reads again (github.com/siderolabs/crypto/x509).</summary>
     private const string RedactedKey = "******";
 
-    public void Check(ValidationContext context)
+    public static void Check(ValidationContext context)
     {
         foreach (var document in context.Documents)
         {

@@ -4,9 +4,9 @@ using Slipway.MachineConfig.Schema;
 namespace Slipway.MachineConfig.Validation;
 
 /// <summary>A kind that the version does not know makes it refuse the whole config.</summary>
-internal sealed class KnownKindsRule : IDocumentRule
+internal static class KnownKindsRule
 {
-    public void Check(ValidationContext context)
+    public static void Check(ValidationContext context)
     {
         foreach (var document in context.Documents)
         {

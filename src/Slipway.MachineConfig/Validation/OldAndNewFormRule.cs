@@ -5,9 +5,9 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig.Validation;
 
 /// <summary>The old and the new form of one thing together: Talos does not choose, it refuses.</summary>
-internal sealed class OldAndNewFormRule : IConfigRule
+internal static class OldAndNewFormRule
 {
-    public void Check(ValidationContext context)
+    public static void Check(ValidationContext context)
     {
         foreach (var form in OldForm.All)
         {

@@ -10,14 +10,14 @@ namespace Slipway.MachineConfig.Validation;
 /// Types in overrides of the container runtime spec. Talos converts them to JSON and decodes that (cri/base_runtime_spec.go), so a
 /// quoted number is a text and fails.
 /// </summary>
-internal sealed class RuntimeSpecRule : IConfigRule
+internal static class RuntimeSpecRule
 {
     private static readonly MergeType s_spec = new TalosTypes(
         EmbeddedTable.Lines("runtime-spec.txt"),
         new ReleaseLine(int.MaxValue, 0)
     ).Document("RuntimeSpec");
 
-    public void Check(ValidationContext context)
+    public static void Check(ValidationContext context)
     {
         Check(context, "machine.baseRuntimeSpecOverrides", s_spec, context.Find("machine.baseRuntimeSpecOverrides"));
         foreach (var document in context.Documents.Where(document => document.Kind == "CRIBaseRuntimeSpecConfig"))

@@ -1,3 +1,4 @@
+using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Schema;
 
 namespace Slipway.MachineConfig.Validation;
@@ -32,11 +33,7 @@ internal static class ValueChecks
         }
     }
 
-    public static byte[]? BytesFromBase64(string text)
-    {
-        var bytes = new byte[text.Length];
-        return !text.AsSpan().ContainsAny(' ', '\t') && Convert.TryFromBase64String(text, bytes, out var length) ? bytes[..length] : null;
-    }
+    public static byte[]? BytesFromBase64(string text) => text.AsSpan().ContainsAny(' ', '\t') ? null : Base64Text.ToBytes(text);
 
     /// <summary>Networks or addresses that a node's address is compared with; a leading ! excludes.</summary>
     public static void Subnets(ConfigValue list)

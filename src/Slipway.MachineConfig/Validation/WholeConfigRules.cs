@@ -1,11 +1,48 @@
+using Slipway.MachineConfig.Documents;
+using YamlDotNet.RepresentationModel;
+
 namespace Slipway.MachineConfig.Validation;
 
-/// <summary>
-/// Rules that span all documents: pkg/machinery/config/container/validate.go. Before 1.14 there was nothing of it.
-/// </summary>
-internal sealed class WholeConfigRules : IConfigRule
+/// <summary>Rules that span all documents: pkg/machinery/config/container/validate.go.</summary>
+internal static class WholeConfigRules
 {
-    public void Check(ValidationContext context)
+    /// <summary>The kinds with the marker ControlplaneOnlyDocument.</summary>
+    private static readonly HashSet<string> s_controlPlaneKinds = new(StringComparer.Ordinal)
+    {
+        "KubeAPIServerConfig",
+        "KubeAdmissionControlConfig",
+        "KubeAggregatorCAConfig",
+        "KubeAuditPolicyConfig",
+        "KubeAuthenticationConfig",
+        "KubeAuthorizerConfig",
+        "KubeControllerManagerConfig",
+        "KubeCoreDNSConfig",
+        "KubeEtcdEncryptionConfig",
+        "KubeFlannelCNIConfig",
+        "KubeProxyConfig",
+        "KubeSchedulerConfig",
+        "KubeServiceAccountConfig",
+        "KubeTalosAPIAccessConfig",
+    };
+
+    private static readonly string[] s_links =
+    [
+        "LinkConfig",
+        "BondConfig",
+        "BridgeConfig",
+        "DummyLinkConfig",
+        "VLANConfig",
+        "VRFConfig",
+        "VethConfig",
+        "WireguardConfig",
+    ];
+
+    private static readonly string[] s_addresses = ["Layer2VIPConfig", "HCloudVIPConfig"];
+
+    private static readonly string[] s_volumes = ["UserVolumeConfig", "ExistingVolumeConfig"];
+
+    /// <summary>Before 1.14 Talos had none of these.</summary>
+    public static void Check(ValidationContext context)
     {
         if (!context.Talos.IsAtLeast(1, 14))
         {
@@ -120,5 +157,74 @@ internal sealed class WholeConfigRules : IConfigRule
         }
 
         return false;
+    }
+
+    /// <summary>One such document on a worker makes Talos refuse the whole config (pkg/machinery/config/container/validate.go).</summary>
+    public static void CheckControlPlaneOnly(ValidationContext context)
+    {
+        if (context.IsControlPlane)
+        {
+            return;
+        }
+
+        foreach (var document in context.Documents.Where(document => s_controlPlaneKinds.Contains(document.Kind)))
+        {
+            context.Error(
+                document.Root,
+                "kind",
+                $"{document.Label} is for control planes only; machine.type here is {context.MachineType ?? "not set"}",
+                hint: "keep it in a patch for control planes"
+            );
+        }
+    }
+
+    /// <summary>One document for a link, a virtual IP or a volume, whatever its kind.</summary>
+    public static void CheckSharedNames(ValidationContext context)
+    {
+        CheckSharedNames(context, s_links, "link");
+        CheckSharedNames(context, s_addresses, "virtual IP");
+        CheckSharedNames(context, s_volumes, "volume");
+    }
+
+    private static void CheckSharedNames(ValidationContext context, string[] kinds, string what)
+    {
+        var owners = new Dictionary<string, ConfigDocument>(StringComparer.Ordinal);
+        foreach (var document in context.Documents.Where(document => kinds.Contains(document.Kind)))
+        {
+            var peer = document.Kind == "VethConfig" ? (document.Root.Find("peer") as YamlMappingNode)?.Find("name").Text() : null;
+            foreach (var name in new[] { document.Name, peer }.OfType<string>())
+            {
+                if (!owners.TryAdd(name, document))
+                {
+                    context.Error(
+                        context.Written(document.Root, owners[name].Root),
+                        "name",
+                        $"{document.Label} and {owners[name].Label}{context.PlaceOf(owners[name].Root)} both configure the {what} {name}",
+                        "one document for each"
+                    );
+                }
+            }
+        }
+    }
+
+    /// <summary>
+    /// A control plane's config of 1.14 without KubeProxyConfig: the lookup falls back to v1alpha1, where "nothing said" means on
+    /// (pkg/machinery/config/container/container.go, K8sProxyConfig). Deleting the document was meant to do the opposite.
+    /// </summary>
+    public static void CheckKubeProxy(ValidationContext context)
+    {
+        var documented = context.Documents.Any(document => document.Kind == "KubeProxyConfig");
+        // Where other control-plane components have their documents, this one was taken away and not forgotten.
+        var moved = context.Documents.Any(document => document.Kind is "KubeAPIServerConfig" or "KubeControllerManagerConfig");
+        if (context.IsControlPlane && moved && !documented && context.Find("cluster.proxy") is null)
+        {
+            context.Warning(
+                context.Legacy,
+                "cluster.proxy",
+                "without the document KubeProxyConfig kube-proxy is on",
+                "KubeProxyConfig with enabled: false",
+                "deleting the document does not switch it off"
+            );
+        }
     }
 }

@@ -1,5 +1,6 @@
 using Slipway.MachineConfig.Diagnostics;
 using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Yaml;
@@ -92,4 +93,18 @@ public static class YamlText
             $"not valid YAML: {Excerpt.Clean(message.TrimEnd('.'), 160)}",
             hint: hint
         );
+}
+
+/// <summary>Plays recorded events to YamlDotNet's node loader.</summary>
+internal sealed class YamlReplay(IReadOnlyList<ParsingEvent> events) : IParser
+{
+    private int _next;
+
+    public ParsingEvent? Current { get; private set; }
+
+    public bool MoveNext()
+    {
+        Current = _next < events.Count ? events[_next++] : null;
+        return Current is not null;
+    }
 }

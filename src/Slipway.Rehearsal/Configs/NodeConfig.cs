@@ -4,6 +4,7 @@ using System.Text;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
+using Slipway.MachineConfig.Schema;
 using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Kubernetes.Security;
 using YamlDotNet.RepresentationModel;
@@ -134,7 +135,7 @@ internal sealed class NodeConfig
                 (
                     volume.TextAt("name") ?? "",
                     SelectedDisk(volume.TextAt("name") ?? "", hardware) is { } disk
-                    && disk.Size > Bytes(volume.TextAt("provisioning", "minSize"))
+                    && disk.Size > (ByteSize.TryParse(volume.TextAt("provisioning", "minSize") ?? "", out var least) ? least : 0)
                         ? disk
                         : null
                 )
@@ -149,17 +150,6 @@ internal sealed class NodeConfig
                 ?? "",
             hardware
         );
-
-    /// <summary>Such as <c>100GB</c> or <c>1.5 TiB</c>; 0 for anything else.</summary>
-    private static double Bytes(string? size)
-    {
-        var number = string.Concat((size ?? "").TakeWhile(sign => char.IsAsciiDigit(sign) || sign == '.'));
-        var unit = (size ?? "")[number.Length..].Trim().ToUpperInvariant();
-        var power = unit.Length == 0 ? 0 : "KMGTPE".IndexOf(unit[0], StringComparison.Ordinal) + 1;
-        return double.TryParse(number, System.Globalization.CultureInfo.InvariantCulture, out var count)
-            ? count * Math.Pow(unit.Contains('I', StringComparison.Ordinal) ? 1024 : 1000, power)
-            : 0;
-    }
 
     /// <summary>Volumes of Talos' own that the config takes out of EPHEMERAL (Talos: PromotableSystemVolumeNames).</summary>
     public IEnumerable<string> OwnPartitions =>

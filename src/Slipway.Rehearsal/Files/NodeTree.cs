@@ -1,3 +1,6 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Files;
@@ -21,9 +24,9 @@ internal static class NodeTree
             SysFiles.Add(node, files);
         }
 
-        EtcFiles.Add(node, files);
+        AddConfigFiles(node, files);
         FilterFiles.Add(node, files);
-        PodLogs.Add(node, files);
+        AddAgentLog(node, files);
         foreach (var fault in node.Simulation.Faults.Where(fault => fault.Strikes(FaultKind.File, node.Info.Name)))
         {
             if (fault.Content is { } content)
@@ -59,5 +62,68 @@ internal static class NodeTree
         }
 
         return [.. found.Select(entry => (entry.Key, entry.Value))];
+    }
+
+    /// <summary>/etc and /var: what Talos writes from its config.</summary>
+    private static void AddConfigFiles(RehearsedNode node, Dictionary<string, string> files)
+    {
+        files["/etc/hostname"] = node.Hostname + "\n";
+        files["/etc/os-release"] =
+            $"NAME=\"Talos\"\nID=talos\nVERSION_ID={node.Traits.Version}\nPRETTY_NAME=\"Talos ({node.Traits.Version})\"\n";
+        files["/etc/resolv.conf"] = "nameserver 127.0.0.53\n";
+        files["/var/lib/kubelet/pki/kubelet.crt"] = "\n";
+        if (node.Active is not { } config)
+        {
+            return;
+        }
+
+        var limits = new SortedDictionary<string, long>(StringComparer.Ordinal) { ["RLIMIT_NOFILE"] = 1024 };
+        foreach (
+            var item in config
+                .Main.ItemsAt("machine", "baseRuntimeSpecOverrides", "process", "rlimits")
+                .Concat(config.Document("CRIBaseRuntimeSpecConfig").ItemsAt("overrides", "process", "rlimits"))
+        )
+        {
+            limits[item.TextAt("type") ?? ""] = long.Parse(item.TextAt("soft") ?? "0", CultureInfo.InvariantCulture);
+        }
+
+        files["/etc/cri/conf.d/base-spec.json"] =
+            new JsonObject
+            {
+                ["ociVersion"] = "1.2.1",
+                ["process"] = new JsonObject
+                {
+                    ["rlimits"] = new JsonArray([
+                        .. limits.Select(limit => new JsonObject
+                        {
+                            ["type"] = limit.Key,
+                            ["hard"] = limit.Value,
+                            ["soft"] = limit.Value,
+                        }),
+                    ]),
+                },
+            }.ToJsonString() + "\n";
+        files["/var/lib/kubelet/cpu_manager_state"] = new JsonObject
+        {
+            ["policyName"] = config.CpuManagerPolicy,
+            ["defaultCpuSet"] = "",
+            ["checksum"] = 1353318690,
+        }.ToJsonString();
+        foreach (var profile in config.Main.ItemsAt("machine", "seccompProfiles"))
+        {
+            files[$"/var/lib/kubelet/seccomp/profiles/{profile.TextAt("name")}"] = "{}\n";
+        }
+    }
+
+    /// <summary>The log of a Cilium agent that started well, where kubelet keeps it.</summary>
+    private static void AddAgentLog(RehearsedNode node, Dictionary<string, string> files)
+    {
+        if (node.Active is not null)
+        {
+            var time = node.BootedAt.AddMinutes(1).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", System.Globalization.CultureInfo.InvariantCulture);
+            files["/var/log/pods/kube-system_cilium-reh34_rehearsed/cilium-agent/0.log"] =
+                $"{time} stderr F time=\"{time}\" level=info msg=\"Connected to apiserver\" subsys=k8s-client\n"
+                + $"{time} stderr F time=\"{time}\" level=info msg=\"Daemon initialization completed\" bootstrapTime=4.1s subsys=daemon\n";
+        }
     }
 }

@@ -1,4 +1,6 @@
+using Slipway.Core.Configs;
 using Slipway.Rehearsal.Configs;
+using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Nodes;
 
@@ -7,6 +9,24 @@ internal sealed partial class RehearsedNode
 {
     /// <summary>How long a config stays on trial unless the call says otherwise (Talos constants.ConfigTryTimeout).</summary>
     private static readonly TimeSpan DefaultTrial = TimeSpan.FromMinutes(1);
+
+    private static readonly string[] NetworkKinds =
+    [
+        "LinkConfig",
+        "LinkAliasConfig",
+        "VLANConfig",
+        "BondConfig",
+        "BridgeConfig",
+        "DHCPv4Config",
+        "DHCPv6Config",
+        "EthernetConfig",
+        "ResolverConfig",
+        "RoutingRuleConfig",
+        "BlackholeRouteConfig",
+        "VRFConfig",
+        "NetworkDefaultActionConfig",
+        "NetworkRuleConfig",
+    ];
 
     private ITimer? _trial;
     private NodeConfig? _beforeTrial;
@@ -140,7 +160,7 @@ internal sealed partial class RehearsedNode
             return mode == ApplyMode.Auto ? ApplyMode.NoReboot : mode;
         }
 
-        var immediate = ImmediateChange.IsEnough(_active!, config);
+        var immediate = TakesEffectAtOnce(_active!, config);
         return mode switch
         {
             ApplyMode.Auto => immediate ? ApplyMode.NoReboot : ApplyMode.Reboot,
@@ -215,7 +235,7 @@ internal sealed partial class RehearsedNode
     private void CutOffBy(NodeConfig config)
     {
         var ordered = _simulation.FaultOn(FaultKind.NetworkCutsOff, Info.Name) is not null;
-        if (NetworkPart.Differs(_active!, config) && (ordered || NetworkReach.IsCutOff(config, Traits.Version, Info.Hardware)))
+        if (NetworkDiffers(_active!, config) && (ordered || NetworkReach.IsCutOff(config, Traits.Version, Info.Hardware)))
         {
             Write(LedgerKind.Fault, "the new network cuts the node off");
             _cutOff = true;
@@ -246,6 +266,23 @@ internal sealed partial class RehearsedNode
             ApplyMode.Staged => "Staged configuration to be applied after the next reboot",
             _ => "The config is applied in 'try' mode and will be automatically reverted back",
         };
+
+    /// <summary>Up to Talos 1.13: whether a config differs from the active one only in what takes effect at once.</summary>
+    private static bool TakesEffectAtOnce(NodeConfig before, NodeConfig after) =>
+        YamlPaths.Canonical(before.Main, ApplyCost.LivePaths.Contains) == YamlPaths.Canonical(after.Main, ApplyCost.LivePaths.Contains);
+
+    /// <summary>Compares the part of two configs that covers links, addresses, routes and the firewall.</summary>
+    private static bool NetworkDiffers(NodeConfig one, NodeConfig other) => NetworkPart(one) != NetworkPart(other);
+
+    private static string NetworkPart(NodeConfig config) =>
+        string.Join(
+            '\n',
+            NetworkKinds
+                .SelectMany(config.DocumentsOf)
+                .Select(document => YamlPaths.Canonical(document))
+                .Order(StringComparer.Ordinal)
+                .Prepend(YamlPaths.Canonical(config.Main.At("machine", "network") ?? new YamlMappingNode(), path => path == "hostname"))
+        );
 }
 
 /// <param name="Mode">The mode applied, which for AUTO is decided by the node.</param>

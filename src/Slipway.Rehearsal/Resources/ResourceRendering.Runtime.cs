@@ -1,5 +1,4 @@
 using System.Text;
-using Google.Protobuf;
 using Slipway.Core.Filter;
 using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Files;
@@ -24,17 +23,8 @@ internal static partial class ResourceRendering
     }
 
     /// <summary>yaml_spec is a YAML string that holds the YAML; proto_spec has the text as bytes in field 1 (machine_config.go).</summary>
-    private static ResourceBody ConfigBody(string id, NodeConfig config)
-    {
-        using var bytes = new MemoryStream();
-        using (var output = new CodedOutputStream(bytes, leaveOpen: true))
-        {
-            output.WriteTag(1, WireFormat.WireType.LengthDelimited);
-            output.WriteBytes(ByteString.CopyFromUtf8(config.Text));
-        }
-
-        return new ResourceBody(id, Quote(config.Text) + "\n", bytes.ToArray());
-    }
+    private static ResourceBody ConfigBody(string id, NodeConfig config) =>
+        new(id, Quote(config.Text) + "\n", ProtoFields.Text(1, config.Text));
 
     private static IEnumerable<ResourceBody> MachineTypes(RehearsedNode node) =>
         [new("machine-type", node.Active?.MachineType is { } type ? type + "\n" : "unknown\n")];

@@ -1,5 +1,7 @@
+using System.Formats.Tar;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Nodes;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
 using Slipway.Rehearsal.Nodes;
@@ -114,7 +116,7 @@ internal sealed class ImageApi : ImageService.ImageServiceBase
 
         archive.Position = 0;
         var digest = $"sha256:{Convert.ToHexStringLower(hash.GetHashAndReset())}";
-        var name = await ImportedArchive.NameAsync(archive, digest, context.CancellationToken)
+        var name = await NameArchiveAsync(archive, digest, context.CancellationToken)
             ?? throw new Refusal(RefusalCode.Internal, "failed to import image: unrecognized image format");
         NodeCall.Create(context).Node.ImportImage(name, digest);
         return new ImageServiceImportResponse { Name = name };
@@ -139,5 +141,39 @@ internal sealed class ImageApi : ImageService.ImageServiceBase
     {
         var at = reference.IndexOf("@sha256:", StringComparison.Ordinal);
         return at >= 0 ? reference[(at + 1)..] : "sha256:" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(reference)));
+    }
+
+    /// <summary>
+    /// The name that containerd gives an image imported from an archive (containerd: core/images/archive/importer.go and reference.go).
+    /// </summary>
+    /// <param name="digest">Digest of the archive; part of the name of an image that has none.</param>
+    /// <returns>Null when this is no archive of an image.</returns>
+    private static async Task<string?> NameArchiveAsync(Stream archive, string digest, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var reader = new TarReader(archive, leaveOpen: true);
+            while (await reader.GetNextEntryAsync(copyData: false, cancellationToken) is { } entry)
+            {
+                if (
+                    entry is { Name: "manifest.json" or "index.json", DataStream: { } content }
+                    && await JsonNode.ParseAsync(content, cancellationToken: cancellationToken) is { } json
+                )
+                {
+                    return (
+                        entry.Name == "manifest.json"
+                            ? json[0]?["RepoTags"]?[0]
+                            : json["manifests"]?[0]?["annotations"]?["io.containerd.image.name"]
+                    )?.GetValue<string>() ?? $"import-2026-01-01@{digest}";
+                }
+            }
+
+            return null;
+        }
+        catch (Exception error)
+            when (error is InvalidDataException or EndOfStreamException or System.Text.Json.JsonException or InvalidOperationException)
+        {
+            return null;
+        }
     }
 }

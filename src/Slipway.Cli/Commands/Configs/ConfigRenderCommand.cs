@@ -8,6 +8,7 @@ using Slipway.Core.Files;
 using Slipway.Core.Identity;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Versions;
 using Spectre.Console;
 
@@ -52,7 +53,7 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
             context,
             (await SpecInput.ReadAsync(context, cancellationToken)) with
             {
-                Place = spec => talos is null ? spec : SpecAtVersion.Create(spec, talos),
+                Place = spec => talos is null ? spec : AtVersion(spec, talos),
             }
         );
         var reveal = context.Get(_reveal);
@@ -126,6 +127,26 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
             context.Output.Text(text);
         }
     }
+
+    /// <summary>Returns the spec with another Talos version for all nodes, to preview the machine configs after an upgrade.</summary>
+    /// <exception cref="BadInputException">Talos version not supported, or not compatible with the Kubernetes version.</exception>
+    private static ClusterSpec AtVersion(ClusterSpec spec, ReleaseVersion talos)
+    {
+        if (TalosRelease.ForVersion(talos) is not { } release)
+        {
+            throw BadVersion($"Talos {talos} is not supported", $"a release of {TalosRelease.SupportedRange}");
+        }
+
+        return release.Supports(spec.Kubernetes)
+            ? spec.At(talos)
+            : throw BadVersion(
+                $"Talos {talos} does not support Kubernetes {spec.Kubernetes}, which the spec requires",
+                $"Kubernetes {release.KubernetesRange}"
+            );
+    }
+
+    private static BadInputException BadVersion(string message, string expected) =>
+        new([Diagnostic.ForFile("--talos-version", message, expected)]);
 
     private sealed record Rendering(IReadOnlyList<RenderedConfig> Nodes);
 }

@@ -9,6 +9,12 @@ namespace Slipway.Core.Spec.Drafting;
 /// <summary>The nodes of a drafted spec.</summary>
 internal static class DraftNodes
 {
+    /// <summary>Bytes. Snapshots need the least room of a validator's data.</summary>
+    private const ulong SmallestDataDisk = 250_000_000_000;
+
+    /// <summary>The ledger grows most.</summary>
+    private static readonly string[] s_volumes = ["ledger", "accounts", "snapshots"];
+
     /// <param name="profiles">The profile proposed for each node, as a comment.</param>
     /// <param name="others">Nodes that the spec has already.</param>
     /// <param name="profile">The profile for every node; null for none.</param>
@@ -22,7 +28,7 @@ internal static class DraftNodes
         bool explain = true
     )
     {
-        var names = NodeNames.For(nodes);
+        var names = ChooseNames(nodes);
         var marks = new MachineMarks([.. nodes.Select(node => node.Observation)], others);
         for (var i = 0; i < nodes.Count; i++)
         {
@@ -36,7 +42,7 @@ internal static class DraftNodes
             lines.Append(4, nodes[i].Role == NodeRole.ControlPlane ? "role: controlplane" : "role: worker");
             WriteIdentity(lines, marks.Identify(nodes[i].Observation, nodes[i].Address), isFirst: explain && i == 0);
             WriteInstall(lines, nodes[i].Observation.Disks, marks, isFirst: explain && i == 0);
-            DraftDisks.Write(lines, nodes[i], marks.Find);
+            WriteDataDisks(lines, nodes[i], marks);
             WriteInterface(lines, nodes[i], isFirst: explain && i == 0);
             if (profile is not null)
             {
@@ -158,4 +164,55 @@ internal static class DraftNodes
             ),
             300
         );
+
+    /// <summary>
+    /// Proposes empty disks of workers for a validator's data, as comments: only an operator knows what a disk is for. Talos overwrites no
+    /// disk that holds something.
+    /// </summary>
+    private static void WriteDataDisks(DraftLines lines, DraftNode node, MachineMarks marks)
+    {
+        var system = InstallDiskGuess.Choose(node.Observation.Disks);
+        var proposed = node
+            .Observation.Disks.Where(disk => disk != system && disk is { ReadOnly: false, Size: >= SmallestDataDisk, Content: null or "" })
+            .OrderByDescending(disk => disk.Size)
+            .Select(marks.Find)
+            .OfType<(string Key, string Value)>()
+            .Zip(s_volumes)
+            .ToList();
+        if (node.Role != NodeRole.Worker || proposed.Count == 0)
+        {
+            return;
+        }
+
+        lines.Comment(4, "A proposal for the empty disks; to use it, remove the '#' before 'disks:' and the lines below it.");
+        lines.Append(4, "#disks:");
+        foreach (var ((key, value), volume) in proposed)
+        {
+            lines.Append(4, string.Create(CultureInfo.InvariantCulture, $"#  {volume}: {{{key}: {YamlScalars.Write(value)}}}"));
+        }
+    }
+
+    /// <summary>Gives every node of a draft a name that no other has.</summary>
+    private static IReadOnlyList<string> ChooseNames(IReadOnlyList<DraftNode> nodes)
+    {
+        var wanted = nodes.Select(node => node.Observation.Name).ToList();
+        var taken = new HashSet<string>(StringComparer.Ordinal);
+        // An address would do as a DNS label only without dots; nobody wants 10-0-0-11 as a name.
+        var names = wanted
+            .Select(name => NameFormats.DnsLabel.IsValid(name) && char.IsAsciiLetter(name[0]) && taken.Add(name) ? name : null)
+            .ToList();
+        return [.. names.Select((name, index) => name ?? NextName(nodes[index].Role == NodeRole.ControlPlane ? "cp" : "worker", taken))];
+    }
+
+    private static string NextName(string stem, HashSet<string> taken)
+    {
+        for (var number = 1; ; number++)
+        {
+            var name = string.Create(CultureInfo.InvariantCulture, $"{stem}{number}");
+            if (taken.Add(name))
+            {
+                return name;
+            }
+        }
+    }
 }

@@ -13,6 +13,10 @@ namespace Slipway.Core.Spec.Drafting;
 /// </summary>
 public static class SpecWriter
 {
+    private static readonly string[] PodRanges = [NetworkSpec.DefaultPodCidr, "10.128.0.0/11", "172.16.0.0/12", "100.64.0.0/11"];
+
+    private static readonly string[] ServiceRanges = [NetworkSpec.DefaultServiceCidr, "172.31.0.0/16", "100.96.0.0/12"];
+
     /// <summary>
     /// A YAML text that <see cref="SpecReader"/> reads without errors when the draft has an odd number of control planes.
     /// </summary>
@@ -94,7 +98,7 @@ public static class SpecWriter
 
     private static void WriteNetwork(DraftLines lines, SpecDraft draft)
     {
-        var (pods, services) = DraftRanges.For(draft.Nodes.SelectMany(NetworksOf), draft.Nodes.Count);
+        var (pods, services) = ChooseRanges(draft.Nodes.SelectMany(NetworksOf), draft.Nodes.Count);
         lines.Explain(0, "network");
         lines.Append(0, "network:");
         lines.Explain(2, "network", "podCIDRs");
@@ -173,5 +177,26 @@ public static class SpecWriter
         lines.Append(0, "xdp:");
         lines.Explain(2, "xdp", "mode");
         lines.Default(2, "xdp", "mode");
+    }
+
+    /// <summary>Chooses pod and service ranges that the nodes' own networks leave free.</summary>
+    private static (string Pods, string Services) ChooseRanges(IEnumerable<Cidr> nodeNetworks, int nodes)
+    {
+        var used = nodeNetworks.ToList();
+        var pods = ChooseFree(PodRanges, cidr => Room(cidr) >= nodes && !used.Any(cidr.Overlaps));
+        var services = ChooseFree(ServiceRanges, cidr => !cidr.Overlaps(pods) && !used.Any(cidr.Overlaps));
+        return (pods.ToString(), services.ToString());
+    }
+
+    /// <summary>Each node takes a /24.</summary>
+    private static int Room(Cidr cidr) => 1 << (24 - cidr.Prefix);
+
+    private static Cidr ChooseFree(string[] candidates, Func<Cidr, bool> accepts)
+    {
+        var cidrs = candidates
+            .Select(text => Cidr.TryParse(text, out var cidr) ? cidr : throw new InvalidOperationException($"'{text}' is no CIDR"))
+            .ToList();
+        // When nothing is free the default is written, and reading the draft tells what overlaps.
+        return cidrs.FirstOrDefault(accepts) ?? cidrs[0];
     }
 }

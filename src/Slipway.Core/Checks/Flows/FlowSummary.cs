@@ -22,10 +22,10 @@ public sealed record FlowSummary
             .Where(flow => !flow.IsNoise && !flow.IsProbe)
             .GroupBy(flow => new Key(
                 flow.Verdict,
-                PeerName.Describe(flow.Source, flow, nodes),
-                PeerName.Describe(flow.Destination, flow, nodes),
+                NamePeer(flow.Source, flow, nodes),
+                NamePeer(flow.Destination, flow, nodes),
                 Port(flow),
-                RefusalReason.Explain(flow)
+                ExplainRefusal(flow)
             ))
             .Select(group => Row(group.Key, [.. group]))
             .OrderByDescending(row => row.Count)
@@ -66,6 +66,40 @@ public sealed record FlowSummary
             { SourcePort: 0, DestinationPort: 0 } => flow.Protocol,
             { Reply: true } => $"{flow.SourcePort}/{flow.Protocol} (answer)",
             _ => $"{flow.DestinationPort}/{flow.Protocol}",
+        };
+
+    /// <summary>Names one end of a flow in the words of somebody who knows pods and nodes, not identities.</summary>
+    /// <param name="flow">Tells which node <c>host</c> is.</param>
+    private static string NamePeer(FlowPeer peer, Flow flow, IReadOnlyDictionary<string, string> nodes) =>
+        peer switch
+        {
+            { Pod: { } pod, Namespace: { } ns } => $"{ns}/{pod}",
+            { Pod: { } pod } => pod,
+            { Entity: "host" } when flow.Node.Length > 0 => flow.Node,
+            _ when nodes.TryGetValue(peer.Address, out var node) => node,
+            { Names: [var name, ..] } => name.TrimEnd('.'),
+            { Entity: "world" or "world-ipv4" or "world-ipv6" } => FlowRow.Outside,
+            { Entity: "remote-node" or "health" or "ingress" } => $"{peer.Entity} {peer.Address}",
+            _ => peer.Address,
+        };
+
+    /// <summary>Says why a packet was refused, or would have been.</summary>
+    private static string ExplainRefusal(Flow flow) =>
+        flow switch
+        {
+            { DnsName: { } name } => $"no policy allows the name {name}",
+            { DeniedBy: [var policy, ..] } => $"denied by policy {policy}",
+            { Reason: "POLICY_DENY" } or { Verdict: FlowVerdict.Audit, Matched: true } => "a deny rule matches",
+            { Reason: "POLICY_DENIED" } or { Verdict: FlowVerdict.Audit } => "no policy allows it",
+            { Reason: "CT_MAP_INSERTION_FAILED" } => "the table of connections is full",
+            { Reason: "FIB_LOOKUP_FAILED" } => "no route, or larger than the MTU",
+            { Reason: "SERVICE_BACKEND_NOT_FOUND" } => "the service has no ready pod",
+            { Reason: "STALE_OR_UNROUTABLE_IP" } => "the pod is gone, or its node unreachable",
+            { Reason: "INVALID_SOURCE_IP" } => "the pod used an address that is not its own",
+            { Reason: "UNSUPPORTED_L3_PROTOCOL" } => "not IPv4, and IPv6 is off",
+            { Reason: "" or "DROP_REASON_UNKNOWN" } => "Cilium gives no reason",
+            // Cilium's own word can be searched for.
+            _ => flow.Reason,
         };
 
     private readonly record struct Key(FlowVerdict Verdict, string From, string To, string Port, string Reason);

@@ -187,7 +187,7 @@ public static class ChangeRefusals
 
         return runs.Select(component =>
                 after.Kubernetes.TryGetValue(component.Key, out var wanted)
-                    ? VersionStep.Refuse("Kubernetes", "kubernetes.version", component.Value, wanted, [node.Name])
+                    ? RefuseVersionStep("Kubernetes", "kubernetes.version", component.Value, wanted, [node.Name])
                     : null
             )
             .FirstOrDefault(refusal => refusal is not null);
@@ -202,7 +202,7 @@ public static class ChangeRefusals
         if (
             deployed is { } release
             && ReleaseVersion.TryParse(release.Chart[(release.Chart.IndexOf('-', StringComparison.Ordinal) + 1)..], out var runs)
-            && VersionStep.Refuse("Cilium", "cilium.version", runs, desired.Spec.Cilium.Version, []) is { } refusal
+            && RefuseVersionStep("Cilium", "cilium.version", runs, desired.Spec.Cilium.Version, []) is { } refusal
         )
         {
             yield return refusal;
@@ -226,4 +226,43 @@ public static class ChangeRefusals
         refusals
             .GroupBy(refusal => refusal.Message)
             .Select(group => group.First() with { Nodes = [.. group.SelectMany(refusal => refusal.Nodes)] });
+
+    /// <summary>
+    /// Kubernetes and Cilium go forward one minor version at a time and never back: the API server reads what the former version wrote, and
+    /// no other (kubernetes.io/releases/version-skew-policy, docs.cilium.io "Upgrade Guide"). Patch releases go either way.
+    /// </summary>
+    /// <param name="setting">The field of the spec, such as <c>kubernetes.version</c>.</param>
+    /// <returns>Null when the step is allowed.</returns>
+    private static ChangeRefusal? RefuseVersionStep(
+        string product,
+        string setting,
+        ReleaseVersion runs,
+        ReleaseVersion wanted,
+        IReadOnlyList<string> nodes
+    )
+    {
+        var steps =
+            wanted.Major == runs.Major ? wanted.Minor - runs.Minor
+            : wanted.Major > runs.Major ? 2
+            : -1;
+        var next = $"v{runs.Major}.{runs.Minor + 1}";
+        return steps switch
+        {
+            < 0 => new ChangeRefusal(
+                nodes,
+                $"{product} cannot be downgraded from {runs} to {wanted}: the older version may not read the newer data",
+                $"{runs} or later",
+                wanted.ToString(),
+                $"set {setting} to {runs} in the spec"
+            ),
+            > 1 => new ChangeRefusal(
+                nodes,
+                $"{product} cannot be upgraded from {runs} to {wanted} in one step; upgrade one minor version at a time",
+                $"a release of v{runs.Line} or {next}",
+                wanted.ToString(),
+                $"set {setting} to a release of {next}, run 'slipway up', then repeat with the next version"
+            ),
+            _ => null,
+        };
+    }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Layouts;
@@ -31,7 +32,7 @@ public sealed record NodeLayout
             ? None
             : new NodeLayout
             {
-                KernelArguments = ProfileArguments.List(profile),
+                KernelArguments = ListArguments(profile),
                 Sysfs = SysfsSettings.Create(profile, node.Interface),
                 // The network CPUs too: a pod with CPUs of its own must not get one that interrupts are steered to.
                 ReservedCpus = profile.Cpus is { } cpus ? cpus.Housekeeping.Union(cpus.Network) : null,
@@ -41,4 +42,53 @@ public sealed record NodeLayout
                     : profile.Cpus.NumaNode is null ? "best-effort"
                     : "single-numa-node",
             };
+
+    /// <summary>The kernel arguments of a profile (Linux: Documentation/admin-guide/kernel-parameters.txt).</summary>
+    private static IReadOnlyList<string> ListArguments(ProfileSpec profile) =>
+        [.. profile.Cpus is { } cpus ? CpuArguments(cpus) : [], .. HugePageArguments(profile.HugePages), .. profile.KernelArgs];
+
+    private static IEnumerable<string> CpuArguments(CpuLayoutSpec cpus)
+    {
+        if (cpus.Isolation != CpuIsolation.None)
+        {
+            yield return $"isolcpus=managed_irq,{(cpus.Isolation == CpuIsolation.Full ? "domain," : "")}{cpus.Workload}";
+        }
+
+        // The network CPUs belong in it: an interrupt cannot be moved later to a CPU that its default mask has not.
+        yield return $"irqaffinity={cpus.Housekeeping.Union(cpus.Network)}";
+        if (cpus.Tickless)
+        {
+            yield return $"nohz_full={cpus.Workload}";
+            yield return $"rcu_nocbs={cpus.Workload}";
+        }
+
+        if (cpus.Governor is { } governor)
+        {
+            yield return $"cpufreq.default_governor={governor}";
+        }
+
+        if (cpus.FrequencyDriver is { } driver)
+        {
+            yield return $"{driver.Vendor}_pstate={driver.Mode}";
+        }
+
+        if (cpus.ShallowIdle)
+        {
+            yield return "processor.max_cstate=1";
+            yield return "intel_idle.max_cstate=0";
+        }
+    }
+
+    /// <summary>
+    /// One size only, the larger: what puts a command line together for Talos gathers arguments of one name in one place
+    /// (siderolabs/go-procfs, Cmdline.Append), and of two pairs <c>hugepagesz= hugepages=</c> the kernel would then read both
+    /// counts for the second size. The smaller size is set through /sys (<see cref="SysfsSettings"/>).
+    /// </summary>
+    private static IEnumerable<string> HugePageArguments(HugePagesSpec pages) =>
+        pages switch
+        {
+            { Gigantic: > 0 } => ["hugepagesz=1G", string.Create(CultureInfo.InvariantCulture, $"hugepages={pages.Gigantic}")],
+            { Huge: > 0 } => ["hugepagesz=2M", string.Create(CultureInfo.InvariantCulture, $"hugepages={pages.Huge}")],
+            _ => [],
+        };
 }

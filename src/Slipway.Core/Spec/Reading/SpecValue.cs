@@ -19,8 +19,6 @@ internal sealed class SpecValue(string path, ValueShape shape, YamlNode node)
 
     public int Line => (int)Node.Start.Line;
 
-    public int Column => (int)Node.Start.Column;
-
     /// <summary>The scalar as written, without quotes; empty for a collection.</summary>
     public string Text => (Node as YamlScalarNode)?.Value ?? "";
 

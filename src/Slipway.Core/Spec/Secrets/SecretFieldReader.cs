@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 
@@ -71,7 +72,7 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
 
         if (field.IsEncoded)
         {
-            if (Decode(text) is not { } bytes)
+            if (Base64Text.ToBytes(text) is not { } bytes)
             {
                 Error(field.Node, field.Path, "the value is not base64", expected);
                 return null;
@@ -115,7 +116,7 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
         }
 
         // The cluster id is URL-safe up to Talos 1.13 and standard afterwards.
-        if (Decode(text.Replace('-', '+').Replace('_', '/'))?.Length == 32)
+        if (Base64Text.ToBytes(text.Replace('-', '+').Replace('_', '/'))?.Length == 32)
         {
             return text;
         }
@@ -138,12 +139,6 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
             expected
         );
         return null;
-    }
-
-    private static byte[]? Decode(string text)
-    {
-        var bytes = new byte[text.Length];
-        return Convert.TryFromBase64String(text, bytes, out var written) ? bytes[..written] : null;
     }
 
     [GeneratedRegex("^[a-z0-9]{6}\\.[a-z0-9]{16}$", RegexOptions.CultureInvariant)]

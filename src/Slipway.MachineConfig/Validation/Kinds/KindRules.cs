@@ -7,7 +7,7 @@ namespace Slipway.MachineConfig.Validation.Kinds;
 /// Talos' rules for the values of a single document: the Validate methods under pkg/machinery/config/types. A kind that is not
 /// here demands nothing beyond what its fields can hold.
 /// </summary>
-internal sealed class KindRules : IDocumentRule
+internal static class KindRules
 {
     private static readonly FrozenDictionary<string, Action<ConfigValue>> s_rules = new Dictionary<string, Action<ConfigValue>>
     {
@@ -101,7 +101,7 @@ internal sealed class KindRules : IDocumentRule
         ["WatchdogTimerConfig"] = RuntimeRules.Watchdog,
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    public void Check(ValidationContext context)
+    public static void Check(ValidationContext context)
     {
         foreach (var document in context.Documents)
         {

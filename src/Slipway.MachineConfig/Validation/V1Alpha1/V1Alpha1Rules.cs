@@ -1,9 +1,12 @@
 namespace Slipway.MachineConfig.Validation.V1Alpha1;
 
 /// <summary>Talos' rules for the document without a kind: pkg/machinery/config/types/v1alpha1/v1alpha1_validation.go.</summary>
-internal sealed class V1Alpha1Rules : IConfigRule
+internal static class V1Alpha1Rules
 {
-    public void Check(ValidationContext context)
+    /// <summary>Two names of old, and nothing, mean a worker.</summary>
+    private static readonly string[] s_types = ["controlplane", "worker", "init", "join", ""];
+
+    public static void Check(ValidationContext context)
     {
         if (context.Documents.FirstOrDefault(document => document.IsLegacy) is not { } document)
         {
@@ -25,13 +28,44 @@ internal sealed class V1Alpha1Rules : IConfigRule
         if (machine.IsSet)
         {
             MachineRules.Check(machine, context);
-            IdentityRules.Check(machine, context);
+            CheckIdentity(machine, context);
             InterfaceRules.Check(machine["network"]["interfaces"], context);
         }
 
         if (machine.IsSet && cluster.IsSet)
         {
             ClusterRules.Check(cluster, context);
+        }
+    }
+
+    /// <summary>A machine's role, and the certificates that go with it.</summary>
+    private static void CheckIdentity(ConfigValue machine, ValidationContext context)
+    {
+        var (type, ca) = (machine["type"], machine["ca"]);
+        if (!s_types.Contains(type.Text))
+        {
+            type.Error($"there is no machine type {type.Text}", "controlplane or worker");
+            return;
+        }
+
+        if (context.IsControlPlane)
+        {
+            if (ca["key"].IsEmpty)
+            {
+                ca["key"].Error("a control plane needs Talos' CA with its key", "ca with crt and key");
+            }
+
+            return;
+        }
+
+        if (ca["crt"].IsEmpty && machine["acceptedCAs"].HasNothing)
+        {
+            ca["crt"].Error("without a CA nobody can reach the machine", "ca.crt or acceptedCAs");
+        }
+
+        foreach (var key in new[] { ca["key"], context.Value("cluster.ca.key") }.Where(key => !key.IsEmpty))
+        {
+            key.Error("the key of a CA is for control planes only", hint: "take the key away and keep crt");
         }
     }
 }

@@ -1,4 +1,7 @@
+using System.Security.Claims;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Writing;
 
@@ -7,12 +10,15 @@ namespace Slipway.Rehearsal.Kubernetes.Http;
 /// <summary>create, update, patch, delete and deletecollection, and the few subresources that write.</summary>
 internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, ObjectDeleter deleter)
 {
+    // etcd's own limit on a request is 1.5 MiB; the API server reads 3 MiB.
+    private const int LargestBody = 3 * 1024 * 1024;
+
     public async Task CreateAsync(ResourceRequest request)
     {
-        var body = await RequestBody.ReadObjectAsync(request.Http);
+        var body = await ReadObjectAsync(request.Http);
         if (request.Type.IsReview)
         {
-            await Answer.JsonAsync(request.Http, 201, ReviewAnswer.To(body, request.Http.User));
+            await Answer.JsonAsync(request.Http, 201, AnswerReview(body, request.Http.User));
             return;
         }
 
@@ -33,7 +39,7 @@ internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, 
 
     public async Task UpdateAsync(ResourceRequest request)
     {
-        var body = await RequestBody.ReadObjectAsync(request.Http);
+        var body = await ReadObjectAsync(request.Http);
         await Answer.JsonAsync(
             request.Http,
             200,
@@ -57,7 +63,7 @@ internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, 
                     + "application/apply-patch+yaml"
             ),
         };
-        var patch = await RequestBody.ReadAsync(request.Http);
+        var patch = await ReadBodyAsync(request.Http);
         var (json, isNew) = writer.Patch(request.Type, request.Namespace, request.Name, kind, patch, request.WriteOptions());
         await Answer.JsonAsync(request.Http, isNew ? 201 : 200, json);
     }
@@ -113,9 +119,75 @@ internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, 
 
     private static async Task<DeleteOptions> OptionsAsync(ResourceRequest request) =>
         DeleteOptions.Read(
-            await RequestBody.ReadAsync(request.Http),
+            await ReadBodyAsync(request.Http),
             request.Query("propagationPolicy"),
             request.QueryNumber("gracePeriodSeconds"),
             request.Query("dryRun") == "All"
         );
+
+    /// <returns>Null for an empty body.</returns>
+    private static async Task<JsonNode?> ReadBodyAsync(HttpContext http)
+    {
+        var buffer = new MemoryStream();
+        await http.Request.Body.CopyToAsync(buffer, http.RequestAborted);
+        if (buffer.Length > LargestBody)
+        {
+            throw new ApiException(413, "RequestEntityTooLarge", $"the body is {buffer.Length} bytes long; the limit is {LargestBody}");
+        }
+
+        if (buffer.Length == 0)
+        {
+            return null;
+        }
+
+        if ((http.Request.ContentType ?? "").StartsWith(ProtobufBody.ContentType, StringComparison.Ordinal))
+        {
+            return ProtobufBody.Read(buffer.ToArray());
+        }
+
+        try
+        {
+            return JsonAccess.Parse(buffer.GetBuffer().AsSpan(0, (int)buffer.Length));
+        }
+        catch (JsonException error)
+        {
+            throw ApiException.BadRequest($"the body is not valid JSON (YAML bodies are not read here): {error.Message}");
+        }
+    }
+
+    private static async Task<JsonObject> ReadObjectAsync(HttpContext http) =>
+        await ReadBodyAsync(http) as JsonObject ?? throw ApiException.BadRequest("the body must be an object");
+
+    /// <summary>Answers identity and access reviews: every certificate of the cluster's CA may do everything in a rehearsal.</summary>
+    private static JsonObject AnswerReview(JsonObject review, ClaimsPrincipal user)
+    {
+        review["status"] = review.Text("kind") switch
+        {
+            "SelfSubjectReview" => new JsonObject
+            {
+                ["userInfo"] = new JsonObject
+                {
+                    ["username"] = user.Identity?.Name,
+                    ["groups"] = user.FindAll(ClaimTypes.Role).Select(role => role.Value).Append("system:authenticated").ToJsonArray(),
+                },
+            },
+            "SelfSubjectRulesReview" => new JsonObject
+            {
+                ["incomplete"] = false,
+                ["nonResourceRules"] = new JsonArray(
+                    new JsonObject { ["verbs"] = new JsonArray("*"), ["nonResourceURLs"] = new JsonArray("*") }
+                ),
+                ["resourceRules"] = new JsonArray(
+                    new JsonObject
+                    {
+                        ["verbs"] = new JsonArray("*"),
+                        ["apiGroups"] = new JsonArray("*"),
+                        ["resources"] = new JsonArray("*"),
+                    }
+                ),
+            },
+            _ => new JsonObject { ["allowed"] = true, ["reason"] = "a rehearsal allows everything" },
+        };
+        return review;
+    }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Resources;
 using Slipway.Rehearsal.Kubernetes.Storage;
@@ -6,7 +7,7 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 namespace Slipway.Rehearsal.Kubernetes.Tables;
 
 /// <summary>A list as a meta.k8s.io/v1 Table: the columns that kubectl prints.</summary>
-internal static class ObjectTable
+internal static partial class ObjectTable
 {
     public static JsonObject Render(
         ResourceType type,
@@ -16,7 +17,7 @@ internal static class ObjectTable
         DateTimeOffset now
     )
     {
-        var columns = type.Columns is { } custom ? CustomColumns.Create(custom) : BuiltInColumns.ForType(type);
+        var columns = type.Columns is { } custom ? CustomColumns(custom) : BuiltInColumns.ForType(type);
         return new JsonObject
         {
             ["kind"] = "Table",
@@ -60,4 +61,37 @@ internal static class ObjectTable
             ["apiVersion"] = "meta.k8s.io/v1",
             ["metadata"] = json["metadata"]?.DeepClone(),
         };
+
+    /// <summary>The additionalPrinterColumns of a CRD behind the name; with none of them, the age.</summary>
+    private static IReadOnlyList<TableColumn> CustomColumns(IReadOnlyList<PrinterColumn> columns) =>
+        [
+            BuiltInColumns.Name,
+            .. columns.Count == 0
+                ? [BuiltInColumns.Age]
+                : columns.Select(column => new TableColumn(
+                    column.Name,
+                    (json, now) =>
+                        Value(json, column.JsonPath) switch
+                        {
+                            { } time when column.Type == "date" => HumanAge.Format(time.Text(), now),
+                            var value => value is JsonObject or JsonArray ? value.ToJsonString() : value?.DeepClone(),
+                        },
+                    column.Type == "date" ? "string" : column.Type,
+                    column.Priority
+                )),
+        ];
+
+    private static JsonNode? Value(JsonNode? node, string path)
+    {
+        foreach (Match step in Steps().Matches(path))
+        {
+            var (name, key, wanted) = (step.Groups[1].Value, step.Groups[2].Value, step.Groups[3].Value);
+            node = name.Length > 0 ? node.At(name) : node.Items().FirstOrDefault(item => item.Text(key) == wanted);
+        }
+
+        return node;
+    }
+
+    [GeneratedRegex("""\.([A-Za-z0-9_-]+)|\[\?\(@\.([A-Za-z0-9_-]+)\s*==\s*["']([^"']*)["']\)\]""", RegexOptions.CultureInvariant)]
+    private static partial Regex Steps();
 }

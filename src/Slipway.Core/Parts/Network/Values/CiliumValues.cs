@@ -51,15 +51,52 @@ public static class CiliumValues
     private static IReadOnlyList<ChartValue> Generate(ClusterSpec spec, UserValues user) =>
         GeneratedValues.For(spec, new ValueReader(user.Values));
 
+    /// <summary>Merges chart values as helm does with several values files.</summary>
     private static JsonObject Merge(IReadOnlyList<ChartValue> generated, JsonObject user)
     {
         var values = new JsonObject();
         foreach (var value in generated)
         {
-            ValueMerge.Set(values, value.Path, value.Value);
+            SetPath(values, value.Path, value.Value);
         }
 
-        ValueMerge.Over(values, user);
+        Overlay(values, user);
         return values;
+    }
+
+    /// <param name="path">Keys joined by '/'; the maps on the way are made.</param>
+    private static void SetPath(JsonObject values, string path, JsonNode value)
+    {
+        var keys = path.Split('/');
+        foreach (var key in keys[..^1])
+        {
+            if (values[key] is not JsonObject inner)
+            {
+                values[key] = inner = [];
+            }
+
+            values = inner;
+        }
+
+        values[keys[^1]] = value.DeepClone();
+    }
+
+    /// <summary>
+    /// Lays <paramref name="over"/> on <paramref name="values"/>: maps merge, all else replaces. A null is kept, because it is
+    /// helm that then deletes the chart's own default.
+    /// </summary>
+    private static void Overlay(JsonObject values, JsonObject over)
+    {
+        foreach (var (key, value) in over)
+        {
+            if (value is JsonObject inner && values[key] is JsonObject outer)
+            {
+                Overlay(outer, inner);
+            }
+            else
+            {
+                values[key] = value?.DeepClone();
+            }
+        }
     }
 }

@@ -69,14 +69,14 @@ internal sealed class CiliumAgents(
         words switch
         {
             ["cilium-dbg", "status", ..] => Json(AgentStatusJson.Write(agent)),
-            ["cilium-dbg", "endpoint", "list" or "get", ..] => Json(new JsonArray(HostEndpointJson.Write(agent))),
-            ["cilium-health", "status", ..] => Json(HealthJson.Write(agent)),
+            ["cilium-dbg", "endpoint", "list" or "get", ..] => Json(new JsonArray(HostEndpoint(agent))),
+            ["cilium-health", "status", ..] => Json(Health(agent)),
             ["hubble", "list", "nodes", ..] => Json(HubbleJson.Nodes(agent)),
             ["hubble", "status", ..] => Json(HubbleJson.Status(agent)),
             ["hubble", "observe", "--type", _, "--from-ip", var source, ..] => Flows(agent, attempt => attempt.Source == source),
             ["hubble", "observe", ..] => Flows(agent, attempt => !attempt.IsAllowed),
-            ["iptables-save", ..] => new CommandAnswer(0, KernelText.Iptables(agent)),
-            ["tc", "qdisc", "show", ..] => new CommandAnswer(0, KernelText.Queues(agent)),
+            ["iptables-save", ..] => new CommandAnswer(0, Iptables(agent)),
+            ["tc", "qdisc", "show", ..] => new CommandAnswer(0, Queues(agent)),
             // A made-up size of what Hubble has written.
             ["stat", "-c", "%s", _] => new CommandAnswer(0, string.Create(CultureInfo.InvariantCulture, $"{agent.SecondsUp * 400}\n")),
             // An agent shares its node's network, and so reaches what listens there on the loopback address.
@@ -87,4 +87,101 @@ internal sealed class CiliumAgents(
         new(0, HubbleJson.Observe(agent, _connections.Judged, filter));
 
     private static CommandAnswer Json(JsonNode answer) => new(0, answer.ToJsonString(JsonAccess.Output) + "\n");
+
+    /// <summary><c>cilium-health status -o json</c>: nodes that are ready answer.</summary>
+    private static JsonObject Health(AgentView agent) =>
+        new()
+        {
+            ["local"] = new JsonObject { ["name"] = $"{agent.ClusterName}/{agent.Node}" },
+            ["nodes"] = new JsonArray([
+                .. agent.Nodes.Select(node => new JsonObject
+                {
+                    ["name"] = $"{agent.ClusterName}/{node.Name}",
+                    ["host"] = HealthPlace(AgentView.IsReady(node)),
+                    ["health-endpoint"] = HealthPlace(AgentView.IsReady(node)),
+                }),
+            ]),
+            ["timestamp"] = agent.Now.Timestamp(),
+        };
+
+    private static JsonObject HealthPlace(bool answers) =>
+        new()
+        {
+            ["primary-address"] = new JsonObject { ["icmp"] = HealthPath(answers), ["http"] = HealthPath(answers) },
+            ["secondary-addresses"] = new JsonArray(),
+        };
+
+    private static JsonObject HealthPath(bool answers) =>
+        answers ? new JsonObject { ["latency"] = 500_000 } : new JsonObject { ["status"] = "Connection timed out" };
+
+    /// <summary>The endpoint of the node itself, as <c>cilium-dbg endpoint get -o json</c> has it.</summary>
+    private static JsonObject HostEndpoint(AgentView agent) =>
+        new()
+        {
+            ["id"] = 1000,
+            ["status"] = new JsonObject
+            {
+                ["identity"] = new JsonObject { ["id"] = 1, ["labels"] = new JsonArray("reserved:host") },
+                ["state"] = agent.IsInForce && !agent.IsCompiling ? "ready" : "regenerating",
+                ["policy"] = new JsonObject
+                {
+                    ["realized"] = EndpointPolicy(agent, agent.Enforcement, agent.IsInForce ? agent.Revision : 1),
+                    ["spec"] = EndpointPolicy(agent, agent.Enforcement, agent.Revision),
+                },
+            },
+        };
+
+    private static JsonObject EndpointPolicy(AgentView agent, string enabled, long revision) =>
+        new()
+        {
+            ["id"] = 1,
+            ["policy-enabled"] = enabled,
+            ["policy-revision"] = revision,
+            ["l4"] = new JsonObject
+            {
+                ["ingress"] = new JsonArray([
+                    .. (enabled == "none" ? [] : agent.Policies).Select(name => new JsonObject
+                    {
+                        ["derived-from-rules"] = new JsonArray(new JsonArray($"k8s:io.cilium.k8s.policy.name={name}")),
+                    }),
+                ]),
+            },
+        };
+
+    /// <summary>Output of <c>iptables-save</c>.</summary>
+    private static string Iptables(AgentView agent)
+    {
+        var nat = agent.Has(Misconfiguration.KubeProxyRules)
+            ? """
+                :KUBE-SERVICES - [0:0]
+                -A PREROUTING -m comment --comment "kubernetes service portals" -j KUBE-SERVICES
+
+                """
+            : "";
+        return $"""
+            *nat
+            :PREROUTING ACCEPT [0:0]
+            {nat}COMMIT
+            *filter
+            :INPUT ACCEPT [0:0]
+            :CILIUM_INPUT - [0:0]
+            -A INPUT -m comment --comment "cilium-feeder: CILIUM_INPUT" -j CILIUM_INPUT
+            -A CILIUM_INPUT -m mark --mark 0x200/0xf00 -m comment --comment "cilium: rehearsed" -j ACCEPT
+            COMMIT
+
+            """;
+    }
+
+    /// <summary>Output of <c>tc</c>.</summary>
+    private static string Queues(AgentView agent)
+    {
+        var kind = agent.Has(Misconfiguration.NoFairQueue) || agent.Config("enable-bandwidth-manager") != "true" ? "pfifo_fast" : "fq";
+        return $"""
+            qdisc noqueue 0: dev lo root refcnt 2
+            qdisc mq 8001: dev {AgentView.Device} root
+            qdisc {kind} 0: dev {AgentView.Device} parent 8001:1
+            qdisc {kind} 0: dev {AgentView.Device} parent 8001:2
+
+            """;
+    }
 }

@@ -1,5 +1,7 @@
+using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Versions;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Generation;
@@ -28,4 +30,24 @@ public static class ConfigGenerator
 
     /// <summary>A hostname made from the machine's own identity; a node's name takes its place.</summary>
     internal static YamlMappingNode StableHostname() => Tree.Document("HostnameConfig", ("auto", "stable"));
+}
+
+/// <summary>Inputs for generating a base config; the same for all nodes of one role.</summary>
+public sealed record GenerateRequest
+{
+    /// <summary>The Talos version of the node, which decides the dialect: 1.10 to 1.14.</summary>
+    public required ReleaseVersion Talos { get; init; }
+
+    public required NodeRole Role { get; init; }
+
+    public required string ClusterName { get; init; }
+
+    /// <summary>The Kubernetes API: <c>https://host:port</c>.</summary>
+    public required Uri Endpoint { get; init; }
+
+    public required ReleaseVersion Kubernetes { get; init; }
+
+    public required NetworkSpec Network { get; init; }
+
+    public required SecretsBundle Secrets { get; init; }
 }

@@ -1,8 +1,8 @@
-using System.Text;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Configs.Rendering;
 
@@ -45,7 +45,7 @@ internal static class BaseConfigRules
         if (
             !request.HasStandInSecrets
             && config.Text(ConfigDocument.LegacyKind, "machine.ca.crt") is { } ca
-            && Decode(ca).Trim() != request.Secrets.Os.Certificate.Trim()
+            && Base64Text.Decode(ca)?.Trim() != request.Secrets.Os.Certificate.Trim()
         )
         {
             yield return Foreign(file, config, "machine.ca.crt");
@@ -64,12 +64,6 @@ internal static class BaseConfigRules
                 $"{VersionContract.Range.First.Line} or later"
             );
         }
-    }
-
-    private static string Decode(string base64)
-    {
-        var bytes = new byte[base64.Length];
-        return Convert.TryFromBase64String(base64, bytes, out var written) ? Encoding.UTF8.GetString(bytes, 0, written) : "";
     }
 
     private static Diagnostic Foreign(string file, BaseConfig config, string path) =>

@@ -1,3 +1,4 @@
+using Slipway.Core.Access;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
@@ -10,6 +11,8 @@ namespace Slipway.Core.Configs.Rendering;
 /// <summary>One node's settings from cluster.yaml, as patches in the style of its base config.</summary>
 internal static class NodePatches
 {
+    private const string Legacy = ConfigDocument.LegacyKind;
+
     internal static readonly ReleaseVersion Documents = new(1, 14, 0);
 
     public static IEnumerable<PatchSource> For(BaseConfig config, RenderRequest request)
@@ -18,7 +21,7 @@ internal static class NodePatches
         [
             .. Hostname(config, request.Node),
             .. InstallPatch.For(config, request),
-            .. ClusterPatch.For(config, request),
+            .. ClusterSettings(config, request),
         ];
         // One source each: a patch may not hold the same document twice.
         return patches.Select(patch => new PatchSource($"cluster.yaml, node {request.Node.Name}", ConfigWriter.Write(patch))
@@ -43,4 +46,59 @@ internal static class NodePatches
 
         yield return Tree.Document("HostnameConfig", ("hostname", Tree.Text(node.Name)));
     }
+
+    /// <summary>Settings shared by all nodes: endpoint, names, address ranges, Kubernetes version.</summary>
+    private static IEnumerable<YamlMappingNode> ClusterSettings(BaseConfig config, RenderRequest request)
+    {
+        var spec = request.Spec;
+        var names = Tree.Texts(new[] { spec.Endpoint.Host.Trim('[', ']'), request.Node.Address }.Distinct());
+        yield return Tree.Map(("machine", Tree.Map(("certSANs", names))));
+
+        yield return config.UsesDocuments(Documents, "cluster.clusterName", "cluster.controlPlane")
+            ? Tree.Document(
+                "KubeClusterConfig",
+                ("clusterName", Tree.Text(spec.Name)),
+                ("endpoint", Tree.Text(KubernetesAccess.FormatEndpoint(spec.Endpoint)))
+            )
+            : Cluster(
+                ("clusterName", Tree.Text(spec.Name)),
+                ("controlPlane", Tree.Map(("endpoint", Tree.Text(KubernetesAccess.FormatEndpoint(spec.Endpoint)))))
+            );
+
+        (string, YamlNode?)[] network =
+        [
+            ("dnsDomain", Tree.Text(spec.Network.DnsDomain)),
+            ("podSubnets", Tree.Texts(spec.Network.PodCidrs)),
+            ("serviceSubnets", Tree.Texts(spec.Network.ServiceCidrs)),
+        ];
+        yield return config.UsesDocuments(Documents, "cluster.network")
+            ? Tree.Document("KubeNetworkConfig", network)
+            : Cluster(("network", Tree.Map(network)));
+
+        yield return config.UsesDocuments(Documents, "machine.kubelet")
+            ? Tree.Document("KubeletConfig", ("image", Image("KubeletConfig", "image", Images.Kubelet)))
+            : Tree.Map(("machine", Tree.Map(("kubelet", Tree.Map(("image", Image(Legacy, "machine.kubelet.image", Images.Kubelet)))))));
+
+        if (request.Node.Role == NodeRole.Worker)
+        {
+            yield break;
+        }
+
+        yield return Part("KubeAPIServerConfig", "apiServer", Images.ApiServer, "certExtraSANs", "certSANs");
+        yield return Part("KubeControllerManagerConfig", "controllerManager", Images.ControllerManager);
+        yield return Part("KubeSchedulerConfig", "scheduler", Images.Scheduler);
+
+        YamlMappingNode Part(string kind, string field, string repository, string? names14 = null, string? namesClassic = null) =>
+            config.UsesDocuments(Documents, $"cluster.{field}")
+                ? Tree.Document(kind, [("image", Image(kind, "image", repository)), .. Names(names14)])
+                : Cluster((field, Tree.Map([("image", Image(Legacy, $"cluster.{field}.image", repository)), .. Names(namesClassic)])));
+
+        IEnumerable<(string, YamlNode?)> Names(string? key) => key is null ? [] : [(key, names.Copy())];
+
+        // A mirror that the base config names stays; only its tag follows the spec.
+        YamlScalarNode Image(string kind, string path, string repository) =>
+            Tree.Text(config.Text(kind, path) is { } there ? Images.Retag(there, spec.Kubernetes) : Images.At(repository, spec.Kubernetes));
+    }
+
+    private static YamlMappingNode Cluster(params IEnumerable<(string, YamlNode?)> fields) => Tree.Map(("cluster", Tree.Map(fields)));
 }

@@ -1,7 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
+using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Refusals;
 
@@ -12,8 +12,7 @@ internal static class PemIdentity
     /// <returns>A text that is equal for equal certificates, and for a private key and its public key.</returns>
     public static string Compute(string text)
     {
-        var bytes = new byte[text.Length];
-        var pem = Convert.TryFromBase64String(text, bytes, out var length) ? Encoding.UTF8.GetString(bytes, 0, length) : text;
+        var pem = Base64Text.Decode(text) ?? text;
         if (!PemEncoding.TryFind(pem, out var found))
         {
             return pem.Trim();

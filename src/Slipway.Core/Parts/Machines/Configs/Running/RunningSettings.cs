@@ -23,6 +23,8 @@ internal sealed record RunningSettings
         KubernetesPart.Kubelet,
     ];
 
+    private static readonly string[] s_volumeKinds = ["VolumeConfig", "RawVolumeConfig", "UserVolumeConfig", "SwapVolumeConfig"];
+
     /// <summary>Version of each Kubernetes component whose image the config names.</summary>
     public required IReadOnlyDictionary<string, ReleaseVersion> Kubernetes { get; init; }
 
@@ -59,7 +61,7 @@ internal sealed record RunningSettings
             Hostname = config.Text("HostnameConfig", "hostname") ?? config.Text(Old, "machine.network.hostname"),
             ClusterName = config.Text("KubeClusterConfig", "clusterName") ?? config.Text(Old, "cluster.clusterName"),
             Trust = RunningTrust.Read(config),
-            Volumes = RunningVolumes.Read(documents),
+            Volumes = ReadVolumes(documents),
         };
     }
 
@@ -68,4 +70,39 @@ internal sealed record RunningSettings
             is YamlSequenceNode { Children.Count: > 0 } list
             ? [.. list.Select(item => Cidrs.Canonical(item.Text() ?? ""))]
             : [byDefault];
+
+    /// <summary>The volumes that a machine config describes, and the keys that open each. Keys are compared and never shown.</summary>
+    /// <returns>Keys by the volume's name; an empty list for a volume that is not encrypted.</returns>
+    private static Dictionary<string, IReadOnlyList<string>> ReadVolumes(IReadOnlyList<ConfigDocument> documents)
+    {
+        var old = documents.FirstOrDefault(document => document.IsLegacy)?.Root.Find("machine") as YamlMappingNode;
+        var disks = old?.Find("systemDiskEncryption") as YamlMappingNode;
+        // Every installed node has these two, whether or not its config says a word about them.
+        var volumes = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
+        {
+            ["STATE"] = VolumeKeys(disks?.Find("state")),
+            ["EPHEMERAL"] = VolumeKeys(disks?.Find("ephemeral")),
+        };
+        foreach (var document in documents.Where(document => s_volumeKinds.Contains(document.Kind)))
+        {
+            var name = document.Root.Find("name").Text() ?? "";
+            var keys = VolumeKeys(document.Root.Find("encryption"));
+            if (keys.Count > 0 || !volumes.ContainsKey(name))
+            {
+                volumes[name] = keys;
+            }
+        }
+
+        return volumes;
+    }
+
+    private static IReadOnlyList<string> VolumeKeys(YamlNode? encryption) =>
+        encryption is YamlMappingNode map && !map.Find("provider").IsNil()
+            ? [.. map.Find("keys").Maps().Select(VolumeKey).DefaultIfEmpty("no key")]
+            : [];
+
+    private static string VolumeKey(YamlMappingNode key) =>
+        (key.Find("static") as YamlMappingNode)?.Find("passphrase").Text() is { } passphrase ? $"static {passphrase}"
+        : (key.Find("kms") as YamlMappingNode)?.Find("endpoint").Text() is { } endpoint ? $"kms {endpoint}"
+        : key.Children.Keys.Select(field => field.KeyText()).FirstOrDefault(field => field is "nodeID" or "tpm") ?? "another";
 }
