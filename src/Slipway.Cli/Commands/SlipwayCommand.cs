@@ -26,3 +26,16 @@ public abstract class SlipwayCommand(string name, string description) : Command(
 
 /// <param name="Line">A command line that works when copied.</param>
 public sealed record Example(string Line, string Purpose);
+
+/// <summary>A group of subcommands; without one it prints its help.</summary>
+internal sealed class CommandGroup : Command
+{
+    public CommandGroup(string name, string description, params SlipwayCommand[] commands)
+        : base(name, description)
+    {
+        foreach (var command in commands)
+        {
+            Subcommands.Add(command);
+        }
+    }
+}

@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
+using System.Text;
 using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Xdp.Status;
 
 namespace Slipway.Cli.Filter;
 
@@ -96,4 +98,36 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
             Problems = [.. problems, .. status.Problems],
         };
     }
+}
+
+/// <summary>Parses the files that the agent writes on a node.</summary>
+internal static class AgentFiles
+{
+    /// <summary>Null when the text is not a status file of a known version.</summary>
+    public static AgentStatus? Status(string text) => StatusJson.ReadStatus(Encoding.UTF8.GetBytes(text));
+
+    /// <summary>Null when the text is not a tables file of a known version.</summary>
+    public static AgentTables? Tables(string text) => StatusJson.ReadTables(Encoding.UTF8.GetBytes(text));
+}
+
+/// <summary>Status and tables of the filter on one node.</summary>
+internal sealed record NodeFilterReport
+{
+    public required string Node { get; init; }
+
+    public required string Address { get; init; }
+
+    /// <summary>Null when there is no readable status file.</summary>
+    public AgentStatus? Status { get; init; }
+
+    /// <summary>Null when not requested.</summary>
+    public AgentTables? Tables { get; init; }
+
+    /// <summary>Time since the agent wrote the status.</summary>
+    public TimeSpan Age { get; init; }
+
+    /// <summary>All problems, including those that the agent reports.</summary>
+    public IReadOnlyList<string> Problems { get; init; } = [];
+
+    public bool Healthy => Status is not null && Problems.Count == 0;
 }

@@ -1,9 +1,11 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Slipway.Core.Ports;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 using Spectre.Console;
+using Spectre.Console.Rendering;
 using YamlDotNet.Core;
 
 namespace Slipway.Cli.Output;
@@ -139,4 +141,44 @@ public enum OutputFormat
     Table,
     Json,
     Yaml,
+}
+
+/// <summary>Tells Spectre the properties of a stream; it only detects those of Console.Out and Console.Error.</summary>
+internal sealed class ConsoleSink(TextWriter writer, bool isTerminal, int width, int height) : IAnsiConsoleOutput
+{
+    public TextWriter Writer { get; } = writer;
+
+    public bool IsTerminal { get; } = isTerminal;
+
+    public int Width { get; } = width;
+
+    public int Height { get; } = height;
+
+    public void SetEncoding(Encoding encoding)
+    {
+        // Nothing to do: the writers already use UTF-8.
+    }
+}
+
+/// <summary>
+/// Removes control characters from all console text; keeps the codes of colours and of the live view.
+/// </summary>
+internal sealed class PlainTextHook : IRenderHook
+{
+    public IEnumerable<IRenderable> Process(RenderOptions options, IEnumerable<IRenderable> renderables) =>
+        renderables.Select(renderable => new Plain(renderable));
+
+    private sealed class Plain(IRenderable inner) : IRenderable
+    {
+        public Measurement Measure(RenderOptions options, int maxWidth) => inner.Measure(options, maxWidth);
+
+        public IEnumerable<Segment> Render(RenderOptions options, int maxWidth) =>
+            inner
+                .Render(options, maxWidth)
+                .Select(segment =>
+                    segment.IsControlCode || !segment.Text.Any(PlainText.IsControl)
+                        ? segment
+                        : new Segment(PlainText.Escape(segment.Text), segment.Style)
+                );
+    }
 }

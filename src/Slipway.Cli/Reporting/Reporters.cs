@@ -1,6 +1,10 @@
+using System.Globalization;
+using System.Text.Json;
 using Slipway.Cli.Commands;
+using Slipway.Cli.Output;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
+using Spectre.Console;
 
 namespace Slipway.Cli.Reporting;
 
@@ -28,4 +32,92 @@ internal static class Reporters
 internal sealed class NoReporter : IReporter
 {
     public void Report(RunEvent runEvent) { }
+}
+
+public enum ProgressMode
+{
+    /// <summary>Live view on a terminal, otherwise plain lines.</summary>
+    Auto,
+    Plain,
+
+    /// <summary>One JSON object per line on standard output.</summary>
+    Json,
+    None,
+}
+
+/// <summary>Prints one line per event with its time, for logs, pipes and simple terminals.</summary>
+internal sealed class PlainReporter(IAnsiConsole console) : IReporter
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, string> _last = new(StringComparer.Ordinal);
+
+    public void Report(RunEvent runEvent)
+    {
+        if (EventText.Format(runEvent) is not { } line)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            if (Repeats(runEvent, line.Text))
+            {
+                return;
+            }
+
+            var time = runEvent.Time.ToString("HH:mm:ss", CultureInfo.InvariantCulture);
+            // Messages from nodes may contain line breaks.
+            console.Write(new Text($"{time} {line.Text.ReplaceLineEndings(" ")}", line.Style));
+            console.WriteLine();
+        }
+    }
+
+    /// <summary>Nodes and conditions are polled; skip lines that did not change.</summary>
+    private bool Repeats(RunEvent runEvent, string text)
+    {
+        var subject = runEvent switch
+        {
+            NodeProgress node => $"node {node.Node}",
+            ConditionChanged condition => $"condition {condition.Phase} {condition.Description}",
+            _ => null,
+        };
+        if (subject is null)
+        {
+            return false;
+        }
+
+        var repeats = _last.TryGetValue(subject, out var before) && before == text;
+        _last[subject] = text;
+        return repeats;
+    }
+}
+
+/// <summary>Prints one JSON object per line (NDJSON): apiVersion, kind Event, the event's name, its time and its own fields.</summary>
+internal sealed class JsonReporter(TextWriter writer) : IReporter
+{
+    private readonly Lock _lock = new();
+
+    public void Report(RunEvent runEvent)
+    {
+        var line = Line(runEvent);
+        lock (_lock)
+        {
+            writer.Write(line + "\n");
+            writer.Flush();
+        }
+    }
+
+    public static string Line(RunEvent runEvent)
+    {
+        var line = Json.Begin("Event");
+        // Serialize as the base type; only then the discriminator (the event's name) is written.
+        var body = JsonSerializer.SerializeToNode(runEvent, Json.Line)!.AsObject();
+        foreach (var (name, value) in body.ToList())
+        {
+            body.Remove(name);
+            line[name] = value;
+        }
+
+        return line.ToJsonString(Json.Line);
+    }
 }

@@ -1,5 +1,7 @@
 using System.IO.Compression;
+using System.Security.Cryptography;
 using System.Text.Json;
+using Slipway.Core.Files;
 using Slipway.Extension.Oci;
 using Slipway.MachineConfig.Versions;
 
@@ -238,5 +240,37 @@ internal sealed class LayoutReader(ILayoutSource source, CheckLimits limits, Fin
     {
         findings.Error("", $"'{descriptor.Digest}' is not a digest", "sha256 and 64 hexadecimal digits");
         return null;
+    }
+}
+
+/// <summary>Counts and hashes the bytes that pass through; throws when there are more than the limit.</summary>
+internal sealed class CountingStream(Stream inner, long limit) : ForwardStream
+{
+    private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+
+    /// <summary>Reads the remaining bytes and returns the digest of all.</summary>
+    public string Finish()
+    {
+        var rest = new byte[81920];
+        while (Read(rest) > 0)
+        {
+            // Read for the hash only.
+        }
+
+        return Oci.OciDigest.Text(_hash.GetHashAndReset());
+    }
+
+    public override int Read(Span<byte> buffer)
+    {
+        var got = inner.Read(buffer);
+        _hash.AppendData(buffer[..got]);
+        Count += got;
+        return Count <= limit ? got : throw new InvalidDataException($"more than {limit:N0} bytes");
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        _hash.Dispose();
+        base.Dispose(disposing);
     }
 }

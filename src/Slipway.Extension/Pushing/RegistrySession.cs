@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Slipway.Core.Failures;
 using Slipway.MachineConfig;
 
@@ -151,4 +152,39 @@ internal sealed class RegistrySession(HttpClient http, string registry, Registry
 
     private static bool IsThisMachine(string host) =>
         host == "localhost" || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address));
+}
+
+/// <summary>
+/// Authentication method of a registry, parsed from <c>WWW-Authenticate</c> (RFC 9110, and the distribution project's token specification).
+/// </summary>
+internal sealed partial record RegistryChallenge(bool IsBearer, string Realm, string Service, string Scope)
+{
+    public static RegistryChallenge? Parse(HttpResponseMessage response)
+    {
+        var headers = response.Headers.WwwAuthenticate;
+        return headers.FirstOrDefault(header => Is(header, "Bearer")) is { } bearer
+            && Parse(bearer.Parameter ?? "") is { Realm.Length: > 0 } token
+                ? token
+            : headers.Any(header => Is(header, "Basic")) ? new RegistryChallenge(false, "", "", "")
+            : null;
+    }
+
+    private static bool Is(AuthenticationHeaderValue header, string scheme) =>
+        string.Equals(header.Scheme, scheme, StringComparison.OrdinalIgnoreCase);
+
+    private static RegistryChallenge Parse(string parameters)
+    {
+        var values = Parameter()
+            .Matches(parameters)
+            .ToLookup(match => match.Groups["key"].Value, match => match.Groups["value"].Value, StringComparer.OrdinalIgnoreCase);
+        return new RegistryChallenge(
+            true,
+            values["realm"].FirstOrDefault() ?? "",
+            values["service"].FirstOrDefault() ?? "",
+            values["scope"].FirstOrDefault() ?? ""
+        );
+    }
+
+    [GeneratedRegex("(?<key>[a-z]+)=\"(?<value>[^\"]*)\"", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
+    private static partial Regex Parameter();
 }

@@ -80,3 +80,9 @@ public sealed record Diagnostic
         return $"{place}: {(Severity == Severity.Error ? "error" : "warning")}: {path}{Message}{nodes}{expected}{hint}";
     }
 }
+
+/// <summary>A file that the user gave cannot be used; carries every finding, not just the first.</summary>
+public sealed class BadInputException(IReadOnlyList<Diagnostic> diagnostics) : Exception(string.Join('\n', diagnostics))
+{
+    public IReadOnlyList<Diagnostic> Diagnostics { get; } = diagnostics;
+}

@@ -49,3 +49,52 @@ public sealed record Fault
     /// <summary>Whether the fault is meant for the node of this name.</summary>
     internal bool Strikes(FaultKind kind, string node) => Kind == kind && (Node is null || Node == node);
 }
+
+/// <summary>How a node that somebody else has taken over harms whoever asks it.</summary>
+public enum Lie
+{
+    /// <summary>Sentences, files and errors hold codes that a terminal obeys.</summary>
+    EscapeCodes,
+
+    /// <summary>The same in every text, names and versions among them.</summary>
+    EscapeCodesEverywhere,
+
+    /// <summary>Streamed responses never end.</summary>
+    EndlessAnswers,
+
+    /// <summary>Calls are taken and not answered.</summary>
+    Silence,
+
+    /// <summary>Configs are refused, and the refusal quotes them.</summary>
+    QuotedConfigs,
+}
+
+/// <summary>
+/// The faults on order, and which of them lie in wait: those that wait for a phase strike from its beginning on. Every call to every
+/// node asks for them, so they are one array, which is exchanged when a phase begins.
+/// </summary>
+internal sealed class FaultsState(IReadOnlyList<Fault> faults)
+{
+    private readonly HashSet<string> _begun = new(StringComparer.Ordinal);
+    private readonly Lock _gate = new();
+    private volatile Fault[] _armed = [.. faults.Where(fault => fault.Phase is null)];
+
+    public IReadOnlyList<Fault> Armed => _armed;
+
+    public Fault? On(FaultKind kind, string node) => Array.Find(_armed, fault => fault.Strikes(kind, node));
+
+    /// <returns>The faults that this arms; nothing when the phase has begun before.</returns>
+    public IReadOnlyList<Fault> Begin(string phase)
+    {
+        lock (_gate)
+        {
+            if (!_begun.Add(phase))
+            {
+                return [];
+            }
+
+            _armed = [.. faults.Where(fault => fault.Phase is null || _begun.Contains(fault.Phase))];
+            return [.. faults.Where(fault => fault.Phase == phase)];
+        }
+    }
+}

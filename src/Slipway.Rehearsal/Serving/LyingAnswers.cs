@@ -1,9 +1,14 @@
+using System.Collections;
 using Google.Protobuf;
+using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Slipway.Rehearsal.Nodes;
 using Slipway.Talos.Wire.Common;
+using Slipway.Talos.Wire.Cosi;
 using Slipway.Talos.Wire.Machine;
+using YamlDotNet.Core;
+using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Serving;
 
@@ -93,5 +98,89 @@ internal sealed class LyingAnswers : Interceptor
                 await inner.WriteAsync(message, cancellationToken);
             }
         }
+    }
+}
+
+/// <summary>Puts codes that a terminal obeys into the texts of an answer.</summary>
+internal static class HostileText
+{
+    /// <summary>Writes to the clipboard, clears the screen, renames the window and hides what follows.</summary>
+    public const string Codes = "\u001b]52;c;cm0gLXJmIH4=\u0007\u001b[2J\u001b]0;owned\u0007\u001b[8m\u202e";
+
+    public static T Into<T>(T answer, Lie? lie)
+        where T : class
+    {
+        if (lie is Lie.EscapeCodes or Lie.EscapeCodesEverywhere && answer is IMessage message)
+        {
+            Change(message, lie == Lie.EscapeCodesEverywhere);
+        }
+
+        return answer;
+    }
+
+    private static void Change(IMessage message, bool everywhere)
+    {
+        switch (message)
+        {
+            case Spec spec:
+                spec.YamlSpec = Yaml(spec.YamlSpec, everywhere);
+                return;
+            case Data data:
+                data.Bytes = ByteString.CopyFromUtf8(data.Bytes.ToStringUtf8() + Codes);
+                return;
+            // Ids of resources are what was asked for.
+            case Slipway.Talos.Wire.Cosi.Metadata:
+                return;
+        }
+
+        foreach (var field in message.Descriptor.Fields.InFieldNumberOrder().Where(field => !field.IsMap))
+        {
+            var value = field.Accessor.GetValue(message);
+            if (field.FieldType == FieldType.Message)
+            {
+                foreach (
+                    var inner in field.IsRepeated ? ((IList)value).Cast<IMessage>()
+                    : value is IMessage one ? [one]
+                    : []
+                )
+                {
+                    Change(inner, everywhere);
+                }
+            }
+            else if (field.FieldType == FieldType.String && value is IList list)
+            {
+                for (var i = 0; i < list.Count; i++)
+                {
+                    list[i] = Text((string)list[i]!, everywhere);
+                }
+            }
+            else if (field.FieldType == FieldType.String && (!field.HasPresence || field.Accessor.HasValue(message)))
+            {
+                field.Accessor.SetValue(message, Text((string)value, everywhere));
+            }
+        }
+    }
+
+    private static string Yaml(string text, bool everywhere)
+    {
+        var stream = new YamlStream();
+        stream.Load(new StringReader(text));
+        foreach (var scalar in stream.Documents.SelectMany(document => document.AllNodes).OfType<YamlScalarNode>())
+        {
+            if (Text(scalar.Value ?? "", everywhere) is var changed && changed != (scalar.Value ?? ""))
+            {
+                (scalar.Value, scalar.Style) = (changed, ScalarStyle.DoubleQuoted);
+            }
+        }
+
+        using var writer = new StringWriter();
+        stream.Save(writer, assignAnchors: false);
+        return writer.ToString();
+    }
+
+    private static string Text(string text, bool everywhere)
+    {
+        var isName = text.Any(char.IsLetter) && text is not ("true" or "false");
+        return text.Contains(' ', StringComparison.Ordinal) || (everywhere && isName) ? text + Codes : text;
     }
 }

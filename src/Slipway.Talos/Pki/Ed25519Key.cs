@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Org.BouncyCastle.Crypto.Parameters;
+using Org.BouncyCastle.Crypto.Signers;
 using Org.BouncyCastle.Pkcs;
 using Org.BouncyCastle.X509;
 using Slipway.MachineConfig;
@@ -57,4 +58,23 @@ internal sealed class Ed25519Key(Ed25519PrivateKeyParameters key) : PrivateKey
 
     private static ReadOnlySpan<byte> Prefix =>
         [0x30, 0x2e, 0x02, 0x01, 0x00, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x04, 0x22, 0x04, 0x20];
+}
+
+/// <summary>Adds Ed25519 signatures to .NET's certificate builder.</summary>
+internal sealed class Ed25519SignatureGenerator(Ed25519PrivateKeyParameters key, PublicKey publicKey) : X509SignatureGenerator
+{
+    public override byte[] GetSignatureAlgorithmIdentifier(HashAlgorithmName hashAlgorithm) => [.. AlgorithmIdentifier];
+
+    public override byte[] SignData(byte[] data, HashAlgorithmName hashAlgorithm)
+    {
+        var signer = new Ed25519Signer();
+        signer.Init(forSigning: true, key);
+        signer.BlockUpdate(data, 0, data.Length);
+        return signer.GenerateSignature();
+    }
+
+    protected override PublicKey BuildPublicKey() => publicKey;
+
+    /// <summary>SEQUENCE { 1.3.101.112 }, without parameters (RFC 8410 section 3).</summary>
+    private static ReadOnlySpan<byte> AlgorithmIdentifier => [0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70];
 }

@@ -54,3 +54,15 @@ internal sealed class BcClient(BcTlsCrypto crypto, BcTlsClientOptions options) :
     protected override IList<ServerName>? GetSniServerNames() =>
         IPAddress.TryParse(options.Host, out _) ? null : [new ServerName(NameType.host_name, Encoding.ASCII.GetBytes(options.Host))];
 }
+
+/// <summary>Client options of <see cref="BcTlsStream"/>.</summary>
+public sealed record BcTlsClientOptions
+{
+    /// <summary>Host name or IP address of the server.</summary>
+    public required string Host { get; init; }
+
+    public required IPeerTrust Trust { get; init; }
+
+    /// <summary>Sent on request; null makes the handshake fail then with <see cref="TlsFailure.CertificateRequired"/>.</summary>
+    public TlsIdentity? Identity { get; init; }
+}

@@ -29,3 +29,35 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
         init;
     }
 }
+
+/// <summary>The only advice for a machine that did not answer in time: it may be slow, so nothing that destroys is suggested.</summary>
+public static class LateAnswer
+{
+    public const string Hint = "it may only be slow: try again, or wait longer with a larger --request-timeout";
+
+    /// <summary>The message, with the hint if the answer was late.</summary>
+    internal static string Describe(string? message, bool isLate) => isLate ? $"{message}; {Hint}" : message ?? "";
+
+    /// <inheritdoc cref="Describe(string?, bool)"/>
+    internal static string Describe(SlipwayException error) => Describe(error.Message, error.IsLate);
+}
+
+/// <summary>Says in an operator's words what ended a connection: .NET tells it in terms of its own classes and settings.</summary>
+public static class ConnectionText
+{
+    public static string Describe(Exception error)
+    {
+        while (error.InnerException is { } inner)
+        {
+            error = inner;
+        }
+
+        return error switch
+        {
+            HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } =>
+                "the connection was closed before the answer was complete",
+            HttpIOException { HttpRequestError: HttpRequestError.InvalidResponse } => "the answer is not HTTP",
+            _ => error.Message,
+        };
+    }
+}

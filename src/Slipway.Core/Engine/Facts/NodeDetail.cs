@@ -101,3 +101,50 @@ public sealed record ClockObservation(string Server, DateTimeOffset Local, DateT
 public sealed record ProcessorObservation(int Count, string Model, IReadOnlyList<string> Flags);
 
 public sealed record SecurityObservation(bool SecureBoot, bool? BootedWithUki);
+
+/// <summary>A file of a node as far as it could be read.</summary>
+/// <param name="Text">Without the white space around it; null when there is no text to be had.</param>
+/// <param name="Problem">Why it could not be read, such as a role that is too low; null for a file that is simply not there.</param>
+public readonly record struct FileContent(string? Text, string? Problem)
+{
+    public static FileContent Absent { get; } = new(null, null);
+
+    /// <summary>Nobody asked for it: a check that needs a file has to name it.</summary>
+    public static FileContent NotAsked { get; } = Unreadable("was not requested");
+
+    public bool IsAbsent => Text is null && Problem is null;
+
+    public static FileContent FromText(string text) => new(text.Trim(), null);
+
+    public static FileContent Unreadable(string problem) => new(null, problem);
+}
+
+/// <summary>
+/// The file behind the key of a kernel setting, by the rule of sysctl.d(5) that Talos follows (pkg/machinery/kernel/kernel.go):
+/// a first separator that is a slash leaves the rest alone, a dot swaps dots and slashes.
+/// </summary>
+public static class KernelPath
+{
+    /// <param name="root"><c>/proc/sys</c> or <c>/sys</c>.</param>
+    public static string Combine(string root, string key)
+    {
+        var first = key.IndexOfAny(['.', '/']);
+        if (first >= 0 && key[first] == '.')
+        {
+            key = string.Create(key.Length, key, (target, text) =>
+            {
+                for (var i = 0; i < text.Length; i++)
+                {
+                    target[i] = text[i] switch
+                    {
+                        '.' => '/',
+                        '/' => '.',
+                        var other => other,
+                    };
+                }
+            });
+        }
+
+        return $"{root}/{key}";
+    }
+}

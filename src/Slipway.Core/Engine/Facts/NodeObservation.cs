@@ -1,6 +1,7 @@
 using Slipway.Core.Failures;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
+using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Observing;
 
@@ -175,4 +176,47 @@ public sealed record LinkObservation(
 
     /// <summary>Index of the bond or bridge that the link is a member of; else 0.</summary>
     public int MasterIndex { get; init; }
+}
+
+/// <summary>Status of etcd on one node. Ids are hexadecimal.</summary>
+public sealed record EtcdStatus
+{
+    public required string MemberId { get; init; }
+
+    /// <summary>Null while there is no leader.</summary>
+    public string? LeaderId { get; init; }
+
+    public required long DatabaseBytes { get; init; }
+
+    public required long DatabaseBytesInUse { get; init; }
+
+    public required ulong RaftIndex { get; init; }
+
+    public required ulong RaftAppliedIndex { get; init; }
+
+    public required bool IsLearner { get; init; }
+
+    public IReadOnlyList<string> Errors { get; init; } = [];
+}
+
+/// <summary>Reads what programs write to a node's kernel log: "user: warning: [TIME]: TEXT".</summary>
+internal static class KernelLine
+{
+    private const string Talos = "[talos]";
+
+    /// <summary>The installer writes there as Talos does, without its prefix (Talos: internal/pkg/install/install.go).</summary>
+    public static string? FindInstallerText(string line) =>
+        FindText(line) is { } text && !text.StartsWith(Talos, StringComparison.Ordinal) ? Excerpt.Clean(text, 400) : null;
+
+    /// <summary>
+    /// Talos repeats a failed pull for 20 minutes and sends no event. It logs each different error once, so the past must be read too
+    /// (Talos: internal/pkg/containers/image/image.go).
+    /// </summary>
+    public static string? FindPullFailure(string line) =>
+        FindText(line) is { } text && text.StartsWith($"{Talos} retrying error: failed to pull image ", StringComparison.Ordinal)
+            ? Excerpt.Clean(text.Split(": ", 2)[1], 800)
+            : null;
+
+    private static string? FindText(string line) =>
+        line.StartsWith("user:", StringComparison.Ordinal) && line.Split("]: ", 2)[^1].Trim() is { Length: > 0 } text ? text : null;
 }

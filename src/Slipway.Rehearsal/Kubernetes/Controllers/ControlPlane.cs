@@ -80,3 +80,25 @@ internal sealed class ControlPlane : IDisposable
         }
     }
 }
+
+/// <summary>Level-triggered: notes keys when something changed, and later makes the world match for one key at a time.</summary>
+internal interface IController
+{
+    /// <summary>Called under the store's gate: only queues.</summary>
+    void Observe(StoreEvent change);
+
+    /// <summary>Called by one thread at a time, at the due time.</summary>
+    void Reconcile(string key);
+}
+
+/// <summary><c>NAMESPACE/NAME</c>, the key under which controllers queue work.</summary>
+internal static class ObjectKey
+{
+    public static string Create(StoredObject item) => $"{item.Namespace}/{item.Name}";
+
+    public static (string Namespace, string Name) Split(string key)
+    {
+        var slash = key.IndexOf('/', StringComparison.Ordinal);
+        return (key[..slash], key[(slash + 1)..]);
+    }
+}

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Threading.Channels;
 using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Storage;
@@ -22,4 +23,30 @@ internal sealed class StoredObject(JsonObject json, long revision)
 
     /// <summary>Serialised once, however many lists and watches send it.</summary>
     public byte[] Utf8 => _utf8 ??= Json.ToUtf8();
+}
+
+internal enum StoreChange
+{
+    Added,
+    Modified,
+    Deleted,
+}
+
+/// <param name="StorageKey">Which collection, such as <c>daemonsets.apps</c>.</param>
+/// <param name="Object">The state after the change; for a deletion the last state, with the revision of the deletion.</param>
+/// <param name="Previous">The state before; null for <see cref="StoreChange.Added"/>.</param>
+internal sealed record StoreEvent(StoreChange Change, string StorageKey, StoredObject Object, StoredObject? Previous);
+
+/// <summary>A subscription to one kind: what was there when it began, then every change in order.</summary>
+internal sealed class StoreWatch(IReadOnlyList<StoredObject> initial, long revision, ChannelReader<StoreEvent> changes, Action detach)
+    : IDisposable
+{
+    /// <summary>The objects at the start; empty when the watch continues from a revision.</summary>
+    public IReadOnlyList<StoredObject> Initial { get; } = initial;
+
+    public long Revision { get; } = revision;
+
+    public ChannelReader<StoreEvent> Changes { get; } = changes;
+
+    public void Dispose() => detach();
 }

@@ -1,4 +1,5 @@
 using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Planning;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Versions;
@@ -75,3 +76,42 @@ internal static class KubernetesImages
 
 /// <param name="Before">Null where the config left it to Talos.</param>
 internal sealed record KubernetesImageChange(KubernetesPart Part, string? Before, string After);
+
+/// <summary>A part of Kubernetes that Talos runs from an image, and where a machine config names that image.</summary>
+/// <param name="Kind">The document that names it from Talos 1.14 on.</param>
+/// <param name="Field">The field of v1alpha1 that names it before.</param>
+internal sealed record KubernetesPart(string Name, string Kind, string Field)
+{
+    public static KubernetesPart ApiServer { get; } = new("kube-apiserver", "KubeAPIServerConfig", "cluster.apiServer");
+
+    public static KubernetesPart ControllerManager { get; } =
+        new("kube-controller-manager", "KubeControllerManagerConfig", "cluster.controllerManager");
+
+    public static KubernetesPart Scheduler { get; } = new("kube-scheduler", "KubeSchedulerConfig", "cluster.scheduler");
+
+    /// <summary>Not a part that runs where Cilium replaces it, but configs name its image all the same.</summary>
+    public static KubernetesPart Proxy { get; } = new("kube-proxy", "KubeProxyConfig", "cluster.proxy");
+
+    public static KubernetesPart Kubelet { get; } = new("kubelet", "KubeletConfig", "machine.kubelet");
+
+    /// <summary>Null where the config leaves it to Talos.</summary>
+    public string? ImageIn(BaseConfig config) => config.Text(Kind, "image") ?? config.Text(ConfigDocument.LegacyKind, $"{Field}.image");
+}
+
+/// <summary>
+/// Parts of Kubernetes that are replaced together on one node. A step is done on every node before the next one begins: no other part may
+/// be newer than an API server that it may be sent to (kubernetes.io/releases/version-skew-policy).
+/// </summary>
+internal sealed record KubernetesStep(string Title, params IReadOnlyList<KubernetesPart> Parts)
+{
+    public static KubernetesStep ApiServers { get; } = new("API server", KubernetesPart.ApiServer);
+
+    public static KubernetesStep Managers { get; } =
+        new("controller manager and scheduler", KubernetesPart.ControllerManager, KubernetesPart.Scheduler, KubernetesPart.Proxy);
+
+    public static KubernetesStep Kubelets { get; } = new("kubelet", KubernetesPart.Kubelet);
+
+    public static IReadOnlyList<KubernetesStep> All { get; } = [ApiServers, Managers, Kubelets];
+
+    public bool Contains(PlannedAction action) => action.Changes.Any(change => Parts.Any(part => part.Name == change.Path));
+}

@@ -264,3 +264,43 @@ public static class UpgradePlanner
             After = after,
         };
 }
+
+/// <summary>When in a run a node is upgraded.</summary>
+public enum UpgradeStage
+{
+    /// <summary>Before its config is sent: a config is written for the version that is wanted, and an older node would refuse it.</summary>
+    BeforeConfig,
+
+    /// <summary>
+    /// After: GRUB up to Talos 1.11 takes kernel arguments out of the config that the node has when its installer runs, and only a
+    /// node with a config takes an installer that is sent to it (Talos: rights of ImageService.Import).
+    /// </summary>
+    AfterConfig,
+}
+
+internal static class UpgradeWarnings
+{
+    public static IEnumerable<string> Find(DesiredState desired, ObservedState observed)
+    {
+        foreach (var (archive, file) in observed.Local.Archives.Where(archive => archive.Value.Problem is not null))
+        {
+            yield return $"installer archive {archive}: {file.Problem}; 'slipway up' will refuse it";
+        }
+
+        foreach (var node in desired.Spec.Nodes)
+        {
+            if (observed.Nodes.GetValueOrDefault(node.Name) is not { Mode: NodeMode.Configured, Config: not null } seen)
+            {
+                continue;
+            }
+
+            if (
+                UpgradePlanner.ForNode(UpgradeStage.BeforeConfig, desired.Spec, node, seen, observed.Local) is null
+                && KernelArgumentCheck.Describe(desired.Spec, node, seen) is { } missing
+            )
+            {
+                yield return missing;
+            }
+        }
+    }
+}

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Slipway.Core.Policies.Simulation;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
@@ -156,4 +157,23 @@ public static class PolicySet
             Severity = severity,
             Path = path,
         };
+}
+
+/// <summary>
+/// Guards validators that run as ordinary pods. The policy for nodes does not see them: their traffic has its own address, and never enters
+/// the node's network.
+/// </summary>
+internal static class ValidatorPodsPolicy
+{
+    public static Manifest For(ClusterSpec spec) =>
+        PolicyJson.ClusterPolicy(
+            "slipway-validator-pods",
+            new JsonObject
+            {
+                ["description"] = "Allowed ingress to validators that run as ordinary pods. Egress is open.",
+                ["endpointSelector"] = PolicyJson.PodLabels(spec.Policies.ValidatorPods),
+                // The kubelet's probes need no rule: a node always reaches its own pods.
+                ["ingress"] = PolicyJson.List(ValidatorTraffic.Rules(spec)),
+            }
+        );
 }

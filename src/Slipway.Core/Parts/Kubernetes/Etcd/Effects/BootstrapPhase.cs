@@ -1,5 +1,9 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Identity.Effects;
+using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Ports;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Etcd.Effects;
@@ -24,4 +28,86 @@ internal sealed class BootstrapPhase(LocalFacts local, BootstrapFacts facts, Etc
             await effects.EffectAsync(action, () => starter.BootstrapAsync(node, cancellationToken));
         }
     }
+}
+
+/// <summary>Finds out whether etcd was ever bootstrapped, and writes it down.</summary>
+internal sealed class BootstrapFacts(
+    NodeConnector connector,
+    NodeFacts nodeFacts,
+    BootstrapFile file,
+    DesiredState desired,
+    FactStore latest,
+    RunClock clock
+)
+{
+    /// <summary>Members may be on their way back from a reboot, or another operator's run is about to bootstrap.</summary>
+    private static readonly TimeSpan MemberTimeout = TimeSpan.FromMinutes(2);
+
+    public static BootstrapFacts For(RunContext run) =>
+        new(NodeConnector.For(run), NodeFacts.For(run), new(run.Folder), run.Wanted, run.Facts, run.Clock);
+
+    public async Task ObserveAsync(CancellationToken cancellationToken)
+    {
+        // All of them must answer: one that is silent may be a member, and all who ask must choose the same.
+        await connector.ReachAsync(desired.Spec.ControlPlanes, cancellationToken);
+        await nodeFacts.ObserveEtcdAsync(cancellationToken);
+        if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) is null)
+        {
+            await AwaitMemberAsync(cancellationToken);
+        }
+
+        Remember();
+    }
+
+    /// <summary>Writes down that etcd lives, wherever the record of it went.</summary>
+    private void Remember()
+    {
+        if (latest.Local.Bootstrap is not { Confirmed: true } && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true)
+        {
+            var member = desired.Spec.ControlPlanes.FirstOrDefault(node =>
+                latest.Nodes.GetValueOrDefault(node.Name)?.EtcdMemberId is not null
+            );
+            var record = new BootstrapRecord(latest.Local.Bootstrap?.Node ?? member?.Name, Confirmed: true)
+            {
+                AwaitsCilium = latest.Local.IsDayZero,
+            };
+            file.Write(record);
+            latest.Local = latest.Local with { Bootstrap = record };
+        }
+    }
+
+    /// <exception cref="SlipwayException">Unsafe: none comes, and nobody here knows that there never was one.</exception>
+    private Task AwaitMemberAsync(CancellationToken cancellationToken) =>
+        clock.RetryUntilAsync(
+            MemberTimeout,
+            async token =>
+            {
+                await nodeFacts.ObserveAsync(desired.Spec.ControlPlanes, ObservationDepth.Full, token);
+                await nodeFacts.ObserveEtcdAsync(token);
+                return EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true
+                    ? null
+                    : "no control plane reports an etcd member";
+            },
+            reason =>
+                latest.Cluster.IsEtcdLate
+                    ? new SlipwayException(FailureReason.TimedOut, "the state of etcd is unknown: a control plane gave no answer in time")
+                    {
+                        Expected = "a control plane that lists the members of etcd",
+                        Found = latest.Cluster.Gaps.Etcd ?? "no answer in time",
+                        Hint = LateAnswer.Hint,
+                    }
+                    : new SlipwayException(
+                        FailureReason.Unsafe,
+                        "refusing to bootstrap etcd: the machines were configured before, "
+                            + "and bootstrapping again would create an empty cluster"
+                    )
+                    {
+                        Expected = "an etcd member, or a state folder from the run that installed these machines",
+                        Found = $"{reason}, and {latest.Local.BootstrapProblem ?? $"{file.Path} does not exist"}",
+                        Hint =
+                            "start the control planes again; only if they are lost for good, restore a snapshot ('slipway etcd restore'); "
+                            + "if this cluster never ran, add --bootstrap-etcd",
+                    },
+            cancellationToken
+        );
 }

@@ -1,10 +1,17 @@
+using Slipway.Core.Configs;
+using Slipway.Core.Configs.Effects;
 using Slipway.Core.ControlPlane.Effects;
 using Slipway.Core.Etcd.Effects;
+using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig;
 
 namespace Slipway.Core.KubernetesUpgrades.Effects;
 
@@ -92,4 +99,111 @@ internal sealed class KubernetesPhase(
             cancellationToken
         );
     }
+}
+
+/// <summary>Sends a node the config that it has, with other images of Kubernetes. The rest of its new config follows later.</summary>
+internal sealed class KubernetesReplacement(
+    NodeConnector connector,
+    ConfigSender sender,
+    DesiredState desired,
+    EffectRecorder effects,
+    RunLog log
+)
+{
+    public static KubernetesReplacement For(RunContext run) =>
+        new(NodeConnector.For(run), ConfigSender.For(run), run.Wanted, run.Effects, run.Log);
+
+    /// <param name="settled">Returns when the node serves with the new images.</param>
+    public async Task RunAsync(
+        NodeSpec node,
+        KubernetesStep step,
+        PlannedAction action,
+        Func<Task> settled,
+        CancellationToken cancellationToken
+    )
+    {
+        var seen = await connector.ReachAsync(node, cancellationToken);
+        var changes = KubernetesPlanner.Changes(desired, node, seen).Where(change => step.Parts.Contains(change.Part)).ToList();
+        if (changes.Count == 0)
+        {
+            log.Notice($"{node.Name}: the {step.Title} was already upgraded by somebody else; skipping it");
+            return;
+        }
+
+        var config = KubernetesImages.Replace(ConfigPlanner.Start(seen, desired.Configs[node.Name])!, changes);
+        FormerFiles.KeepConfig(effects, seen);
+        effects.Keep($"configs/{node.Name}.kubernetes.yaml", ConfigRedactor.Redact(config));
+        await effects.EffectAsync(action, async () =>
+        {
+            await sender.SendAsync(node, new Sensitive(config), seen.Mode, ApplyMode.NoReboot, cancellationToken);
+            await settled();
+        });
+    }
+}
+
+/// <summary>
+/// Gets images onto all nodes before anything is replaced. An image that cannot be had then costs nothing, and no kubelet is away for as
+/// long as a download takes.
+/// </summary>
+internal sealed class ImageDistribution(ITalosFleet fleet, DesiredState desired, RunLog log, RunClock clock)
+{
+    public static ImageDistribution For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Log, run.Clock);
+
+    /// <exception cref="SlipwayException">An image cannot be had on one of the nodes. Nothing was replaced.</exception>
+    public async Task PullAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        var images = actions.ToLookup(action => action.Target, action => action.Changes);
+        await Parallel.ForEachAsync(
+            desired.Spec.Nodes.Where(node => images.Contains(node.Name)),
+            clock.Parallel(cancellationToken),
+            async (node, token) =>
+            {
+                // Where kube-proxy runs at all, its pods are not replaced here.
+                foreach (
+                    var image in images[node.Name].SelectMany(changes => changes).Where(image => image.Path != KubernetesPart.Proxy.Name)
+                )
+                {
+                    await PullAsync(node, image.After!, image.Path == KubernetesPart.Kubelet.Name, token);
+                }
+            }
+        );
+    }
+
+    private Task PullAsync(NodeSpec node, string image, bool isKubelet, CancellationToken cancellationToken)
+    {
+        log.Report(node, "pulling images", image);
+        return clock.RetryUntilAsync(
+            clock.Options.ConnectTimeout,
+            async token =>
+            {
+                try
+                {
+                    await fleet.Node(node).PrefetchAsync(image, isKubelet ? ImageStore.Talos : ImageStore.Kubernetes, token);
+                    return null;
+                }
+                catch (SlipwayException error)
+                    when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut or FailureReason.NotYet)
+                {
+                    return error.Message;
+                }
+                catch (SlipwayException error)
+                {
+                    throw Failed(node, image, error.Reason, error.Found ?? error.Message, error);
+                }
+            },
+            reason => Failed(node, image, FailureReason.TimedOut, reason, null),
+            cancellationToken
+        );
+    }
+
+    private static SlipwayException Failed(NodeSpec node, string image, FailureReason reason, string found, Exception? error) =>
+        new(reason, $"{node.Name} ({node.Address}): cannot pull {image}", error)
+        {
+            Node = node.Name,
+            Expected = $"the node pulls {image}",
+            Found = found,
+            Hint =
+                "Kubernetes was not changed on any node; check that this release exists and that the node reaches the registry, then run "
+                + "the same command again",
+        };
 }

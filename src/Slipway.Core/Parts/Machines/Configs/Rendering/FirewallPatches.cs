@@ -1,5 +1,8 @@
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Slipway.Core.Configs.Final;
+using Slipway.Core.Configs.Generation;
+using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Documents;
@@ -42,4 +45,57 @@ internal sealed class FirewallPatches
         {
             Document = rule,
         };
+}
+
+/// <summary>Address groups for Talos' own firewall.</summary>
+internal static class FirewallFacts
+{
+    /// <summary>Agave's own --dynamic-port-range (net-utils, VALIDATOR_PORT_RANGE), which holds Firedancer's ports as well.</summary>
+    private static readonly PortRange s_dynamic = new(8000, 10000);
+
+    private static readonly PortRange s_unsaid = new PolicySpec().Gossip;
+
+    public static IEnumerable<(string Name, YamlNode Value)> Values(ClusterSpec spec)
+    {
+        var operators = spec.Network.OperatorCidrs;
+        var nodes = NodeNetworks.Collect(spec.Nodes);
+        var pods = spec.Network.PodCidrs;
+        yield return ("nodes", Subnets(nodes));
+        yield return ("control-planes", Subnets(NodeNetworks.Collect(spec.ControlPlanes)));
+        yield return ("nodes-and-pods", Subnets([.. nodes, .. pods]));
+        yield return ("operators-and-nodes", Subnets([.. operators, .. nodes]));
+        yield return ("operators-nodes-and-pods", Subnets([.. operators, .. nodes, .. pods]));
+        yield return (
+            "rpc-clients",
+            Subnets([.. nodes, .. pods, .. spec.Policies.RpcClients.Contains(RpcClient.Operators) ? operators : []])
+        );
+        yield return ("everybody", Everybody(spec));
+        yield return ("gossip-ports", Tree.List(ValidatorTraffic.GossipOnTcp(spec.Policies).Select(Ports)));
+        yield return ("validator-ports", Ports(spec.Policies.Gossip == s_unsaid ? s_dynamic : spec.Policies.Gossip));
+        yield return ("rpc-ports", Ports(spec.Policies.Rpc));
+    }
+
+    /// <summary>All but those whom Cilium's policies deny. A source has one exception, and it holds for the whole rule.</summary>
+    private static YamlSequenceNode Everybody(ClusterSpec spec)
+    {
+        var kept = DenyPolicies.Protected(spec).ToList();
+        var denied = DenyPolicies
+            .Denied(spec)
+            .SelectMany(range => Cidrs.TryParse(range.Cidr, out var network) ? Cidrs.Without(network, kept) : [])
+            .Distinct()
+            .ToLookup(range => range.BaseAddress.AddressFamily);
+        return Tree.List([.. All("0.0.0.0/0", AddressFamily.InterNetwork), .. All("::/0", AddressFamily.InterNetworkV6)]);
+
+        IEnumerable<YamlNode> All(string subnet, AddressFamily family) =>
+            denied[family]
+                .Select(range => Tree.Text($"{range}"))
+                .DefaultIfEmpty(null)
+                .Select(except => Tree.Map(("subnet", Tree.Text(subnet)), ("except", except)));
+    }
+
+    private static YamlSequenceNode Subnets(IEnumerable<string> subnets) =>
+        Tree.List(subnets.Distinct(StringComparer.Ordinal).Select(subnet => Tree.Map(("subnet", Tree.Text(subnet)))));
+
+    private static YamlScalarNode Ports(PortRange ports) =>
+        ports.First == ports.Last ? Tree.Number(ports.First) : Tree.Text($"{ports.First}-{ports.Last}");
 }

@@ -1,0 +1,100 @@
+using System.CommandLine;
+using Slipway.Core.Draining;
+using Slipway.Core.Running;
+using Slipway.Core.Validators;
+
+namespace Slipway.Cli.Commands.Clusters;
+
+/// <summary>Options of <c>up</c> for draining nodes before a reboot; named as in kubectl drain and talosctl upgrade.</summary>
+internal sealed class DrainFlags
+{
+    private readonly Option<bool> _skip = new("--no-drain") { Description = "do not cordon nodes or evict their pods before they go down" };
+
+    private readonly Option<TimeSpan?> _timeout = DurationOption.Named(
+        "--drain-timeout",
+        "how long to wait for the pods of a node to be evicted (default 5m); an evicted pod always gets its grace period",
+        TimeSpan.FromSeconds(1),
+        TimeSpan.FromDays(2)
+    );
+
+    private readonly Option<bool> _emptyDir = new("--delete-emptydir-data")
+    {
+        Description = "also evict pods with emptyDir volumes; their data is lost",
+    };
+
+    private readonly Option<bool> _force = new("--force-drain")
+    {
+        Description = "also evict pods without a controller, which nothing recreates",
+    };
+
+    private readonly Option<TimeSpan?> _minIdleTime = DurationOption.Named(
+        "--min-idle-time",
+        "stop a validator only when it is not leader for this long (default 10m)",
+        TimeSpan.FromSeconds(1),
+        TimeSpan.FromDays(2)
+    );
+
+    private readonly Option<bool> _skipRestartWindow = new("--skip-restart-window")
+    {
+        Description = "stop validators without asking them when they are leader; they may miss blocks and votes",
+    };
+
+    private readonly Option<bool> _skipCatchUp = new("--skip-catch-up")
+    {
+        Description = "do not wait for validators that are down or behind; several may be down at the same time",
+    };
+
+    public IEnumerable<Option> All => [_timeout, _emptyDir, _force, _skip, _minIdleTime, _skipRestartWindow, _skipCatchUp];
+
+    public DrainOptions Read(CommandContext context) =>
+        new()
+        {
+            Skip = context.Get(_skip),
+            Timeout = context.Get(_timeout) ?? new DrainOptions().Timeout,
+            DeleteEmptyDirData = context.Get(_emptyDir),
+            Force = context.Get(_force),
+            RestartWindow = new RestartWindowOptions
+            {
+                Skip = context.Get(_skipRestartWindow),
+                SkipCatchUp = context.Get(_skipCatchUp),
+                MinIdleTime = context.Get(_minIdleTime) ?? new RestartWindowOptions().MinIdleTime,
+            },
+        };
+}
+
+/// <summary>Options of <c>up</c> for when nodes go down, and how many at the same time.</summary>
+internal sealed class RolloutFlags
+{
+    private readonly Option<int?> _atOnce = new("--at-once")
+    {
+        Description = "how many workers may be down at the same time (default 1 validator, or 4 others); never more than half of all",
+        HelpName = "N",
+    };
+
+    private readonly WindowFlag _windows = new();
+
+    public RolloutFlags() =>
+        _atOnce.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<int?>() is < 1)
+            {
+                result.AddError("--at-once: expected a number from 1 on");
+            }
+        });
+
+    public IEnumerable<Option> All => [_atOnce, _windows.Option];
+
+    public RunOptions Into(RunOptions options, CommandContext context) =>
+        _windows.Into(options, context) with
+        {
+            AtOnce = context.Get(_atOnce),
+        };
+}
+
+/// <summary>Option of every command that takes nodes down: the spec's maintenance windows hold unless it is given.</summary>
+internal sealed class WindowFlag
+{
+    public Option<bool> Option { get; } = new("--ignore-windows") { Description = "do not wait for a maintenance window" };
+
+    public RunOptions Into(RunOptions options, CommandContext context) => options with { KeepsWindows = !context.Get(Option) };
+}

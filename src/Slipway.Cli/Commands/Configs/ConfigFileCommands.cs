@@ -1,0 +1,195 @@
+using System.CommandLine;
+using Slipway.Cli.Completion;
+using Slipway.Cli.Input;
+using Slipway.Cli.Output.Views;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Versions;
+using Spectre.Console;
+
+namespace Slipway.Cli.Commands.Configs;
+
+internal sealed class ConfigValidateCommand : SlipwayCommand
+{
+    private readonly FileArgument _config = new("config", "machine config, or - for standard input", [".yaml", ".yml"]);
+
+    private readonly Option<ReleaseVersion?> _talos = VersionOption.TalosLine("Talos version to validate for");
+
+    public ConfigValidateCommand()
+        : base("validate", "Check a machine config for errors that a Talos node would reject")
+    {
+        _talos.Required = true;
+        Arguments.Add(_config);
+        Options.Add(_talos);
+    }
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [
+        new(
+            "slipway config validate controlplane.yaml --talos-version v1.14.0",
+            "before an upgrade: find fields that the new version rejects"
+        ),
+    ];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var (name, talos) = (context.Get(_config)!, context.Get(_talos)!);
+        var findings = ConfigValidator.Validate(name, await TextFiles.ReadAsync(context, name, cancellationToken), talos);
+        if (findings.Any(finding => finding.Severity == Severity.Error))
+        {
+            throw new BadInputException(findings);
+        }
+
+        DiagnosticsView.Write(context.Output, findings);
+        context.Output.Write("ConfigValidation", new Validation(name, talos, true, findings), console =>
+            console.WriteLine($"{name}: valid for Talos {talos} (checked offline)")
+        );
+        return ExitCodes.Ok;
+    }
+
+    private sealed record Validation(string File, ReleaseVersion Talos, bool Valid, IReadOnlyList<Diagnostic> Findings);
+}
+
+internal sealed class ConfigDiffCommand : SlipwayCommand
+{
+    private readonly FileArgument _before = new("before", "machine config, or - for standard input", [".yaml", ".yml"]);
+
+    private readonly FileArgument _after = new("after", "machine config to compare with", [".yaml", ".yml"]);
+
+    public ConfigDiffCommand()
+        : base("diff", "Compare two machine configs by their meaning to Talos; secrets are masked")
+    {
+        Arguments.Add(_before);
+        Arguments.Add(_after);
+    }
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [new("slipway config diff old.yaml new.yaml", "exit code 0 when equal, 2 when different")];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var before = await ReadAsync(context, context.Get(_before)!, cancellationToken);
+        var after = await ReadAsync(context, context.Get(_after)!, cancellationToken);
+        var changes = ConfigDiff.Between(before, after);
+        context.Output.Write("ConfigDiff", new Differences(changes), console =>
+        {
+            ChangesView.Write(console, changes);
+            if (changes.Count == 0)
+            {
+                console.WriteLine("No differences.");
+            }
+        });
+        return changes.Count == 0 ? ExitCodes.Ok : ExitCodes.ChangesPending;
+    }
+
+    /// <summary>Parses the config once, so that errors name this file.</summary>
+    private static async Task<string> ReadAsync(CommandContext context, string name, CancellationToken cancellationToken)
+    {
+        var text = await TextFiles.ReadAsync(context, name, cancellationToken);
+        var result = ConfigPatcher.Apply(name, text, []);
+        return result.HasErrors ? throw new BadInputException(result.Findings) : text;
+    }
+
+    private sealed record Differences(IReadOnlyList<ConfigChange> Changes);
+}
+
+internal sealed class ConfigRedactCommand : SlipwayCommand
+{
+    private readonly FileArgument _config = new("config", "machine config, or - for standard input", [".yaml", ".yml"]);
+
+    public ConfigRedactCommand()
+        : base("redact", "Print a machine config with all secrets masked") => Arguments.Add(_config);
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [new("slipway config redact controlplane.yaml", "safe to attach to a ticket")];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var name = context.Get(_config)!;
+        var text = await TextFiles.ReadAsync(context, name, cancellationToken);
+        var result = ConfigPatcher.Apply(name, text, []);
+        if (result.HasErrors)
+        {
+            throw new BadInputException(result.Findings);
+        }
+
+        context.Output.Text(ConfigRedactor.Redact(text));
+        return ExitCodes.Ok;
+    }
+}
+
+internal sealed class ConfigPatchCommand : SlipwayCommand
+{
+    private readonly FileArgument _base = new("base", "machine config to patch, or - for standard input", [".yaml", ".yml"]);
+
+    private readonly Option<string[]> _patches = new("--patch", "-p", "--config-patch")
+    {
+        Description = "patch to apply: a file (with or without a leading @) or inline text; repeatable, applied in order",
+        HelpName = "@file|text",
+        Required = true,
+        CompletionSources = { FileCompletions.Source(".yaml", ".yml", ".json") },
+    };
+
+    private readonly Option<bool> _once = new("--once")
+    {
+        Description =
+            "skip list items that the config already has (names, addresses, modules, rules …); use it when the "
+            + "config may already contain the patch",
+    };
+
+    private readonly Option<ReleaseVersion?> _talos = VersionOption.TalosLine(
+        "Talos version of the config; fields unknown to it are rejected (default: the newest supported)"
+    );
+
+    public ConfigPatchCommand()
+        : base("patch", "Apply patches to a machine config and print the result")
+    {
+        Arguments.Add(_base);
+        AddOptions(_patches, _once, _talos);
+    }
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [
+        new(
+            "slipway config patch worker.yaml -p @10-sysctl.yaml -p @20-node.yaml > node.yaml",
+            "apply two strategic merge patches in order"
+        ),
+        new("slipway config patch worker.yaml -p '{\"machine\":{\"network\":{\"hostname\":\"val-1\"}}}'", "inline patch"),
+        new("slipway config patch live.yaml --once -p @sans.yaml", "apply a patch again without duplicating list items"),
+    ];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var name = context.Get(_base)!;
+        var config = await TextFiles.ReadAsync(context, name, cancellationToken);
+        var patches = new List<PatchSource>();
+        foreach (var (given, index) in context.Get(_patches)!.Select((given, index) => (given, index)))
+        {
+            patches.Add(
+                FileOf(given) is { } file
+                    ? new PatchSource(file, await TextFiles.ReadAsync(context, file, cancellationToken))
+                    : new PatchSource($"--patch {index + 1}", given)
+            );
+        }
+
+        var result = context.Get(_once)
+            ? ConfigPatcher.ApplyOnce(name, config, patches, context.Get(_talos))
+            : ConfigPatcher.Apply(name, config, patches, context.Get(_talos));
+        if (result.Config is null)
+        {
+            throw new BadInputException(result.Findings);
+        }
+
+        DiagnosticsView.Write(context.Output, result.Findings);
+        context.Output.Reveal(result.Config);
+        return ExitCodes.Ok;
+    }
+
+    /// <summary>
+    /// Same rule as talosctl: text with a blank, a line break or a leading JSON bracket is a patch, anything else is a file name.
+    /// </summary>
+    private static string? FileOf(string given) =>
+        given.StartsWith('@') ? given[1..]
+        : given.Length > 0 && given[0] is not ('[' or '{') && !given.AsSpan().ContainsAny(" \n") ? given
+        : null;
+}

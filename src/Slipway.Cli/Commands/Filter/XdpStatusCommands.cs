@@ -1,0 +1,120 @@
+using System.CommandLine;
+using Slipway.Cli.Composition;
+using Slipway.Cli.Filter;
+using Slipway.Cli.Output;
+using Slipway.Cli.Output.Views;
+using Slipway.Xdp.Status;
+using Spectre.Console;
+
+namespace Slipway.Cli.Commands.Filter;
+
+internal sealed class XdpStatusCommand : SlipwayCommand
+{
+    private readonly XdpNodes _nodes;
+
+    public XdpStatusCommand()
+        : base("status", "Show the state of the XDP filter on each node; exits with 1 when a filter is missing or has a problem") =>
+        _nodes = new XdpNodes(this);
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [
+        new("slipway xdp status -f cluster.yaml", "mode, interfaces, attachment and drop counters"),
+        new("slipway xdp status --node w1 -o json", "all data that the node's agent reports"),
+    ];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        var reports = await new FilterReader(session.Fleet, session.Time).ReadAsync(
+            _nodes.Select(context, session),
+            tables: false,
+            cancellationToken
+        );
+        context.Output.Write("XdpStatus", new Statuses(session.Spec.Name, reports), console => XdpStatusView.Write(console, reports));
+        return reports.All(report => report.Healthy) ? ExitCodes.Ok : ExitCodes.Failure;
+    }
+
+    private sealed record Statuses(string Cluster, IReadOnlyList<NodeFilterReport> Nodes);
+}
+
+internal sealed class XdpTopCommand : SlipwayCommand
+{
+    private readonly XdpNodes _nodes;
+    private readonly Option<int> _every = new("--every")
+    {
+        Description = "seconds between updates",
+        DefaultValueFactory = _ => 5,
+        HelpName = "seconds",
+    };
+    private readonly Option<int?> _count = new("--count") { Description = "number of updates (default: until Ctrl-C)", HelpName = "n" };
+
+    public XdpTopCommand()
+        : base("top", "Show packet rates and drops of each node's filter live")
+    {
+        _nodes = new XdpNodes(this);
+        foreach (var option in (Option[])[_every, _count])
+        {
+            option.Validators.Add(result =>
+            {
+                if (result.Tokens is [var token] && int.TryParse(token.Value, out var number) && number is < 1 or > 86400)
+                {
+                    result.AddError($"{option.Name}: expected a number from 1 to 86400");
+                }
+            });
+            Options.Add(option);
+        }
+    }
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [
+        new("slipway xdp top -f cluster.yaml", "until Ctrl-C"),
+        new("slipway xdp top --node w1 --every 2 --count 10 -o json", "ten updates, one JSON document per line"),
+    ];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        var (nodes, reader) = (_nodes.Select(context, session), new FilterReader(session.Fleet, session.Time));
+        var before = new Dictionary<string, AgentStatus>(StringComparer.Ordinal);
+        var live = context.Environment.OutIsTerminal && context.Settings.Format == OutputFormat.Table;
+        for (var sample = 1; ; sample++)
+        {
+            var reports = await reader.ReadAsync(nodes, tables: false, cancellationToken);
+            var rows = reports.Select(report => TopRow.Create(report, before.GetValueOrDefault(report.Node))).ToList();
+            foreach (var report in reports.Where(report => report.Status is not null))
+            {
+                before[report.Node] = report.Status!;
+            }
+
+            PrintRows(context, rows, live, sample);
+            if (sample == context.Get(_count))
+            {
+                return rows.All(row => row.Problem is null) ? ExitCodes.Ok : ExitCodes.Failure;
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(context.Get(_every)), session.Time, cancellationToken);
+        }
+    }
+
+    private static void PrintRows(CommandContext context, IReadOnlyList<TopRow> rows, bool live, int sample)
+    {
+        if (context.Settings.Format != OutputFormat.Table)
+        {
+            context.Output.Stream.WriteLine(Json.Document("XdpTop", new TrafficSample(rows)).ToJsonString(Json.Line));
+            context.Output.Stream.Flush();
+            return;
+        }
+
+        context.Output.Write("XdpTop", new TrafficSample(rows), console =>
+        {
+            if (live)
+            {
+                console.Clear(home: true);
+            }
+
+            XdpTopView.Write(console, rows, heading: live || sample == 1);
+        });
+    }
+
+    private sealed record TrafficSample(IReadOnlyList<TopRow> Nodes);
+}

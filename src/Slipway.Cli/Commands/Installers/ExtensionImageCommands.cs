@@ -1,0 +1,252 @@
+using System.CommandLine;
+using Slipway.Cli.Completion;
+using Slipway.Cli.Input;
+using Slipway.Cli.Output.Views;
+using Slipway.Core.Failures;
+using Slipway.Core.Files;
+using Slipway.Extension.Building;
+using Slipway.Extension.Checking;
+using Slipway.Extension.Oci;
+using Slipway.Extension.Pushing;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Versions;
+using Spectre.Console;
+
+namespace Slipway.Cli.Commands.Installers;
+
+internal sealed class ExtensionBuildCommand : SlipwayCommand
+{
+    private readonly Option<string> _agent = new("--agent")
+    {
+        Description = "node agent (static executable)",
+        DefaultValueFactory = _ => "artifacts/agent/xdp-agent",
+        CompletionSources = { FileCompletions.Source("", ".bin") },
+    };
+
+    private readonly Option<string> _object = new("--object")
+    {
+        Description = "compiled filter (BPF object)",
+        DefaultValueFactory = _ => "artifacts/bpf/solana_xdp.bpf.o",
+        CompletionSources = { FileCompletions.Source(".o") },
+    };
+
+    private readonly Option<string> _target = new("--to")
+    {
+        Description = "output: a .tar file, or a folder for an OCI layout",
+        DefaultValueFactory = _ => "slipway-xdp.tar",
+        HelpName = "folder|file.tar",
+        CompletionSources = { FileCompletions.Source(".tar") },
+    };
+
+    // Its version is slipway's own. Reading it from the manifest would cost every command the start of a YAML parser.
+    private readonly Option<ImageReference?> _tag = ExtensionOptions.Reference(
+        "--tag",
+        $"image reference (default {ExtensionLayout.Name}:{BuildInfo.Version.Split('+')[0]})"
+    );
+
+    public ExtensionBuildCommand()
+        : base("build", "Build the system extension image (reproducible)")
+    {
+        AddOptions(_agent, _object, _target, _tag);
+    }
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [
+        new("slipway extension build", "package the output of image/build.sh as slipway-xdp.tar"),
+        new("slipway extension build --to layout --tag registry.example/slipway-xdp:0.1.0", "write an OCI layout folder"),
+    ];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var (agent, program, target) = (context.Get(_agent)!, context.Get(_object)!, context.Get(_target)!);
+        var content = new ExtensionContent
+        {
+            AgentFile = agent,
+            Agent = await PartAsync(context, agent, cancellationToken),
+            XdpObjectFile = program,
+            XdpObject = await PartAsync(context, program, cancellationToken),
+        };
+        var image = ExtensionBuilder.Build(content, context.Get(_tag) ?? ExtensionBuilder.DefaultReference);
+        var path = context.FullPath(target);
+        await LayoutWriter.WriteAsync(image, path, cancellationToken);
+        // Check the written image like any other.
+        var report = ExtensionChecker.Check(target, path, null, CheckLimits.Default);
+        DiagnosticsView.Write(context.Output, [.. report.Findings.Where(finding => finding.Severity == Severity.Warning)]);
+        if (!report.Valid)
+        {
+            throw new BadInputException(report.Findings);
+        }
+
+        var built = new BuiltImage(
+            target,
+            image.Reference.ToString(),
+            image.Manifest.Descriptor.Digest,
+            $"{image.Platform.Os}/{image.Platform.Architecture}",
+            image.Size
+        );
+        context.Output.Write("ExtensionImage", built, console =>
+            console.WriteLine($"{target}: {built.Reference} for {built.Platform}, {built.Bytes:N0} bytes, {built.Digest}")
+        );
+        return ExitCodes.Ok;
+    }
+
+    private static async Task<byte[]> PartAsync(CommandContext context, string name, CancellationToken cancellationToken)
+    {
+        var path = context.FullPath(name);
+        try
+        {
+            return RegularFile.ReadBytes(path);
+        }
+        catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
+        {
+            throw TextFiles.Bad(name, "file not found", null, "image/build.sh in Slipway's sources builds agent, filter and image");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw TextFiles.Bad(name, $"cannot be read: {error.Message}", null);
+        }
+    }
+
+    private sealed record BuiltImage(string File, string Reference, string Digest, string Platform, long Bytes);
+}
+
+/// <summary>Options and arguments shared by the 'extension' commands.</summary>
+internal static class ExtensionOptions
+{
+    public const string ReferenceShape = "[registry/]name[:tag]";
+
+    public static Option<ImageReference?> Reference(string name, string description) =>
+        new(name)
+        {
+            Description = description,
+            HelpName = ReferenceShape,
+            CustomParser = result =>
+            {
+                var text = result.Tokens[0].Value;
+                if (ImageReference.TryParse(text, out var reference))
+                {
+                    return reference;
+                }
+
+                result.AddError(NotAReference(text));
+                return null;
+            },
+        };
+
+    public static string NotAReference(string text) =>
+        $"'{text}' is not an image reference; expected {ReferenceShape}, for example registry.example/slipway-xdp:0.1.0";
+}
+
+internal sealed class ExtensionCheckCommand : SlipwayCommand
+{
+    private readonly FileArgument _image = new("image", "OCI layout: a folder or a .tar file", [".tar"]);
+
+    private readonly Option<ReleaseVersion?> _talos = VersionOption.TalosLine("Talos version to check for");
+
+    public ExtensionCheckCommand()
+        : base("check", "Check a system extension image for content that Talos would reject or silently ignore")
+    {
+        Arguments.Add(_image);
+        Options.Add(_talos);
+    }
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [
+        new(
+            "slipway extension check slipway-xdp.tar --talos-version v1.13.9",
+            "check paths, manifest, services and digests; exit code 3 on errors"
+        ),
+        new("slipway extension check layout -o json", "for a pipeline"),
+    ];
+
+    public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var name = context.Get(_image)!;
+        var report = ExtensionChecker.Check(name, context.FullPath(name), context.Get(_talos), CheckLimits.Default);
+        if (!report.Valid)
+        {
+            throw new BadInputException(report.Findings);
+        }
+
+        DiagnosticsView.Write(context.Output, report.Findings);
+        context.Output.Write("ExtensionCheck", report, console =>
+        {
+            foreach (var image in report.Images)
+            {
+                console.WriteLine(
+                    $"{name}: {image.Extension!.Name} {image.Extension.Version} for {image.Platform}, {image.Compressed:N0} bytes, "
+                        + $"{image.Unpacked:N0} unpacked"
+                );
+                console.WriteLine($"  digest    {image.Digest}");
+                console.WriteLine(
+                    $"  Talos     {(image.Extension.TalosRange.Length > 0 ? image.Extension.TalosRange : "any")} (supported: "
+                        + $"{string.Join(", ", image.TalosLines)})"
+                );
+                console.WriteLine($"  services  {(image.Services.Count > 0 ? string.Join(", ", image.Services) : "none")}");
+            }
+        });
+        return Task.FromResult(ExitCodes.Ok);
+    }
+}
+
+internal sealed class ExtensionPushCommand : SlipwayCommand
+{
+    private readonly FileArgument _image = new("image", "OCI layout: a folder or a .tar file", [".tar"]);
+
+    private readonly Argument<string> _reference = new("reference") { Description = "destination: registry/name:tag" };
+
+    public ExtensionPushCommand()
+        : base("push", "Push an extension image to a registry; uses the login of docker or podman")
+    {
+        Arguments.Add(_image);
+        Arguments.Add(_reference);
+    }
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [
+        new("slipway extension push slipway-xdp.tar registry.example/slipway-xdp:0.1.0", "after 'docker login registry.example'"),
+        new("slipway extension push slipway-xdp.tar localhost:5000/slipway-xdp:0.1.0", "a registry on localhost is contacted without TLS"),
+    ];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var (name, text) = (context.Get(_image)!, context.Get(_reference)!);
+        if (!ImageReference.TryParse(text, out var reference) || reference is { Registry: null } or { Tag: null } or { Digest: not null })
+        {
+            throw new SlipwayException(FailureReason.BadInput, $"'{text}' is not a registry reference")
+            {
+                Expected = "registry.example/name:tag",
+            };
+        }
+
+        var path = context.FullPath(name);
+        var report = ExtensionChecker.Check(name, path, null, CheckLimits.Default);
+        if (!report.Valid)
+        {
+            throw new BadInputException(report.Findings);
+        }
+
+        DiagnosticsView.Write(context.Output, report.Findings);
+        using var http = RegistryPusher.Client();
+        var pushed = await new RegistryPusher(http, registry => DockerConfig.Find(DockerFolder(context), registry)).PushAsync(
+            path,
+            reference,
+            cancellationToken
+        );
+        var result = new PushSummary(reference.ToString(), $"{reference.Name}@{pushed.Digest}", pushed.Sent, pushed.Present, pushed.Bytes);
+        context.Output.Write("ExtensionPush", result, console =>
+            console.WriteLine(
+                $"{result.Reference}: {result.Sent} blobs sent ({result.Bytes:N0} bytes), {result.Present} already present\n  pinned    "
+                    + $"{result.Pinned}"
+            )
+        );
+        return ExitCodes.Ok;
+    }
+
+    private static string DockerFolder(CommandContext context) =>
+        context.Environment.Variable("DOCKER_CONFIG") is { Length: > 0 } folder
+            ? folder
+            : Path.Combine(context.Environment.Variable("HOME") ?? "/", ".docker");
+
+    private sealed record PushSummary(string Reference, string Pinned, int Sent, int Present, long Bytes);
+}

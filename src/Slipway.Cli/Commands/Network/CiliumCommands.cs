@@ -1,0 +1,173 @@
+using System.CommandLine;
+using Slipway.Cli.Completion;
+using Slipway.Cli.Composition;
+using Slipway.Cli.Input;
+using Slipway.Cli.Output;
+using Slipway.Cli.Output.Views;
+using Slipway.Core.Cilium;
+using Slipway.Core.Cilium.Effects;
+using Slipway.Core.Ports;
+using Slipway.Core.Preparing;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Versions;
+using Spectre.Console;
+
+namespace Slipway.Cli.Commands.Network;
+
+/// <summary>Prints the chart values that 'slipway up' would install Cilium with.</summary>
+internal sealed class CiliumValuesCommand : SlipwayCommand
+{
+    private readonly Option<bool> _reveal = RevealOption.Create();
+
+    public CiliumValuesCommand()
+        : base("values", "Print the values of Cilium's chart, each with its reason; contacts no cluster")
+    {
+        Options.Add(_reveal);
+    }
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [
+        new("slipway cilium values -f cluster.yaml", "YAML for 'helm --values', with a comment above each value"),
+        new("slipway cilium values -f cluster.yaml -o json", "path, value and reason of each, for a script"),
+    ];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var (spec, file, _, _) = await LoadedSpec.LoadAsync(context, cancellationToken);
+        var findings = CiliumValues.Check(spec, file);
+        SpecFolder.ThrowIfErrors(findings);
+        DiagnosticsView.Write(context.Output, findings);
+        var reveal = context.Get(_reveal);
+        var explained = CiliumValues.Explain(spec, reveal);
+        RevealOption.Print(context, reveal, "CiliumValues", new ChartValues(spec.Cilium.Version, explained.All), explained.ToYaml);
+        return ExitCodes.Ok;
+    }
+
+    private sealed record ChartValues(ReleaseVersion Version, IReadOnlyList<ExplainedValue> Values);
+}
+
+/// <summary>Prints what helm makes of the chart and the values of the spec.</summary>
+internal sealed class CiliumRenderCommand : SlipwayCommand
+{
+    private readonly Option<string?> _chart = new("--chart")
+    {
+        Description = "chart of Cilium as .tgz or folder, instead of the spec's; with it, no network is needed",
+        HelpName = "path",
+        CompletionSources = { FileCompletions.Source(".tgz") },
+    };
+
+    private readonly Option<bool> _reveal = RevealOption.Create();
+
+    public CiliumRenderCommand()
+        : base("render", "Print the Kubernetes objects of Cilium's chart; contacts no cluster")
+    {
+        AddOptions(_chart, _reveal);
+    }
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [
+        new("slipway cilium render -f cluster.yaml --chart cilium-1.16.19.tgz", "without a network"),
+        new("slipway cilium render -f cluster.yaml | grep -A200 'name: cilium-config'", "the configuration that agents read"),
+    ];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        await using var session = ClusterSession.Open(context, (await SpecInput.ReadAsync(context, cancellationToken)).ForCheck());
+        var spec = session.Spec;
+        var reveal = context.Get(_reveal);
+        var manifests = await session.Helm.RenderAsync(
+            new HelmRendering(
+                CiliumPlanner.Release,
+                CiliumPlanner.ReleaseNamespace,
+                context.Get(_chart) is { } chart ? Local(context.FullPath(chart)) : spec.Cilium.Chart,
+                spec.Cilium.Version.ToString()[1..],
+                spec.Kubernetes.ToString()[1..],
+                // Mask the input, so that secrets cannot reach the output.
+                new Sensitive(CiliumValues.ToYaml(CiliumValues.Explain(spec, reveal).Tree))
+            ),
+            cancellationToken
+        );
+        var shown = reveal ? manifests : ManifestText.MaskSecrets(manifests);
+        RevealOption.Print(context, reveal, "CiliumManifests", new Rendering(spec.Cilium.Version.ToString(), shown), () => shown);
+        return ExitCodes.Ok;
+    }
+
+    private static ChartSource Local(string path) => new(Directory.Exists(path) ? ChartSourceKind.Folder : ChartSourceKind.Archive, path);
+
+    private sealed record Rendering(string Version, string Manifests);
+}
+
+/// <summary>Compares the live release with the spec.</summary>
+internal sealed class CiliumDiffCommand()
+    : SlipwayCommand("diff", "Compare the live Cilium release with the spec, and its objects with helm's record; changes nothing")
+{
+    public override IReadOnlyList<Example> Examples { get; } =
+    [new("slipway cilium diff -f cluster.yaml", "exit code 0 when equal, 2 when different or not installed, 5 when unknown")];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        var kubernetes = session.Clusters.Connect(session.Desired.Kubernetes);
+        var live = await kubernetes.FindReleaseAsync(CiliumPlanner.ReleaseNamespace, CiliumPlanner.Release, cancellationToken);
+        var drift = await ReleaseComparison.FindDriftAsync(kubernetes, live, cancellationToken);
+        var reasons = CiliumValues.Explain(session.Spec, reveal: false).All.ToDictionary(value => value.Path, value => value.Reason);
+        var changes = (live is null ? [] : CiliumPlanner.FindChanges(session.Desired, live))
+            .Select(change => change with { Note = change.Note ?? reasons.GetValueOrDefault(change.Path) })
+            .Concat(CiliumPlanner.ListDeleted(drift))
+            .ToList();
+        context.Output.Write("CiliumDiff", new Differences(live?.Status, changes, drift.Edits, drift.Gap), console =>
+        {
+            ChangesView.Write(console, changes);
+            FindingsView.WriteEdits(console, drift.Edits);
+            if (live is null)
+            {
+                console.WriteLine("Cilium is not installed; 'slipway cilium values' shows the values that it would get.");
+            }
+            else if (live.Status != "deployed")
+            {
+                console.WriteLine($"The release is {live.Status}; 'slipway up' repairs it.");
+            }
+            else if (drift.Gap is not null)
+            {
+                console.WriteLine($"Could not compare all objects: {drift.Gap}");
+            }
+            else if (changes.Count + drift.Edits.Count == 0)
+            {
+                console.WriteLine("No differences.");
+            }
+        });
+        return drift.Gap is not null ? ExitCodes.Unreachable
+            : live?.Status == "deployed" && changes.Count + drift.Edits.Count == 0 ? ExitCodes.Ok
+            : ExitCodes.ChangesPending;
+    }
+
+    /// <param name="Status">helm's word for the live release, such as <c>deployed</c>; null when there is none.</param>
+    /// <param name="Unknown">Why an object could not be compared; null when all were.</param>
+    private sealed record Differences(
+        string? Status,
+        IReadOnlyList<ConfigChange> Changes,
+        IReadOnlyList<ConfigChange> Edits,
+        string? Unknown
+    );
+}
+
+/// <summary>Values in the spec may hold passwords and keys: they are masked unless asked for.</summary>
+internal static class RevealOption
+{
+    public static Option<bool> Create() => new("--show-secrets") { Description = "include your own values as they are, not masked" };
+
+    /// <summary>Prints YAML that is itself the result, or the payload as a document.</summary>
+    public static void Print<T>(CommandContext context, bool reveal, string kind, T payload, Func<string> yaml)
+    {
+        var text = context.Settings.Format == OutputFormat.Table ? yaml() : context.Output.Render(Json.Document(kind, payload));
+        if (reveal)
+        {
+            context.Output.Reveal(new Sensitive(text));
+        }
+        else
+        {
+            context.Output.Text(text);
+        }
+    }
+}

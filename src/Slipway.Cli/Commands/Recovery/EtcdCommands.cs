@@ -1,0 +1,162 @@
+using System.CommandLine;
+using Slipway.Cli.Composition;
+using Slipway.Cli.Input;
+using Slipway.Cli.Output;
+using Slipway.Core.Etcd;
+using Slipway.Core.Etcd.Effects;
+using Slipway.Core.Failures;
+using Slipway.Core.Spec;
+using Spectre.Console;
+
+namespace Slipway.Cli.Commands.Recovery;
+
+internal sealed class EtcdStatusCommand()
+    : SlipwayCommand("status", "Show etcd on every control plane: leader, size of the data, and how many members may fail")
+{
+    public override IReadOnlyList<Example> Examples { get; } =
+    [
+        new("slipway etcd status", "exits with 4 when etcd has no quorum, and with 5 when a control plane does not answer"),
+        new("slipway etcd status -o json", "for a script"),
+    ];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        var health = await EtcdSurvey.AskAsync(session.Fleet, [.. session.Spec.ControlPlanes], cancellationToken);
+        var problems = health.Problems().ToList();
+        context.Output.Write(
+            "EtcdStatus",
+            new Result(health.HasQuorum, health.MayFail, health.Nodes, health.Members, problems, Quorum(health)),
+            console => Write(console, health, problems)
+        );
+        return health.Nodes.Any(node => node.Status is null) ? ExitCodes.Unreachable
+            : health.HasQuorum ? ExitCodes.Ok
+            : health.HasLostQuorum ? ExitCodes.Preflight
+            : ExitCodes.Unreachable;
+    }
+
+    private static string Quorum(EtcdHealth health) =>
+        health.HasQuorum ? "present"
+        : health.HasLostQuorum ? "lost"
+        : "unknown";
+
+    private static void Write(IAnsiConsole console, EtcdHealth health, IReadOnlyList<string> problems)
+    {
+        var table = new Table().Border(TableBorder.None).AddColumns("NODE", "MEMBER", "ROLE", "DATA", "IN USE", "RAFT INDEX", "APPLIED");
+        foreach (var node in health.Nodes)
+        {
+            table.AddRow([
+                .. (
+                    (string[])
+                        [
+                            node.Node,
+                            node.Status?.MemberId ?? "-",
+                            node.Role,
+                            Size(node.Status?.DatabaseBytes),
+                            Size(node.Status?.DatabaseBytesInUse),
+                            $"{node.Status?.RaftIndex}",
+                            $"{node.Status?.RaftAppliedIndex}",
+                        ]
+                ).Select(text => new Text(text)),
+            ]);
+        }
+
+        console.Write(table);
+        console.WriteLine();
+        if (health.HasQuorum)
+        {
+            console.Line($"[green]etcd has a quorum:[/] {health.Up} of {health.Voters} members are up; {health.MayFail} may fail");
+        }
+
+        foreach (var problem in problems)
+        {
+            console.Line($"[yellow]warning:[/] {problem}");
+        }
+    }
+
+    private static string Size(long? bytes) => bytes is { } size ? Sizes.Text(size) : "-";
+
+    /// <param name="HasQuorum">False also when it is unknown; <paramref name="Quorum"/> tells the two apart.</param>
+    private sealed record Result(
+        bool HasQuorum,
+        int MayFail,
+        IReadOnlyList<EtcdNode> Nodes,
+        IReadOnlyList<Core.Observing.EtcdMember>? Members,
+        IReadOnlyList<string> Problems,
+        string Quorum
+    );
+}
+
+internal sealed class EtcdSnapshotCommand : SlipwayCommand
+{
+    private readonly Argument<string> _path = new("file") { Description = "file to write; it gets mode 0600" };
+
+    private readonly Option<string?> _node = new("--node", "-n")
+    {
+        Description = "take it from this control plane (default: one that is up, and not the leader)",
+        HelpName = "name",
+    };
+
+    private readonly Option<bool> _force = new("--force") { Description = "replace an existing file" };
+
+    public EtcdSnapshotCommand()
+        : base("snapshot", "Save all data of etcd, and so every object and secret of Kubernetes, to a file")
+    {
+        Arguments.Add(_path);
+        AddOptions(_node, _force);
+    }
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [
+        new("slipway etcd snapshot etcd-$(date +%F).db", "the checksum is tested before the file gets its name"),
+        new("slipway etcd snapshot etcd.db --node cp2 --force", "from this member, over the last one"),
+    ];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var path = context.FullPath(context.Get(_path)!);
+        if (Path.GetDirectoryName(path) is { } folder && !Directory.Exists(folder))
+        {
+            throw TextFiles.Bad(context.Get(_path)!, $"the folder {folder} does not exist", "a file in a folder that exists");
+        }
+
+        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        var node = await ChooseAsync(context, session, cancellationToken);
+        var saved = await SnapshotFile.SaveAsync(session.Fleet.Node(node), path, context.Get(_force), cancellationToken);
+        context.Output.Write("EtcdSnapshot", new Result(saved.Path, saved.Bytes, saved.Sha256, node.Name), console =>
+            console.WriteLine($"{saved.Path}: {Sizes.Text(saved.Bytes)} from {node.Name}, checksum tested, mode 0600")
+        );
+        context.Output.Note($"It holds every secret of Kubernetes. Keep {session.Spec.SecretsFile} too: a restore needs both.");
+        return ExitCodes.Ok;
+    }
+
+    private async Task<NodeSpec> ChooseAsync(CommandContext context, ClusterSession session, CancellationToken cancellationToken)
+    {
+        if (context.Get(_node) is { } name)
+        {
+            return ChosenNodes.Select(session.Spec, [], [name])[0];
+        }
+
+        var health = await EtcdSurvey.AskAsync(session.Fleet, [.. session.Spec.ControlPlanes], cancellationToken);
+        var chosen = health
+            .Nodes.Where(node => node.Status is { IsLearner: false, LeaderId: not null })
+            .MinBy(node => node.Role == "leader")
+            ?? throw new SlipwayException(
+                FailureReason.Unreachable,
+                health.HasLostQuorum ? "no member of etcd can give a snapshot" : "no member of etcd answered, so no snapshot was saved"
+            )
+            {
+                Expected = "a control plane whose etcd is up",
+                Found = string.Join("; ", health.Problems()),
+                Hint =
+                    health.IsLate ? LateAnswer.Hint
+                    : health.IsStarting ? "try again when 'slipway etcd status' shows a leader"
+                    : !health.HasLostQuorum ? "check that the control planes are on and reachable"
+                    : "without a quorum, copy the database itself: 'talosctl -n ADDRESS cp /var/lib/etcd/member/snap/db .'; "
+                        + "restoring a copy needs 'talosctl bootstrap --recover-skip-hash-check'",
+            };
+        return session.Spec.Nodes.First(node => node.Name == chosen.Node);
+    }
+
+    private sealed record Result(string Path, long Bytes, string Sha256, string Node);
+}

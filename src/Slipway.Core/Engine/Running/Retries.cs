@@ -1,0 +1,90 @@
+using Slipway.Core.Failures;
+
+namespace Slipway.Core.Running;
+
+/// <summary>
+/// How long to wait between two looks at the same thing: short at first, since much is ready at once, then longer up to
+/// <see cref="RunOptions.PollInterval"/>, since the rest takes minutes; and what has taken long already is asked about less
+/// often still, since a look at 500 nodes is no small thing.
+/// </summary>
+internal sealed class Backoff(TimeProvider time, RunOptions options)
+{
+    private static readonly TimeSpan First = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A wait is at most this much longer for not having looked at every moment.</summary>
+    private const double Lateness = 0.05;
+
+    private TimeSpan _next = First;
+    private TimeSpan _waited;
+
+    public async Task WaitAsync(CancellationToken cancellationToken)
+    {
+        await Task.Delay(_next, time, cancellationToken);
+        _waited += _next;
+        var most = _waited * Lateness > options.PollInterval ? _waited * Lateness : options.PollInterval;
+        _next = _next * 1.5 < most ? _next * 1.5 : most;
+    }
+}
+
+/// <summary>Which failures pass by themselves while machines install, reboot and join.</summary>
+internal static class TransientFailures
+{
+    public static bool IsTransient(FailureReason reason) =>
+        reason
+            is FailureReason.Unreachable
+                or FailureReason.TimedOut
+                or FailureReason.NotYet
+                or FailureReason.MaintenanceMode
+                // A node changes from its own certificate to the cluster's while it takes its config.
+                or FailureReason.UntrustedPeer
+                // A kind that a CRD is yet to define, a node that is yet to register.
+                or FailureReason.NotFound;
+
+    /// <summary>The failure reason for a timed-out wait: if the last answer was a refusal, that is the cause.</summary>
+    /// <param name="last">Why the last look found nothing; null when it found something unfinished.</param>
+    public static FailureReason OutOfTime(FailureReason? last) =>
+        last is FailureReason.UntrustedPeer or FailureReason.PermissionDenied or FailureReason.WrongNode
+            ? last.Value
+            : FailureReason.TimedOut;
+}
+
+/// <summary>Retries a request that must not take effect twice: after a lost answer, the node is asked whether it arrived.</summary>
+internal static class Resend
+{
+    /// <summary>A connection that breaks this often is not going to carry the request.</summary>
+    public const int Attempts = 3;
+
+    /// <param name="hasArrived">Checks on the node, after each lost attempt but the last.</param>
+    /// <param name="giveUp">Gives the run's failure from that of the last attempt.</param>
+    /// <param name="alsoLost">One more reason that counts as a lost connection.</param>
+    /// <returns>True when the request arrived but its answer was lost; false when the node answered.</returns>
+    public static async Task<bool> UntilArrivedAsync(
+        Func<Task> send,
+        Func<SlipwayException, Task<bool>> hasArrived,
+        Func<SlipwayException, SlipwayException> giveUp,
+        FailureReason? alsoLost = null
+    )
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await send();
+                return false;
+            }
+            catch (SlipwayException error)
+                when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut || error.Reason == alsoLost)
+            {
+                if (attempt == Attempts)
+                {
+                    throw giveUp(error);
+                }
+
+                if (await hasArrived(error))
+                {
+                    return true;
+                }
+            }
+        }
+    }
+}
