@@ -146,8 +146,10 @@ public sealed class DataGuardTests : RunTests
         };
         const string Formatted = "formatted as xfs for the volume accounts; it is empty";
 
-        Assert.Equal(["Talos is installed; it holds ext4", null, Formatted], Losses(Sample.Maintenance(node)));
+        Assert.Equal(["overwritten with Talos; it holds ext4", null, Formatted], Losses(Sample.Maintenance(node)));
         Assert.Equal([null, null, Formatted], Losses(running));
+        disks.Remove("accounts");
+        Assert.Equal([null, null, "may be formatted for the volume accounts of a patch; it is empty"], Losses(running));
 
         IEnumerable<string?> Losses(NodeObservation seen)
         {

@@ -39,13 +39,19 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     /// disk is formatted only where no partition has the label of its volume (controllers/block/internal/volumes).
     /// </summary>
     /// <param name="volumes">The user volumes that the config brings to the machine.</param>
-    internal static IReadOnlyList<PlannedDisk> ForConfig(NodeSpec node, NodeObservation seen, IEnumerable<string> volumes)
+    internal static IReadOnlyList<PlannedDisk> ForConfig(NodeSpec node, NodeObservation seen, IReadOnlyList<string> volumes)
     {
         var install = seen.Mode == NodeMode.Configured ? null : InstallDisk.Find(node.Install, seen.Disks);
-        return Create(node, seen, (disk, volume) => disk == install ? $"Talos is installed; {Describe(disk)}"
-            : volume is not null && volumes.Contains(volume) && !Labels(disk.Content).Contains($"u-{volume}")
+        // A patch chooses the disk of its volume by a selector of its own, so it may be any that is free.
+        var patched = volumes.Except(node.Disks.Keys).FirstOrDefault(volume => !seen.Disks.Any(disk => HasVolume(disk, volume)));
+        return Create(node, seen, (disk, volume) => disk == install ? $"overwritten with Talos; {Describe(disk)}"
+            : volume is not null && volumes.Contains(volume) && !HasVolume(disk, volume)
                 ? $"formatted as {node.Disks[volume].Filesystem} for the volume {volume}; {Describe(disk)}"
+            : volume is null && patched is not null && disk is { IsSystemDisk: false, Content: null or "" }
+                ? $"may be formatted for the volume {patched} of a patch; {Describe(disk)}"
             : null);
+
+        static bool HasVolume(DiskObservation disk, string volume) => Labels(disk.Content).Contains($"u-{volume}");
 
         static string Describe(DiskObservation disk) =>
             disk.Content switch

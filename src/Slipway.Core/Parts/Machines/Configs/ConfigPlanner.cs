@@ -102,7 +102,11 @@ public static class ConfigPlanner
             Cost = ActionCost.Install,
             Summary = $"install Talos {desired.Spec.TalosOf(node)} as {NodeIdentityCheck.TalosName(node.Role)} on {DiskName(node, seen)}",
             Consequences = [$"{DiskInFull(node, seen)}: all data is overwritten"],
-            Disks = PlannedDisk.ForConfig(node, seen, node.Disks.Keys),
+            Disks = PlannedDisk.ForConfig(
+                node,
+                seen,
+                [.. node.Disks.Keys.Union(UserVolumes.Read(desired.Configs.GetValueOrDefault(node.Name)).Keys)]
+            ),
             Machine = PlannedMachine.From(seen),
         };
 
