@@ -1,8 +1,13 @@
 using System.Security.Cryptography;
+using Slipway.Cli.Commands;
+using Slipway.Cli.Output.Views;
+using Slipway.Core.Access;
+using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
 using Slipway.Core.Leaving;
 using Slipway.Core.Leaving.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Preparing;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
@@ -57,36 +62,90 @@ public sealed partial record ClusterSession
             IsCheck = request.IsCheck,
         };
         var desired = builder.Build(secrets, talosconfig, KubernetesAdmin(secrets, now), warnings);
-        var identity = ClientIdentity.Mint(secrets.Os, [TalosRoles.Admin], RunIdentity, now).Pair;
-        var fleet = new TalosFleet(
-            request.Time,
-            secrets.Os.Certificate,
-            () => identity,
-            TalosChannelFactory.Create(request.RequestTimeout)
-        );
-        // Network calls use the system clock, also in a rehearsal: virtual time could skip their deadlines.
-        var clusters = new KubernetesConnector(TimeProvider.System) { RequestTimeout = request.RequestTimeout };
+        // The path of an RPC URL may contain an API key.
+        return Connect(request, desired, secrets, warnings, [.. builder.Texts, new Sensitive(spec.Xdp.Stake?.Rpc?.PathAndQuery ?? "")]);
+    }
+
+    /// <summary>
+    /// Opens the cluster for an emergency switch. Errors in the spec and its files are printed as warnings, and the session then knows
+    /// only how to reach the cluster.
+    /// </summary>
+    /// <exception cref="BadInputException">Name, endpoint, nodes or secrets cannot be read.</exception>
+    internal static ClusterSession OpenInEmergency(CommandContext context, SpecInput request, out bool isWhole)
+    {
+        isWhole = false;
+        IReadOnlyList<Diagnostic> ignored;
+        try
+        {
+            var whole = Open(context, request);
+            isWhole = true;
+            return whole;
+        }
+        catch (BadInputException error)
+        {
+            ignored = error.Diagnostics;
+        }
+        catch (Exception error) when (error is SlipwayException or IOException or UnauthorizedAccessException)
+        {
+            ignored = [Diagnostic.ForFile(request.File, error.Message, null)];
+        }
+
+        var (spec, files) = (SpecAccess.Read(request.File, request.Text), new SpecFolder(request.File, request.Folder));
+        var findings = new List<Diagnostic>();
+        var secrets = ReadSecrets(spec.SecretsFile, files, findings)
+            ?? throw new BadInputException([
+                .. ignored,
+                .. findings.Except(ignored),
+                Diagnostic.ForFile(spec.SecretsFile, "the cluster cannot be reached without its secrets", "the file that 'secrets' names"),
+            ]);
+        var desired = new DesiredState
+        {
+            Spec = spec,
+            Configs = new Dictionary<string, Sensitive>(),
+            CiliumValues = [],
+            Policies = [],
+            TalosCa = secrets.Os.Certificate,
+            Kubernetes = KubernetesAccess.To(spec, secrets.Kubernetes.Certificate, KubernetesAdmin(secrets, request.Time.GetUtcNow())),
+            Talosconfig = new Sensitive(""),
+            SecretsPath = files.Resolve(spec.SecretsFile),
+            SecretsYaml = new Sensitive(""),
+        };
+        var session = Connect(request, desired, secrets, [.. ignored.Select(finding => finding with { Severity = Severity.Warning })], []);
+        context.Output.Redactor.Register(session.Secrets);
+        DiagnosticsView.Write(context, session.Warnings);
+        context.Output.Warn("this switch works despite the errors above; correct them before the next 'slipway up'");
+        return session;
+    }
+
+    /// <param name="texts">Further texts that hold secrets.</param>
+    private static ClusterSession Connect(
+        SpecInput request,
+        DesiredState desired,
+        SecretsBundle secrets,
+        IReadOnlyList<Diagnostic> warnings,
+        IReadOnlyList<Sensitive> texts
+    )
+    {
+        var folder = new StateFolder(Path.Combine(request.StateFolder, desired.Spec.Name));
+        var identity = ClientIdentity.Mint(secrets.Os, [TalosRoles.Admin], RunIdentity, request.Time.GetUtcNow()).Pair;
         return new ClusterSession
         {
             Desired = desired,
             Folder = folder,
-            Fleet = fleet,
-            Clusters = clusters,
+            Fleet = new TalosFleet(
+                request.Time,
+                secrets.Os.Certificate,
+                () => identity,
+                TalosChannelFactory.Create(request.RequestTimeout)
+            ),
+            // Network calls use the system clock, also in a rehearsal: virtual time could skip their deadlines.
+            Clusters = new KubernetesConnector(TimeProvider.System) { RequestTimeout = request.RequestTimeout },
             Helm = new HelmCli(program: null, folder.HelmHome, request.Time),
             Factory = new Talos.Api.ImageFactoryClient(),
             Time = request.Time,
             Options = request.Options,
             Warnings = warnings,
-            // The path of an RPC URL may contain an API key.
-            Secrets =
-            [
-                .. secrets.Secrets,
-                talosconfig,
-                desired.Kubernetes.Client.Key!,
-                .. desired.Configs.Values,
-                .. builder.Texts,
-                new Sensitive(spec.Xdp.Stake?.Rpc?.PathAndQuery ?? ""),
-            ],
+            Secrets = [.. secrets.Secrets, desired.Talosconfig, desired.Kubernetes.Client.Key!, .. desired.Configs.Values, .. texts],
         };
     }
 

@@ -11,7 +11,7 @@ namespace Slipway.Core.Spec;
 public static class SpecReader
 {
     /// <summary>A spec of 5,000 nodes with much to say of each has some 200,000 values; more is not a spec.</summary>
-    private static readonly YamlLimits Limits = new() { Characters = 8 * 1024 * 1024, Nodes = 250_000 };
+    internal static readonly YamlLimits Limits = new() { Characters = 8 * 1024 * 1024, Nodes = 250_000 };
 
     /// <param name="file">The name that findings carry; relative paths in the spec are not resolved.</param>
     /// <param name="text">The whole file. A byte order mark and CRLF are fine.</param>

@@ -44,10 +44,22 @@ public sealed class EnforcementTests
         Assert.Contains("w1: reachable with enforced policies", up.Error + up.Out, StringComparison.Ordinal);
         Assert.Equal("proven", await JudgeNamesAsync(lab));
 
-        // Nobody has run 'up' with the new mode yet.
-        Assert.Equal(0, (await lab.SlipwayAsync("policy", "audit", "-f", "cluster.yaml", "--yes")).ExitCode);
+        // Nobody has run 'up' with the new mode yet. A mistake in the spec does not stop the switch.
+        await lab.ChangeSpecAsync(spec => spec.Replace("audit: false", "audti: false", StringComparison.Ordinal), Cancel);
+        var audit = await lab.SlipwayAsync("policy", "audit", "-f", "cluster.yaml", "--yes");
+        Assert.True(audit.ExitCode == 0, audit.Error);
+        Assert.Matches("warning: .*audti", audit.Error);
+        await lab.ChangeSpecAsync(spec => spec.Replace("audti: false", "audit: false", StringComparison.Ordinal), Cancel);
+
+        // No run half undoes the switch: 'up' refuses, and a run for one node leaves it alone.
+        var refused = await lab.UpAsync();
+        Assert.True(refused.ExitCode == 7, refused.Error);
+        Assert.Matches(@"set policies.audit: true[\s\S]*rollout\s+restart", refused.Error);
+        var one = await lab.SlipwayAsync("up", "-f", "cluster.yaml", "--yes", "--node", "w1");
+        Assert.True(one.ExitCode == 0, one.Error);
         var open = (await lab.PlanAsync()).Out;
         Assert.Contains("1 object will be updated", open, StringComparison.Ordinal);
+        Assert.Contains("closes names to", open, StringComparison.Ordinal);
         Assert.Matches("problem: .* in force on w1; .* not dropped; .* rollout restart ds/cilium", open);
         await lab.ChangeSpecAsync(spec => spec.Replace("audit: false", "audit: true", StringComparison.Ordinal), Cancel);
         Assert.Equal("not-applicable", await JudgeNamesAsync(lab));

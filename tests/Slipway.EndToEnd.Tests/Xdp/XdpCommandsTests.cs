@@ -83,6 +83,21 @@ public sealed class XdpCommandsTests
         Assert.Contains("mode: enforce # for now", await File.ReadAllTextAsync(locked, cancellationToken), StringComparison.Ordinal);
         Assert.Equal(0, (await XdpAsync(lab, "mode", "enforce", "--yes")).ExitCode);
 
+        // Nor a spec without mistakes. A rollback of the switch says that packets are dropped again.
+        var good = await File.ReadAllTextAsync(spec, cancellationToken);
+        foreach (var mistake in new[] { "patches: {all: [missing.yaml]}\n", "policies: {audit: [\n" })
+        {
+            await File.WriteAllTextAsync(spec, good + mistake, cancellationToken);
+            var despite = await XdpAsync(lab, "mode", "observe", "--yes");
+            Assert.True(despite.ExitCode == 0, despite.Out + despite.Error);
+            Assert.Contains("mode observe sent to: w1", despite.Out, StringComparison.Ordinal);
+            Assert.Contains("despite the errors above", despite.Error, StringComparison.Ordinal);
+            await File.WriteAllTextAsync(spec, good, cancellationToken);
+            var undone = await lab.SlipwayAsync("rollback", "-f", "cluster.yaml", "--yes");
+            Assert.True(undone.ExitCode == 0, undone.Error);
+            Assert.Contains("the filter on w1 begins to drop packets", undone.Error, StringComparison.Ordinal);
+        }
+
         // It waits for no other run either.
         using (RunLock.Acquire(new StateFolder(Assert.Single(Directory.GetDirectories(Path.Combine(lab.Folder, ".slipway"))))))
         {

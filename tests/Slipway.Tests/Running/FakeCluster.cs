@@ -5,6 +5,7 @@ using Slipway.Core.Evidence;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing;
+using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
@@ -92,6 +93,10 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
         using var journal = FileJournal.Start(Folder, Time);
         return await new Runner(Context(journal)).RunAsync(cancellationToken);
     }
+
+    /// <param name="approver">Null for one that approves everything.</param>
+    public OperationRunner Operations(IApprover? approver = null) =>
+        new(Desired, Context(new ReadOnlyJournal(Folder.Path)).Ports, Options, Folder, approver ?? new YesApprover());
 
     public RunContext Context(IJournal journal) =>
         new()

@@ -44,27 +44,48 @@ internal sealed class XdpModeCommand : OperationCommand
         var mode = context.Get(_mode);
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         var source = ClusterSession.Source(context, input);
-        await using var session = ClusterSession.Open(context, input with { Text = FilterModeOperation.Edit(source, mode).After });
-        if (
-            mode == FilterMode.Observe
-            && !IsDryRun(context)
-            && await EmergencySwitches.ObserveFiltersAsync(session.Operations(context), source, cancellationToken) is { } filters
-        )
+        if (mode == FilterMode.Observe && await ObserveAtOnceAsync(context, input, source, cancellationToken) is { } code)
         {
-            context.Output.Write("XdpMode", filters, console => Write(console, filters));
-            return filters.Problems.Count == 0 ? ExitCodes.Ok : ExitCodes.Failure;
+            return code;
         }
 
+        await using var session = ClusterSession.Open(context, input with { Text = FilterModeOperation.Edit(source, mode).After });
         await RunAsync(context, session, FilterModeOperation.Create(source, mode), cancellationToken);
         return ExitCodes.Ok;
+    }
+
+    /// <returns>The exit code; null when no node has a filter yet, and the spec is fit for a run that brings one.</returns>
+    private async Task<int?> ObserveAtOnceAsync(
+        CommandContext context,
+        SpecInput input,
+        SpecSource source,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var session = ClusterSession.OpenInEmergency(context, input, out var isWhole);
+        var change = await ObserveSwitch.PrepareAsync(session.Operations(context), source, cancellationToken);
+        if (!change.MayHaveFilters && isWhole)
+        {
+            return null;
+        }
+
+        if (IsDryRun(context))
+        {
+            Print(context, change.Proposal);
+            return ExitCodes.Ok;
+        }
+
+        var filters = await change.RunAsync(cancellationToken);
+        context.Output.Write("XdpMode", filters, console => Write(console, filters));
+        return filters.Problems.Count == 0 ? ExitCodes.Ok : ExitCodes.Failure;
     }
 
     private static void Write(IAnsiConsole console, ObservingFilters filters)
     {
         console.WriteLine(
-            filters.Nodes.Count > 0
-                ? $"mode observe sent to: {string.Join(", ", filters.Nodes)}; check with 'slipway xdp status'"
-                : "no changes needed"
+            filters.Nodes.Count > 0 ? $"mode observe sent to: {string.Join(", ", filters.Nodes)}; check with 'slipway xdp status'"
+            : filters.Problems.Count > 0 ? "no node was changed"
+            : "no changes needed"
         );
         foreach (var problem in filters.Problems)
         {

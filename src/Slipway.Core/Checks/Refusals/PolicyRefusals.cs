@@ -15,7 +15,9 @@ internal static class PolicyRefusals
 
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         desired.Spec.Policies.Enabled && !CiliumPlanner.IsAudit(desired.CiliumValues)
-            ? ((ChangeRefusal?[])[CutControl(desired, observed), ClosedJupiter(desired, observed)]).OfType<ChangeRefusal>()
+            ? (
+                (ChangeRefusal?[])[CutControl(desired, observed), SwitchedToAudit(desired, observed), ClosedJupiter(desired, observed)]
+            ).OfType<ChangeRefusal>()
             : [];
 
     /// <summary>In audit mode nothing is cut yet: the time to repair such a policy.</summary>
@@ -23,6 +25,22 @@ internal static class PolicyRefusals
         desired.Spec.Policies.Enabled && CiliumPlanner.IsAudit(desired.CiliumValues) && CutControl(desired, observed) is { } refusal
             ? [$"before you set policies.audit: false: {refusal.Message}"]
             : [];
+
+    /// <summary>
+    /// A run would close Jupiter's DNS names again, and then wait in vain for agents that only their restart ends. It does not restart
+    /// them: an operator has opened them for a reason. A run for some nodes leaves all that alone.
+    /// </summary>
+    private static ChangeRefusal? SwitchedToAudit(DesiredState desired, ObservedState observed) =>
+        desired.Scope is null && observed.Cluster.SwitchedToAudit is { Count: > 0 } nodes
+            ? new ChangeRefusal(
+                [],
+                $"'slipway policy audit' is in effect on {ShortList.Names(nodes, Named)}, and the spec enforces policies",
+                "the same mode in the spec and on the nodes",
+                "policies.audit: false in the spec, and Cilium agents in audit mode",
+                "to keep audit mode while you correct the policies, set policies.audit: true; to enforce the cluster's present policies "
+                    + $"again, first run '{CiliumPlanner.RestartAgents}'"
+            )
+            : null;
 
     /// <summary>Policies add up: a deny rule of anybody's wins over all that ours allow.</summary>
     private static ChangeRefusal? CutControl(DesiredState desired, ObservedState observed)

@@ -48,6 +48,9 @@ public sealed record ClusterObservation
     /// <summary>Cilium policies that are neither Slipway's nor in the spec; they count as much as its own.</summary>
     public IReadOnlyList<Manifest> OtherPolicies { get; init; } = [];
 
+    /// <summary>Nodes whose Cilium agent only counts packets although the release enforces policies, as after 'policy audit'.</summary>
+    internal IReadOnlyList<string> SwitchedToAudit { get; init; } = [];
+
     /// <summary>Of all namespaces; read only while a machine of the spec is blank.</summary>
     internal IReadOnlyList<Manifest> StatefulSets { get; init; } = [];
 

@@ -1,4 +1,5 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Files;
 using Slipway.Core.Ports;
 
 namespace Slipway.Core.Journal;
@@ -10,7 +11,12 @@ public sealed class OptionalJournal : IJournal, IDisposable
 
     public OptionalJournal(StateFolder folder, TimeProvider time)
     {
-        _journal = Try(() => FileJournal.Start(folder, time));
+        _journal = Try(() =>
+        {
+            // The former configs that it keeps hold keys.
+            FolderOwner.ThrowIfNotPrivate(folder.Path);
+            return FileJournal.Start(folder, time);
+        });
         Folder = _journal?.Folder ?? folder.Path;
     }
 
@@ -29,7 +35,7 @@ public sealed class OptionalJournal : IJournal, IDisposable
 
     public void Keep(string name, string content) => Try(() => _journal?.Keep(name, content));
 
-    public void Dispose() => _journal?.Dispose();
+    public void Dispose() => Try(() => _journal?.Dispose());
 
     private void Try(Action write) =>
         Try<object>(() =>
@@ -44,7 +50,7 @@ public sealed class OptionalJournal : IJournal, IDisposable
         {
             return write();
         }
-        catch (SlipwayException error) when (error.Reason == FailureReason.LocalState)
+        catch (Exception error) when (error is SlipwayException or IOException or UnauthorizedAccessException)
         {
             Problem ??= error.Message;
             return default;

@@ -40,6 +40,11 @@ public sealed class RunLock : IDisposable
         {
             return true;
         }
+        catch (UnauthorizedAccessException)
+        {
+            // No run of this user can hold a lock that it cannot open.
+            return false;
+        }
     }
 
     public void Dispose() => _file.Dispose();

@@ -5,6 +5,7 @@ using Slipway.Core.Guard;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
+using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
@@ -37,7 +38,7 @@ internal static class RollbackTarget
             },
             Configs = nodes.ToDictionary(node => node.Name, node => Config(node, seen.Nodes[node.Name].Config!, former, nodes)),
             CiliumValues = former.Release?.Values ?? now.CiliumValues,
-            Policies = former.Policies ?? now.Policies,
+            Policies = AuditedPolicies.KeepSwitch(former.Policies ?? now.Policies, seen.Cluster),
         };
     }
 

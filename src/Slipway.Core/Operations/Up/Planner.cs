@@ -1,6 +1,7 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
+using Slipway.Core.Filter;
 using Slipway.Core.Identity;
 using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
@@ -25,6 +26,7 @@ public static class Planner
         FirewallWarnings.Find,
         FirewallPlanner.Warnings,
         CiliumPlanner.Warnings,
+        FilterSettings.Warnings,
         BootstrapPlanner.Warnings,
         BlankMachineCheck.Warnings,
         UpgradeWarnings.Find,

@@ -92,8 +92,10 @@ internal sealed class PoliciesInForce(ICluster kubernetes, DesiredState desired,
             agents,
             async (pair, token) =>
             {
+                // A run for some nodes does not end 'slipway policy audit', so it does not wait for that.
+                var counts = audit || (desired.Scope is not null && latest.Cluster.SwitchedToAudit.Contains(pair.Node.Name));
                 var wanted = GuardedNodes.PoliciesOf(expected, pair.Node.Name);
-                var proof = Proof.From(await pair.Agent.AskHostAsync(token), endpoints => HostPolicyJudge.Judge(endpoints, audit, wanted));
+                var proof = Proof.From(await pair.Agent.AskHostAsync(token), endpoints => HostPolicyJudge.Judge(endpoints, counts, wanted));
                 return proof.Outcome == EvidenceOutcome.Proven ? null : ((string Node, string Why)?)(pair.Node.Name, proof.Value);
             },
             cancellationToken

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Failures;
+using Slipway.Core.Filter;
 using Slipway.Core.Journal;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.MachineConfig.Diagnostics;
@@ -19,7 +20,8 @@ public static class RollbackOperation
             chosen ??= Find(readOnly.Folder, readOnly.Ports.Time.GetUtcNow(), name);
             var run = Rollback.FindTarget(chosen);
             var rollback = await Rollback.PrepareAsync(readOnly, run, cancellationToken);
-            return new Proposal(rollback.Plan, rollback.Phases)
+            var dropping = FilterSettings.Warnings(rollback.Desired, readOnly.Facts.Snapshot());
+            return new Proposal(rollback.Plan with { Warnings = [.. rollback.Plan.Warnings, .. dropping] }, rollback.Phases)
             {
                 Desired = rollback.Desired,
                 Notes = [.. Describe(chosen, run)],

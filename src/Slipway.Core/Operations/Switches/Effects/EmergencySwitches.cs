@@ -1,6 +1,8 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Journal;
+using Slipway.Core.Policies;
 using Slipway.Core.Policies.Effects;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -8,58 +10,91 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>
-/// The ways out of policies and filters that drop too much. They take no lock, need no disk to write to, and use only the addresses and
-/// credentials in the runner's desired state.
-/// </summary>
-public static class EmergencySwitches
+/// <summary>'slipway policy audit', the way out of policies that drop too much. It needs only the Kubernetes API.</summary>
+public static class AuditSwitch
 {
-    /// <summary>'slipway policy audit'. Needs no Talos API.</summary>
-    public static Task<StoppedEnforcement> AuditPoliciesAsync(OperationRunner runner, CancellationToken cancellationToken) =>
+    public static Task<StoppedEnforcement> RunAsync(OperationRunner runner, CancellationToken cancellationToken) =>
         runner.RunUnlockedAsync(
             new Proposal(EnforcementStop.Plan, new RunPhases()),
             run => EnforcementStop.RunAsync(run, cancellationToken),
             cancellationToken
         );
+}
 
-    /// <summary>'slipway xdp mode observe'. Needs no Kubernetes API. Afterwards it writes the mode to the spec, if it can.</summary>
-    /// <returns>Null when no node that answers has a filter; nothing was changed then.</returns>
-    public static async Task<ObservingFilters?> ObserveFiltersAsync(
-        OperationRunner runner,
-        SpecSource source,
-        CancellationToken cancellationToken
-    )
-    {
-        if (await FilterSettingsChange.PrepareAsync(runner.ReadOnlyContext(), cancellationToken) is not { } settings)
-        {
-            return null;
-        }
+/// <summary>
+/// 'slipway xdp mode observe', the way out of a filter that drops too much. It needs only the Talos API: each node gets its own config
+/// back, with another mode and no other change.
+/// </summary>
+public sealed class ObserveSwitch
+{
+    private readonly OperationRunner _runner;
+    private readonly SpecSource _source;
+    private readonly FilterSettingsChange _change;
 
-        var proposal = new Proposal(settings.Plan, new RunPhases())
+    private ObserveSwitch(OperationRunner runner, SpecSource source, FilterSettingsChange change) =>
+        (_runner, _source, _change) = (runner, source, change);
+
+    /// <summary>False when every node answered, and none has a filter.</summary>
+    public bool MayHaveFilters => _change.MayHaveFilters;
+
+    public Proposal Proposal =>
+        new(_change.Plan, new RunPhases())
         {
-            Unchanged = "No changes to the filter's settings; other settings were not checked.",
+            Unchanged = MayHaveFilters
+                ? "No changes to the filter's settings; other settings were not checked."
+                : "No node has the filter.",
         };
-        var problems = await runner.RunUnlockedAsync(proposal, run => settings.SendAsync(run, cancellationToken), cancellationToken);
-        try
+
+    /// <summary>Looks at the validators; at all nodes when the spec has errors, and so does not tell which they are.</summary>
+    public static async Task<ObserveSwitch> PrepareAsync(OperationRunner runner, SpecSource source, CancellationToken cancellationToken)
+    {
+        var validators = SpecReader
+            .Read(source.File, source.Text)
+            .Spec?.Nodes.Where(ValidatorNodes.Contains)
+            .Select(node => node.Name)
+            .ToHashSet();
+        var nodes = runner.Desired.Spec.Nodes.Where(node => validators?.Contains(node.Name) != false).ToList();
+        var change = await FilterSettingsChange.PrepareAsync(
+            runner.ReadOnlyContext(),
+            nodes,
+            (_, live) => FilterSettings.Observing(live),
+            cancellationToken
+        );
+        return new ObserveSwitch(runner, source, change);
+    }
+
+    /// <summary>Asks for approval and changes the nodes. Afterwards it writes the mode to the spec, if it can.</summary>
+    public async Task<ObservingFilters> RunAsync(CancellationToken cancellationToken)
+    {
+        var problems = await _runner.RunUnlockedAsync(Proposal, run => _change.SendAsync(run, cancellationToken), cancellationToken);
+        if (MayHaveFilters)
         {
-            FilterModeOperation.Edit(source, FilterMode.Observe).Write();
-        }
-        catch (Exception error) when (error is SlipwayException or BadInputException)
-        {
-            runner.Warn(
-                $"the spec still has the old mode, which the next 'slipway up' would restore; write 'mode: observe' there: {error.Message}"
-            );
+            WriteSpec();
         }
 
-        if (RunLock.IsHeld(runner.Folder))
+        if (RunLock.IsHeld(_runner.Folder))
         {
-            runner.Warn("another run is active and may restore the old mode; run this command again when that run has ended");
+            _runner.Warn("another run is active and may restore the old mode; run this command again when that run has ended");
         }
 
         return new ObservingFilters(
-            [.. settings.Plan.Actions.Select(action => action.Target).Where(node => !problems.ContainsKey(node))],
-            [.. settings.Plan.Unknown.Select(part => part.ToString()), .. problems.Select(problem => $"{problem.Key}: {problem.Value}")]
+            [.. _change.Plan.Actions.Select(action => action.Target).Where(node => !problems.ContainsKey(node))],
+            [.. _change.Plan.Unknown.Select(part => part.ToString()), .. problems.Select(problem => $"{problem.Key}: {problem.Value}")]
         );
+    }
+
+    private void WriteSpec()
+    {
+        try
+        {
+            FilterModeOperation.Edit(_source, FilterMode.Observe).Write();
+        }
+        catch (Exception error) when (error is SlipwayException or BadInputException)
+        {
+            _runner.Warn(
+                $"the spec still has the old mode, which the next 'slipway up' would restore; write 'mode: observe' there: {error.Message}"
+            );
+        }
     }
 }
 

@@ -1,11 +1,16 @@
+using System.Text.RegularExpressions;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
+using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Filter;
 
 /// <summary>The part of a machine config that only the filter's agent reads.</summary>
-public static class FilterSettings
+public static partial class FilterSettings
 {
     /// <summary>As a plan names it.</summary>
     public const string Document = $"ExtensionServiceConfig/{FilterExtension.Name}";
@@ -27,6 +32,45 @@ public static class FilterSettings
         documents[place] = wanted;
         return new Sensitive(MachineConfigText.Write(documents));
     }
+
+    /// <summary>The live config with a filter that observes where it enforced, and nothing else changed; null when it has none.</summary>
+    internal static Sensitive? Observing(Sensitive live)
+    {
+        var documents = Parse(live);
+        var enforcing = FindEnforcing(documents);
+        enforcing.ForEach(file => file.Value = Enforce().Replace(file.Value!, "observe"));
+        return documents.Exists(document => document.Label == Document) ? new Sensitive(MachineConfigText.Write(documents)) : null;
+    }
+
+    /// <summary>One line among many in a plan, and the one that undoes 'slipway xdp mode observe'.</summary>
+    internal static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
+    {
+        var nodes = desired
+            .NodesInScope.Where(node =>
+                ValidatorNodes.Contains(node)
+                && observed.Nodes.GetValueOrDefault(node.Name)?.Config is { } live
+                && FindEnforcing(Parse(desired.Configs[node.Name])).Count > 0
+                && FindEnforcing(Parse(live)).Count == 0
+            )
+            .Select(node => node.Name)
+            .ToList();
+        return nodes.Count == 0
+            ? []
+            : [$"the filter on {ShortList.Names(nodes, 4)} begins to drop packets (mode: enforce); this ends 'slipway xdp mode observe'"];
+    }
+
+    /// <summary>The contents of the agent's files that set the mode to enforce.</summary>
+    private static List<YamlScalarNode> FindEnforcing(List<ConfigDocument> documents) =>
+        [
+            .. documents
+                .Where(document => document.Label == Document)
+                .SelectMany(document => document.Root.AllNodes.OfType<YamlScalarNode>())
+                .Where(file => Enforce().IsMatch(file.Value ?? "")),
+        ];
+
+    // In the text, so that the file is byte for byte what the spec renders with the new mode.
+    [GeneratedRegex("""(?<="mode"\s*:\s*")enforce(?=")""")]
+    private static partial Regex Enforce();
 
     private static List<ConfigDocument> Parse(Sensitive config) =>
         [.. MachineConfigText.Parse("machine config", config.Reveal(), new List<Diagnostic>())];

@@ -20,6 +20,10 @@ internal static class AuditedPolicies
             }
             : desired;
 
+    /// <summary>For a rollback, which leaves 'slipway policy audit' in place: it does not close the names that this has opened.</summary>
+    public static IReadOnlyList<Manifest> KeepSwitch(IReadOnlyList<Manifest> policies, ClusterObservation seen) =>
+        seen.SwitchedToAudit.Count > 0 ? [.. policies.Select(AllowAllNames)] : policies;
+
     /// <summary>The same policy when it has no rule on names, or allows all of them already.</summary>
     public static Manifest AllowAllNames(Manifest policy)
     {

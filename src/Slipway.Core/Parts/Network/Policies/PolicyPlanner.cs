@@ -54,7 +54,10 @@ public static class PolicyPlanner
             return actions;
         }
 
-        var audit = CiliumPlanner.IsAudit(release.Values) || CiliumPlanner.IsAudit(desired.CiliumValues);
+        var audit =
+            CiliumPlanner.IsAudit(release.Values)
+            || CiliumPlanner.IsAudit(desired.CiliumValues)
+            || observed.Cluster.SwitchedToAudit.Count > 0;
         var live = observed
             .Cluster.Objects.Concat(observed.Cluster.OwnedPolicies)
             .Select(policy => new Manifest(policy.Key, policy.Value))

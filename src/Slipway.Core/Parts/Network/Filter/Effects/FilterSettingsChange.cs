@@ -24,12 +24,28 @@ public sealed class FilterSettingsChange
 
     public Plan Plan { get; }
 
+    /// <summary>False when every node answered, and none has a filter.</summary>
+    internal bool MayHaveFilters => _nodes.Count > 0 || Plan.Unknown.Count > 0;
+
     /// <summary>
     /// Looks at the nodes whose filter the spec wants; null when none that answers has one whose settings could be changed.
     /// </summary>
     public static async Task<FilterSettingsChange?> PrepareAsync(RunContext run, CancellationToken cancellationToken)
     {
-        var guarded = run.Desired.Spec.Nodes.Where(node => FilterSettings.AreIn(run.Desired.Configs[node.Name])).ToList();
+        var configs = run.Desired.Configs;
+        var guarded = run.Desired.Spec.Nodes.Where(node => FilterSettings.AreIn(configs[node.Name])).ToList();
+        var change = await PrepareAsync(run, guarded, (node, live) => FilterSettings.PutInto(live, configs[node.Name]), cancellationToken);
+        return change._nodes.Count == 0 ? null : change;
+    }
+
+    /// <param name="change">Makes a node's new config from its live one; null when that has no filter.</param>
+    internal static async Task<FilterSettingsChange> PrepareAsync(
+        RunContext run,
+        IReadOnlyList<NodeSpec> guarded,
+        Func<NodeSpec, Sensitive, Sensitive?> change,
+        CancellationToken cancellationToken
+    )
+    {
         await NodeFacts.For(run).ObserveAsync(guarded, ObservationDepth.Full, cancellationToken);
         var (nodes, actions, unknown) = (
             new Dictionary<string, (NodeObservation, Sensitive)>(StringComparer.Ordinal),
@@ -39,9 +55,13 @@ public sealed class FilterSettingsChange
         foreach (var node in guarded)
         {
             var seen = run.Facts.Nodes[node.Name];
-            if (seen.Config is not { } live || FilterSettings.PutInto(live, run.Desired.Configs[node.Name]) is not { } config)
+            if (seen.Config is null && !seen.IsBlank)
             {
                 unknown.Add(new UnknownPart(node.Name, seen.Failure?.Message ?? "cannot read the filter settings from its machine config"));
+            }
+
+            if (seen.Config is not { } live || change(node, live) is not { } config)
+            {
                 continue;
             }
 
@@ -52,7 +72,7 @@ public sealed class FilterSettingsChange
             }
         }
 
-        return nodes.Count == 0 ? null : new FilterSettingsChange(new Plan(actions, []) { Unknown = unknown }, nodes);
+        return new FilterSettingsChange(new Plan(actions, []) { Unknown = unknown }, nodes);
     }
 
     /// <summary>Sends them to all nodes at once: one that fails keeps none from the others.</summary>

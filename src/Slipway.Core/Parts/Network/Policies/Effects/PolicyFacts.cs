@@ -1,4 +1,7 @@
 using System.Text.Json.Nodes;
+using Slipway.Core.Cilium;
+using Slipway.Core.Evidence;
+using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
@@ -51,5 +54,33 @@ internal sealed class PolicyFacts(ICluster kubernetes, KubernetesFacts api, Desi
         }
 
         Latest.Cluster = Latest.Cluster with { Objects = objects, OwnedPolicies = owned, OtherPolicies = others };
+        var switched = await FindSwitchedAsync(cancellationToken);
+        Latest.Cluster = Latest.Cluster with { SwitchedToAudit = switched };
+    }
+
+    private async Task<IReadOnlyList<string>> FindSwitchedAsync(CancellationToken cancellationToken)
+    {
+        if (Latest.Cluster.Release is not { Status: "deployed" } release || CiliumPlanner.IsAudit(release.Values))
+        {
+            return [];
+        }
+
+        var ready = GuardedNodes.Find(desired).Where(node => Latest.Cluster.NodeFor(node) is { Ready: true }).ToList();
+        var answers = await InParallel.SelectAsync(
+            await new AgentPods(kubernetes, Latest).FindAsync(ready, cancellationToken),
+            async (pair, token) => (pair.Node.Name, Endpoints: (await pair.Agent.AskHostAsync(token)).Value ?? []),
+            cancellationToken
+        );
+        var auditing = answers.Where(node => node.Endpoints.Any(host => host is { IsHost: true, IsAudit: true })).ToList();
+        if (auditing.Count == 0)
+        {
+            return [];
+        }
+
+        // Agents that are about to be replaced may still have the mode of the release before.
+        var workloads = await kubernetes.WorkloadsAsync(CiliumPlanner.ReleaseNamespace, cancellationToken);
+        return workloads.Any(agents => agents is { Kind: "DaemonSet", Name: CiliumPlanner.Release, Current: false })
+            ? []
+            : [.. auditing.Select(node => node.Name)];
     }
 }

@@ -1,0 +1,71 @@
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Tests.Spec;
+
+/// <summary>What the emergency switches read of a spec.</summary>
+public sealed class SpecAccessTests
+{
+    private const string Good = """
+        name: prod
+        endpoint: https://10.0.0.10:6443
+        talos: {version: v1.13.9}
+        kubernetes: {version: v1.34.1}
+        secrets: keys.yaml
+        nodes:
+        - {name: cp1, address: 10.0.0.11, role: controlplane, install: {serial: A}}
+
+        # A validator.
+        - name: w1
+          address: 10.0.0.21
+          port: 50001
+          role: worker
+          install: {serial: B}
+        xdp: {mode: observe}
+
+        """;
+
+    [Theory]
+    [InlineData("xdp: {mode: observe}", "policies: {audti: true}")]
+    [InlineData("xdp: {mode: observe}", "xdp: {mode: sometimes}")]
+    [InlineData("xdp: {mode: observe}", "xdp: {mode: observe}\nxdp: {mode: off}")]
+    [InlineData("xdp: {mode: observe}", "xdp: {mode: observe")]
+    [InlineData("xdp: {mode: observe}", "xdp:\n\tmode: observe")]
+    [InlineData("xdp: {mode: observe}", "xdp: *nowhere")]
+    [InlineData("xdp: {mode: observe}", "<<<<<<< HEAD\nxdp: {}\n=======\nxdp: {mode: off}\n>>>>>>> other")]
+    [InlineData("xdp: {mode: observe}", "---\nxdp: {}")]
+    [InlineData("{version: v1.13.9}", "{version: \"v1.13.9}")]
+    [InlineData("talos: {version: v1.13.9}", "")]
+    [InlineData("install: {serial: B}", "instal: {serial: B}\n  profile: nothing")]
+    public void A_mistake_in_the_rest_does_not_hide_how_to_reach_the_cluster(string old, string mistake)
+    {
+        foreach (
+            var text in new[] { "\n", "\r\n" }.Select(end => Good.Replace(old, mistake, StringComparison.Ordinal).ReplaceLineEndings(end))
+        )
+        {
+            Assert.Null(SpecReader.Read("cluster.yaml", text).Spec);
+
+            var spec = SpecAccess.Read("cluster.yaml", text);
+
+            Assert.Equal(("prod", "10.0.0.10:6443", "keys.yaml"), (spec.Name, spec.Endpoint.Authority, spec.SecretsFile));
+            Assert.Equal(
+                [("cp1", "10.0.0.11", 50000, NodeRole.ControlPlane), ("w1", "10.0.0.21", 50001, NodeRole.Worker)],
+                spec.Nodes.Select(node => (node.Name, node.Address, node.Port, node.Role))
+            );
+        }
+    }
+
+    [Theory]
+    [InlineData("endpoint:", "endpiont:", "endpoint")]
+    [InlineData("address: 10.0.0.21", "adress: 10.0.0.21", "address")]
+    [InlineData("role: worker", "role: [worker", "not valid YAML")]
+    [InlineData("name: w1", "name: cp1", "two nodes are named cp1")]
+    public void A_mistake_in_how_to_reach_it_is_an_error(string old, string mistake, string named)
+    {
+        var error = Assert.Throws<BadInputException>(() =>
+            SpecAccess.Read("cluster.yaml", Good.Replace(old, mistake, StringComparison.Ordinal))
+        );
+
+        Assert.Contains(named, string.Join('\n', error.Diagnostics), StringComparison.Ordinal);
+    }
+}
