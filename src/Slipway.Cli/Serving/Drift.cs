@@ -21,24 +21,26 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
     public const string Edited = "edited";
 
     /// <summary>Stays the same until the difference is solved, however its text changes.</summary>
-    public (string Kind, string Phase, string Subject) Id => (Kind, Phase, Condition ?? Target);
+    public (string Kind, string Phase, string Subject) Id => (Kind, Phase, Condition ?? (IsNode ? $"node/{Target}" : Target));
+
+    /// <summary>True when the target is a node of the spec.</summary>
+    private bool IsNode { get; init; }
 
     /// <summary>Ignores access files on this machine.</summary>
     public static IReadOnlyList<Drift> Find(ClusterStatus seen) =>
         [
             .. seen
                 .Pending.Actions.Where(action => action.Phase != PhaseIds.Access)
-                .Select(action => new Drift(Pending, action.Target, Describe(action), action.Phase)),
-            .. seen.Pending.Problems.Select(unmet => new Drift(
-                Problem,
-                unmet.Node ?? seen.Cluster,
-                $"{unmet}",
-                unmet.Phase,
-                unmet.Expected
-            )),
-            .. seen.Pending.Unknown.Select(unknown => new Drift(Unknown, unknown.Target, unknown.Reason)),
-            // Each text starts with the name of the node or member.
-            .. seen.Pending.Leftovers.Select(leftover => new Drift(Leftover, leftover.Split(' ')[0], leftover)),
+                .Select(action => new Drift(Pending, action.Target, Describe(action), action.Phase) { IsNode = action.Node is not null }),
+            .. seen.Pending.Problems.Select(unmet => new Drift(Problem, unmet.Node ?? seen.Cluster, $"{unmet}", unmet.Phase, unmet.Expected)
+            {
+                IsNode = unmet.Node is not null,
+            }),
+            .. seen.Pending.Unknown.Select(unknown => new Drift(Unknown, unknown.Target, unknown.Reason)
+            {
+                IsNode = unknown.Node is not null,
+            }),
+            .. seen.Pending.Leftovers.Select(leftover => new Drift(Leftover, seen.Pending.LeftoverNames[leftover], leftover)),
             .. seen
                 .Pending.Edits.GroupBy(edit => edit.Document, edit => edit.Path)
                 .Select(paths => new Drift(Edited, paths.Key, ShortList.Names([.. paths], 3))),
@@ -49,7 +51,7 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
         Kind switch
         {
             Unknown => isBlind && Target is CiliumPlanner.Target or UnknownParts.CiliumObjects or UnknownParts.Policies,
-            _ when isBlind || seen.Pending.Unknown.Any(part => part.Target == Target) => true,
+            _ when isBlind || seen.Pending.Unknown.Any(part => part.Target == Target && IsNode == (part.Node is not null)) => true,
             Problem => !seen.Checked.Contains(Condition!) && (!seen.ApiReady || seen.Pending.SkipsConditionsOf(Phase)),
             Leftover => seen.Gaps.Etcd is not null,
             Edited => seen.IsReleaseUnfinished
@@ -57,7 +59,7 @@ internal sealed record Drift(string Kind, string Target, string Text, string Pha
             _ when Phase == PhaseIds.Cilium => false,
             _ when Phase == PhaseIds.Policies => seen.Gaps.Policies is not null,
             // A change of the whole cluster may depend on any part.
-            _ => seen.Pending.Unknown.Count > 0 && seen.Nodes.All(node => node.Name != Target),
+            _ => seen.Pending.Unknown.Count > 0 && !IsNode,
         };
 
     /// <summary>Includes the names of the first changed settings, because a log line stands alone.</summary>

@@ -102,7 +102,7 @@ internal sealed partial class DriftWatcher(
 
     /// <summary>True behind a silent Kubernetes API, or when no node answers: no difference from the spec would have been seen.</summary>
     private static bool IsBlind(ClusterStatus seen) =>
-        seen.Gaps.Kubernetes is not null || seen.Nodes.All(node => seen.Pending.Unknown.Any(part => part.Target == node.Name));
+        seen.Gaps.Kubernetes is not null || seen.Nodes.All(node => seen.Pending.Unknown.Any(part => part.Node == node.Name));
 
     private void Report(ClusterStatus seen, bool isBlind)
     {

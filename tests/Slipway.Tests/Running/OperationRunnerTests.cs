@@ -108,6 +108,8 @@ public sealed class OperationRunnerTests : RunTests
             killed.Intend("reboot", "w1", "reboot");
         }
 
+        // A change without the lock does not hide it.
+        await AuditSwitch.RunAsync(operations, Cancel);
         Assert.NotEmpty((await operations.RunAsync(nothing, Cancel)).Phases);
         Assert.Equal(["the last run was interrupted during: w1: reboot; continuing from the current state"], notes);
     }

@@ -153,7 +153,7 @@ internal sealed class ServeCommand : SlipwayCommand
         context.Output.Redactor.Replace(session.Secrets);
         var seen = await ClusterStatus.JudgeAsync(session.ReadOnlyContext(), checkups: false, cancellationToken);
         // Nodes that refuse other secrets than their own tell nothing about themselves.
-        return seen.Pending.Unknown.FirstOrDefault(part => part.Target == session.Spec.SecretsFile) is { } refused
+        return seen.Pending.Unknown.FirstOrDefault(part => part.Node is null && part.Target == session.Spec.SecretsFile) is { } refused
             ? throw new SlipwayException(FailureReason.BadInput, refused.ToString())
             : (seen, () => JournalReader.LastUp(session.Folder, session.Time.GetUtcNow()));
     }

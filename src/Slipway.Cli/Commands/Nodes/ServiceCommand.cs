@@ -4,6 +4,7 @@ using Slipway.Cli.Input;
 using Slipway.Cli.Output;
 using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
+using Slipway.Core.Operating;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Spectre.Console;
@@ -65,23 +66,9 @@ internal sealed class ServiceCommand : SlipwayCommand
         CancellationToken cancellationToken
     )
     {
-        var done = new List<Answer>();
-        foreach (var node in nodes)
-        {
-            try
-            {
-                done.Add(
-                    new Answer(node.Name, await session.Fleet.Node(node).ControlServiceAsync(service, command, cancellationToken), null)
-                );
-            }
-            catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
-            {
-                done.Add(new Answer(node.Name, null, error.Message));
-                break;
-            }
-        }
-
-        done.AddRange(nodes.Skip(done.Count).Select(node => new Answer(node.Name, null, "not asked, because a node before it failed")));
+        // The operator has named nodes and service: there is nothing more to approve.
+        var operations = session.Operations(context) with { Approver = new YesApprover() };
+        var done = (await ServiceOrder.RunAsync(operations, nodes, command, service, cancellationToken)).ToList();
         context.Output.Write("ServiceAnswers", new Answers(done), console =>
             done.ForEach(answer => console.Line($"{answer.Node}: {answer.Text ?? $"failed: {answer.Problem}"}"))
         );
@@ -148,9 +135,7 @@ internal sealed class ServiceCommand : SlipwayCommand
 
     private static Option<string?> Named(string name, string description) => new(name) { Description = description, HelpName = "service" };
 
-    private sealed record Answers(IReadOnlyList<Answer> Nodes);
-
-    private sealed record Answer(string Node, string? Text, string? Problem);
+    private sealed record Answers(IReadOnlyList<ServiceAnswer> Nodes);
 
     private sealed record ServiceList(IReadOnlyList<NodeServices> Nodes);
 

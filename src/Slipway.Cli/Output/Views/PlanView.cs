@@ -26,7 +26,7 @@ internal static class PlanView
         {
             console.Line($"[bold]{phase[0].Phase}[/]");
             // Nodes that get the same changes one after the other are shown together.
-            foreach (var alike in Runs(Runs(phase, action => action.Target), Outline))
+            foreach (var alike in Runs(Runs(phase, action => $"{action.TargetKind} {action.Target}"), Outline))
             {
                 console.Markup("  ");
                 console.EndLine(2, string.Join(", ", alike.Select(target => target[0].Target)));

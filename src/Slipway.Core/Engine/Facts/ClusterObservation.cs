@@ -136,5 +136,14 @@ public sealed record ReleaseObservation(string Name, string Namespace, int Revis
 /// <param name="Target">A node's name, <c>etcd</c>, <c>the Kubernetes API</c> …</param>
 public sealed record UnknownPart(string Target, string Reason)
 {
+    /// <summary>The node that did not answer; null when the part is no node.</summary>
+    [JsonIgnore]
+    public string? Node => IsNode ? Target : null;
+
+    private bool IsNode { get; init; } = true;
+
+    /// <summary>For a part that is no node, whatever its name.</summary>
+    internal static UnknownPart OfCluster(string target, string reason) => new(target, reason) { IsNode = false };
+
     public override string ToString() => Reason.StartsWith(Target, StringComparison.Ordinal) ? Reason : $"{Target}: {Reason}";
 }

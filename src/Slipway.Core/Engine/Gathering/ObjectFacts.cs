@@ -42,7 +42,7 @@ internal abstract class ObjectFacts(string name, KubernetesFacts api, FactStore 
         var others = latest.Cluster.Gaps.Objects.Where(part => part.Target != name);
         latest.Cluster = latest.Cluster with
         {
-            Gaps = latest.Cluster.Gaps with { Objects = reason is null ? [.. others] : [.. others, new(name, reason)] },
+            Gaps = latest.Cluster.Gaps with { Objects = reason is null ? [.. others] : [.. others, UnknownPart.OfCluster(name, reason)] },
         };
     }
 }

@@ -5,6 +5,9 @@ namespace Slipway.Core.Journal;
 /// <summary>Reads what earlier runs recorded. A line that was cut off by a crash is left out and counted, never an error.</summary>
 public static class JournalReader
 {
+    /// <summary>A file in the folder of a change that took no lock, such as an emergency switch.</summary>
+    internal const string UnlockedMark = "unlocked";
+
     /// <summary>Larger than what clocks and virtual time differ by, and smaller than what a wrong year makes.</summary>
     private static readonly TimeSpan s_clockError = TimeSpan.FromDays(1);
 
@@ -18,6 +21,10 @@ public static class JournalReader
         var begun = runs.Where(run => now is null || run.Started <= now + s_clockError).ToList();
         return [.. (begun.Count > 0 ? begun : runs).Select(run => run.Path)];
     }
+
+    /// <summary>The runs that a later one may continue: a change that took no lock does not come between them.</summary>
+    internal static IEnumerable<string> LockedRuns(StateFolder folder, DateTimeOffset now) =>
+        Runs(folder, now).Where(run => !File.Exists(Path.Combine(run, UnlockedMark)));
 
     /// <summary>The newest run's record, or null when there was none.</summary>
     /// <param name="now">As for <see cref="Runs"/>.</param>

@@ -76,6 +76,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     {
         await ApproveAsync(proposal, cancellationToken);
         using var journal = new OptionalJournal(Folder, Ports.Time);
+        journal.Keep(JournalReader.UnlockedMark, "");
         var result = await change(Context(Desired, journal, Ports.Reporter, proposal.Plan));
         if (journal.Problem is { } unrecorded)
         {
@@ -96,7 +97,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
 
     private async Task<RunReport> CarryOutAsync(Proposal proposal, CancellationToken cancellationToken)
     {
-        var last = JournalReader.Last(Folder, Ports.Time.GetUtcNow());
+        var last = JournalReader.LockedRuns(Folder, Ports.Time.GetUtcNow()).TakeLast(1).Select(JournalReader.Read).FirstOrDefault();
         // After an interruption the waits are still to be done, although no change is left.
         var continues = last is { Finished: false } && proposal.Phases.All.Count > 0;
         if (proposal.Plan.IsEmpty && !proposal.Phases.Verifies && !continues)

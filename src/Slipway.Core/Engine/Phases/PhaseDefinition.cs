@@ -27,8 +27,8 @@ internal sealed record PhaseDefinition(
             :
             [
                 .. Planner(desired, observed)
-                    .Where(action => ReachesOthers || desired.Concerns(action.Target))
-                    .Where(action => desired.Steps?.Contains((Id, action.Target)) != false)
+                    .Where(action => ReachesOthers || desired.Concerns(action.TargetKey))
+                    .Where(action => desired.Steps?.Contains((Id, action.TargetKey)) != false)
                     .Select(action => action with { Phase = Id }),
             ];
 }

@@ -6,7 +6,9 @@ namespace Slipway.Core.Observing;
 public static class Leftovers
 {
     /// <summary>One message for each, with the commands that remove it.</summary>
-    public static IEnumerable<string> Find(ClusterSpec spec, ClusterObservation seen)
+    public static IEnumerable<string> Find(ClusterSpec spec, ClusterObservation seen) => Describe(spec, seen).Select(found => found.Text);
+
+    internal static IEnumerable<(string Name, string Text)> Describe(ClusterSpec spec, ClusterObservation seen)
     {
         var members = Members(spec, seen).ToList();
         var nodes = (seen.Nodes ?? []).Except(spec.Nodes.Select(seen.NodeFor)).OfType<KubernetesNode>().ToList();
@@ -14,22 +16,27 @@ public static class Leftovers
         {
             var address = node.InternalAddresses is [var first, ..] ? first : null;
             var isMember = members.RemoveAll(member => member.Hostname == node.Name) > 0;
-            yield return $"{node.Name}{(address is null ? "" : $" ({address})")} is a node of the cluster"
+            var text =
+                $"{node.Name}{(address is null ? "" : $" ({address})")} is a node of the cluster"
                 + $"{(isMember ? " and an etcd member" : "")}, but not in the spec: add it to the spec, or remove it with "
                 + $"'slipway node remove {node.Name}'"
                 // An older spec shows a colleague's new node as a leftover.
                 + (node.Ready ? " (it is Ready, and that command wipes its machine: first check that the spec is the current one)" : "");
+            yield return (node.Name, text);
         }
 
         foreach (var member in members)
         {
-            yield return $"{(member.Hostname.Length > 0 ? member.Hostname : member.Id)} is an etcd member, but not in the spec: add it "
+            var name = member.Hostname.Length > 0 ? member.Hostname : member.Id;
+            var text =
+                $"{name} is an etcd member, but not in the spec: add it "
                 + "to the spec, or remove it with "
                 + (
                     member.Hostname.Length > 0
                         ? $"'slipway node remove {member.Hostname}'"
                         : $"'talosctl -n {spec.ControlPlanes.First().Address} etcd remove-member {member.Id}'"
                 );
+            yield return (name, text);
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+using System.Text.Json.Serialization;
 using Slipway.Core.Observing;
 using Slipway.MachineConfig;
 
@@ -12,6 +14,10 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     /// <summary>Objects in the cluster but not in the spec, each with a remedy. A run leaves them alone.</summary>
     public IReadOnlyList<string> Leftovers { get; init; } = [];
 
+    /// <summary>The node or etcd member that each of <see cref="Leftovers"/> is about.</summary>
+    [JsonIgnore]
+    public IReadOnlyDictionary<string, string> LeftoverNames { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
     /// <summary>Edits of Cilium's objects that were made outside helm; the document is the object. They cause no action.</summary>
     public IReadOnlyList<ConfigChange> Edits { get; init; } = [];
 
@@ -24,13 +30,14 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     public bool Covers(PlannedAction action) =>
         Actions.Any(planned =>
             planned.Phase == action.Phase
-            && planned.Target == action.Target
+            && planned.TargetKey == action.TargetKey
             && planned.Cost >= action.Cost
-            && (Installs(action.Target) || (planned.Kind == action.Kind && !Settings(action).Except(Settings(planned)).Any()))
+            && (Installs(action.Node) || (planned.Kind == action.Kind && !Settings(action).Except(Settings(planned)).Any()))
         );
 
     /// <summary>A machine that is installed gets all of its config; its state at upgrade time is not known yet.</summary>
-    private bool Installs(string target) => Actions.Any(planned => planned.Target == target && planned.Cost == ActionCost.Install);
+    private bool Installs(string? node) =>
+        node is not null && Actions.Any(planned => planned.Node == node && planned.Cost == ActionCost.Install);
 
     /// <summary>Without what depends on the other changes, or on the time at which this one is due.</summary>
     private static IEnumerable<ConfigChange> Settings(PlannedAction action) =>

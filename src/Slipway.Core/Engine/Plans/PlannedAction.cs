@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Slipway.Core.Configs;
 using Slipway.Core.Leaving;
 using Slipway.MachineConfig;
@@ -28,6 +29,21 @@ public enum ActionKind
     Execute,
 }
 
+/// <summary>What a target's name stands for. A node may have any name, also <c>etcd</c> or <c>kubeconfig</c>.</summary>
+public enum TargetKind
+{
+    Node,
+    Etcd,
+
+    /// <summary>Cilium's helm release.</summary>
+    Release,
+
+    KubernetesObject,
+
+    /// <summary>A file on this machine.</summary>
+    File,
+}
+
 /// <summary>One effect that a run would have. A value: printable, comparable, free of secrets.</summary>
 public sealed record PlannedAction
 {
@@ -36,6 +52,18 @@ public sealed record PlannedAction
 
     /// <summary>The action's target: a node's name, <c>etcd</c>, <c>release/cilium</c>, <c>CiliumNetworkPolicy/ns/name</c>.</summary>
     public required string Target { get; init; }
+
+    [JsonIgnore]
+    public TargetKind TargetKind { get; init; }
+
+    /// <summary>The node that it changes; null when its target is no node.</summary>
+    [JsonIgnore]
+    public string? Node => TargetKind == TargetKind.Node ? Target : null;
+
+    /// <summary>
+    /// The target in a set of targets, such as <see cref="DesiredState.Scope"/>. All but nodes have a slash, as releases and objects do.
+    /// </summary>
+    internal string TargetKey => TargetKind is TargetKind.Etcd or TargetKind.File ? $"{TargetKind}/{Target}" : Target;
 
     public required ActionKind Kind { get; init; }
 
@@ -64,6 +92,9 @@ public sealed record PlannedAction
         || Disks is not null
         || Phase is PhaseIds.Bootstrap or PhaseIds.Reset or PhaseIds.Restore
         || (Kind == ActionKind.Delete && Phase != PhaseIds.Policies);
+
+    /// <summary>The same action for a target that is no node.</summary>
+    internal PlannedAction On(TargetKind kind) => this with { TargetKind = kind };
 
     public static PlannedAction Create(string target, string summary, ActionCost cost = ActionCost.Live) =>
         For(ActionKind.Create, target, summary, cost);

@@ -48,7 +48,7 @@ public static class UnknownParts
         var foreign = ForeignSecrets.Problem(desired, observed);
         if (foreign is not null)
         {
-            yield return new UnknownPart(desired.Spec.SecretsFile, foreign);
+            yield return UnknownPart.OfCluster(desired.Spec.SecretsFile, foreign);
         }
 
         foreach (var node in desired.Spec.Nodes)
@@ -78,12 +78,12 @@ public static class UnknownParts
         var gaps = Gaps(desired, observed);
         if (gaps.Etcd is { } etcd)
         {
-            yield return new UnknownPart("etcd", etcd);
+            yield return UnknownPart.OfCluster("etcd", etcd);
         }
 
         if (gaps.Kubernetes is { } kubernetes)
         {
-            yield return new UnknownPart(
+            yield return UnknownPart.OfCluster(
                 $"Cilium, policies and other objects in the Kubernetes API at {desired.Spec.Endpoint.Authority}",
                 kubernetes
             );
@@ -97,7 +97,7 @@ public static class UnknownParts
 
         if (observed.Cluster.ReleaseDrift.Gap is { } objects)
         {
-            yield return new UnknownPart(CiliumObjects, objects);
+            yield return UnknownPart.OfCluster(CiliumObjects, objects);
         }
     }
 }

@@ -175,7 +175,8 @@ public static class FormerFiles
     internal static void Continue(RunContext run)
     {
         if (
-            JournalReader.Runs(run.Folder, run.Ports.Time.GetUtcNow()).LastOrDefault(folder => folder != run.Journal.Folder) is { } last
+            JournalReader.LockedRuns(run.Folder, run.Ports.Time.GetUtcNow()).LastOrDefault(folder => folder != run.Journal.Folder)
+                is { } last
             && !JournalReader.Read(last).Succeeded
             && FindUndone(last) is null
             && CanUndo(last)

@@ -29,7 +29,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             .Where(departure => DeparturePlanner.MustBeOff(departure, observed))
             .Select(departure => departure.Node.Name)
             .ToList();
-        var pending = Planner.Plan(before, observed).Actions.Select(action => action.Target).ToHashSet();
+        var pending = Planner.Plan(before, observed).Actions.Select(action => action.TargetKey).ToHashSet();
         // An unreachable machine cannot be planned for. The run waits for it before it does anything.
         var silent = departures
             .Where(departure =>
@@ -43,7 +43,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         var after = goesOn ? Planner.Plan(desired, predicted).Actions : [];
         // One config has all settings of a node: a node with other pending changes gets this one with them. Firewalls only gain addresses.
         var follows = after.ToLookup(action =>
-            returning.Contains(action.Target) || !pending.Contains(action.Target) || action.Phase == PhaseIds.Firewalls
+            returning.Contains(action.TargetKey) || !pending.Contains(action.TargetKey) || action.Phase == PhaseIds.Firewalls
         );
         var late = follows[false].Select(action => action.Target).Distinct().ToList();
         return new LeavingPlan(

@@ -12,7 +12,7 @@ internal static class RestorePlanner
 {
     public const string Phase = PhaseIds.Restore;
 
-    public const string Target = "etcd";
+    private const string Target = "etcd";
 
     /// <param name="age">When the snapshot was taken, as far as its file tells.</param>
     public static IReadOnlyList<PlannedAction> Plan(string age, DesiredState desired, ObservedState observed) =>
@@ -30,12 +30,13 @@ internal static class RestorePlanner
                 }
             ),
             Action(
-                Target,
-                ActionCost.Live,
-                $"start etcd on {EtcdBootstrap.Choose(desired.Spec, observed.Nodes).Name} with the data of {age}",
-                "all that changed in Kubernetes since then is lost: objects, secrets, and which pod runs where",
-                "volumes keep their data; those that were created since then have no owner any more"
-            ),
+                    Target,
+                    ActionCost.Live,
+                    $"start etcd on {EtcdBootstrap.Choose(desired.Spec, observed.Nodes).Name} with the data of {age}",
+                    "all that changed in Kubernetes since then is lost: objects, secrets, and which pod runs where",
+                    "volumes keep their data; those that were created since then have no owner any more"
+                )
+                .On(TargetKind.Etcd),
             .. desired.Spec.Workers.Select(node =>
                 Action(node.Name, ActionCost.Live, "restart kubelet, which does not notice by itself that the data went back")
             ),

@@ -36,13 +36,15 @@ public static class Planner
     public static Plan Plan(DesiredState desired, ObservedState observed)
     {
         var own = WrongMachines.Exclude(desired, observed);
+        var leftovers = desired.Scope is null ? Leftovers.Describe(desired.Spec, own.Cluster).Distinct().ToList() : [];
         return new Plan(
             WithoutRepetition([.. DayZero.Phases.SelectMany(phase => phase.Plan(desired, own))]),
             [.. s_warnings.SelectMany(warnings => warnings(desired, own))]
         )
         {
             Unknown = [.. UnknownParts.Find(desired, own)],
-            Leftovers = desired.Scope is null ? [.. Leftovers.Find(desired.Spec, own.Cluster)] : [],
+            Leftovers = [.. leftovers.Select(found => found.Text)],
+            LeftoverNames = leftovers.ToDictionary(found => found.Text, found => found.Name),
             Edits = own.Cluster.ReleaseDrift.Edits,
         };
     }

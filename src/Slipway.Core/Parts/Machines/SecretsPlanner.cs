@@ -11,9 +11,8 @@ public static class SecretsPlanner
             ? []
             :
             [
-                PlannedAction.Create(
-                    desired.Spec.SecretsFile,
-                    "generate the cluster's secrets (certificate authorities, " + "tokens, keys)"
-                ),
+                PlannedAction
+                    .Create(desired.Spec.SecretsFile, "generate the cluster's secrets (certificate authorities, tokens, keys)")
+                    .On(TargetKind.File),
             ];
 }

@@ -113,7 +113,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     {
         var own = CreatePhases(desired.Spec, desired.Spec)
             .All.SelectMany(phase => Departures.Select(departure => (phase.Id, departure.Node.Name)));
-        HashSet<(string Phase, string Target)> steps = [.. shown.Actions.Select(action => (action.Phase, action.Target)), .. own];
+        HashSet<(string Phase, string Target)> steps = [.. shown.Actions.Select(action => (action.Phase, action.TargetKey)), .. own];
         return desired with { Scope = steps.Select(step => step.Target).ToHashSet(), Steps = steps };
     }
 

@@ -9,7 +9,7 @@ namespace Slipway.Core.Leaving.Effects;
 /// <param name="Summary">One line for an operator.</param>
 public sealed record SpecEdit(string Path, string Before, string After, string Summary)
 {
-    public PlannedAction Describe() => PlannedAction.Update(System.IO.Path.GetFileName(Path), Summary);
+    public PlannedAction Describe() => PlannedAction.Update(System.IO.Path.GetFileName(Path), Summary).On(TargetKind.File);
 
     /// <exception cref="SlipwayException">LocalState: the file has changed, or cannot be written.</exception>
     public void Write()

@@ -63,7 +63,7 @@ internal sealed class EtcdRestorePhase(
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
-        var planned = actions.ToLookup(action => action.Target);
+        var planned = actions.ToLookup(action => action.Node);
         NodeSpec[] controlPlanes = [.. spec.ControlPlanes];
         if ((await EtcdSurvey.AskAsync(fleet, controlPlanes, cancellationToken)).HasQuorum)
         {
@@ -84,7 +84,8 @@ internal sealed class EtcdRestorePhase(
 
         held.ExpectFormerData();
         var first = EtcdBootstrap.Choose(spec, latest.Nodes);
-        await effects.EffectAsync(planned[RestorePlanner.Target].First(), () => starter.RecoverAsync(first, snapshot, cancellationToken));
+        var start = actions.Single(action => action.TargetKind == TargetKind.Etcd);
+        await effects.EffectAsync(start, () => starter.RecoverAsync(first, snapshot, cancellationToken));
         await ForEachAsync([.. spec.Workers], RestartKubeletAsync);
 
         Task ForEachAsync(NodeSpec[] nodes, Func<NodeSpec, CancellationToken, Task> effect) =>

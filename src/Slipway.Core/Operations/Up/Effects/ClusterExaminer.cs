@@ -21,7 +21,7 @@ public static class ClusterExaminer
         List<CheckLine> lines =
         [
             .. seen
-                .Pending.Unknown.Where(part => seen.Nodes.All(node => node.Name != part.Target))
+                .Pending.Unknown.Where(part => part.Node is null)
                 .Select(part => CheckLine.Unknown("cluster.answers", part.Reason, Why, part.Target)),
             .. seen.Pending.Problems.Select(problem =>
                 problem.IsUnknown

@@ -37,7 +37,7 @@ internal sealed class ConvergedCheck(FactGatherer facts, DesiredState desired, I
         {
             var reason = $"unknown: {string.Join("; ", plan.Unknown.Take(3))}";
             var silent = plan
-                .Unknown.Select(part => observed.Nodes.GetValueOrDefault(part.Target))
+                .Unknown.Select(part => part.Node is { } name ? observed.Nodes.GetValueOrDefault(name) : null)
                 .FirstOrDefault(node => node is not null);
 
             // By now every node has its certificate from the cluster's CA: another one does not pass by waiting.

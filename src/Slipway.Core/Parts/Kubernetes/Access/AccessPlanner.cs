@@ -29,10 +29,9 @@ public static class AccessPlanner
     }
 
     private static PlannedAction Write(string file, string? problem) =>
-        problem is null
-            ? PlannedAction.Create(file, $"write a {file} for the operator")
-            : PlannedAction.Create(file, $"replace the {file}: {problem}") with
-            {
-                Kind = ActionKind.Update,
-            };
+        (
+            problem is null
+                ? PlannedAction.Create(file, $"write a {file} for the operator")
+                : PlannedAction.Update(file, $"replace the {file}: {problem}")
+        ).On(TargetKind.File);
 }

@@ -28,6 +28,7 @@ public static class BootstrapPlanner
         [
             PlannedAction.Execute("etcd", $"bootstrap etcd on {node} (only once per cluster)") with
             {
+                TargetKind = TargetKind.Etcd,
                 Consequences = ["cannot be undone: creates an empty cluster on this node"],
             },
         ];

@@ -33,10 +33,9 @@ public static class CiliumPlanner
         {
             return
             [
-                PlannedAction.Create(
-                    Target,
-                    $"install Cilium {version} with helm{(isUnknown ? ", unless it is there when the API answers" : "")}"
-                ),
+                PlannedAction
+                    .Create(Target, $"install Cilium {version} with helm{(isUnknown ? ", unless it is there when the API answers" : "")}")
+                    .On(TargetKind.Release),
             ];
         }
 
@@ -56,6 +55,7 @@ public static class CiliumPlanner
         [
             PlannedAction.Update(Target, summary) with
             {
+                TargetKind = TargetKind.Release,
                 Changes = [.. changes, .. ListDeleted(drift)],
                 Consequences = [.. upgrades ? ConsequencesOf(live.Values, desired) : [], .. DescribeLostEdits(live, drift)],
             },

@@ -80,19 +80,21 @@ public static class PolicyPlanner
         policy["spec"] is JsonObject spec && (spec.ContainsKey("ingressDeny") || spec.ContainsKey("egressDeny"));
 
     private static PlannedAction Delete(ManifestId id) =>
-        PlannedAction.For(
-            ActionKind.Delete,
-            $"{id}",
-            id.Kind == "Namespace"
-                ? "delete: left by a 'verify' or 'bench network' that was killed"
-                : "delete: created by Slipway, no longer in the spec"
-        );
+        PlannedAction
+            .For(
+                ActionKind.Delete,
+                $"{id}",
+                id.Kind == "Namespace"
+                    ? "delete: left by a 'verify' or 'bench network' that was killed"
+                    : "delete: created by Slipway, no longer in the spec"
+            )
+            .On(TargetKind.KubernetesObject);
 
     private static PlannedAction? Policy(Manifest manifest, JsonObject? live)
     {
         if (live is null)
         {
-            return PlannedAction.Create(manifest.Id.ToString(), "create");
+            return PlannedAction.Create(manifest.Id.ToString(), "create").On(TargetKind.KubernetesObject);
         }
 
         var paths = ManifestComparison.FindDifferences(manifest.Content, live).ToList();
@@ -102,6 +104,7 @@ public static class PolicyPlanner
             ? null
             : PlannedAction.Update($"{manifest.Id}", $"update: {ShortList.Names(paths, MostPaths)}") with
             {
+                TargetKind = TargetKind.KubernetesObject,
                 Consequences = added.Count == 0 ? [] : [$"removes {ShortList.Names(added, MostPaths)}; manual rules need their own policy"],
             };
     }

@@ -28,6 +28,7 @@ public sealed class EnforcementStop
                 {
                     Phase = PhaseIds.Cilium,
                     Target = CiliumPlanner.Target,
+                    TargetKind = TargetKind.Release,
                     Kind = ActionKind.Update,
                     Cost = ActionCost.Live,
                     Summary = "stop enforcing policies on all nodes",

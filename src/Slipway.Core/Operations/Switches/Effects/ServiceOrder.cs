@@ -1,0 +1,59 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Operating;
+
+/// <summary>'slipway service --restart', '--start' and '--stop'. Takes no lock: a run may be waiting for that very service.</summary>
+public static class ServiceOrder
+{
+    /// <summary>Asks one node after the other, and stops at the first that fails.</summary>
+    public static Task<IReadOnlyList<ServiceAnswer>> RunAsync(
+        OperationRunner runner,
+        IReadOnlyList<NodeSpec> nodes,
+        ServiceCommand command,
+        string service,
+        CancellationToken cancellationToken
+    )
+    {
+        var summary = $"{command.ToString().ToLowerInvariant()} {service}";
+        var plan = new Plan([.. nodes.Select(node => PlannedAction.Execute(node.Name, summary) with { Phase = "service" })], []);
+        return runner.RunUnlockedAsync(new Proposal(plan, new RunPhases()), AskAsync, cancellationToken);
+
+        async Task<IReadOnlyList<ServiceAnswer>> AskAsync(RunContext run)
+        {
+            var (answers, started, failed) = (new List<ServiceAnswer>(), run.Ports.Time.GetTimestamp(), false);
+            foreach (var (node, action) in nodes.Zip(plan.Actions).TakeWhile(_ => !failed))
+            {
+                try
+                {
+                    await run.Effects.EffectAsync(action, async () =>
+                        answers.Add(
+                            new(node.Name, await run.Ports.Fleet.Node(node).ControlServiceAsync(service, command, cancellationToken), null)
+                        )
+                    );
+                }
+                catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+                {
+                    answers.Add(new(node.Name, null, error.Message));
+                    failed = true;
+                }
+            }
+
+            var time = run.Ports.Time;
+            run.Log.Report(new RunFinished(!failed, run.Effects.Done.Count, time.GetElapsedTime(started)) { Time = time.GetUtcNow() });
+            var skipped = nodes.Skip(answers.Count);
+            return
+            [
+                .. answers,
+                .. skipped.Select(node => new ServiceAnswer(node.Name, null, "not asked, because a node before it failed")),
+            ];
+        }
+    }
+}
+
+/// <param name="Text">What the node answered; null when it has a <paramref name="Problem"/>.</param>
+public sealed record ServiceAnswer(string Node, string? Text, string? Problem);
