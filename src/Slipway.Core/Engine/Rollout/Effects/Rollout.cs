@@ -147,7 +147,16 @@ internal sealed class Rollout(
                 await (takedown == Takedown.Drain ? DrainAndActAsync() : change.Act(cancellationToken));
             }
 
-            await AwaitBackAsync(node, before, change, cancellationToken);
+            try
+            {
+                await AwaitBackAsync(node, before, change, cancellationToken);
+            }
+            catch (SlipwayException) when (takedown == Takedown.Drain)
+            {
+                log.Notice($"{node.Name}: stays cordoned, so its pods stay away until it is mended", warning: true);
+                throw;
+            }
+
             if (takedown == Takedown.Drain)
             {
                 await drain.UncordonAsync(node, cancellationToken);
