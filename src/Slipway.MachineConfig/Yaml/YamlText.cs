@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Slipway.MachineConfig.Diagnostics;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
@@ -12,6 +13,16 @@ namespace Slipway.MachineConfig.Yaml;
 /// </summary>
 public static class YamlText
 {
+    private const int MostKept = 64;
+
+    private const int LongestKept = 32 * 1024;
+
+    /// <summary>
+    /// Faultless texts of late. A run reads each machine config dozens of times, and scanning is most of the work. Events cannot be
+    /// changed, so each caller still gets nodes of its own.
+    /// </summary>
+    private static readonly ConcurrentDictionary<(string Text, YamlLimits Limits), IReadOnlyList<ParsingEvent>> s_scanned = new();
+
     /// <summary>The roots of all non-empty documents in <paramref name="text"/>; none when there are error findings.</summary>
     /// <param name="file">The name that findings carry.</param>
     public static IReadOnlyList<YamlNode> Load(string file, string text, ICollection<Diagnostic> findings, YamlLimits? limits = null)
@@ -50,13 +61,23 @@ public static class YamlText
         var scan = new YamlScanState(file, limits, findings);
         try
         {
-            if (!scan.Run(text))
+            var known = findings.Count;
+            if (!s_scanned.TryGetValue((text, limits), out var events))
             {
-                return [];
+                if (!scan.Run(text))
+                {
+                    return [];
+                }
+
+                events = scan.Events;
+                if (findings.Count == known && text.Length <= LongestKept)
+                {
+                    Keep(text, limits, events);
+                }
             }
 
             var stream = new YamlStream();
-            stream.Load(new YamlReplay(scan.Events));
+            stream.Load(new YamlReplay(events));
             return [.. stream.Documents.Select(document => document.RootNode).Where(root => !IsEmpty(root))];
         }
         catch (YamlException error)
@@ -84,6 +105,16 @@ public static class YamlText
 
     /// <summary>True for what an empty document or an explicit null loads as.</summary>
     public static bool IsEmpty(YamlNode node) => node is YamlScalarNode scalar && YamlScalars.KindOf(scalar) == YamlScalarKind.Null;
+
+    private static void Keep(string text, YamlLimits limits, IReadOnlyList<ParsingEvent> events)
+    {
+        if (s_scanned.Count >= MostKept)
+        {
+            s_scanned.Clear();
+        }
+
+        s_scanned[(text, limits)] = events;
+    }
 
     private static Diagnostic Unreadable(string file, Mark at, string message, string hint) =>
         Diagnostic.AtLine(

@@ -8,6 +8,21 @@ namespace Slipway.Tests.Yaml;
 public sealed class YamlTextTests
 {
     [Fact]
+    public void A_text_that_is_read_again_gives_new_nodes_and_the_same_findings()
+    {
+        List<Diagnostic> findings = [];
+
+        ((YamlMappingNode)YamlText.Load("a.yaml", "read: again", findings)[0]).Children.Clear();
+        var second = (YamlMappingNode)YamlText.Load("a.yaml", "read: again", findings)[0];
+        YamlText.Load("b.yaml", "read: again", findings, new YamlLimits { Nodes = 1 });
+        YamlText.Load("c.yaml", "twice: 1\ntwice: 2", findings);
+        YamlText.Load("d.yaml", "twice: 1\ntwice: 2", findings);
+
+        Assert.Single(second.Children);
+        Assert.Equal(["b.yaml", "c.yaml", "d.yaml"], findings.Select(finding => finding.File));
+    }
+
+    [Fact]
     public void Empty_documents_are_skipped()
     {
         var roots = Load("---\n---\na: 1\n--- # nothing\n", out var findings);
