@@ -63,6 +63,26 @@ public sealed class RebootTests : RunTests
         Assert.Equal(snapshots, saved);
     }
 
+    [Theory]
+    [InlineData("w2", "Sw1", true)]
+    [InlineData("w9", "Sw9", true)]
+    [InlineData("talos-a1b", "Sw1", false)]
+    public async Task Without_an_identity_in_the_spec_another_node_at_the_address_is_not_rebooted(string hostname, string disk, bool isOther)
+    {
+        await UpAsync();
+        var spec = Fake.Desired.Spec;
+        Fake.Desired = Fake.Desired with { Spec = spec with { Nodes = [.. spec.Nodes.Select(node => node with { Identity = new() })] } };
+        Fake.Nodes["w1"].Hostname = hostname;
+        Fake.Nodes["w1"].Disks = [new("/dev/sda", disk, null, "disk", 500_000_000_000, IsSystemDisk: true, ReadOnly: false)];
+        var reboots = await NodeReboots.PrepareAsync(Look, [Find("w1")], Cancel);
+
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        var error = await Record.ExceptionAsync(() => new Runner(Fake.Context(journal), reboots.Phases).RunAsync(Cancel));
+
+        Assert.Equal(isOther ? FailureReason.WrongNode : null, (error as SlipwayException)?.Reason);
+        Assert.Equal(isOther ? [] : ["w1 cordoned", "w1 reboots", "w1 uncordoned"], Fake.Work.Log);
+    }
+
     private NodeSpec Find(string name) => Fake.Desired.Spec.Nodes.First(node => node.Name == name);
 
     private async Task<SlipwayException> RefusedAsync(NodeReboots reboots)

@@ -84,6 +84,9 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 
     private string? _next;
 
+    /// <summary>Null for the name in the spec.</summary>
+    public string? Hostname { get; set; }
+
     public string? Uuid { get; set; } = spec.Identity.Uuid;
 
     /// <summary>Of the key that it shows while it is blank.</summary>
@@ -464,6 +467,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         {
             Links = Links,
             Uuid = Uuid,
+            Hostname = Hostname ?? seen.Hostname,
             Fingerprint = Config is null ? Fingerprint : null,
             Disks = Disks ?? seen.Disks,
             Talos = Talos ?? seen.Talos,

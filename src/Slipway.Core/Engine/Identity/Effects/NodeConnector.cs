@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Slipway.Core.Configs;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
@@ -36,11 +37,33 @@ internal sealed class NodeConnector(
         await gate.ThrowIfUnprovenAsync(all, cancellationToken);
     }
 
+    /// <summary>Right before an effect on the node.</summary>
     public async Task<NodeObservation> ReachAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         await ReachAsync([node], cancellationToken);
-        return latest.Nodes[node.Name];
+        var seen = latest.Nodes[node.Name];
+        return IsOtherNode(node, seen)
+            ? throw new SlipwayException(FailureReason.WrongNode, $"{node.Name} ({node.Address}): the machine there is {seen.Hostname}")
+            {
+                Node = node.Name,
+                Expected = $"hostname {node.Name}",
+                Found = seen.Hostname,
+                Hint = "nothing was sent to the machine; compare the addresses in the spec with 'kubectl get nodes -o wide'",
+            }
+            : seen;
     }
+
+    /// <summary>
+    /// For a node without an identity in the spec. Another hostname alone proves nothing: a machine may have joined by a name of its own.
+    /// </summary>
+    private bool IsOtherNode(NodeSpec node, NodeObservation seen) =>
+        node.Identity.IsEmpty
+        && seen.Hostname is { } name
+        && !name.Equals(node.Name, StringComparison.OrdinalIgnoreCase)
+        && (
+            desired.Spec.Nodes.Concat(desired.LeftOut).Any(other => other.Name == name)
+            || (node.Install.Disk is null && seen.Disks.Count > 0 && InstallDisk.Find(node.Install, seen.Disks) is null)
+        );
 
     /// <summary>Observes all nodes as <see cref="ReachAsync(IEnumerable{NodeSpec}, CancellationToken)"/> does.</summary>
     /// <returns>Workers that stayed silent.</returns>
