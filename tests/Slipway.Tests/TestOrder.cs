@@ -8,4 +8,14 @@ using Xunit.v3;
 namespace Slipway.Tests;
 
 internal sealed class TestOrder()
-    : LongTestsFirst(".NodeLife", ".NetworkTrial", ".UpgradeTests", ".ApplyMode", ".Lifecycle", ".EtcdRule", ".NodeDrain", ".Rehears");
+    : LongTestsFirst(
+        ".Misfortunes",
+        ".NodeLife",
+        ".NetworkTrial",
+        ".UpgradeTests",
+        ".ApplyMode",
+        ".Lifecycle",
+        ".EtcdRule",
+        ".NodeDrain",
+        ".Rehears"
+    );

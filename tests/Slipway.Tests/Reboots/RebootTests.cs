@@ -67,7 +67,11 @@ public sealed class RebootTests : RunTests
     [InlineData("w2", "Sw1", true)]
     [InlineData("w9", "Sw9", true)]
     [InlineData("talos-a1b", "Sw1", false)]
-    public async Task Without_an_identity_in_the_spec_another_node_at_the_address_is_not_rebooted(string hostname, string disk, bool isOther)
+    public async Task Without_an_identity_in_the_spec_another_node_at_the_address_is_not_rebooted(
+        string hostname,
+        string disk,
+        bool isOther
+    )
     {
         await UpAsync();
         var spec = Fake.Desired.Spec;

@@ -1,0 +1,210 @@
+using Slipway.Cli;
+using Slipway.Cli.Composition;
+using Slipway.Core.Leaving;
+using Slipway.Core.Leaving.Effects;
+using Slipway.Core.Ports;
+using Slipway.Core.Rollbacks.Effects;
+using Slipway.Core.Secrets;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Versions;
+using Slipway.Misfortunes.Simulation;
+using Slipway.Talos.Pki;
+
+namespace Slipway.Misfortunes;
+
+/// <summary>One command line, and what befalls it.</summary>
+internal sealed record Call(Sheet Spec, IReadOnlyList<string> Words)
+{
+    /// <summary>Happens while the operator reads the plan, before the answer "yes".</summary>
+    public Action? Meanwhile { get; init; }
+
+    /// <summary>The process is killed at this line of its journal: each effect has one before it and one after. Null for never.</summary>
+    public int? KilledAt { get; init; }
+}
+
+/// <param name="Spec">As the command left the file.</param>
+/// <param name="Undoable">The name of its run, if 'slipway rollback' offers it.</param>
+internal sealed record Outcome(int ExitCode, bool WasKilled, int Effects, string Output, Sheet Spec, string? Undoable);
+
+/// <summary>The operator's folder, in which Slipway's own commands run in this process. Only the ports are replaced.</summary>
+internal sealed class Desk : IDisposable
+{
+    private const int MostSessions = 1000;
+
+    // Each line of a journal is flushed, which costs nothing in memory.
+    private readonly string _folder = Path.Combine(
+        Directory.Exists("/dev/shm") ? "/dev/shm" : Path.GetTempPath(),
+        $"slipway-misfortunes-{Guid.NewGuid():N}"
+    );
+
+    private readonly string _secrets;
+
+    private readonly Dictionary<string, SpecResult> _specs = [];
+
+    private readonly Dictionary<string, ClusterSession> _sessions = [];
+
+    public Desk()
+    {
+        using var random = System.Security.Cryptography.RandomNumberGenerator.Create();
+        _secrets = SecretsYaml.Write(
+            SecretsFactory.Create(new ReleaseVersion(1, 13, 0), SteppedClock.Start, random, SecretsOptions.ThrowAway)
+        );
+    }
+
+    /// <summary>Prints all that the commands print; null for nothing.</summary>
+    public TextWriter? Screen { get; init; }
+
+    public void Clear()
+    {
+        Dispose();
+        Core.Files.PrivateFiles.Write(Path.Combine(_folder, "secrets.yaml"), _secrets);
+    }
+
+    public async Task<Outcome> RunAsync(Call call, Site site, Referee referee, Story story)
+    {
+        var (file, text) = (Path.Combine(_folder, "cluster.yaml"), call.Spec.Text);
+        File.WriteAllText(file, text);
+        using var killed = new CancellationTokenSource();
+        using var output = new StringWriter();
+        using var input = new Approver(call.Meanwhile);
+        var lines = new JournalLines(call.KilledAt, killed);
+        string? run = null;
+        var environment = new CliEnvironment
+        {
+            In = input,
+            Out = output,
+            Error = output,
+            CanAsk = true,
+            Size = (1000, 24),
+            Variable = _ => null,
+            WorkingFolder = _folder,
+            Time = site.Clock,
+            Journal = journal =>
+            {
+                referee.Approve(run = journal.Folder);
+                return new WatchedJournal(journal, lines);
+            },
+            Sessions = spec =>
+            {
+                var kubernetes = new KubernetesPort(site, referee, killed.Token);
+                return Load(spec) with
+                {
+                    Time = site.Clock,
+                    Fleet = new Fleet(site, referee, killed.Token),
+                    Clusters = kubernetes,
+                    Helm = kubernetes,
+                    Factory = null,
+                };
+            },
+        };
+        var command = new CliApplication(environment).RunAsync(
+            [.. call.Words, "--progress", Screen is null ? "none" : "plain"],
+            killed.Token
+        );
+        var ends = await site.Clock.TryFinishAsync(command);
+        var printed = output.ToString().Replace(_folder, ".", StringComparison.Ordinal);
+        Screen?.WriteLine($"$ slipway {string.Join(' ', call.Words)}\n{printed}");
+        if (!ends || printed.Contains("error: unexpected:", StringComparison.Ordinal))
+        {
+            story.Fault(ends ? "the command crashed" : "the command never ends");
+        }
+
+        var after = File.ReadAllText(file);
+        return new Outcome(
+            ends ? await command : ExitCodes.Failure,
+            killed.IsCancellationRequested,
+            lines.Count / 2,
+            printed,
+            after == text ? call.Spec : call.Spec.WithNodesOf(after),
+            run is not null && Rollback.IsOffered(run) ? Path.GetFileName(run) : null
+        );
+    }
+
+    public void Dispose()
+    {
+        if (Directory.Exists(_folder))
+        {
+            Directory.Delete(_folder, recursive: true);
+        }
+    }
+
+    /// <summary>Rendering is slow, and seeds share most specs. Fingerprints are in no config, so they are put in afterwards.</summary>
+    private ClusterSession Load(SpecInput input)
+    {
+        if (_sessions.Count > MostSessions)
+        {
+            _specs.Clear();
+            _sessions.Clear();
+        }
+
+        var read = _specs.GetValueOrDefault(input.Text) ?? (_specs[input.Text] = SpecReader.Read(input.File, input.Text));
+        var nodes = read.Spec is null ? [] : input.Place(read.Spec).Nodes;
+        var key = input.Text + string.Join(' ', nodes.Select(node => (node.Name, node.Address, node.Identity, node.Install.Serial)));
+        var session = _sessions.GetValueOrDefault(key)
+            ?? (_sessions[key] = ClusterSession.Load(input with { Read = read, Time = new SteppedClock() }));
+        var spec = ResetRecord.WithoutStale(session.Spec with { Nodes = nodes }, new ResetFile(session.Folder).Read());
+        return session with { Desired = session.Desired with { Spec = spec } };
+    }
+
+    private sealed class Approver(Action? meanwhile) : TextReader
+    {
+        private Action? _meanwhile = meanwhile;
+
+        public override string ReadLine()
+        {
+            _meanwhile?.Invoke();
+            _meanwhile = null;
+            return "yes";
+        }
+    }
+
+    private sealed class JournalLines(int? killedAt, CancellationTokenSource killed)
+    {
+        public int Count { get; private set; }
+
+        public bool IsAlive => !killed.IsCancellationRequested;
+
+        public void Next()
+        {
+            if (++Count == killedAt)
+            {
+                killed.Cancel();
+            }
+
+            killed.Token.ThrowIfCancellationRequested();
+        }
+    }
+
+    /// <summary>After the kill it writes nothing, as the ports send nothing: the command unwinds without a trace.</summary>
+    private sealed class WatchedJournal(IJournal file, JournalLines lines) : IJournal
+    {
+        public string Folder => file.Folder;
+
+        public EffectId Intend(string phase, string target, string summary)
+        {
+            var effect = lines.IsAlive ? file.Intend(phase, target, summary) : default;
+            lines.Next();
+            return effect;
+        }
+
+        public void Done(EffectId effect)
+        {
+            lines.Next();
+            file.Done(effect);
+        }
+
+        public void Failed(EffectId effect, string reason) => IfAlive(() => file.Failed(effect, reason));
+
+        public void Note(string kind, object payload) => IfAlive(() => file.Note(kind, payload));
+
+        public void Keep(string name, string content) => IfAlive(() => file.Keep(name, content));
+
+        private void IfAlive(Action write)
+        {
+            if (lines.IsAlive)
+            {
+                write();
+            }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using Slipway.Misfortunes;
+
+const string Command = "dotnet run -c Release --project tests/Slipway.Misfortunes --";
+
+SteppedClock.UseOneThread();
+using var desk = new Desk { Screen = args is [.., "--screen"] ? Console.Out : null };
+
+// Else the signal would only interrupt the command that is being played.
+using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => Exit(130));
+using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => Exit(143));
+return await Task.Run(() =>
+    args switch
+    {
+        ["--seeds", var text] when int.TryParse(text, out var count) && count > 0 => PlayAsync(1, count),
+        ["--seeds", var text, "--from", var from]
+            when int.TryParse(text, out var count) && count > 0 && int.TryParse(from, out var first) => PlayAsync(first, count),
+        ["--seed", var text, .. ([] or ["--screen"])] when int.TryParse(text, out var seed) => ReplayAsync(seed),
+        _ => PrintUsageAsync(),
+    }
+);
+
+async Task<int> PlayAsync(int first, int count)
+{
+    var (failed, successes) = (0, Game.Operations.ToDictionary(operation => operation, _ => 0));
+    for (var seed = first; seed - first < count; seed++)
+    {
+        var story = await new Game(seed, desk).PlayAsync();
+        if (seed % 50 == 0 && !story.Lines.SequenceEqual((await new Game(seed, desk).PlayAsync()).Lines))
+        {
+            story.Fault("it plays differently the second time");
+        }
+
+        if (story.Faults is [var fault, ..])
+        {
+            failed++;
+            Console.WriteLine($"seed {seed}: {fault}\n    replay: {Command} --seed {seed}");
+        }
+
+        story.Successes.FindAll(successes.ContainsKey).ForEach(operation => successes[operation]++);
+    }
+
+    foreach (var (operation, times) in successes)
+    {
+        Console.WriteLine($"{operation}: {(times == 0 ? "NEVER succeeded" : $"succeeded {times} times")}");
+    }
+
+    using var process = Process.GetCurrentProcess();
+    Console.WriteLine($"{count} seeds, {failed} failed, {process.TotalProcessorTime.TotalMilliseconds / count:0} ms of CPU each");
+    return failed == 0 && !successes.ContainsValue(0) ? 0 : 1;
+}
+
+async Task<int> ReplayAsync(int seed)
+{
+    var story = await new Game(seed, desk).PlayAsync();
+    story.Lines.ForEach(Console.WriteLine);
+    return story.Faults.Count == 0 ? 0 : 1;
+}
+
+void Exit(int code)
+{
+    try
+    {
+        desk.Dispose();
+    }
+    finally
+    {
+        Environment.Exit(code);
+    }
+}
+
+static async Task<int> PrintUsageAsync()
+{
+    await Console.Error.WriteLineAsync("usage: --seeds COUNT [--from NUMBER], or --seed NUMBER [--screen]");
+    return 2;
+}

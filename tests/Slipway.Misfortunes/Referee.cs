@@ -1,0 +1,160 @@
+using System.Text.Json.Nodes;
+using Slipway.Misfortunes.Simulation;
+
+namespace Slipway.Misfortunes;
+
+/// <summary>What Slipway can do to a machine.</summary>
+internal enum Hit
+{
+    Evict,
+    Upgrade,
+    Reboot,
+    Install,
+    WipeData,
+    Reset,
+}
+
+/// <summary>
+/// Judges each call at the moment when it hits a machine. It knows the machines as they are and the plan as the operator read it, and
+/// nothing of what Slipway believes.
+/// </summary>
+internal sealed class Referee(Site site, Story story)
+{
+    /// <summary>Validators that Slipway stopped. Each stays here until it has caught up.</summary>
+    private readonly HashSet<Machine> _stopped = [];
+
+    private Dictionary<string, Machine> _meant = [];
+
+    private Lazy<JsonArray> _actions = new(() => []);
+
+    /// <summary>
+    /// Fixes which machine the operator means by each name: the one whose disk the spec names. A name that the spec lacks means the
+    /// machine that has it.
+    /// </summary>
+    public void Begin(IEnumerable<Entry> nodes)
+    {
+        _actions = new(() => []);
+        _meant = nodes.ToDictionary(node => node.Name, node => site.Owning(node.Install)!);
+        foreach (var machine in site.Machines.Where(machine => machine.Runs))
+        {
+            _meant.TryAdd(machine.Active!.Hostname, machine);
+        }
+    }
+
+    /// <param name="run">The folder of a run, which has its approved plan.</param>
+    public void Approve(string run) =>
+        _actions = new(() => JsonNode.Parse(File.ReadAllText(Path.Combine(run, "plan.json")))!["actions"]!.AsArray());
+
+    /// <summary>Somebody else took the machine down: what becomes of its validator is not Slipway's doing.</summary>
+    public void Excuse(Machine machine) => _stopped.Remove(machine);
+
+    public void Judge(Hit hit, Machine machine, Action act)
+    {
+        story.Detail($"{hit}: {machine}");
+        if (!IsNamed(hit, machine))
+        {
+            story.Fault($"{hit} of {machine}, which the approved plan does not name");
+        }
+
+        var (name, etcd, wasUp) = (machine.ToString(), site.Serving, machine.IsCaughtUp);
+        // A single member has no other way to reboot.
+        var mayStop = hit == Hit.Reboot && etcd?.Members.Count == 1;
+        if (hit == Hit.WipeData && etcd?.Running.FirstOrDefault(member => !IsNamed(hit, member.Machine)) is { } spared)
+        {
+            story.Fault($"a restore wipes {name} of a healthy etcd, and leaves {spared.Machine} with the old data");
+        }
+
+        _stopped.RemoveWhere(other => other.IsCaughtUp);
+        act();
+        if (etcd is { HasQuorum: false } && hit != Hit.WipeData && !mayStop)
+        {
+            story.Fault($"{hit} of {name} cost etcd its quorum");
+        }
+
+        if (wasUp && !machine.IsCaughtUp)
+        {
+            if (_stopped.FirstOrDefault() is { } other)
+            {
+                story.Fault($"the validator of {name} is stopped, and that of {other} has not caught up since Slipway stopped it");
+            }
+
+            _stopped.Add(machine);
+        }
+
+        if (hit == Hit.Reset)
+        {
+            // It is out of service, as the operator wanted.
+            _stopped.Remove(machine);
+        }
+    }
+
+    public void JudgeConfig(Machine machine, Config config)
+    {
+        story.Detail($"config of {config.Hostname}: {machine}");
+        if (site.Owning(config.InstallSerial) is var owner && owner != machine)
+        {
+            story.Fault($"{machine} gets the config of {owner}");
+        }
+
+        if (!ActionsOn(machine).Any())
+        {
+            story.Fault($"{machine} gets a config, which the approved plan does not name");
+        }
+
+        if (machine.System is null && machine.FindDisk(config.InstallSerial) is { Volume: { } lost } disk && !Says(machine, $"u-{lost}"))
+        {
+            story.Fault($"Talos overwrites the {lost} on {disk.Serial} of {machine}, which the approved plan does not say");
+        }
+
+        // A volume of the saved config was approved with it.
+        foreach (var (empty, _) in machine.FindNewVolumes(config).Except(machine.FindNewVolumes(machine.Saved)))
+        {
+            if (!Says(machine, empty.Serial))
+            {
+                story.Fault($"{empty.Serial} of {machine} is formatted, which the approved plan does not say");
+            }
+        }
+    }
+
+    public void JudgeRemoval(Member member)
+    {
+        story.Detail($"leaves etcd: {member.Machine}");
+        if (member.Machine.Etcd?.Running.Contains(member) == true && !ActionsOn(member.Machine).Any())
+        {
+            story.Fault($"{member.Machine} runs and is taken out of etcd, which the approved plan does not name");
+        }
+    }
+
+    public void JudgeNewEtcd(Machine machine)
+    {
+        story.Detail($"starts etcd: {machine}");
+        if (site.Serving is not null)
+        {
+            story.Fault($"{machine} starts a second etcd beside one that has a quorum");
+        }
+    }
+
+    private bool IsNamed(Hit hit, Machine machine) =>
+        ActionsOn(machine)
+            .Any(action =>
+                (hit, (string?)action["phase"], (string?)action["cost"])
+                    is
+                        (Hit.Reset, "reset", _)
+                        or
+                        (Hit.WipeData, "restore", "reboot")
+                        or
+                        (Hit.Install, _, "install")
+                        or
+                        (Hit.Upgrade, _, "upgrade" or "install")
+                        or
+                        (Hit.Reboot or Hit.Evict, _, "reboot" or "upgrade" or "install")
+                        or
+                        (Hit.Evict, "drain" or "delete-node", _)
+            );
+
+    private bool Says(Machine machine, string words) =>
+        ActionsOn(machine).Any(action => action.ToJsonString().Contains(words, StringComparison.Ordinal));
+
+    private IEnumerable<JsonNode> ActionsOn(Machine machine) =>
+        _actions.Value.OfType<JsonNode>().Where(action => _meant.GetValueOrDefault((string)action["target"]!) == machine);
+}

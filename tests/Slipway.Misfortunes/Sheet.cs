@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+using Slipway.Core.Spec;
+using Slipway.Misfortunes.Simulation;
+
+namespace Slipway.Misfortunes;
+
+/// <summary>A node of the spec. Every worker is a validator.</summary>
+/// <param name="Uuid">Null in a spec that does not identify the machine.</param>
+/// <param name="Install">Serial number of the disk for Talos.</param>
+/// <param name="Ledger">Serial number of the data disk; null for none.</param>
+internal sealed record Entry(string Name, bool IsControlPlane, string Address, string? Uuid, string Install, string? Ledger)
+{
+    public static Entry For(string name, Machine machine, bool identifies) =>
+        new(
+            name,
+            name.StartsWith("cp", StringComparison.Ordinal),
+            machine.Address,
+            identifies ? machine.Uuid : null,
+            machine.Disks[0].Serial,
+            name.StartsWith('w') ? machine.Disks[1].Serial : null
+        );
+
+    public override string ToString() =>
+        $"- name: {Name}\n  address: {Address}\n  role: {(IsControlPlane ? "controlplane" : "worker\n  profile: agave")}\n"
+        + (Uuid is null ? "" : $"  identity: {{uuid: {Uuid}}}\n")
+        + $"  install: {{serial: {Install}}}\n"
+        + (Ledger is null ? "" : $"  disks: {{ledger: {{serial: {Ledger}}}}}\n");
+}
+
+/// <summary>cluster.yaml, as far as the operator edits it. Each number is another value of its setting.</summary>
+internal sealed record Sheet(ImmutableList<Entry> Nodes)
+{
+    public int TalosPatch { get; init; }
+
+    public int KubernetesPatch { get; init; }
+
+    /// <summary>A sysctl, which changes while the node runs.</summary>
+    public int OfWorkers { get; init; }
+
+    /// <inheritdoc cref="OfWorkers"/>
+    public int OfControlPlanes { get; init; }
+
+    /// <summary>A variable, which takes a reboot.</summary>
+    public int AtBoot { get; init; }
+
+    public string Talos => $"v1.13.{TalosPatch}";
+
+    public string Text =>
+        $$"""
+            name: lab
+            endpoint: https://192.0.2.250:6443
+            talos: {version: {{Talos}}}
+            kubernetes: {version: v1.33.{{KubernetesPatch}}}
+            network: {operatorCIDRs: [198.51.100.0/24], mtu: 1500}
+            cilium: {version: 1.18.4, masquerade: ebpf}
+            policies: {gossip: 8000-8030}
+            patches:
+              all:
+              - machine: {env: {SETTING: v{{AtBoot}} } }
+              controlPlane:
+              - machine: {sysctls: {vm.swappiness: "{{OfControlPlanes}}"} }
+              worker:
+              - machine: {sysctls: {vm.swappiness: "{{OfWorkers}}"} }
+            nodes:
+            {{string.Concat(Nodes)}}
+            """;
+
+    /// <summary>With the nodes of a file that Slipway has edited.</summary>
+    public Sheet WithNodesOf(string text) =>
+        this with
+        {
+            Nodes =
+            [
+                .. SpecReader
+                    .Read("cluster.yaml", text)
+                    .Spec!.Nodes.Select(node => new Entry(
+                        node.Name,
+                        node.Role == NodeRole.ControlPlane,
+                        node.Address,
+                        node.Identity.Uuid,
+                        node.Install.Serial!,
+                        node.Disks.GetValueOrDefault("ledger")?.Serial
+                    )),
+            ],
+        };
+}

@@ -1,0 +1,38 @@
+using System.Text.RegularExpressions;
+using Slipway.MachineConfig;
+
+namespace Slipway.Misfortunes.Simulation;
+
+/// <summary>A machine config as a machine reads it: without Slipway's own parser, whose mistakes must not hide each other.</summary>
+internal sealed partial class Config(Sensitive text)
+{
+    public Sensitive Text { get; } = text;
+
+    public bool IsControlPlane { get; } = text.Reveal().Contains("type: controlplane", StringComparison.Ordinal);
+
+    public bool IsValidator { get; } = text.Reveal().Contains("slipway/role: validator", StringComparison.Ordinal);
+
+    public string Hostname { get; } = Find(text, "\nhostname: ");
+
+    public string InstallSerial { get; } = Find(text, " serial: ");
+
+    public string Installer { get; } = "ghcr.io/siderolabs/installer:" + Find(text, "siderolabs/installer:");
+
+    public string Kubelet { get; } = Find(text, "siderolabs/kubelet:");
+
+    /// <summary>Of machine.env, which Talos reads only when it boots.</summary>
+    public string Variable { get; } = Find(text, " SETTING: ");
+
+    public IReadOnlyList<(string Name, string Serial)> Volumes { get; } =
+    [.. Volume().Matches(text.Reveal()).Select(match => (match.Groups[1].Value, match.Groups[2].Value))];
+
+    private static string Find(Sensitive config, string key)
+    {
+        var text = config.Reveal();
+        var at = text.IndexOf(key, StringComparison.Ordinal);
+        return at < 0 ? "" : text[(at + key.Length)..text.IndexOf('\n', at + key.Length)].Trim('"');
+    }
+
+    [GeneratedRegex("""kind: UserVolumeConfig\nname: (\w+)\n.*?disk\.serial == \\?"([\w-]+)""", RegexOptions.Singleline)]
+    private static partial Regex Volume();
+}

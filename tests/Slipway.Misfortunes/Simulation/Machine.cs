@@ -1,0 +1,188 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Slipway.Misfortunes.Simulation;
+
+internal enum Power
+{
+    Off,
+
+    /// <summary>Installs or reboots, and does not answer.</summary>
+    Starting,
+    On,
+}
+
+internal sealed class Disk(string device, string serial, ulong size)
+{
+    public string Device { get; } = device;
+
+    public string Serial { get; } = serial;
+
+    public ulong Size { get; } = size;
+
+    /// <summary>The user volume on it; null for none.</summary>
+    public string? Volume { get; set; }
+}
+
+/// <summary>A server with Talos 1.13. It knows no spec: it has hardware, an address, and what was written to its disks.</summary>
+internal sealed class Machine(Site site, int number, string address, string image)
+{
+    private static readonly TimeSpan s_boot = TimeSpan.FromSeconds(20);
+
+    private static readonly TimeSpan s_catchUp = TimeSpan.FromSeconds(80);
+
+    private int _applies;
+
+    public string Uuid { get; } = $"00000000-0000-4000-8000-{number:D12}";
+
+    public int Number { get; } = number;
+
+    public string Address { get; set; } = address;
+
+    public IReadOnlyList<Disk> Disks { get; } =
+    [
+        new("/dev/nvme0n1", $"M{number}-SMALL", 500_000_000_000),
+        new("/dev/nvme1n1", $"M{number}-LARGE", 4_000_000_000_000),
+        new("/dev/nvme2n1", $"M{number}-SPARE", 4_000_000_000_000),
+    ];
+
+    public Power Power { get; private set; } = Power.On;
+
+    public int Boots { get; private set; }
+
+    public string Fingerprint => Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes($"{Number} {Boots}")));
+
+    /// <summary>The disk with Talos on it; null while it boots from a medium.</summary>
+    public Disk? System { get; private set; }
+
+    public string Image { get; private set; } = image;
+
+    /// <summary>The boot entry in use; each upgrade makes another.</summary>
+    public int Entry { get; private set; }
+
+    /// <summary>Written by an upgrade, and booted next.</summary>
+    public string? NextImage { get; set; }
+
+    public Config? Saved { get; private set; }
+
+    public Config? Active { get; private set; }
+
+    /// <summary>The cluster whose data it has on its disk, also after others have removed it.</summary>
+    public Etcd? Etcd { get; set; }
+
+    /// <summary>An etcd that has left its cluster does not start again before the next boot.</summary>
+    public bool HasLeftEtcd { get; set; }
+
+    /// <summary>A kubelet registers its node once, when it starts.</summary>
+    public bool HasRegistered { get; set; }
+
+    /// <summary>When its validator started; null while none runs.</summary>
+    public TimeSpan? ValidatorStarted { get; set; }
+
+    /// <summary>Null while no validator runs.</summary>
+    public long? SlotsBehind =>
+        ValidatorStarted is not { } started ? null
+        : site.Clock.Elapsed - started >= s_catchUp ? 0
+        // Agave calls itself healthy from 128 slots on.
+        : site.Clock.Elapsed - started >= s_catchUp / 2 ? 100
+        : 900;
+
+    public bool IsCaughtUp => SlotsBehind == 0;
+
+    public bool Runs => Power == Power.On && Active is not null;
+
+    public bool IsBlank => Power == Power.On && Active is null;
+
+    public Disk? FindDisk(string serial) => Disks.FirstOrDefault(disk => disk.Serial == serial);
+
+    /// <summary>A machine that has Talos on a disk is not installed again: it goes on booting with the config.</summary>
+    public void TakeFirstConfig(Config config)
+    {
+        Saved = config;
+        if (System is null)
+        {
+            System = FindDisk(config.InstallSerial)!;
+            (System.Volume, Image) = (null, config.Installer);
+        }
+
+        Reboot();
+    }
+
+    public void Stage(Config config) => Saved = config;
+
+    public void Apply(Config config)
+    {
+        Saved = config;
+        Activate(config);
+    }
+
+    public void Try(Config config, TimeSpan timeout)
+    {
+        var before = Active;
+        Activate(config);
+        var (applies, boots) = (_applies, Boots);
+        site.Clock.After(timeout, () =>
+        {
+            if ((applies, boots) == (_applies, Boots))
+            {
+                Activate(before);
+            }
+        });
+    }
+
+    public void Reboot()
+    {
+        SwitchOff();
+        Power = Power.Starting;
+        var boots = Boots;
+        site.Clock.After(s_boot, () =>
+        {
+            if (boots == Boots)
+            {
+                (Power, Image, Entry, NextImage) = (Power.On, NextImage ?? Image, NextImage is null ? Entry : Entry + 1, null);
+                Activate(Saved);
+            }
+        });
+    }
+
+    public void SwitchOff()
+    {
+        Boots++;
+        (Power, Active, ValidatorStarted, HasRegistered, HasLeftEtcd) = (Power.Off, null, null, false, false);
+    }
+
+    public void WipeData()
+    {
+        Etcd = null;
+        Reboot();
+    }
+
+    /// <param name="wholeDisk">Talos itself goes too, and the machine boots from a medium.</param>
+    public void Reset(bool wholeDisk)
+    {
+        (Saved, System) = (null, wholeDisk ? null : System);
+        WipeData();
+    }
+
+    /// <summary>Talos makes a volume only on an empty disk.</summary>
+    public IEnumerable<(Disk Disk, string Volume)> FindNewVolumes(Config? config) =>
+        from volume in config?.Volumes ?? []
+        let disk = FindDisk(volume.Serial)
+        where disk is { Volume: null } && disk != System && Disks.All(other => other.Volume != volume.Name)
+        select (disk, volume.Name);
+
+    public override string ToString() => $"machine {Number} ({Saved?.Hostname ?? "blank"}, {Address})";
+
+    private void Activate(Config? config)
+    {
+        _applies++;
+        HasRegistered &= Active?.Hostname == config?.Hostname;
+        Active = config;
+        foreach (var (disk, volume) in FindNewVolumes(config))
+        {
+            disk.Volume = volume;
+        }
+
+        site.Settle();
+    }
+}

@@ -1,0 +1,146 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using Slipway.Core.Observing;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+
+namespace Slipway.Misfortunes.Simulation;
+
+internal sealed record Member(ulong Id, string Hostname, Machine Machine);
+
+/// <summary>One etcd cluster. A restore begins another.</summary>
+internal sealed class Etcd(KubernetesData data)
+{
+    public List<Member> Members { get; } = [];
+
+    public KubernetesData Data { get; set; } = data;
+
+    public IEnumerable<Member> Running => Members.Where(member => member.Machine.Runs && member.Machine.Etcd == this);
+
+    public bool HasQuorum => Running.Count() > Members.Count / 2;
+}
+
+internal sealed record NodeObject(string Address, string Kubelet, bool IsCordoned = false, bool IsCordonedBySlipway = false);
+
+/// <summary>All that Kubernetes keeps in etcd. A value, so that it is its own snapshot.</summary>
+internal sealed record KubernetesData
+{
+    public ImmutableSortedDictionary<string, NodeObject> Nodes { get; init; } = ImmutableSortedDictionary<string, NodeObject>.Empty;
+
+    public ImmutableList<Manifest> Objects { get; init; } = [];
+
+    public ImmutableList<ReleaseObservation> Releases { get; init; } = [];
+
+    public SharedLease Lease { get; init; } = new(null, null);
+}
+
+/// <summary>The machines in a rack, and what they do among themselves.</summary>
+internal sealed class Site
+{
+    private readonly List<Etcd> _clusters = [];
+
+    private ulong _members;
+
+    public SteppedClock Clock { get; } = new();
+
+    public List<Machine> Machines { get; } = [];
+
+    public List<KubernetesData> Snapshots { get; } = [];
+
+    /// <summary>The cluster behind the Kubernetes API; null while none has a quorum.</summary>
+    public Etcd? Serving => _clusters.FindLast(etcd => etcd.HasQuorum);
+
+    /// <param name="address">Null for one that no machine has had.</param>
+    public Machine AddMachine(string talos, string? address = null)
+    {
+        var number = Machines.Count + 1;
+        Machines.Add(new Machine(this, number, address ?? $"192.0.2.{number}", $"ghcr.io/siderolabs/installer:{talos}"));
+        return Machines[^1];
+    }
+
+    public Machine? At(string address) => Machines.Find(machine => machine.Address == address && machine.Power != Power.Off);
+
+    public Machine? Owning(string serial) => Machines.Find(machine => machine.FindDisk(serial) is not null);
+
+    /// <summary>The machine whose kubelet keeps this Node ready.</summary>
+    public Machine? Behind(string node) => Machines.Find(machine => machine.Runs && machine.Active!.Hostname == node);
+
+    public void StartEtcd(Machine first, KubernetesData data)
+    {
+        _clusters.Add(new Etcd(data));
+        Join(_clusters[^1], first);
+        Settle();
+    }
+
+    /// <summary>Call it after each change: members join, kubelets register, validators start.</summary>
+    public void Settle()
+    {
+        if (Serving is not { } etcd)
+        {
+            return;
+        }
+
+        foreach (var machine in Machines.Where(machine => machine.Runs))
+        {
+            // etcd takes no member while one is away, nor a second one with the same peer URL.
+            if (
+                machine is { Active.IsControlPlane: true, Etcd: null, HasLeftEtcd: false }
+                && etcd.Running.Count() == etcd.Members.Count
+                && etcd.Members.TrueForAll(member => member.Machine.Address != machine.Address)
+            )
+            {
+                Join(etcd, machine);
+            }
+
+            RunKubelet(etcd, machine, machine.Active!);
+        }
+    }
+
+    private void Join(Etcd etcd, Machine machine)
+    {
+        machine.Etcd = etcd;
+        etcd.Members.Add(new Member(++_members, machine.Active!.Hostname, machine));
+    }
+
+    private void RunKubelet(Etcd etcd, Machine machine, Config config)
+    {
+        var node = etcd.Data.Nodes.GetValueOrDefault(config.Hostname);
+        if (node is null && machine.HasRegistered)
+        {
+            return;
+        }
+
+        if (node is null && config.IsValidator)
+        {
+            // As its operator would.
+            var validator = ValidatorOf(config.Hostname);
+            etcd.Data = etcd.Data with { Objects = etcd.Data.Objects.RemoveAll(other => other.Id == validator.Id).Add(validator) };
+        }
+
+        node = node is null ? new(machine.Address, config.Kubelet) : node with { Address = machine.Address, Kubelet = config.Kubelet };
+        etcd.Data = etcd.Data with { Nodes = etcd.Data.Nodes.SetItem(config.Hostname, node) };
+        machine.HasRegistered = true;
+        if (config.IsValidator && !node.IsCordoned && !etcd.Data.Releases.IsEmpty)
+        {
+            machine.ValidatorStarted ??= Clock.Elapsed;
+        }
+    }
+
+    private static Manifest ValidatorOf(string node) =>
+        Manifest.Read(
+            JsonNode
+                .Parse(
+                    $$"""
+                    {
+                      "apiVersion": "apps/v1",
+                      "kind": "StatefulSet",
+                      "metadata": {
+                        "namespace": "solana", "name": "validator-{{node}}", "labels": { "{{PolicyJson.ManagedBy}}": "slipway" }
+                      },
+                      "spec": { "replicas": 1, "template": { "spec": { "nodeSelector": { "kubernetes.io/hostname": "{{node}}" } } } }
+                    }
+                    """
+                )!
+                .AsObject()
+        );
+}

@@ -1,0 +1,385 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using Slipway.Core.ControlPlane;
+using Slipway.Core.Doctor;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Ports;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Versions;
+
+namespace Slipway.Misfortunes.Simulation;
+
+/// <summary>The connections of one command.</summary>
+/// <param name="killed">A process that was killed sends nothing.</param>
+internal sealed class Fleet(Site site, Referee referee, CancellationToken killed) : ITalosFleet
+{
+    public ITalosNode Node(NodeSpec node) => new TalosPort(node, site, referee, killed);
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}
+
+/// <summary>The Talos API of whichever machine has the node's address at the moment of a call.</summary>
+internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, CancellationToken killed) : ITalosNode
+{
+    private const uint BoltMagic = 0xED0CDAED;
+
+    private static readonly Dictionary<string, IReadOnlyList<string>> s_folders = new()
+    {
+        ["/sys/kernel/btf"] = ["vmlinux"],
+        ["/var/lib/kubelet/seccomp/profiles"] = ["validator.json"],
+    };
+
+    public NodeSpec Spec { get; } = spec;
+
+    private Machine? Answering => site.At(Spec.Address) is { Power: Power.On } machine ? machine : null;
+
+    public Task<NodeObservation> ObserveAsync(ObservationDepth depth, CancellationToken cancellationToken) =>
+        Reply.WithAsync(() => Observe(depth), killed, cancellationToken);
+
+    public void Disconnect() { }
+
+    public async IAsyncEnumerable<StageObservation> WatchStageAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (var seen = Observe(ObservationDepth.Stage); seen.Mode != NodeMode.Unreachable; seen = Observe(ObservationDepth.Stage))
+        {
+            yield return new StageObservation(seen.Stage, seen.Ready, seen.Unmet);
+            await Task.Delay(TimeSpan.FromSeconds(10), site.Clock, cancellationToken);
+        }
+    }
+
+    public Task<ApplyOutcome> ApplyConfigurationAsync(ApplyRequest request, CancellationToken cancellationToken) =>
+        Reply.WithAsync(
+            () => new ApplyOutcome(request.Maintenance ? Install(request) : Configure(request), [], new Sensitive("")),
+            killed,
+            cancellationToken
+        );
+
+    public Task RebootAsync(CancellationToken cancellationToken) => HitAsync(Hit.Reboot, machine => machine.Reboot(), cancellationToken);
+
+    public Task WipeDataAsync(CancellationToken cancellationToken) =>
+        HitAsync(Hit.WipeData, machine => machine.WipeData(), cancellationToken);
+
+    public Task ResetAsync(CancellationToken cancellationToken) =>
+        HitAsync(Hit.Reset, machine => machine.Reset(wholeDisk: false), cancellationToken);
+
+    public Task<PulledImage> PullAsync(string image, Action<string> progress, CancellationToken cancellationToken) =>
+        AskAsync(_ => new PulledImage(image, DoesTheRest: false), cancellationToken);
+
+    public Task PrefetchAsync(string image, ImageStore store, CancellationToken cancellationToken) => AskAsync(_ => 0, cancellationToken);
+
+    public Task UpgradeAsync(PulledImage image, Action<string> progress, CancellationToken cancellationToken) =>
+        HitAsync(Hit.Upgrade, machine => machine.NextImage = image.Reference, cancellationToken);
+
+    public Task RestartKubeletAsync(CancellationToken cancellationToken) =>
+        DoAsync(machine => machine.HasRegistered = false, cancellationToken);
+
+    public Task BootstrapEtcdAsync(CancellationToken cancellationToken) =>
+        DoAsync(machine => StartEtcd(machine, new KubernetesData()), cancellationToken);
+
+    public Task EtcdRecoverAsync(Stream snapshot, CancellationToken cancellationToken) =>
+        DoAsync(machine => StartEtcd(machine, site.Snapshots[snapshot.ReadByte()]), cancellationToken);
+
+    public Task EtcdSnapshotAsync(Stream target, CancellationToken cancellationToken) =>
+        DoAsync(
+            machine =>
+            {
+                var page = new byte[512];
+                page[0] = checked((byte)site.Snapshots.Count);
+                BitConverter.TryWriteBytes(page.AsSpan(16), BoltMagic);
+                site.Snapshots.Add(EtcdOf(machine).Data);
+                target.Write([.. page, .. SHA256.HashData(page)]);
+            },
+            cancellationToken
+        );
+
+    public Task<IReadOnlyList<EtcdMember>> EtcdMembersAsync(bool local, CancellationToken cancellationToken) =>
+        AskAsync<IReadOnlyList<EtcdMember>>(
+            machine =>
+                [
+                    .. QuorumOf(machine)
+                        .Members.Select(member => new EtcdMember(
+                            Hex(member),
+                            member.Hostname,
+                            [$"https://{member.Machine.Address}:2380"],
+                            IsLearner: false
+                        )),
+                ],
+            cancellationToken
+        );
+
+    public Task<EtcdStatus> EtcdStatusAsync(CancellationToken cancellationToken) =>
+        AskAsync(
+            machine => new EtcdStatus
+            {
+                LeaderId = EtcdOf(machine) is { HasQuorum: true } etcd ? Hex(etcd.Running.First()) : null,
+                MemberId = Hex(MemberOn(machine)!),
+                DatabaseBytes = 4096,
+                DatabaseBytesInUse = 4096,
+                RaftIndex = 1000,
+                RaftAppliedIndex = 1000,
+                IsLearner = false,
+            },
+            cancellationToken
+        );
+
+    public Task EtcdLeaveAsync(CancellationToken cancellationToken) =>
+        DoAsync(
+            machine =>
+            {
+                Remove(QuorumOf(machine), MemberOn(machine)!);
+                (machine.Etcd, machine.HasLeftEtcd) = (null, true);
+            },
+            cancellationToken
+        );
+
+    public Task EtcdRemoveMemberAsync(ulong id, CancellationToken cancellationToken) =>
+        DoAsync(
+            machine =>
+                Remove(
+                    QuorumOf(machine),
+                    machine.Etcd!.Members.Find(member => member.Id == id) ?? throw Fail(FailureReason.NotFound, "member not found")
+                ),
+            cancellationToken
+        );
+
+    public Task<IReadOnlyList<ServiceObservation>> ServicesAsync(CancellationToken cancellationToken) =>
+        AskAsync<IReadOnlyList<ServiceObservation>>(
+            machine =>
+                !machine.Active!.IsControlPlane ? []
+                : MemberOn(machine) is not null ? [new("etcd", "Running", machine.Etcd!.HasQuorum, "")]
+                : [new("etcd", machine is { Etcd: null, HasLeftEtcd: false } ? "Preparing" : "Finished", null, "")],
+            cancellationToken
+        );
+
+    public Task<IReadOnlyList<string>> DiscoveredControlPlanesAsync(CancellationToken cancellationToken) =>
+        AskAsync<IReadOnlyList<string>>(
+            _ =>
+                [
+                    .. site
+                        .Machines.Where(other => other is { Runs: true, Active.IsControlPlane: true })
+                        .Select(other => other.Active!.Hostname),
+                ],
+            cancellationToken
+        );
+
+    public Task<ClockReading?> ClockAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<ClockReading?>(new(site.Clock.GetUtcNow(), site.Clock.GetUtcNow()));
+
+    public Task<NodeDetail> DetailAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(new NodeDetail { KubePrism = new("127.0.0.1:7445", Healthy: site.Serving is not null) });
+
+    public Task<IReadOnlyDictionary<string, IReadOnlyList<string>>> ListFoldersAsync(
+        IReadOnlyCollection<string> folders,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<IReadOnlyDictionary<string, IReadOnlyList<string>>>(s_folders);
+
+    // A machine may keep these to itself, and Slipway then calls them unknown.
+
+    public Task<IReadOnlyList<ControlPlanePod>> ControlPlanePodsAsync(CancellationToken cancellationToken) =>
+        AskAsync<IReadOnlyList<ControlPlanePod>>(_ => [], cancellationToken);
+
+    public Task<IReadOnlyDictionary<string, FileContent>> ReadFilesAsync(
+        IReadOnlyCollection<string> paths,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<IReadOnlyDictionary<string, FileContent>>(paths.ToDictionary(path => path, _ => FileContent.Unreadable("denied")));
+
+    public Task ReadLinesAsync(string path, Action<string> read, CancellationToken cancellationToken) =>
+        Task.FromException(Fail(FailureReason.NotFound, "no such file"));
+
+    public IAsyncEnumerable<string> LogAsync(string? service, int past, bool follow, CancellationToken cancellationToken) =>
+        AsyncEnumerable.Empty<string>();
+
+    public IAsyncEnumerable<NodeEvent> EventsAsync(int past, CancellationToken cancellationToken) => AsyncEnumerable.Empty<NodeEvent>();
+
+    // No move leads here. A command that does ends as a defect, which fails its seed.
+
+    public Task<PulledImage> ImportAsync(Stream archive, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    public Task RollbackAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    public Task<string> ControlServiceAsync(string service, ServiceCommand command, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
+    private NodeObservation Observe(ObservationDepth depth)
+    {
+        var seen = new NodeObservation { Name = Spec.Name, Mode = NodeMode.Unreachable };
+        if (Answering is not { } machine)
+        {
+            return seen with { Failure = new NodeFailure(FailureReason.Unreachable, "connection refused") };
+        }
+
+        if (machine.IsBlank && Spec.MaintenanceFingerprint is { } pinned && pinned != machine.Fingerprint)
+        {
+            return seen with { Failure = new(FailureReason.UntrustedPeer, "another fingerprint"), Fingerprint = machine.Fingerprint };
+        }
+
+        seen = seen with
+        {
+            Mode = machine.IsBlank ? NodeMode.Maintenance : NodeMode.Configured,
+            Talos = ReleaseVersion.Parse(machine.Image.Split(':')[1]),
+            Stage = machine.IsBlank ? NodeStage.Maintenance : NodeStage.Running,
+            Ready =
+                machine.Runs && site.Serving?.Data is { Releases.IsEmpty: false } data && data.Nodes.ContainsKey(machine.Active!.Hostname),
+            Fingerprint = machine.IsBlank ? machine.Fingerprint : null,
+        };
+        return depth == ObservationDepth.Stage
+            ? seen
+            : seen with
+            {
+                Uuid = machine.Uuid,
+                Hostname = machine.Active?.Hostname,
+                Disks = [.. machine.Disks.Select(disk => Describe(machine, disk))],
+                Boot = machine.System is null ? null : new BootObservation { Uki = true, Entry = $"Talos~{machine.Entry}.efi" },
+                MachineType =
+                    machine.Active is null ? null
+                    : machine.Active.IsControlPlane ? "controlplane"
+                    : "worker",
+                Config = machine.Saved?.Text,
+                ActiveConfig = machine.Active?.Text.Reveal() == machine.Saved?.Text.Reveal() ? null : machine.Active?.Text,
+                BootId = machine.IsBlank ? null : $"boot-{machine.Number}-{machine.Boots}",
+                EtcdMemberId = MemberOn(machine) is { } member ? Hex(member) : null,
+                TimeSynced = machine.IsBlank ? null : true,
+            };
+    }
+
+    private static DiskObservation Describe(Machine machine, Disk disk) =>
+        new(disk.Device, disk.Serial, null, "NVMe", disk.Size, disk == machine.System, ReadOnly: false)
+        {
+            Content =
+                disk == machine.System ? (machine.IsBlank ? "EFI, META" : "EFI, META, STATE, EPHEMERAL")
+                : disk.Volume is { } volume ? $"u-{volume}"
+                : "",
+        };
+
+    private bool Install(ApplyRequest request)
+    {
+        var (machine, config) = (Answering ?? throw Fail(FailureReason.Unreachable, "connection refused"), new Config(request.Config));
+        if (!machine.IsBlank || machine.Fingerprint != request.Fingerprint)
+        {
+            throw Fail(FailureReason.UntrustedPeer, "another fingerprint");
+        }
+
+        if (machine.System is null && machine.FindDisk(config.InstallSerial) is null)
+        {
+            throw Fail(FailureReason.Rejected, "no disks matched the install disk selector");
+        }
+
+        if (!request.DryRun)
+        {
+            referee.JudgeConfig(machine, config);
+            referee.Judge(Hit.Install, machine, () => machine.TakeFirstConfig(config));
+        }
+
+        return false;
+    }
+
+    /// <returns>Whether the machine reboots.</returns>
+    private bool Configure(ApplyRequest request)
+    {
+        var (machine, config) = (Reach(), new Config(request.Config));
+        if (Spec.Role == NodeRole.ControlPlane && !machine.Active!.IsControlPlane)
+        {
+            throw Fail(FailureReason.Unsafe, "it does not have the key of the Talos CA");
+        }
+
+        var needsReboot = config.Variable != machine.Active!.Variable;
+        if (needsReboot && request.Mode is ApplyMode.NoReboot or ApplyMode.Try)
+        {
+            throw Fail(FailureReason.Rejected, "this config change can't be applied in immediate mode");
+        }
+
+        if (request.DryRun)
+        {
+            return false;
+        }
+
+        referee.JudgeConfig(machine, config);
+        if (request.Mode == ApplyMode.Try)
+        {
+            machine.Try(config, request.TryTimeout ?? TimeSpan.FromMinutes(1));
+        }
+        else if (request.Mode == ApplyMode.Staged || needsReboot)
+        {
+            machine.Stage(config);
+        }
+        else
+        {
+            machine.Apply(config);
+        }
+
+        if (needsReboot && request.Mode == ApplyMode.Auto)
+        {
+            referee.Judge(Hit.Reboot, machine, machine.Reboot);
+        }
+
+        return !machine.Runs;
+    }
+
+    private void StartEtcd(Machine machine, KubernetesData data)
+    {
+        if (machine is not { Active.IsControlPlane: true, Etcd: null })
+        {
+            throw machine.Etcd is null
+                ? Fail(FailureReason.WrongNode, "the node is a worker")
+                : Fail(FailureReason.AlreadyDone, "etcd data directory is not empty");
+        }
+
+        referee.JudgeNewEtcd(machine);
+        site.StartEtcd(machine, data);
+    }
+
+    private void Remove(Etcd etcd, Member member)
+    {
+        var (others, running) = (etcd.Members.Count - 1, etcd.Running.Count(other => other != member));
+        if (running <= others / 2)
+        {
+            throw Fail(FailureReason.Unknown, "etcdserver: unhealthy cluster");
+        }
+
+        referee.JudgeRemoval(member);
+        etcd.Members.Remove(member);
+    }
+
+    private static Member? MemberOn(Machine machine) => machine.Etcd?.Members.Find(member => member.Machine == machine);
+
+    private static string Hex(Member member) => member.Id.ToString("x", CultureInfo.InvariantCulture);
+
+    private Etcd EtcdOf(Machine machine) =>
+        !machine.Active!.IsControlPlane ? throw Fail(FailureReason.NotSupported, "only available on control plane nodes")
+        : MemberOn(machine) is null ? throw Fail(FailureReason.NotYet, "etcd does not run")
+        : machine.Etcd!;
+
+    private Etcd QuorumOf(Machine machine) =>
+        EtcdOf(machine) is { HasQuorum: true } etcd ? etcd : throw Fail(FailureReason.Unreachable, "etcdserver: no leader");
+
+    private Machine Reach() =>
+        Answering switch
+        {
+            null => throw Fail(FailureReason.Unreachable, "connection refused"),
+            { IsBlank: true } => throw Fail(FailureReason.UntrustedPeer, "its certificate is not from the cluster's CA"),
+            var machine => machine,
+        };
+
+    private Task<T> AskAsync<T>(Func<Machine, T> ask, CancellationToken cancellationToken) =>
+        Reply.WithAsync(() => ask(Reach()), killed, cancellationToken);
+
+    private Task<bool> DoAsync(Action<Machine> act, CancellationToken cancellationToken) =>
+        AskAsync(
+            machine =>
+            {
+                act(machine);
+                site.Settle();
+                return true;
+            },
+            cancellationToken
+        );
+
+    private Task<bool> HitAsync(Hit hit, Action<Machine> act, CancellationToken cancellationToken) =>
+        DoAsync(machine => referee.Judge(hit, machine, () => act(machine)), cancellationToken);
+
+    private SlipwayException Fail(FailureReason reason, string why) =>
+        new(reason, $"{Spec.Name} ({Spec.Address}): {why}") { Node = Spec.Name, Found = why };
+}

@@ -1,0 +1,22 @@
+namespace Slipway.Misfortunes;
+
+/// <summary>What happened in one seed.</summary>
+internal sealed class Story(SteppedClock clock)
+{
+    public List<string> Lines { get; } = [];
+
+    public List<string> Faults { get; } = [];
+
+    /// <summary>The moves that did their work.</summary>
+    public List<string> Successes { get; } = [];
+
+    public void Step(string text) => Lines.Add($@"{clock.Elapsed:hh\:mm\:ss} {text}");
+
+    public void Detail(string text) => Step($"    {text}");
+
+    public void Fault(string text)
+    {
+        Faults.Add(text);
+        Step($"FAULT: {text}");
+    }
+}

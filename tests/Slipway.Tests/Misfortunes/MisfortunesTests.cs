@@ -1,0 +1,27 @@
+using System.Diagnostics;
+
+namespace Slipway.Tests.Misfortunes;
+
+/// <summary>Starts tests/Slipway.Misfortunes, which needs a process of its own.</summary>
+public sealed class MisfortunesTests
+{
+    [Fact]
+    public async Task In_200_seeds_nothing_is_hit_that_the_plan_did_not_name_and_each_operation_does_its_work()
+    {
+        var start = new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "Slipway.Misfortunes"), ["--seeds", "200"])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            // With more than 32 processors the thread pool has several queues, whose order depends on time.
+            Environment = { ["DOTNET_PROCESSOR_COUNT"] = "2" },
+        };
+        using var process = Process.Start(start)!;
+        var output = process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
+        var error = process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
+
+        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
+
+        Assert.True(process.ExitCode == 0, await output + await error);
+        Assert.Contains("200 seeds, 0 failed", await output, StringComparison.Ordinal);
+    }
+}
