@@ -1,6 +1,5 @@
 using Slipway.Cli;
 using Slipway.Cli.Commands;
-using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Failures;
 using Slipway.Cli.Input;

@@ -1,19 +1,10 @@
 using System.CommandLine;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
-using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
-using Slipway.Cli.Reporting;
-using Slipway.Core.Etcd.Effects;
-using Slipway.Core.Failures;
-using Slipway.Core.Journal;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
-using Slipway.Core.Refusals.Effects;
-using Slipway.Core.Reporting;
-using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
 
 namespace Slipway.Cli.Commands.Clusters;

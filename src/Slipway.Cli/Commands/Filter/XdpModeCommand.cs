@@ -1,19 +1,7 @@
 using System.CommandLine;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
-using Slipway.Cli.Input;
-using Slipway.Cli.Output.Views;
-using Slipway.Cli.Reporting;
-using Slipway.Core.Failures;
-using Slipway.Core.Files;
-using Slipway.Core.Filter;
-using Slipway.Core.Filter.Effects;
-using Slipway.Core.Journal;
-using Slipway.Core.Layouts;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Operating;
-using Slipway.Core.Planning;
-using Slipway.Core.Refusals.Effects;
 using Slipway.Core.Spec;
 using Spectre.Console;
 

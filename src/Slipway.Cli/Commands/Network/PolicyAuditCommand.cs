@@ -1,10 +1,6 @@
-using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
-using Slipway.Cli.Reporting;
 using Slipway.Core.Cilium;
-using Slipway.Core.Journal;
 using Slipway.Core.Operating;
-using Slipway.Core.Policies.Effects;
 using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Network;

@@ -1,11 +1,6 @@
 using System.CommandLine;
 using Slipway.Cli.Composition;
-using Slipway.Cli.Input;
-using Slipway.Core.Leaving;
-using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Operating;
-using Slipway.Core.Spec;
-using Slipway.Core.Spec.Editing;
 
 namespace Slipway.Cli.Commands.Nodes;
 

@@ -2,16 +2,8 @@ using System.CommandLine;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
-using Slipway.Core.Failures;
-using Slipway.Core.Identity;
-using Slipway.Core.Leaving;
-using Slipway.Core.Leaving.Effects;
-using Slipway.Core.Observing;
 using Slipway.Core.Operating;
-using Slipway.Core.Ports;
 using Slipway.Core.Spec;
-using Slipway.Core.Spec.Drafting;
-using Slipway.Core.Spec.Editing;
 
 namespace Slipway.Cli.Commands.Nodes;
 

@@ -1,7 +1,5 @@
 using System.CommandLine;
 using Slipway.Cli.Composition;
-using Slipway.Core.Leaving;
-using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Operating;
 
 namespace Slipway.Cli.Commands.Nodes;

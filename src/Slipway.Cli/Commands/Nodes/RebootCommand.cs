@@ -1,9 +1,6 @@
 using Slipway.Cli.Commands.Clusters;
-using Slipway.Cli.Commands.Recovery;
 using Slipway.Cli.Composition;
-using Slipway.Core.Journal;
 using Slipway.Core.Operating;
-using Slipway.Core.Reboots.Effects;
 
 namespace Slipway.Cli.Commands.Nodes;
 

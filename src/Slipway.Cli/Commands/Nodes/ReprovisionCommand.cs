@@ -1,8 +1,6 @@
 using System.CommandLine;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
-using Slipway.Core.Leaving;
-using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Operating;
 
 namespace Slipway.Cli.Commands.Nodes;

@@ -3,7 +3,6 @@ using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Core.Etcd.Effects;
-using Slipway.Core.Journal;
 using Slipway.Core.Operating;
 
 namespace Slipway.Cli.Commands.Recovery;

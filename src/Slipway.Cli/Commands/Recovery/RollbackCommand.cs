@@ -1,19 +1,10 @@
 using System.CommandLine;
-using System.Globalization;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
-using Slipway.Cli.Output.Views;
-using Slipway.Cli.Reporting;
-using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Operating;
-using Slipway.Core.Planning;
-using Slipway.Core.Reboots.Effects;
-using Slipway.Core.Refusals.Effects;
 using Slipway.Core.Rollbacks.Effects;
-using Slipway.Core.Running;
-using Slipway.MachineConfig.Diagnostics;
 using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Recovery;
