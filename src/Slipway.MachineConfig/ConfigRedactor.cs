@@ -11,19 +11,12 @@ public static class ConfigRedactor
 {
     /// <summary>The config with <c>***</c> for all that is not known to be harmless; order and quotes stay, comments do not.</summary>
     /// <exception cref="BadInputException">The text is no machine config, so what is secret in it cannot be told.</exception>
-    public static string Redact(string config)
-    {
-        var findings = new List<Diagnostic>();
-        var documents = MachineConfigText.Parse("config", config, findings);
-        if (findings.Count > 0)
-        {
-            throw new BadInputException(findings);
-        }
-
-        return MachineConfigText.Write(
-            documents.Select(document => document with { Root = (YamlMappingNode)ShownField.Document(document.Kind).Mask(document.Root) })
+    public static string Redact(string config) =>
+        MachineConfigText.Write(
+            MachineConfigText
+                .ParseOrThrow("config", config)
+                .Select(document => document with { Root = (YamlMappingNode)ShownField.Document(document.Kind).Mask(document.Root) })
         );
-    }
 
     /// <summary>Any other YAML by the same rule, such as chart values.</summary>
     public static string RedactOther(string yaml) =>

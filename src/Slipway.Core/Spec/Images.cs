@@ -18,14 +18,7 @@ internal static class Images
     /// <summary>Made for each Talos up to 1.13, with nothing added.</summary>
     public const string PlainInstaller = "ghcr.io/siderolabs/installer";
 
-    /// <summary>The schematic without any customization; the same for everybody, since it is a hash of its content.</summary>
-    private const string EmptySchematic = "376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba";
-
     public static string At(string repository, ReleaseVersion version) => $"{repository}:{version}";
-
-    /// <summary>From 1.14 on there is no ready-made installer any more: the image factory builds one.</summary>
-    public static string Installer(ReleaseVersion talos) =>
-        talos.IsAtLeast(1, 14) ? At($"factory.talos.dev/metal-installer/{EmptySchematic}", talos) : At(PlainInstaller, talos);
 
     /// <summary>The same repository (a mirror, perhaps) at another version; a digest gives way to the tag.</summary>
     public static string Retag(string image, ReleaseVersion version) => At(Repository(image), version);

@@ -53,6 +53,9 @@ public sealed record PolicySpec
 /// <summary>Both ends included.</summary>
 public sealed record PortRange(int First, int Last)
 {
+    /// <summary><c>8000-8002</c>, or a single port.</summary>
+    internal string Text => First == Last ? $"{First}" : $"{First}-{Last}";
+
     /// <summary>The remaining ports, in one or two ranges; none when all of it is taken.</summary>
     public IEnumerable<PortRange> Without(PortRange taken) =>
         ((PortRange[])[this with { Last = Math.Min(Last, taken.First - 1) }, this with { First = Math.Max(First, taken.Last + 1) }]).Where(

@@ -136,9 +136,7 @@ internal sealed class DocumentComparer(string document, List<ChangedNode> change
     /// <summary>Indexes of what <paramref name="list"/> has beyond <paramref name="other"/>; of equal ones the last.</summary>
     private static List<int> Surplus(List<string> list, List<string> other)
     {
-        var spare = other
-            .GroupBy(text => text, StringComparer.Ordinal)
-            .ToDictionary(group => group.Key, group => group.Count(), StringComparer.Ordinal);
+        var spare = other.CountBy(text => text).ToDictionary();
         var surplus = new List<int>();
         for (var i = 0; i < list.Count; i++)
         {

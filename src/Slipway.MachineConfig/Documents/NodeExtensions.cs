@@ -68,6 +68,9 @@ internal static class NodeExtensions
     /// <summary>The maps in a list; none when the node is no list.</summary>
     public static IEnumerable<YamlMappingNode> Maps(this YamlNode? list) => (list as YamlSequenceNode ?? []).OfType<YamlMappingNode>();
 
+    /// <summary>The texts in a list; none when the node is no list.</summary>
+    public static List<string> Texts(this YamlNode? list) => [.. (list as YamlSequenceNode ?? []).Select(Text).OfType<string>()];
+
     public static string KeyText(this YamlNode key) => (key as YamlScalarNode)?.Value ?? "";
 
     /// <summary>True when the key is absent or its value is null, which is the same to a Go decoder.</summary>
@@ -90,30 +93,16 @@ internal static class NodeExtensions
         };
 
     /// <summary>A copy that shares nothing with the original.</summary>
-    public static YamlNode Copy(this YamlNode node)
-    {
-        switch (node)
+    public static YamlNode Copy(this YamlNode node) =>
+        node switch
         {
-            case YamlMappingNode map:
-                var mapCopy = new YamlMappingNode { Style = map.Style, Tag = map.Tag };
-                foreach (var (key, value) in map.Children)
-                {
-                    mapCopy.Add(key.Copy(), value.Copy());
-                }
-
-                return mapCopy;
-            case YamlSequenceNode list:
-                var listCopy = new YamlSequenceNode { Style = list.Style, Tag = list.Tag };
-                foreach (var item in list.Children)
-                {
-                    listCopy.Add(item.Copy());
-                }
-
-                return listCopy;
-            case YamlScalarNode scalar:
-                return new YamlScalarNode(scalar.Value) { Style = scalar.Style, Tag = scalar.Tag };
-            default:
-                throw new ArgumentException($"cannot copy {node.GetType().Name}", nameof(node));
-        }
-    }
+            YamlMappingNode map => new YamlMappingNode(map.Children.Select(pair => KeyValuePair.Create(pair.Key.Copy(), pair.Value.Copy())))
+            {
+                Style = map.Style,
+                Tag = map.Tag,
+            },
+            YamlSequenceNode list => new YamlSequenceNode(list.Children.Select(Copy)) { Style = list.Style, Tag = list.Tag },
+            YamlScalarNode scalar => new YamlScalarNode(scalar.Value) { Style = scalar.Style, Tag = scalar.Tag },
+            _ => throw new ArgumentException($"cannot copy {node.GetType().Name}", nameof(node)),
+        };
 }

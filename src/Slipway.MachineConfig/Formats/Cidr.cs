@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
@@ -13,15 +12,9 @@ internal sealed record Cidr(IPAddress Address, int Prefix)
     public int Bits => IsIpv6 ? 128 : 32;
 
     /// <summary>The same prefix with the host bits zero.</summary>
-    public Cidr Network => new(ToAddress(First, IsIpv6), Prefix);
+    public Cidr Network => this with { Address = new IPNetwork(Address, Prefix).BaseAddress };
 
-    public bool HasHostBits => Value(Address) != First;
-
-    private UInt128 HostMask => Prefix == Bits ? 0 : (UInt128.MaxValue >> (128 - Bits)) >> Prefix;
-
-    private UInt128 First => Value(Address) & ~HostMask;
-
-    private UInt128 Last => Value(Address) | HostMask;
+    public bool HasHostBits => this != Network;
 
     public static bool TryParse(string text, [NotNullWhen(true)] out Cidr? cidr)
     {
@@ -50,25 +43,10 @@ internal sealed record Cidr(IPAddress Address, int Prefix)
     public bool Contains(IPAddress address) => Contains(new Cidr(address, address.AddressFamily == Address.AddressFamily ? Bits : 0));
 
     /// <summary>True when every address of <paramref name="other"/> is one of this.</summary>
-    public bool Contains(Cidr other) => IsIpv6 == other.IsIpv6 && First <= other.First && other.Last <= Last;
+    public bool Contains(Cidr other) =>
+        IsIpv6 == other.IsIpv6 && Prefix <= other.Prefix && (other with { Prefix = Prefix }).Network == Network;
 
-    public bool Overlaps(Cidr other) => IsIpv6 == other.IsIpv6 && First <= other.Last && other.First <= Last;
+    public bool Overlaps(Cidr other) => Contains(other) || other.Contains(this);
 
     public override string ToString() => $"{Address}/{Prefix.ToString(CultureInfo.InvariantCulture)}";
-
-    private static UInt128 Value(IPAddress address)
-    {
-        Span<byte> bytes = stackalloc byte[16];
-        bytes.Clear();
-        var length = address.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 ? 16 : 4;
-        address.TryWriteBytes(bytes[(16 - length)..], out _);
-        return BinaryPrimitives.ReadUInt128BigEndian(bytes);
-    }
-
-    private static IPAddress ToAddress(UInt128 value, bool isIpv6)
-    {
-        Span<byte> bytes = stackalloc byte[16];
-        BinaryPrimitives.WriteUInt128BigEndian(bytes, value);
-        return new IPAddress(isIpv6 ? bytes : bytes[12..]);
-    }
 }

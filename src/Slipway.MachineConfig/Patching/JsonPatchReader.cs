@@ -49,8 +49,6 @@ internal static class JsonPatchReader
                 return new YamlSequenceNode(element.EnumerateArray().Select(Node));
             case JsonValueKind.String:
                 return new YamlScalarNode(element.GetString()) { Style = ScalarStyle.DoubleQuoted };
-            case JsonValueKind.Null:
-                return new YamlScalarNode("null") { Style = ScalarStyle.Plain };
             default:
                 return new YamlScalarNode(element.GetRawText()) { Style = ScalarStyle.Plain };
         }

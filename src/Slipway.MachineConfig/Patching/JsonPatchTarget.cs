@@ -83,36 +83,14 @@ internal sealed class JsonPatchTarget(YamlNode root)
         }
     }
 
-    private string? Remove(string path)
+    private string? Remove(string path) => path.Length == 0 ? "the whole config cannot be removed" : Replace(path, null);
+
+    /// <param name="value">Null takes the old one away.</param>
+    private string? Replace(string path, YamlNode? value)
     {
         if (path.Length == 0)
         {
-            return "the whole config cannot be removed";
-        }
-
-        if (Get(path, out _) is { } missing)
-        {
-            return missing;
-        }
-
-        _ = Parent(path, out var parent, out var last);
-        if (parent is YamlMappingNode map)
-        {
-            map.Put(last, null);
-        }
-        else if (parent is YamlSequenceNode list)
-        {
-            list.Children.RemoveAt(Index(last, list.Children.Count)!.Value);
-        }
-
-        return null;
-    }
-
-    private string? Replace(string path, YamlNode value)
-    {
-        if (path.Length == 0)
-        {
-            Root = value;
+            Root = value!;
             return null;
         }
 
@@ -126,9 +104,13 @@ internal sealed class JsonPatchTarget(YamlNode root)
         {
             map.Put(last, value);
         }
-        else if (parent is YamlSequenceNode list)
+        else if (parent is YamlSequenceNode list && Index(last, list.Children.Count) is { } index)
         {
-            list.Children[Index(last, list.Children.Count)!.Value] = value;
+            list.Children.RemoveAt(index);
+            if (value is not null)
+            {
+                list.Children.Insert(index, value);
+            }
         }
 
         return null;

@@ -88,20 +88,16 @@ internal static class PatchDecoding
         {
             (ScalarFormat.Text, YamlScalarKind.Null) when inMap && !type.Pointer => Quoted(""),
             (ScalarFormat.Text, YamlScalarKind.Boolean or YamlScalarKind.Integer or YamlScalarKind.Float) => Quoted(scalar.Value ?? ""),
-            (ScalarFormat.Boolean, YamlScalarKind.Text) when Scalars.ParseBoolean(scalar.Value) is { } word => new YamlScalarNode(
+            (ScalarFormat.Boolean, YamlScalarKind.Text) when Scalars.ParseBoolean(scalar.Value) is { } word => Plain(
                 word ? "true" : "false"
-            )
-            {
-                Style = ScalarStyle.Plain,
-            },
-            (ScalarFormat.Integer, YamlScalarKind.Float) when Scalars.Number(scalar) is { } number => new YamlScalarNode(
+            ),
+            (ScalarFormat.Integer, YamlScalarKind.Float) when Scalars.Number(scalar) is { } number => Plain(
                 decimal.Truncate(number).ToString("0", CultureInfo.InvariantCulture)
-            )
-            {
-                Style = ScalarStyle.Plain,
-            },
+            ),
             _ => scalar,
         };
 
     private static YamlScalarNode Quoted(string text) => new(text) { Style = ScalarStyle.DoubleQuoted };
+
+    private static YamlScalarNode Plain(string text) => new(text) { Style = ScalarStyle.Plain };
 }

@@ -27,33 +27,13 @@ internal sealed partial class StrategicMerge
         }
 
         MergeKeys(leftMap, rightMap, (name, before, after) =>
-            // The value in a pointer, map or interface may be nil, which counts as absent.
-            before is null
+            // An argument is replaced as a whole. The value in a pointer, map or interface may be nil, which counts as absent.
+            type.Form == MergeForm.Arguments
+            || before is null
             || (type.Of.HoldsNil && before.IsNil())
                 ? after
             : type.Of.Form == MergeForm.Any ? Dynamic(before, after, Join(path, name))
             : Value(type.Of, before, after, Join(path, name)));
-        return left;
-    }
-
-    private YamlNode? Arguments(YamlNode? left, YamlNode right, string path)
-    {
-        if (right is not YamlMappingNode rightMap)
-        {
-            return WrongForm(left, right, path, "a map");
-        }
-
-        if (left.IsNil())
-        {
-            return right;
-        }
-
-        if (left is not YamlMappingNode leftMap)
-        {
-            return WrongForm(left, right, path, left!.FormName());
-        }
-
-        MergeKeys(leftMap, rightMap, (_, _, after) => after);
         return left;
     }
 
@@ -134,14 +114,12 @@ internal sealed partial class StrategicMerge
     }
 
     /// <summary>A field that the table does not have, of a newer Talos perhaps: maps by key, lists append, the rest replaces.</summary>
-    private static YamlNode Unknown(YamlNode? left, YamlNode right, string path)
+    private static YamlNode Unknown(YamlNode? left, YamlNode right)
     {
         switch (left, right)
         {
             case (YamlMappingNode leftMap, YamlMappingNode rightMap):
-                MergeKeys(leftMap, rightMap, (name, before, after) =>
-                    after.IsNil() && before is not null ? before : Unknown(before, after, path)
-                );
+                MergeKeys(leftMap, rightMap, (_, before, after) => after.IsNil() && before is not null ? before : Unknown(before, after));
                 return left;
             case (YamlSequenceNode leftList, YamlSequenceNode rightList):
                 Append(leftList, rightList.Children);

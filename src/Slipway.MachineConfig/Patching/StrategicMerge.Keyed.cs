@@ -44,7 +44,10 @@ internal sealed partial class StrategicMerge
         }
 
         var swap = type.Form == MergeForm.KeyedSwap;
-        var at = swap ? LastMatch(type, list, known, rightMap) : FirstMatch(type, list, rightMap);
+        // For a swap Talos indexes the list before it starts, and the last of equal elements wins.
+        var at = swap
+            ? Matches(type, list, type.Names[0], rightMap).LastOrDefault(index => index < known, -1)
+            : Matches(type, list, KeyOf(type, rightMap), rightMap).FirstOrDefault(-1);
         if (at < 0)
         {
             list.Add(right);
@@ -59,23 +62,13 @@ internal sealed partial class StrategicMerge
         }
     }
 
-    private static int FirstMatch(MergeType type, YamlSequenceNode list, YamlMappingNode right)
-    {
-        var key = KeyOf(type, right);
-        return key is null ? -1 : IndexOf(list, element => Same(type.Of.Struct!, key, element, right));
-    }
-
-    /// <summary>Talos indexes the list before it starts and the last of equal elements wins.</summary>
-    private static int LastMatch(MergeType type, YamlSequenceNode list, int known, YamlMappingNode right)
-    {
-        var found = -1;
-        for (var i = 0; i < known; i++)
-        {
-            found = list.Children[i] is YamlMappingNode element && Same(type.Of.Struct!, type.Names[0], element, right) ? i : found;
-        }
-
-        return found;
-    }
+    /// <summary>Indexes of the elements that have the same key; none without a key.</summary>
+    private static IEnumerable<int> Matches(MergeType type, YamlSequenceNode list, string? key, YamlMappingNode right) =>
+        Enumerable
+            .Range(0, list.Children.Count)
+            .Where(index =>
+                key is not null && list.Children[index] is YamlMappingNode element && Same(type.Of.Struct!, key, element, right)
+            );
 
     /// <summary>With one key, zero is a key like any other; with several, the first that is there decides.</summary>
     private static string? KeyOf(MergeType type, YamlMappingNode right) =>
@@ -107,17 +100,4 @@ internal sealed partial class StrategicMerge
         });
 
     private static decimal Number(YamlNode? node) => node is YamlScalarNode scalar ? Scalars.Number(scalar) ?? 0 : 0;
-
-    private static int IndexOf(YamlSequenceNode list, Func<YamlMappingNode, bool> matches)
-    {
-        for (var i = 0; i < list.Children.Count; i++)
-        {
-            if (list.Children[i] is YamlMappingNode element && matches(element))
-            {
-                return i;
-            }
-        }
-
-        return -1;
-    }
 }

@@ -27,7 +27,7 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
         }
         else
         {
-            Unknown(left.Root, right, "");
+            Unknown(left.Root, right);
         }
     }
 
@@ -64,12 +64,11 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
             MergeForm.Url => UrlMerge.Merge(left, right!),
             MergeForm.Fixed => Fixed(left, right!, path),
             MergeForm.Any => left.IsNil() ? right : Dynamic(left!, right!, path),
-            MergeForm.Map => Map(type, left, right!, path),
+            MergeForm.Map or MergeForm.Arguments => Map(type, left, right!, path),
             MergeForm.List => List(type, left, right!, path),
             MergeForm.KeyedMerge or MergeForm.KeyedSwap => Keyed(type, left, right!, path),
-            MergeForm.Arguments => Arguments(left, right!, path),
             MergeForm.Pem => Pem(type, left, right!, path),
-            _ => Unknown(left, right!, path),
+            _ => Unknown(left, right!),
         };
     }
 
@@ -148,7 +147,7 @@ internal sealed partial class StrategicMerge(ReleaseLine talos, PatchFindings fi
             }
             else
             {
-                left.Put(key, value.IsNil() ? left.Find(name) ?? value : Unknown(left.Find(name), value, Join(path, name)));
+                left.Put(key, value.IsNil() ? left.Find(name) ?? value : Unknown(left.Find(name), value));
             }
         }
 

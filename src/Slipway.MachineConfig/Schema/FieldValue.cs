@@ -88,12 +88,7 @@ internal static partial class FieldValue
             && bracketed == host.Contains(':', StringComparison.Ordinal);
     }
 
-    public static bool IsPrefix(string text) =>
-        text.Split('/') is [var address, { Length: > 0 } bits]
-        && IpText.TryParse(address, out var parsed)
-        && (bits == "0" || bits[0] != '0')
-        && byte.TryParse(bits, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
-        && length <= parsed.GetAddressBytes().Length * 8;
+    public static bool IsPrefix(string text) => Cidr.TryParse(text, out _);
 
     public static bool IsBase64(string text)
     {

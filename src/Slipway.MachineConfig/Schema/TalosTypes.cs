@@ -79,30 +79,19 @@ internal sealed partial class TalosTypes
         }
 
         var (word, rest) = Cut(text);
-        switch (word)
+        return word switch
         {
-            case "optional":
-                return Parse(rest) with { Optional = true };
-            case "list":
-                return new MergeType(MergeForm.List) { Of = Parse(rest) };
-            case "replace":
-                return new MergeType(MergeForm.List) { Of = Parse(rest), Replace = true };
-            case "map":
-                return new MergeType(MergeForm.Map) { Of = Parse(rest) };
-            case "replace-map":
-                return new MergeType(MergeForm.Map) { Of = Parse(rest), Replace = true };
-            case "merge" or "swap":
-                var (keys, element) = Cut(rest);
-                return new MergeType(word == "merge" ? MergeForm.KeyedMerge : MergeForm.KeyedSwap)
-                {
-                    Names = keys.Split(','),
-                    Of = Parse(element),
-                };
-            case "pem":
-                return new MergeType(MergeForm.Pem) { Names = rest.Split(',') };
-            default:
-                return ParseWord(word);
-        }
+            "optional" => Parse(rest) with { Optional = true },
+            "list" or "replace" => new MergeType(MergeForm.List) { Of = Parse(rest), Replace = word == "replace" },
+            "map" or "replace-map" => new MergeType(MergeForm.Map) { Of = Parse(rest), Replace = word == "replace-map" },
+            "merge" or "swap" => new MergeType(word == "merge" ? MergeForm.KeyedMerge : MergeForm.KeyedSwap)
+            {
+                Names = Cut(rest).Word.Split(','),
+                Of = Parse(Cut(rest).Tail),
+            },
+            "pem" => new MergeType(MergeForm.Pem) { Names = rest.Split(',') },
+            _ => ParseWord(word),
+        };
     }
 
     private MergeType ParseWord(string word) =>

@@ -121,14 +121,7 @@ internal sealed class ConfigValue
         new(_context, DecodedValue.Child(_type, name), (_node as YamlMappingNode)?.Find(name), _place, Below(name), _undecodable);
 
     public static ConfigValue ForDocument(ValidationContext context, ConfigDocument document) =>
-        new(
-            context,
-            TalosTypes.Talos.OfKind(document.Kind) is { } type ? new MergeType(MergeForm.Struct) { Struct = type } : MergeType.Unknown,
-            document.Root,
-            document.Root,
-            "",
-            undecodable: false
-        );
+        new(context, TalosTypes.Talos.Document(document.Kind), document.Root, document.Root, "", undecodable: false);
 
     /// <summary>Names of enumerations are the same in any case.</summary>
     public bool Is(string name) => Text.Equals(name, StringComparison.OrdinalIgnoreCase);

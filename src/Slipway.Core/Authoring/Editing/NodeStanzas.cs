@@ -1,4 +1,5 @@
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
 using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
@@ -108,16 +109,12 @@ public static class NodeStanzas
     private static (YamlPlaces Places, YamlMappingNode Node)? Find(string file, string text, string name) =>
         Nodes(file, text) is { } nodes
         && nodes.Style != SequenceStyle.Flow
-        && nodes.Children.OfType<YamlMappingNode>().FirstOrDefault(node => ValueOf(node, "name") is YamlScalarNode own && own.Value == name)
-            is { } found
+        && nodes.Children.OfType<YamlMappingNode>().FirstOrDefault(node => node.Find("name").Text() == name) is { } found
             ? (new YamlPlaces(text), found)
             : null;
 
     private static YamlSequenceNode? Nodes(string file, string text) =>
-        YamlText.Load(file, text, new List<Diagnostic>()) is [YamlMappingNode root] ? ValueOf(root, "nodes") as YamlSequenceNode : null;
-
-    private static YamlNode? ValueOf(YamlMappingNode map, string key) =>
-        map.Children.TryGetValue(new YamlScalarNode(key), out var value) ? value : null;
+        YamlText.Load(file, text, new List<Diagnostic>()) is [YamlMappingNode root] ? root.Find("nodes") as YamlSequenceNode : null;
 
     /// <summary>Index of the dash before a list item; null when more than blanks stand between them, or before the dash.</summary>
     private static int? Dash(string text, YamlPlaces places, YamlNode item)

@@ -22,38 +22,33 @@ public static class ClusterImport
     {
         var (tree, notes) = (new SpecTree(cluster), new List<string>());
         var choices = new SpecChoices();
-        if (Read(tree, choices, notes) is null)
+        var first = SpecReader.Read("cluster.yaml", tree.Write(choices));
+        notes.AddRange(
+            first
+                .Findings.Where(finding => finding.Severity == Severity.Error)
+                .Select(finding => $"{finding.Path}: {finding.Message}; expected {finding.Expected}")
+        );
+        // The spec's rules do not allow this cluster; the notes say why.
+        if (first.Spec is null)
         {
             return new ImportedSpec(tree.Write(choices), new Dictionary<string, Sensitive>(), notes);
         }
 
         choices = choices with { Profiles = Profiles(cluster, tree, choices) };
-        choices = choices with { Values = Values(cluster, Reread(tree, choices), notes) };
+        choices = choices with { Values = Values(cluster, Read(tree, choices), notes) };
         var files = new Dictionary<string, Sensitive>();
         if (tree.StakeList is { } stake)
         {
             files[SpecTree.StakeFile] = new Sensitive(stake);
         }
 
-        choices = choices with { Patches = Patches(cluster, tree, Reread(tree, choices), files) };
-        var spec = Reread(tree, choices);
+        choices = choices with { Patches = Patches(cluster, tree, Read(tree, choices), files) };
+        var spec = Read(tree, choices);
         notes.AddRange(Leftovers(cluster, tree, spec, files));
         return new ImportedSpec(tree.Write(choices), files, notes);
     }
 
-    /// <summary>Null when the spec's rules do not allow this cluster; the notes say why.</summary>
-    private static ClusterSpec? Read(SpecTree tree, SpecChoices choices, List<string> notes)
-    {
-        var result = SpecReader.Read("cluster.yaml", tree.Write(choices));
-        notes.AddRange(
-            result
-                .Findings.Where(finding => finding.Severity == Severity.Error)
-                .Select(finding => $"{finding.Path}: {finding.Message}; expected {finding.Expected}")
-        );
-        return result.Spec;
-    }
-
-    private static ClusterSpec Reread(SpecTree tree, SpecChoices choices)
+    private static ClusterSpec Read(SpecTree tree, SpecChoices choices)
     {
         var result = SpecReader.Read("cluster.yaml", tree.Write(choices));
         return result.Spec ?? throw new BadInputException(result.Findings);
@@ -69,7 +64,7 @@ public static class ClusterImport
             client => new ImportedConfigs(
                 cluster,
                 tree,
-                Reread(tree, choices with { Profiles = validators.ToDictionary(node => node.Name, _ => client) })
+                Read(tree, choices with { Profiles = validators.ToDictionary(node => node.Name, _ => client) })
             )
         );
         var found = new Dictionary<string, string>();

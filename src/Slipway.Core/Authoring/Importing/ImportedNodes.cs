@@ -83,7 +83,10 @@ internal sealed partial class ImportedNodes(LiveCluster cluster, SpecChoices cho
     private YamlMappingNode? Talos(LiveNode node)
     {
         var installer = Installer(node);
-        if (installer == Images.Installer(node.Talos) || (installer is not null && NodeImage.IdIn(installer) == Schematic.Empty.Id))
+        if (
+            installer == TalosRelease.DefaultInstaller(node.Talos)
+            || (installer is not null && NodeImage.IdIn(installer) == Schematic.Empty.Id)
+        )
         {
             installer = null;
         }

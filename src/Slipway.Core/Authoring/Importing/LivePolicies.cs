@@ -78,12 +78,10 @@ internal sealed class LivePolicies
             ("validatorPods", Same(validatorPods, plain.ValidatorPods) ? null : Tree.Map(validatorPods)),
             (
                 "jupiter",
-                NotEmpty(
-                    Tree.Map(
-                        ("namespace", space == plain.JupiterNamespace ? null : Tree.Text(space)),
-                        ("labels", Same(labels, plain.JupiterLabels) ? null : Tree.Map(labels)),
-                        ("clients", clients.Count == 0 ? null : Tree.Texts(clients))
-                    )
+                Tree.Section(
+                    ("namespace", space == plain.JupiterNamespace ? null : Tree.Text(space)),
+                    ("labels", Same(labels, plain.JupiterLabels) ? null : Tree.Map(labels)),
+                    ("clients", clients.Count == 0 ? null : Tree.Texts(clients))
                 )
             ),
             ("allowedDomains", Domains() is var domains && domains.SequenceEqual(plain.AllowedDomains) ? null : Tree.Texts(domains)),

@@ -53,11 +53,9 @@ internal sealed class SpecTree(LiveCluster cluster)
                 ("secrets", Tree.Text("secrets.yaml")),
                 (
                     "patches",
-                    LivePolicies.NotEmpty(
-                        Tree.Map(
-                            s_groups.Select(key =>
-                                (key, (YamlNode?)(choices.Patches.GetValueOrDefault(key) is { } patches ? Tree.Texts(patches) : null))
-                            )
+                    Tree.Section(
+                        s_groups.Select(key =>
+                            (key, (YamlNode?)(choices.Patches.GetValueOrDefault(key) is { } patches ? Tree.Texts(patches) : null))
                         )
                     )
                 ),

@@ -59,7 +59,7 @@ internal static class DayZero
         new(PhaseIds.ControlPlane, "Kubernetes control plane", null, ControlPlanePhase.For),
         new(PhaseIds.Uncordon, "Uncordon nodes left by an interrupted run", UncordonPlanner.Plan, UncordonPhase.For),
         new(PhaseIds.Cilium, "Install Cilium", CiliumPlanner.Plan, run =>
-            CiliumPhase.For(run, () => HarmfulChanges.ThrowIfAny(run.Wanted, run.Facts))
+            CiliumPhase.For(run, () => HarmfulChangesCheck.ThrowIfAny(run.Wanted, run.Facts))
         ),
         new(PhaseIds.Nodes, "Nodes ready", null, NodesPhase.For),
         new(PhaseIds.Policies, "Network policies", PolicyPlanner.Plan, PoliciesPhase.For),

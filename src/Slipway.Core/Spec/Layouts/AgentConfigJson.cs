@@ -66,11 +66,7 @@ public static class AgentConfigJson
         stake.Rpc is { } rpc ? new JsonObject { ["rpc"] = rpc.ToString() } : new JsonObject { ["file"] = StakeList.NodePath };
 
     private static JsonObject Port(PortRange ports, string protocol, string role) =>
-        new()
-        {
-            ["ports"] = $"{(ports.First == ports.Last ? $"{ports.First}" : $"{ports.First}-{ports.Last}")}/{protocol}",
-            ["role"] = role,
-        };
+        new() { ["ports"] = $"{ports.Text}/{protocol}", ["role"] = role };
 
     private static JsonArray Texts(IEnumerable<string> texts) => new([.. texts.Select(text => JsonValue.Create(text))]);
 }

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Slipway.Core.Configs.Generation;
 using Slipway.Core.Filter;
 using Slipway.Core.Layouts;
 using Slipway.Core.Policies;
@@ -78,7 +77,7 @@ public sealed partial record NodeImage
         return schematic.IsEmpty && !spec.SecureBoot && !talos.IsAtLeast(1, 14)
             ? image with
             {
-                Reference = Images.Installer(talos),
+                Reference = TalosRelease.DefaultInstaller(talos),
                 IsStock = true,
             }
             : image with
@@ -108,7 +107,7 @@ public sealed partial record NodeImage
 
     /// <summary>Talos with nothing added.</summary>
     private static string Plain(ClusterSpec spec, ReleaseVersion talos) =>
-        spec.SecureBoot || talos.IsAtLeast(1, 14) ? Factory(spec, Schematic.Empty, talos) : Images.Installer(talos);
+        spec.SecureBoot || talos.IsAtLeast(1, 14) ? Factory(spec, Schematic.Empty, talos) : TalosRelease.DefaultInstaller(talos);
 
     private static string Factory(ClusterSpec spec, Schematic schematic, ReleaseVersion talos) =>
         $"{spec.ImageFactory}/metal-installer{(spec.SecureBoot ? "-secureboot" : "")}/{schematic.Id}:{talos}";

@@ -16,22 +16,23 @@ namespace Slipway.Core.Secrets;
 internal sealed partial class SecretFieldReader(string file, ICollection<Diagnostic> findings)
 {
     /// <summary>Null, with findings, unless every part is there and sound.</summary>
-    public SecretsBundle? Read(SecretFields fields)
+    /// <param name="find">Finds a part by the path that it has in secrets.yaml.</param>
+    public SecretsBundle? Read(Func<string, SecretField> find)
     {
         var before = findings.Count;
-        var clusterId = Bytes32(fields.ClusterId);
-        var clusterSecret = Bytes32(fields.ClusterSecret);
-        var bootstrapToken = Token(fields.BootstrapToken);
+        var clusterId = Bytes32(find("cluster.id"));
+        var clusterSecret = Bytes32(find("cluster.secret"));
+        var bootstrapToken = Token(find("secrets.bootstraptoken"));
         // Either will do: the second is the form of clusters from before Talos 1.2.
-        var (secretbox, aescbc) = (fields.Secretbox.Node, fields.Aescbc.Node) is (null, not null)
-            ? (null, Bytes32(fields.Aescbc))
-            : (Bytes32(fields.Secretbox), fields.Aescbc.Node is null ? null : Bytes32(fields.Aescbc));
-        var trustdToken = Token(fields.TrustdToken);
-        var etcd = Pair(fields.Etcd);
-        var kubernetes = Pair(fields.Kubernetes);
-        var aggregator = Pair(fields.Aggregator);
-        var serviceAccount = Pem(fields.ServiceAccount, "PRIVATE KEY");
-        var os = Pair(fields.Os);
+        var (current, old) = (find("secrets.secretboxencryptionsecret"), find("secrets.aescbcencryptionsecret"));
+        var secretbox = current.Node is null && old.Node is not null ? null : Bytes32(current);
+        var aescbc = old.Node is null ? null : Bytes32(old);
+        var trustdToken = Token(find("trustdinfo.token"));
+        var etcd = Pair(find, "certs.etcd");
+        var kubernetes = Pair(find, "certs.k8s");
+        var aggregator = Pair(find, "certs.k8saggregator");
+        var serviceAccount = Key(find("certs.k8sserviceaccount.key"));
+        var os = Pair(find, "certs.os");
         return findings.Count > before
             ? null
             : new SecretsBundle
@@ -45,7 +46,7 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
                 Etcd = etcd!,
                 Kubernetes = kubernetes!,
                 KubernetesAggregator = aggregator!,
-                KubernetesServiceAccountKey = new Sensitive(serviceAccount!),
+                KubernetesServiceAccountKey = serviceAccount!,
                 Os = os!,
             };
     }
@@ -56,10 +57,10 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
     /// <summary>Null, with a finding, unless it is a private key.</summary>
     public Sensitive? Key(SecretField field) => Pem(field, "PRIVATE KEY") is { } key ? new Sensitive(key) : null;
 
-    private PemPair? Pair((SecretField Certificate, SecretField Key) fields)
+    private PemPair? Pair(Func<string, SecretField> find, string path)
     {
-        var (certificate, key) = (Pem(fields.Certificate, "CERTIFICATE"), Pem(fields.Key, "PRIVATE KEY"));
-        return certificate is null || key is null ? null : new PemPair(certificate, new Sensitive(key));
+        var (certificate, key) = (Pem(find($"{path}.crt"), "CERTIFICATE"), Key(find($"{path}.key")));
+        return certificate is null || key is null ? null : new PemPair(certificate, key);
     }
 
     private string? Pem(SecretField field, string label)
@@ -90,38 +91,24 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
         return null;
     }
 
-    private string? Token(SecretField field)
-    {
-        const string expected = "six letters or digits, a dot, and sixteen letters or digits";
-        if (Text(field, expected) is not { } text)
-        {
-            return null;
-        }
+    private string? Token(SecretField field) =>
+        Checked(field, "six letters or digits, a dot, and sixteen letters or digits", "the value is not a token", TokenPattern().IsMatch);
 
-        if (TokenPattern().IsMatch(text))
+    private string? Bytes32(SecretField field) => Checked(field, "base64 of 32 bytes", "the value has the wrong format", text =>
+            // The cluster id is URL-safe up to Talos 1.13 and standard afterwards.
+            Base64Text
+                .ToBytes(text.Replace('-', '+').Replace('_', '/'))
+                ?.Length == 32);
+
+    private string? Checked(SecretField field, string expected, string problem, Func<string, bool> isSound)
+    {
+        var text = Text(field, expected);
+        if (text is null || isSound(text))
         {
             return text;
         }
 
-        Error(field.Node, field.Path, "the value is not a token", expected);
-        return null;
-    }
-
-    private string? Bytes32(SecretField field)
-    {
-        const string expected = "base64 of 32 bytes";
-        if (Text(field, expected) is not { } text)
-        {
-            return null;
-        }
-
-        // The cluster id is URL-safe up to Talos 1.13 and standard afterwards.
-        if (Base64Text.ToBytes(text.Replace('-', '+').Replace('_', '/'))?.Length == 32)
-        {
-            return text;
-        }
-
-        Error(field.Node, field.Path, "the value has the wrong format", expected);
+        Error(field.Node, field.Path, problem, expected);
         return null;
     }
 
@@ -143,4 +130,18 @@ internal sealed partial class SecretFieldReader(string file, ICollection<Diagnos
 
     [GeneratedRegex("^[a-z0-9]{6}\\.[a-z0-9]{16}$", RegexOptions.CultureInvariant)]
     private static partial Regex TokenPattern();
+}
+
+/// <summary>Where one part of a bundle stands in a file, if it does.</summary>
+/// <param name="Node">Null when it is not there.</param>
+/// <param name="Path">Dotted, for findings.</param>
+/// <param name="Near">The nearest thing that is there: its position stands in for a missing node's.</param>
+/// <param name="IsEncoded">PEM as base64, as v1alpha1 and secrets.yaml have it, and not as plain text.</param>
+internal sealed record SecretField(YamlNode? Node, string Path, YamlNode? Near, bool IsEncoded = true)
+{
+    public static SecretField At(YamlNode root, string path)
+    {
+        var (node, near) = SecretsYamlText.Find(root, path);
+        return new SecretField(node, path, near);
+    }
 }

@@ -42,8 +42,7 @@ public static class SecretsFromConfig
             return (null, findings);
         }
 
-        var bundle = reader.Read(Locate(main, roots));
-        return (bundle, findings);
+        return (reader.Read(part => Locate(main, roots, part)), findings);
     }
 
     /// <summary>The Talos CA's private key as PEM text; null where none can be read, as in a worker's config.</summary>
@@ -58,47 +57,47 @@ public static class SecretsFromConfig
         return new SecretFieldReader("config", findings).Key(new SecretField(key, "machine.ca.key", main));
     }
 
-    private static SecretFields Locate(YamlMappingNode main, List<YamlMappingNode> roots)
+    /// <param name="part">Its path in secrets.yaml.</param>
+    private static SecretField Locate(YamlMappingNode main, List<YamlMappingNode> roots, string part)
     {
-        return new SecretFields
+        return part switch
         {
-            ClusterId = Either("cluster.id", "DiscoveryIdentityConfig", "clusterID"),
-            ClusterSecret = Either("cluster.secret", "DiscoveryIdentityConfig", "clusterSecret"),
-            BootstrapToken = Either("cluster.token"),
-            Secretbox = EncryptionKey("cluster.secretboxEncryptionSecret", "secretbox"),
-            Aescbc = EncryptionKey("cluster.aescbcEncryptionSecret", "aescbc"),
-            TrustdToken = Either("machine.token"),
-            Etcd = (Either("cluster.etcd.ca.crt"), Either("cluster.etcd.ca.key")),
-            Kubernetes = (
-                Either("cluster.ca.crt", "KubeAPIServerCAConfig", "issuingCA.cert"),
-                Either("cluster.ca.key", "KubeAPIServerCAConfig", "issuingCA.key")
-            ),
-            Aggregator = (
-                Either("cluster.aggregatorCA.crt", "KubeAggregatorCAConfig", "issuingCA.cert"),
-                Either("cluster.aggregatorCA.key", "KubeAggregatorCAConfig", "issuingCA.key")
-            ),
-            ServiceAccount = Either("cluster.serviceAccount.key", "KubeServiceAccountConfig", "issuer.privateKey"),
-            Os = (Either("machine.ca.crt"), Either("machine.ca.key")),
+            "cluster.id" => Either("cluster.id", "DiscoveryIdentityConfig", "clusterID"),
+            "cluster.secret" => Either("cluster.secret", "DiscoveryIdentityConfig", "clusterSecret"),
+            "secrets.bootstraptoken" => Either("cluster.token"),
+            "secrets.secretboxencryptionsecret" => EncryptionKey("cluster.secretboxEncryptionSecret", "secretbox"),
+            "secrets.aescbcencryptionsecret" => EncryptionKey("cluster.aescbcEncryptionSecret", "aescbc"),
+            "trustdinfo.token" => Either("machine.token"),
+            "certs.etcd.crt" => Either("cluster.etcd.ca.crt"),
+            "certs.etcd.key" => Either("cluster.etcd.ca.key"),
+            "certs.k8s.crt" => Either("cluster.ca.crt", "KubeAPIServerCAConfig", "issuingCA.cert"),
+            "certs.k8s.key" => Either("cluster.ca.key", "KubeAPIServerCAConfig", "issuingCA.key"),
+            "certs.k8saggregator.crt" => Either("cluster.aggregatorCA.crt", "KubeAggregatorCAConfig", "issuingCA.cert"),
+            "certs.k8saggregator.key" => Either("cluster.aggregatorCA.key", "KubeAggregatorCAConfig", "issuingCA.key"),
+            "certs.k8sserviceaccount.key" => Either("cluster.serviceAccount.key", "KubeServiceAccountConfig", "issuer.privateKey"),
+            "certs.os.crt" => Either("machine.ca.crt"),
+            "certs.os.key" => Either("machine.ca.key"),
+            _ => throw new ArgumentOutOfRangeException(nameof(part), part, "not a part of a bundle"),
         };
 
         SecretField Either(string path, string? kind = null, string documentPath = "")
         {
-            var (node, near) = SecretsYamlText.Find(main, path);
-            if (node is null && kind is not null && roots.Find(root => Scalar(root, "kind") == kind) is { } document)
-            {
-                var (inDocument, nearInDocument) = SecretsYamlText.Find(document, documentPath);
-                return new SecretField(inDocument, $"{kind}.{documentPath}", nearInDocument, IsEncoded: false);
-            }
-
-            return new SecretField(node, path, near);
+            var field = SecretField.At(main, path);
+            return field.Node is null && kind is not null && roots.Find(root => Scalar(root, "kind") == kind) is { } document
+                ? SecretField.At(document, documentPath) with
+                {
+                    Path = $"{kind}.{documentPath}",
+                    IsEncoded = false,
+                }
+                : field;
         }
 
         SecretField EncryptionKey(string path, string provider)
         {
-            var (node, near) = SecretsYamlText.Find(main, path);
-            if (node is not null || roots.Find(root => Scalar(root, "kind") == "KubeEtcdEncryptionConfig") is not { } document)
+            var field = SecretField.At(main, path);
+            if (field.Node is not null || roots.Find(root => Scalar(root, "kind") == "KubeEtcdEncryptionConfig") is not { } document)
             {
-                return new SecretField(node, path, near);
+                return field;
             }
 
             // The first key is the one that new values are written with (Kubernetes EncryptionConfiguration).

@@ -64,7 +64,7 @@ public static partial class SecretsYaml
         }
 
         FindUnknown(reader, root, "");
-        var bundle = reader.Read(Locate(root));
+        var bundle = reader.Read(path => SecretField.At(root, path));
         return (findings.Count == 0 ? bundle : null, findings);
     }
 
@@ -113,36 +113,11 @@ public static partial class SecretsYaml
         }
     }
 
-    /// <summary>Base64 as Talos has it wherever PEM stands in YAML.</summary>
     /// <summary>As Talos and Kubernetes put PEM into one line of YAML.</summary>
     public static string Encode(string pem) => Convert.ToBase64String(Encoding.UTF8.GetBytes(pem));
 
     /// <summary>A token of digits alone would come back as a number.</summary>
     private static string Quoted(string value) => value.Length > 0 && char.IsAsciiLetter(value[0]) ? value : $"\"{value}\"";
-
-    private static SecretFields Locate(YamlMappingNode root)
-    {
-        return new SecretFields
-        {
-            ClusterId = At("cluster.id"),
-            ClusterSecret = At("cluster.secret"),
-            BootstrapToken = At("secrets.bootstraptoken"),
-            Secretbox = At("secrets.secretboxencryptionsecret"),
-            Aescbc = At("secrets.aescbcencryptionsecret"),
-            TrustdToken = At("trustdinfo.token"),
-            Etcd = (At("certs.etcd.crt"), At("certs.etcd.key")),
-            Kubernetes = (At("certs.k8s.crt"), At("certs.k8s.key")),
-            Aggregator = (At("certs.k8saggregator.crt"), At("certs.k8saggregator.key")),
-            ServiceAccount = At("certs.k8sserviceaccount.key"),
-            Os = (At("certs.os.crt"), At("certs.os.key")),
-        };
-
-        SecretField At(string path)
-        {
-            var (node, near) = SecretsYamlText.Find(root, path);
-            return new SecretField(node, path, near);
-        }
-    }
 
     private static void FindUnknown(SecretFieldReader reader, YamlMappingNode mapping, string prefix)
     {

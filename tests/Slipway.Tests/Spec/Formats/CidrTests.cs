@@ -37,10 +37,25 @@ public sealed class CidrTests
     [InlineData("0.0.0.0/0", "fd00::1", false)]
     [InlineData("fd00::/64", "fd00::ffff:ffff:ffff:ffff", true)]
     [InlineData("fd00::/64", "fd00:0:0:1::", false)]
+    [InlineData("::/0", "fd00::1", true)]
+    [InlineData("::ffff:10.0.0.0/104", "::ffff:10.1.2.3", true)]
+    [InlineData("::ffff:10.0.0.0/104", "::ffff:11.0.0.0", false)]
     public void An_address_is_inside_or_not(string network, string address, bool inside)
     {
         Assert.True(Cidr.TryParse(network, out var cidr));
         Assert.Equal(inside, cidr.Contains(IPAddress.Parse(address)));
+    }
+
+    [Theory]
+    [InlineData("10.0.0.0/8", "10.1.2.3/24", true)]
+    [InlineData("10.1.2.3/24", "10.0.0.0/8", true)]
+    [InlineData("10.0.0.0/9", "10.128.0.0/9", false)]
+    [InlineData("::/0", "0.0.0.0/0", false)]
+    public void Networks_overlap_or_not(string first, string second, bool overlap)
+    {
+        Assert.True(Cidr.TryParse(first, out var a));
+        Assert.True(Cidr.TryParse(second, out var b));
+        Assert.Equal(overlap, a.Overlaps(b));
     }
 
     [Theory]

@@ -21,8 +21,7 @@ internal sealed class ForeignMap(YamlMappingNode? map, string path)
 
     public bool IsTrue(string key) => Text(key) is "true" or "True" or "TRUE";
 
-    public IReadOnlyList<string> Texts(string key) =>
-        TakeOver(key) is YamlSequenceNode list ? [.. list.Children.Select(item => item.Text()).OfType<string>()] : [];
+    public IReadOnlyList<string> Texts(string key) => TakeOver(key).Texts();
 
     public IReadOnlyList<ForeignMap> Maps(string key) =>
         TakeOver(key) is YamlSequenceNode list

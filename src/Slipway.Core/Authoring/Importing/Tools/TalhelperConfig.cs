@@ -36,7 +36,7 @@ internal static class TalhelperConfig
         {
             if (setting(key) is { } value)
             {
-                Merge(config, Nested(place, value));
+                place[..^1].Aggregate(config, Section).Put(Tree.Text(place[^1]), value);
             }
         }
 
@@ -65,21 +65,11 @@ internal static class TalhelperConfig
     private static YamlMappingNode Document(string kind, YamlMappingNode content) =>
         Tree.Document(kind, content.Children.Select(pair => (pair.Key.KeyText(), (YamlNode?)pair.Value)));
 
-    private static YamlMappingNode Nested(ReadOnlySpan<string> place, YamlNode value) =>
-        Tree.Map((place[0], place.Length == 1 ? value : Nested(place[1..], value)));
-
-    private static void Merge(YamlMappingNode into, YamlMappingNode more)
+    /// <summary>The map below a key, which is added when it is not there.</summary>
+    private static YamlMappingNode Section(YamlMappingNode parent, string key)
     {
-        foreach (var (key, value) in more.Children)
-        {
-            if (into.Find(key.KeyText()) is YamlMappingNode there && value is YamlMappingNode map)
-            {
-                Merge(there, map);
-            }
-            else
-            {
-                into.Put(key, value);
-            }
-        }
+        var section = parent.Find(key) as YamlMappingNode ?? [];
+        parent.Put(key, section);
+        return section;
     }
 }

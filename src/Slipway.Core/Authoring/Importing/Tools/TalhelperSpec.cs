@@ -42,18 +42,13 @@ internal static class TalhelperSpec
                     ("secureBoot", secureBoot ? Tree.True : null)
                 )
             ),
-            (
-                "kubernetes",
-                LivePolicies.NotEmpty(Tree.Map(("version", draft.Required("kubernetes.version", Version(root.Text("kubernetesVersion"))))))
-            ),
+            ("kubernetes", Tree.Section(("version", draft.Required("kubernetes.version", Version(root.Text("kubernetesVersion")))))),
             (
                 "network",
-                LivePolicies.NotEmpty(
-                    Tree.Map(
-                        ("podCIDRs", root.TakeOver("clusterPodNets")),
-                        ("serviceCIDRs", root.TakeOver("clusterSvcNets")),
-                        ("dnsDomain", root.Text("domain") is { } domain ? Tree.Text(domain) : null)
-                    )
+                Tree.Section(
+                    ("podCIDRs", root.TakeOver("clusterPodNets")),
+                    ("serviceCIDRs", root.TakeOver("clusterSvcNets")),
+                    ("dnsDomain", root.Text("domain") is { } domain ? Tree.Text(domain) : null)
                 )
             ),
             ("secrets", Tree.Text(secrets)),

@@ -112,7 +112,5 @@ internal sealed class ToolDraft(IToolFolder folder)
     }
 
     public static YamlMappingNode? Patches(IEnumerable<(string Key, IReadOnlyList<string> Paths)> groups) =>
-        LivePolicies.NotEmpty(
-            Tree.Map(groups.Select(group => (group.Key, (YamlNode?)(group.Paths.Count == 0 ? null : Tree.Texts(group.Paths)))))
-        );
+        Tree.Section(groups.Select(group => (group.Key, (YamlNode?)(group.Paths.Count == 0 ? null : Tree.Texts(group.Paths)))));
 }

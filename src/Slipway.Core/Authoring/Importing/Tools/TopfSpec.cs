@@ -81,9 +81,7 @@ internal static class TopfSpec
             ("talos", Tree.Map(("version", Tree.Text(talos)))),
             (
                 "kubernetes",
-                LivePolicies.NotEmpty(
-                    Tree.Map(("version", draft.Required("kubernetes.version", TalhelperSpec.Version(root.Text("kubernetesVersion")))))
-                )
+                Tree.Section(("version", draft.Required("kubernetes.version", TalhelperSpec.Version(root.Text("kubernetesVersion")))))
             ),
             ("secrets", Tree.Text(root.Text("secretsPath") ?? "secrets.yaml")),
             ("patches", ToolDraft.Patches([("all", all), ("controlPlane", controlPlanes), ("worker", workers)])),

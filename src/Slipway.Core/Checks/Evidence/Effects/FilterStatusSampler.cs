@@ -11,36 +11,19 @@ namespace Slipway.Core.Evidence.Effects;
 /// Reads the status files of packet filters twice: only a second one shows whether counters move. Agents write it every few seconds, so
 /// other questions belong between the two.
 /// </summary>
-internal sealed class FilterStatusSampler
+internal sealed class FilterStatusSampler(ITalosFleet fleet, TimeProvider time)
 {
     private const string Command = $"talosctl read {FilterExtension.StatusFile}";
 
     /// <summary>An agent that has not written for so many of its periods will not write any more.</summary>
     private const int Periods = 3;
 
-    private readonly ITalosFleet _fleet;
-    private readonly TimeProvider _time;
-    private readonly long _began;
+    private readonly long _began = time.GetTimestamp();
     private IReadOnlyList<(NodeSpec Node, Answer<IReadOnlyList<FilterStatus>> First)> _begun = [];
 
-    private FilterStatusSampler(ITalosFleet fleet, TimeProvider time) => (_fleet, _time, _began) = (fleet, time, time.GetTimestamp());
-
     /// <summary>Reads the first of each node.</summary>
-    public static async Task<FilterStatusSampler> BeginAsync(
-        ITalosFleet fleet,
-        IReadOnlyList<NodeSpec> nodes,
-        TimeProvider time,
-        CancellationToken cancellationToken
-    )
-    {
-        var words = new FilterStatusSampler(fleet, time);
-        words._begun = await InParallel.SelectAsync(
-            nodes,
-            async (node, token) => (node, await words.ReadAsync(node, token)),
-            cancellationToken
-        );
-        return words;
-    }
+    public async Task BeginAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken) =>
+        _begun = await InParallel.SelectAsync(nodes, async (node, token) => (node, await ReadAsync(node, token)), cancellationToken);
 
     /// <summary>Reads the second ones, by the names of their nodes. Waits for them as long as agents may take since the first.</summary>
     public async Task<IReadOnlyDictionary<string, Answer<IReadOnlyList<FilterStatus>>>> EndAsync(CancellationToken cancellationToken)
@@ -60,14 +43,14 @@ internal sealed class FilterStatusSampler
             return begun;
         }
 
-        for (var period = TimeSpan.FromSeconds(Math.Clamp(first.EverySeconds, 1, 30)); ; await Task.Delay(period, _time, cancellationToken))
+        for (var period = TimeSpan.FromSeconds(Math.Clamp(first.EverySeconds, 1, 30)); ; await Task.Delay(period, time, cancellationToken))
         {
             if ((await ReadAsync(node, cancellationToken)).Value is [var next] && next.WrittenAt > first.WrittenAt)
             {
                 return begun with { Value = [first, next] };
             }
 
-            if (_time.GetElapsedTime(_began) >= period * Periods)
+            if (time.GetElapsedTime(_began) >= period * Periods)
             {
                 return begun;
             }
@@ -78,7 +61,7 @@ internal sealed class FilterStatusSampler
     {
         try
         {
-            var files = await _fleet.Node(node).ReadFilesAsync([FilterExtension.StatusFile], cancellationToken);
+            var files = await fleet.Node(node).ReadFilesAsync([FilterExtension.StatusFile], cancellationToken);
             var file = files[FilterExtension.StatusFile];
             return file.Text is { } text
                 ? Answer.Read<IReadOnlyList<FilterStatus>>(Command, text, content =>

@@ -19,6 +19,8 @@ internal sealed class HarmfulChangesCheck(
     RunLog log
 ) : IPreflightCheck
 {
+    private const int MostHints = 4;
+
     public static HarmfulChangesCheck For(RunContext run) =>
         new(NodeFacts.For(run), KubernetesFacts.For(run), CiliumFacts.For(run), PolicyFacts.For(run), run.Wanted, run.Facts, run.Log);
 
@@ -40,5 +42,27 @@ internal sealed class HarmfulChangesCheck(
         ThrowIfRefused();
     }
 
-    public void ThrowIfRefused() => HarmfulChanges.ThrowIfAny(desired, latest);
+    public void ThrowIfRefused() => ThrowIfAny(desired, latest);
+
+    /// <exception cref="SlipwayException">Unsafe: the first of them; its message has the others too.</exception>
+    public static void ThrowIfAny(DesiredState desired, IFacts latest) => ThrowIfAny(ChangeRefusals.Find(desired, latest.Snapshot()));
+
+    /// <inheritdoc cref="ThrowIfAny(DesiredState, IFacts)"/>
+    public static void ThrowIfAny(IReadOnlyList<ChangeRefusal> refusals)
+    {
+        if (refusals.Count == 0)
+        {
+            return;
+        }
+
+        var first = refusals[0];
+        throw new SlipwayException(FailureReason.Unsafe, string.Join("; ", refusals))
+        {
+            Node = first.Nodes.Count > 0 ? first.Nodes[0] : null,
+            Expected = first.Expected,
+            Found = first.Found,
+            // A hint may end with a patch that is to be copied.
+            Hint = $"nothing was changed; {string.Join(" And: ", refusals.Select(refusal => refusal.Hint).Distinct().Take(MostHints))}",
+        };
+    }
 }

@@ -180,7 +180,7 @@ internal sealed class CiliumRollbackPhase(
         FormerFiles.KeepRelease(effects, latest.Cluster.Release);
         if (mode.EndsAudit)
         {
-            HarmfulChanges.ThrowIfAny([.. PolicyRefusals.Find(desired, latest.Snapshot())]);
+            HarmfulChangesCheck.ThrowIfAny([.. PolicyRefusals.Find(desired, latest.Snapshot())]);
         }
 
         await mode.PrepareAsync(cancellationToken);

@@ -30,10 +30,9 @@ public static class EvidenceGatherer
     {
         var status = await ClusterStatus.JudgeAsync(run, checkups: false, cancellationToken);
         var agents = await new AgentPods(run.Kubernetes, run.Facts).FindAsync(run.Desired.Spec.Nodes, cancellationToken);
-        var filters = await FilterStatusSampler.BeginAsync(
-            run.Ports.Fleet,
+        var filters = new FilterStatusSampler(run.Ports.Fleet, run.Ports.Time);
+        await filters.BeginAsync(
             [.. run.Desired.Spec.Nodes.Where(node => AgentConfigJson.IsWanted(run.Desired.Spec, node))],
-            run.Ports.Time,
             cancellationToken
         );
         // Before agents are asked, so that the flows of these attempts are there.

@@ -33,7 +33,7 @@ internal static class KubeletRefusals
             .Select(node => (Node: node.Name, Version: (ReleaseVersion?)desired.Spec.Kubernetes));
         foreach (var (node, version) in upgraded.Concat(installed).Where(kubelet => desired.Concerns(kubelet.Node)))
         {
-            if (version is { } kubelet && IsNewerLine(kubelet, old))
+            if (version is { } kubelet && !old.IsAtLeast(kubelet.Major, kubelet.Minor))
             {
                 yield return new ChangeRefusal(
                     [node],
@@ -45,7 +45,4 @@ internal static class KubeletRefusals
             }
         }
     }
-
-    private static bool IsNewerLine(ReleaseVersion version, ReleaseVersion than) =>
-        (version.Major, version.Minor).CompareTo((than.Major, than.Minor)) > 0;
 }

@@ -63,7 +63,7 @@ public static class KubernetesPlanner
         if (
             Images.VersionOf(change.Before) is { } before
             && Images.VersionOf(change.After) is { } after
-            && (after.Major, after.Minor).CompareTo((before.Major, before.Minor)) > 0
+            && !before.IsAtLeast(after.Major, after.Minor)
         )
         {
             yield return $"cannot be undone: Kubernetes {before} -> {after}; Kubernetes does not support downgrades";

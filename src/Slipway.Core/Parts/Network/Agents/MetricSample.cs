@@ -1,10 +1,10 @@
 using System.Globalization;
-using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>A line of Prometheus' text format.</summary>
-public sealed record MetricSample(string Name, IReadOnlyDictionary<string, string> Labels, double Value)
+public sealed partial record MetricSample(string Name, IReadOnlyDictionary<string, string> Labels, double Value)
 {
     /// <summary>Limit on samples of those that are asked for; an agent has some thousand others.</summary>
     private const int Most = 10_000;
@@ -51,60 +51,24 @@ public sealed record MetricSample(string Name, IReadOnlyDictionary<string, strin
     private static MetricSample? Read(string name, ReadOnlySpan<char> rest)
     {
         var labels = new Dictionary<string, string>(StringComparer.Ordinal);
-        if (rest[0] == '{' && !ReadLabels(ref rest, labels))
+        if (rest[0] == '{')
         {
-            return null;
+            if (LabelList().Match(rest.ToString()) is not { Success: true } list)
+            {
+                return null;
+            }
+
+            foreach (var (label, text) in list.Groups["name"].Captures.Zip(list.Groups["value"].Captures))
+            {
+                labels[label.Value.Trim()] = Escaped().Replace(text.Value, escape => escape.Value == @"\n" ? "\n" : escape.Value[1..]);
+            }
+
+            rest = rest[list.Length..];
         }
 
         rest = rest.Trim();
         var end = rest.IndexOfAny(' ', '\t');
         return ReadValue(end < 0 ? rest : rest[..end]) is { } value ? new MetricSample(name, labels, value) : null;
-    }
-
-    /// <summary>Quoted values may hold every character that otherwise means something.</summary>
-    private static bool ReadLabels(ref ReadOnlySpan<char> rest, Dictionary<string, string> labels)
-    {
-        rest = rest[1..].TrimStart();
-        while (!rest.IsEmpty && rest[0] != '}')
-        {
-            var equals = rest.IndexOf("=\"", StringComparison.Ordinal);
-            if (equals < 0)
-            {
-                return false;
-            }
-
-            var name = rest[..equals].Trim().ToString();
-            rest = rest[(equals + 2)..];
-            var value = new StringBuilder();
-            var i = 0;
-            for (; i < rest.Length && rest[i] != '"'; i++)
-            {
-                if (rest[i] == '\\' && ++i < rest.Length)
-                {
-                    value.Append(rest[i] == 'n' ? '\n' : rest[i]);
-                }
-                else if (i < rest.Length)
-                {
-                    value.Append(rest[i]);
-                }
-            }
-
-            if (i >= rest.Length)
-            {
-                return false;
-            }
-
-            labels[name] = value.ToString();
-            rest = rest[(i + 1)..].TrimStart([' ', ',']);
-        }
-
-        if (rest.IsEmpty)
-        {
-            return false;
-        }
-
-        rest = rest[1..];
-        return true;
     }
 
     private static double? ReadValue(ReadOnlySpan<char> text) =>
@@ -115,4 +79,11 @@ public sealed record MetricSample(string Name, IReadOnlyDictionary<string, strin
             "NaN" => double.NaN,
             _ => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) ? value : null,
         };
+
+    /// <summary>Quoted values may hold every character that otherwise means something. Atomic groups keep the time linear.</summary>
+    [GeneratedRegex("""^\{(?>\s*)(?>(?!\})(?>(?<name>.*?)=")(?<value>(?>[^"\\]+|\\.)*)"[ ,]*)*\}""", RegexOptions.CultureInvariant)]
+    private static partial Regex LabelList();
+
+    [GeneratedRegex(@"\\.", RegexOptions.CultureInvariant)]
+    private static partial Regex Escaped();
 }

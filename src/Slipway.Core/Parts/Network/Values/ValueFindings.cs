@@ -27,16 +27,10 @@ internal sealed class ValueFindings(
         var written = (_reader?.Read ?? []).Prepend(path).FirstOrDefault(places.ContainsKey);
         var at = written is not null ? places[written] : (Line: line, Column: line > 0 ? 1 : 0);
         findings.Add(
-            new Diagnostic
+            Diagnostic.AtLine(file, at.Line, at.Column, message, expected, hint) with
             {
                 Severity = severity,
-                File = file,
-                Line = at.Line,
-                Column = at.Column,
                 Path = YamlValues.Dotted(path),
-                Message = message,
-                Expected = expected,
-                Hint = hint,
             }
         );
     }

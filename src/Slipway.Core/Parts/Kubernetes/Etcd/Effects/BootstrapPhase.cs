@@ -9,45 +9,38 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>Bootstraps etcd exactly once in the cluster's life.</summary>
-internal sealed class BootstrapPhase(LocalFacts local, BootstrapFacts facts, EtcdStarter starter, EffectRecorder effects) : Phase
-{
-    public static BootstrapPhase For(RunContext run) =>
-        new(LocalFacts.For(run), BootstrapFacts.For(run), EtcdStarter.For(run), run.Effects);
-
-    public override Task ObserveAsync(CancellationToken cancellationToken)
-    {
-        local.Observe();
-        return facts.ObserveAsync(cancellationToken);
-    }
-
-    public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
-    {
-        foreach (var action in actions)
-        {
-            var node = starter.Choose();
-            await effects.EffectAsync(action, () => starter.BootstrapAsync(node, cancellationToken));
-        }
-    }
-}
-
-/// <summary>Finds out whether etcd was ever bootstrapped, and writes it down.</summary>
-internal sealed class BootstrapFacts(
+internal sealed class BootstrapPhase(
+    LocalFacts local,
     NodeConnector connector,
     NodeFacts nodeFacts,
+    EtcdStarter starter,
     BootstrapFile file,
     DesiredState desired,
     FactStore latest,
+    EffectRecorder effects,
     RunClock clock
-)
+) : Phase
 {
     /// <summary>Members may be on their way back from a reboot, or another operator's run is about to bootstrap.</summary>
     private static readonly TimeSpan MemberTimeout = TimeSpan.FromMinutes(2);
 
-    public static BootstrapFacts For(RunContext run) =>
-        new(NodeConnector.For(run), NodeFacts.For(run), new(run.Folder), run.Wanted, run.Facts, run.Clock);
+    public static BootstrapPhase For(RunContext run) =>
+        new(
+            LocalFacts.For(run),
+            NodeConnector.For(run),
+            NodeFacts.For(run),
+            EtcdStarter.For(run),
+            new(run.Folder),
+            run.Wanted,
+            run.Facts,
+            run.Effects,
+            run.Clock
+        );
 
-    public async Task ObserveAsync(CancellationToken cancellationToken)
+    /// <summary>Finds out whether etcd was ever bootstrapped, and writes it down.</summary>
+    public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
+        local.Observe();
         // All of them must answer: one that is silent may be a member, and all who ask must choose the same.
         await connector.ReachAsync(desired.Spec.ControlPlanes, cancellationToken);
         await nodeFacts.ObserveEtcdAsync(cancellationToken);
@@ -57,6 +50,15 @@ internal sealed class BootstrapFacts(
         }
 
         Remember();
+    }
+
+    public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        foreach (var action in actions)
+        {
+            var node = starter.Choose();
+            await effects.EffectAsync(action, () => starter.BootstrapAsync(node, cancellationToken));
+        }
     }
 
     /// <summary>Writes down that etcd lives, wherever the record of it went.</summary>

@@ -21,25 +21,31 @@ namespace Slipway.Core.KubernetesUpgrades.Effects;
 /// </summary>
 internal sealed class KubernetesPhase(
     NodeConnector connector,
-    ImageDistribution images,
+    ConfigSender sender,
     EtcdBackup backup,
-    KubernetesReplacement replacement,
     ControlPlanePods pods,
     KubeletReturn kubelets,
+    ITalosFleet fleet,
     DesiredState desired,
-    IFacts latest
+    IFacts latest,
+    EffectRecorder effects,
+    RunLog log,
+    RunClock clock
 ) : Phase
 {
     public static KubernetesPhase For(RunContext run) =>
         new(
             NodeConnector.For(run),
-            ImageDistribution.For(run),
+            ConfigSender.For(run),
             EtcdBackup.For(run),
-            KubernetesReplacement.For(run),
             ControlPlanePods.For(run),
             KubeletReturn.For(run),
+            run.Ports.Fleet,
             run.Wanted,
-            run.Facts
+            run.Facts,
+            run.Effects,
+            run.Log,
+            run.Clock
         );
 
     public override Task ObserveAsync(CancellationToken cancellationToken)
@@ -59,7 +65,7 @@ internal sealed class KubernetesPhase(
         }
 
         var nodes = desired.Spec.Nodes.ToDictionary(node => node.Name);
-        await images.PullAsync(actions, cancellationToken);
+        await PullAsync(actions, cancellationToken);
         if (!actions.All(KubernetesStep.Kubelets.Contains))
         {
             await backup.SaveAsync(cancellationToken);
@@ -77,7 +83,7 @@ internal sealed class KubernetesPhase(
         {
             var node = nodes[action.Target];
             var before = await kubelets.ObserveAsync(node, cancellationToken);
-            await replacement.RunAsync(
+            await ReplaceAsync(
                 node,
                 KubernetesStep.Kubelets,
                 action,
@@ -91,7 +97,7 @@ internal sealed class KubernetesPhase(
     {
         var before = await pods.BeginAsync(node, cancellationToken);
         var changed = action.Changes.Select(change => change.Path).ToHashSet();
-        await replacement.RunAsync(
+        await ReplaceAsync(
             node,
             step,
             action,
@@ -99,22 +105,10 @@ internal sealed class KubernetesPhase(
             cancellationToken
         );
     }
-}
 
-/// <summary>Sends a node the config that it has, with other images of Kubernetes. The rest of its new config follows later.</summary>
-internal sealed class KubernetesReplacement(
-    NodeConnector connector,
-    ConfigSender sender,
-    DesiredState desired,
-    EffectRecorder effects,
-    RunLog log
-)
-{
-    public static KubernetesReplacement For(RunContext run) =>
-        new(NodeConnector.For(run), ConfigSender.For(run), run.Wanted, run.Effects, run.Log);
-
+    /// <summary>Sends a node the config that it has, with other images of Kubernetes. The rest of its new config follows later.</summary>
     /// <param name="settled">Returns when the node serves with the new images.</param>
-    public async Task RunAsync(
+    private async Task ReplaceAsync(
         NodeSpec node,
         KubernetesStep step,
         PlannedAction action,
@@ -139,18 +133,13 @@ internal sealed class KubernetesReplacement(
             await settled();
         });
     }
-}
 
-/// <summary>
-/// Gets images onto all nodes before anything is replaced. An image that cannot be had then costs nothing, and no kubelet is away for as
-/// long as a download takes.
-/// </summary>
-internal sealed class ImageDistribution(ITalosFleet fleet, DesiredState desired, RunLog log, RunClock clock)
-{
-    public static ImageDistribution For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Log, run.Clock);
-
+    /// <summary>
+    /// Gets images onto all nodes before anything is replaced. An image that cannot be had then costs nothing, and no kubelet is away for
+    /// as long as a download takes.
+    /// </summary>
     /// <exception cref="SlipwayException">An image cannot be had on one of the nodes. Nothing was replaced.</exception>
-    public async Task PullAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    private async Task PullAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         var images = actions.ToLookup(action => action.Target, action => action.Changes);
         await Parallel.ForEachAsync(

@@ -153,7 +153,7 @@ internal static class AddressRules
 
         void Filter((YamlNode? Value, string Path) setting, string service)
         {
-            List<string> subnets = [.. (setting.Value as YamlSequenceNode ?? []).Select(item => item.Text()).OfType<string>()];
+            var subnets = setting.Value.Texts();
             var known = NodeNetworks.Collect([request.Node]).Concat(StaticAddresses(config).Select(Cidrs.Single).OfType<string>());
             // A node that the spec has by its name may have any address.
             if (subnets.Count == 0 || Cidrs.Single(request.Node.Address) is null || known.Any(address => Passes(address, subnets)))

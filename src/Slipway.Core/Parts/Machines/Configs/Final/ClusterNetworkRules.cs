@@ -111,13 +111,7 @@ internal static class ClusterNetworkRules
     private static bool Same(IEnumerable<string> found, IEnumerable<string> expected) =>
         found.Select(Cidrs.Canonical).SequenceEqual(expected.Select(Cidrs.Canonical));
 
-    private static List<string> Texts(YamlNode? node) =>
-        node switch
-        {
-            YamlSequenceNode list => [.. list.Children.Select(item => item.Text()).OfType<string>()],
-            YamlScalarNode { Value.Length: > 0 } scalar => [scalar.Value],
-            _ => [],
-        };
+    private static List<string> Texts(YamlNode? node) => node.Text() is { Length: > 0 } text ? [text] : node.Texts();
 
     /// <summary>
     /// Warns when a patch gives a node another endpoint than the spec's. It is no error: a second address may lead to the same API, and an

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
@@ -10,17 +9,13 @@ using Slipway.MachineConfig.Validation;
 namespace Slipway.Core.Configs.Final;
 
 /// <summary>Sources that Talos' firewall allows, according to a node's fully patched config.</summary>
-internal sealed class FirewallAccess
+internal sealed class FirewallAccess(IReadOnlyList<FirewallOpening> openings)
 {
     public const string Ended = "Talos' firewall lets everybody in again; only Cilium's policies may still drop connections to the node";
 
     private const int MostNamed = 4;
 
     private static readonly string[] s_everybody = ["0.0.0.0/0", "::/0"];
-
-    private readonly IReadOnlyList<FirewallOpening> _openings;
-
-    private FirewallAccess(IReadOnlyList<FirewallOpening> openings) => _openings = openings;
 
     /// <summary>By the config that the node is to have; null when new connections are not dropped.</summary>
     public static FirewallAccess? Read(DesiredState desired, NodeSpec node) =>
@@ -52,7 +47,7 @@ internal sealed class FirewallAccess
     /// <param name="protocol"><c>tcp</c> or <c>udp</c>, in any case.</param>
     public bool Admits(string range, string protocol, PortRange ports)
     {
-        var open = _openings
+        var open = openings
             .Where(opening => protocol.Equals(opening.Protocol, StringComparison.OrdinalIgnoreCase) && opening.Admits(range))
             .SelectMany(opening => opening.Ports)
             .Order();
@@ -71,17 +66,13 @@ internal sealed class FirewallAccess
     public IReadOnlyList<string> Describe(ClusterSpec spec) =>
         [
             "Talos' firewall drops new connections to the node from boot on, except from:",
-            .. _openings
+            .. openings
                 .GroupBy(opening => Name(spec, opening), StringComparer.Ordinal)
                 .Select(group => $"  {group.Key}: {string.Join(", ", group.SelectMany(Ports))}"),
         ];
 
     private static IEnumerable<string> Ports(FirewallOpening opening) =>
-        opening.Ports.Select(range =>
-            range.From == range.To
-                ? string.Create(CultureInfo.InvariantCulture, $"{range.From}/{opening.Protocol}")
-                : string.Create(CultureInfo.InvariantCulture, $"{range.From}-{range.To}/{opening.Protocol}")
-        );
+        opening.Ports.Select(range => $"{new PortRange(range.From, range.To).Text}/{opening.Protocol}");
 
     /// <summary>Such as <c>operators, nodes</c>. Addresses that the spec does not know are shown as they are.</summary>
     private static string Name(ClusterSpec spec, FirewallOpening opening)

@@ -70,7 +70,7 @@ internal static class FirewallRule
 
             var place = blocks ? action! : rules.First(rule => Ports(need).Any(port => rule.Concerns(need.Protocol, port))).Document;
             place.Error(
-                $"port {Show(need.Ports)}/{need.Protocol} ({need.Service}) would be closed to "
+                $"port {need.Ports.Text}/{need.Protocol} ({need.Service}) would be closed to "
                     + $"{string.Join(", ", closed.Select(source => source.Name))}: "
                     + (
                         dropsReplies
@@ -102,11 +102,6 @@ internal static class FirewallRule
 
     private static IEnumerable<int> Ports(FirewallNeed need) => Enumerable.Range(need.Ports.First, need.Ports.Last - need.Ports.First + 1);
 
-    private static string Show(PortRange ports) =>
-        ports.First == ports.Last
-            ? ports.First.ToString(CultureInfo.InvariantCulture)
-            : string.Create(CultureInfo.InvariantCulture, $"{ports.First}-{ports.Last}");
-
     private static string Opening(FirewallNeed need)
     {
         var ranges = need
@@ -117,7 +112,7 @@ internal static class FirewallRule
         return string.Create(
             CultureInfo.InvariantCulture,
             $"'{{apiVersion: v1alpha1, kind: NetworkRuleConfig, name: {need.Protocol}-{need.Ports.First}, portSelector: {{ports: "
-                + $"[{Show(need.Ports)}], protocol: {need.Protocol}}}, ingress: [{subnets}]}}'"
+                + $"[{need.Ports.Text}], protocol: {need.Protocol}}}, ingress: [{subnets}]}}'"
                 + $"{(ranges.Count > MaxSubnetsInHint ? $" with {ranges.Count - MaxSubnetsInHint} subnets more" : "")}"
         );
     }

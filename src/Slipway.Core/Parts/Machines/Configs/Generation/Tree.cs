@@ -27,6 +27,10 @@ internal static class Tree
         return map;
     }
 
+    /// <summary>A map that is left out when nothing is in it.</summary>
+    public static YamlMappingNode? Section(params IEnumerable<(string Key, YamlNode? Value)> pairs) =>
+        Map(pairs) is { Children.Count: > 0 } map ? map : null;
+
     /// <summary>A document of its own kind.</summary>
     public static YamlMappingNode Document(string kind, params IEnumerable<(string Key, YamlNode? Value)> pairs) =>
         Map([("apiVersion", "v1alpha1"), ("kind", kind), .. pairs]);

@@ -51,17 +51,14 @@ internal static class BaseConfigRules
             yield return Foreign(file, config, "machine.ca.crt");
         }
 
-        if (
-            request.BaseConfig is null
-            && !request.Spec.Talos.IsAtLeast(VersionContract.Range.First.Major, VersionContract.Range.First.Minor)
-        )
+        if (request.BaseConfig is null && !request.Spec.Talos.IsAtLeast(VersionContract.First.Major, VersionContract.First.Minor))
         {
             yield return Diagnostic.At(
                 file,
                 null,
                 "",
                 $"no config can be generated for Talos {request.Spec.Talos}",
-                $"{VersionContract.Range.First.Line} or later"
+                $"{VersionContract.First.Line} or later"
             );
         }
     }

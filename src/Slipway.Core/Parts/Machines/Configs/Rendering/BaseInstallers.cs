@@ -48,14 +48,13 @@ public static class BaseInstallers
             if (Images.Repository(wanted.Reference) != Images.Repository(image))
             {
                 findings.Add(
-                    new Diagnostic
+                    Diagnostic.ForFile(
+                        baseConfigs[node.Role]!.Name,
+                        $"{node.Name}: the installer {image} in this config is replaced by {wanted.Reference} from the spec",
+                        hint: "the new image must include all extensions of the old one"
+                    ) with
                     {
                         Severity = Severity.Warning,
-                        File = baseConfigs[node.Role]!.Name,
-                        Line = 0,
-                        Column = 0,
-                        Message = $"{node.Name}: the installer {image} in this config is replaced by {wanted.Reference} from the spec",
-                        Hint = "the new image must include all extensions of the old one",
                     }
                 );
             }

@@ -96,6 +96,5 @@ internal static class FirewallFacts
     private static YamlSequenceNode Subnets(IEnumerable<string> subnets) =>
         Tree.List(subnets.Distinct(StringComparer.Ordinal).Select(subnet => Tree.Map(("subnet", Tree.Text(subnet)))));
 
-    private static YamlScalarNode Ports(PortRange ports) =>
-        ports.First == ports.Last ? Tree.Number(ports.First) : Tree.Text($"{ports.First}-{ports.Last}");
+    private static YamlScalarNode Ports(PortRange ports) => ports.First == ports.Last ? Tree.Number(ports.First) : Tree.Text(ports.Text);
 }

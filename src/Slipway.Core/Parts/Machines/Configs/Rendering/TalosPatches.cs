@@ -90,26 +90,16 @@ internal static class TalosPatches
         return talos.IsAtLeast(line.Major, line.Minor) == least;
     }
 
-    private static YamlNode Substitute(YamlNode node, IReadOnlyDictionary<string, YamlNode> values)
-    {
-        switch (node)
+    private static YamlNode Substitute(YamlNode node, IReadOnlyDictionary<string, YamlNode> values) =>
+        node switch
         {
-            case YamlScalarNode { Value: ['$', '{', .., '}'] text }:
-                return values[text[2..^1]].Copy();
-            case YamlMappingNode map:
-                var substituted = new YamlMappingNode();
-                foreach (var (key, value) in map.Children)
-                {
-                    substituted.Add(key.Copy(), Substitute(value, values));
-                }
-
-                return substituted;
-            case YamlSequenceNode list:
-                return new YamlSequenceNode(list.Children.Select(item => Substitute(item, values)));
-            default:
-                return node.Copy();
-        }
-    }
+            YamlScalarNode { Value: ['$', '{', .., '}'] text } => values[text[2..^1]].Copy(),
+            YamlMappingNode map => new YamlMappingNode(
+                map.Children.Select(pair => KeyValuePair.Create(pair.Key.Copy(), Substitute(pair.Value, values)))
+            ),
+            YamlSequenceNode list => new YamlSequenceNode(list.Children.Select(item => Substitute(item, values))),
+            _ => node.Copy(),
+        };
 }
 
 /// <summary>Kernel parameters of which a program documents the least that it needs.</summary>

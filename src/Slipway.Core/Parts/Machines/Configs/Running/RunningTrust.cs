@@ -124,13 +124,7 @@ internal sealed record RunningTrust
         }
     }
 
-    private static List<string> Texts(YamlNode? node) =>
-        node switch
-        {
-            YamlSequenceNode list => [.. list.Children.Select(item => item.Text()).OfType<string>()],
-            YamlScalarNode { Value.Length: > 0 } scalar => [.. scalar.Value.Split(',')],
-            _ => [],
-        };
+    private static List<string> Texts(YamlNode? node) => node.Text() is { Length: > 0 } text ? [.. text.Split(',')] : node.Texts();
 
     private static IEnumerable<string> Some(string? text) => string.IsNullOrEmpty(text) ? [] : [text];
 }
