@@ -1,4 +1,5 @@
 using Slipway.MachineConfig.Versions;
+using Slipway.Rehearsal.Kubernetes;
 
 namespace Slipway.Rehearsal.Clusters;
 
@@ -18,7 +19,7 @@ internal interface IRehearsedKubernetes
     void SetVersion(ReleaseVersion version);
 
     /// <summary>A kubelet registers its node, or tells its new version.</summary>
-    void Register(KubeletRegistration kubelet);
+    void Register(RehearsedKubelet kubelet);
 
     /// <summary>A kubelet stopped, or runs again, on a registered node.</summary>
     void SetUp(string node, bool up);

@@ -4,6 +4,7 @@ using System.Text;
 using Slipway.Core.Secrets;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal.Configs;
+using Slipway.Rehearsal.Kubernetes;
 using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Clusters;
@@ -35,7 +36,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
 
     public EtcdState? Etcd => _etcd;
 
-    public bool KubernetesBorn => _kubernetes is not null;
+    public bool KubernetesBorn => _kubernetesCa is not null;
 
     /// <summary>A control plane's trustd hands certificates to workers; without one a worker's API cannot start.</summary>
     public void TrustdUp(RehearsedNode node)
@@ -135,33 +136,26 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         }
     }
 
-    /// <summary>The API server of a control plane asks the etcd beside it, and stops without it.</summary>
-    public void EtcdLeft(RehearsedNode node)
-    {
-        _apiServers.Remove(node);
-        UpdateAvailability();
-    }
-
     /// <summary>kube-apiserver and its siblings run on this control plane.</summary>
     public void StaticPodsUp(RehearsedNode node, NodeConfig config)
     {
         _apiServers[node] = StaticPodSettings.VersionOf(StaticPodSettings.Image("kube-apiserver", config));
-        if (_kubernetes is null && config.KubernetesCa is { Key: not null } ca && config.Endpoint is { } endpoint)
+        if (!KubernetesBorn && config.KubernetesCa is { Key: not null } ca && config.Endpoint is { } endpoint)
         {
             _kubernetes = world.KubernetesFor(this);
             _kubernetesCa = ca;
-            _kubernetes.NodeReadyChanged += OnNodeReady;
+            _kubernetes?.NodeReadyChanged += OnNodeReady;
             string[] names =
             [
                 .. config.ApiServerNames,
                 .. Discovered.Values.Where(other => other.IsControlPlane).Select(other => other.Info.Address.ToString()),
             ];
-            _kubernetes.Start(
+            _kubernetes?.Start(
                 new KubernetesBootstrap(new Uri(endpoint), names, ca, config.PodCidr, config.ServiceCidr, config.PodSecurity)
             );
             if (_unread is { } content)
             {
-                _kubernetes.Restore(content);
+                _kubernetes?.Restore(content);
             }
 
             world.Ledger.Write(endpoint, LedgerKind.KubernetesUp);
@@ -190,11 +184,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
     /// <summary>A kubelet runs; it registers once there is an API, and only under the same Kubernetes CA.</summary>
     public void KubeletUp(RehearsedNode node, NodeConfig config)
     {
-        if (
-            _kubernetes is null
-            || config.KubernetesCa is null
-            || config.KubernetesCa.Certificate.Trim() != _kubernetesCa?.Certificate.Trim()
-        )
+        if (config.KubernetesCa is null || config.KubernetesCa.Certificate.Trim() != _kubernetesCa?.Certificate.Trim())
         {
             return;
         }
@@ -204,20 +194,20 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         {
             _kubelets[node.Hostname] = node;
             _kubeletVersions[node.Hostname] = version;
-            _kubernetes.Register(
-                new KubeletRegistration(
-                    node.Hostname,
-                    node.Info.Address,
-                    node.IsControlPlane,
-                    config.AllowsSchedulingOnControlPlanes,
-                    config.NodeLabels,
-                    config.NodeTaints,
-                    $"Talos ({node.Traits.Version})",
-                    version,
-                    () => node.Active is { } active ? ContainerLimits.Problem(active) : null,
-                    pod => node.Active is { } active ? PodRequirements.Problem(active, node.Info.Hardware, pod) : null
-                )
+            _kubernetes?.Register(
+                new RehearsedKubelet
                 {
+                    Name = node.Hostname,
+                    Address = node.Info.Address,
+                    ControlPlane = node.IsControlPlane,
+                    AllowScheduling = config.AllowsSchedulingOnControlPlanes,
+                    Labels = config.NodeLabels,
+                    Taints = config.NodeTaints,
+                    OsImage = $"Talos ({node.Traits.Version})",
+                    KernelVersion = "6.12.0-talos",
+                    Version = version,
+                    ContainerProblem = () => node.Active is { } active ? ContainerLimits.Problem(active) : null,
+                    PodProblem = pod => node.Active is { } active ? PodRequirements.Problem(active, node.Info.Hardware, pod) : null,
                     Cpus = node.Info.Hardware.Threads,
                     ReservedCpus = config.ReservedCpus,
                     MemoryMiB = node.Info.Hardware.MemoryMiB,
@@ -226,7 +216,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
             );
         }
 
-        _kubernetes.SetUp(node.Hostname, up: true);
+        _kubernetes?.SetUp(node.Hostname, up: true);
     }
 
     /// <summary>For the fault that takes the API away for a time.</summary>

@@ -63,73 +63,17 @@ internal sealed class ServedKubernetes(
             _newborn = _store.Export();
         });
 
-    public void SetVersion(ReleaseVersion served) =>
-        Order(() =>
-        {
-            _api?.Version = served;
-            return Task.CompletedTask;
-        });
+    public void SetVersion(ReleaseVersion served) => Order(() => _api?.Version = served);
 
-    public void Register(KubeletRegistration kubelet) =>
-        Order(() =>
-        {
-            _api?.RegisterNode(
-                new RehearsedKubelet
-                {
-                    Name = kubelet.Name,
-                    Address = kubelet.Address,
-                    ControlPlane = kubelet.ControlPlane,
-                    AllowScheduling = kubelet.AllowScheduling,
-                    Labels = kubelet.Labels,
-                    Taints = kubelet.Taints,
-                    OsImage = kubelet.OsImage,
-                    Version = kubelet.Version,
-                    KernelVersion = "6.12.0-talos",
-                    ContainerProblem = kubelet.ContainerProblem,
-                    PodProblem = kubelet.PodProblem,
-                    Cpus = kubelet.Cpus,
-                    ReservedCpus = kubelet.ReservedCpus,
-                    MemoryMiB = kubelet.MemoryMiB,
-                    HugePages = kubelet.HugePages,
-                }
-            );
-            return Task.CompletedTask;
-        });
+    public void Register(RehearsedKubelet kubelet) => Order(() => _api?.RegisterNode(kubelet));
 
-    public void SetUp(string node, bool up) =>
-        Order(() =>
-        {
-            if (up)
-            {
-                _api?.SetNodeUp(node);
-            }
-            else
-            {
-                _api?.SetNodeDown(node);
-            }
+    public void SetUp(string node, bool up) => Order(up ? () => _api?.SetNodeUp(node) : () => _api?.SetNodeDown(node));
 
-            return Task.CompletedTask;
-        });
-
-    public void SetAvailable(bool available) =>
-        Order(() =>
-        {
-            if (_api is { } api)
-            {
-                api.Available = available;
-            }
-
-            return Task.CompletedTask;
-        });
+    public void SetAvailable(bool available) => Order(() => _api?.Available = available);
 
     public byte[] Snapshot() => _store.Export();
 
-    public void Restore(byte[]? content) =>
-        Order(() =>
-        {
-            _store.Import(content ?? _newborn);
-            return Task.CompletedTask;
-        });
+    public void Restore(byte[]? content) => Order(() => _store.Import(content ?? _newborn));
 
     public async ValueTask DisposeAsync()
     {
@@ -158,6 +102,13 @@ internal sealed class ServedKubernetes(
             }
         }
     }
+
+    private void Order(Action order) =>
+        Order(() =>
+        {
+            order();
+            return Task.CompletedTask;
+        });
 
     private async Task CarryOut(Task before, Func<Task> order, IDisposable busy)
     {

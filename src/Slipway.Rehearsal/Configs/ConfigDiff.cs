@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Slipway.Rehearsal.Configs;
 
 /// <summary>The text that a dry run answers with: a line diff with headers, secrets in clear, as Talos writes it.</summary>
@@ -19,21 +17,9 @@ internal static class ConfigDiff
             old.Reverse().Zip(@new.Reverse()).TakeWhile(pair => pair.First == pair.Second).Count(),
             Math.Min(old.Length, @new.Length) - head
         );
-        var text = new StringBuilder("Config diff:\n\n--- a\n+++ b\n");
-        text.Append(
-            System.Globalization.CultureInfo.InvariantCulture,
-            $"@@ -{head + 1},{old.Length - head - tail} +{head + 1},{@new.Length - head - tail} @@\n"
-        );
-        foreach (var line in old[head..(old.Length - tail)])
-        {
-            text.Append('-').Append(line).Append('\n');
-        }
-
-        foreach (var line in @new[head..(@new.Length - tail)])
-        {
-            text.Append('+').Append(line).Append('\n');
-        }
-
-        return text.ToString();
+        return "Config diff:\n\n--- a\n+++ b\n"
+            + $"@@ -{head + 1},{old.Length - head - tail} +{head + 1},{@new.Length - head - tail} @@\n"
+            + string.Concat(old[head..^tail].Select(line => $"-{line}\n"))
+            + string.Concat(@new[head..^tail].Select(line => $"+{line}\n"));
     }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Rehearsal.Configs;
 
@@ -37,12 +36,7 @@ internal static class ContainerLimits
     {
         var sysctls = config.Sysctls.ToDictionary(pair => pair.Key.Replace('/', '.'), pair => pair.Value);
         var mostFiles = Number(sysctls.GetValueOrDefault("fs.nr_open")) ?? 1_048_576;
-        YamlNode?[] overrides =
-        [
-            config.Main.At("machine", "baseRuntimeSpecOverrides"),
-            config.Document("CRIBaseRuntimeSpecConfig").At("overrides"),
-        ];
-        foreach (var limit in overrides.SelectMany(spec => spec.ItemsAt("process", "rlimits")))
+        foreach (var limit in config.ResourceLimits)
         {
             var (type, soft, hard) = (limit.TextAt("type"), Number(limit.TextAt("soft")) ?? 0, Number(limit.TextAt("hard")) ?? 0);
             var refusal =

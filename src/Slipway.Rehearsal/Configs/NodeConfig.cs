@@ -195,6 +195,12 @@ internal sealed class NodeConfig
 
     public IReadOnlyList<string> KernelArguments => Install.TextsAt("extraKernelArgs");
 
+    /// <summary>The rlimits that the config gives every container.</summary>
+    public IEnumerable<YamlNode> ResourceLimits =>
+        _main
+            .ItemsAt("machine", "baseRuntimeSpecOverrides", "process", "rlimits")
+            .Concat(Document("CRIBaseRuntimeSpecConfig").ItemsAt("overrides", "process", "rlimits"));
+
     public bool KernelArgumentsFromImage => Install.FlagAt("grubUseUKICmdline");
 
     public YamlNode? Document(string kind) => _documents.FirstOrDefault(document => document.TextAt("kind") == kind);

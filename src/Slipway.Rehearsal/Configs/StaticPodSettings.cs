@@ -56,11 +56,10 @@ internal static class StaticPodSettings
     {
         var part = Parts.First(part => part.Pod == pod);
         YamlNode?[] places = [config.Main.At("cluster", part.Field), config.Document(part.Kinds[0])];
-        var image = places.Select(place => place.TextAt("image")).LastOrDefault(text => text is not null);
-        var tag = image?.Split('@')[0] is { } name ? name[(name.LastIndexOf(':') + 1)..] : null;
-        if (!ReleaseVersion.TryParse(tag, out var version))
+        var image = Image(pod, config);
+        if (VersionOf(image) is not { } version)
         {
-            return tag is null ? null : $"failed to pull image {image}: not found";
+            return image is null ? null : $"failed to pull image {image}: not found";
         }
 
         var gates = places

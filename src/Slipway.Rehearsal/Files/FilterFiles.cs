@@ -65,7 +65,7 @@ internal static class FilterFiles
     private static JsonObject Status(RehearsedNode node, DateTimeOffset now, string mode, JsonObject? config)
     {
         var seconds = (long)Math.Max((now - node.BootedAt).TotalSeconds, 0);
-        var isTaken = node.Simulation.Has(Misconfiguration.XdpSlotTaken, node.Info.Name);
+        var isTaken = node.Has(Misconfiguration.XdpSlotTaken);
         return new JsonObject
         {
             ["schema"] = 1,

@@ -78,11 +78,7 @@ internal static class NodeTree
         }
 
         var limits = new SortedDictionary<string, long>(StringComparer.Ordinal) { ["RLIMIT_NOFILE"] = 1024 };
-        foreach (
-            var item in config
-                .Main.ItemsAt("machine", "baseRuntimeSpecOverrides", "process", "rlimits")
-                .Concat(config.Document("CRIBaseRuntimeSpecConfig").ItemsAt("overrides", "process", "rlimits"))
-        )
+        foreach (var item in config.ResourceLimits)
         {
             limits[item.TextAt("type") ?? ""] = long.Parse(item.TextAt("soft") ?? "0", CultureInfo.InvariantCulture);
         }

@@ -13,7 +13,7 @@ namespace Slipway.Rehearsal.Kubernetes;
 /// </summary>
 public sealed class KubernetesApi : IAsyncDisposable
 {
-    private readonly CancellationTokenSource _stopping = new();
+    private readonly CancellationTokenSource _stopping;
     private readonly ControlPlane _controlPlane;
     private readonly ApiListener _listener;
     private readonly ApiRouter _router;
@@ -21,7 +21,7 @@ public sealed class KubernetesApi : IAsyncDisposable
     private KubernetesApi(ControlPlane controlPlane, ApiListener listener, ApiRouter router, CancellationTokenSource stopping)
     {
         (_controlPlane, _listener, _router, _stopping) = (controlPlane, listener, router, stopping);
-        _controlPlane.NodeReadyChanged += (name, isReady) => NodeReadyChanged?.Invoke(name, isReady);
+        _controlPlane.Nodes.ReadyChanged += (name, isReady) => NodeReadyChanged?.Invoke(name, isReady);
     }
 
     /// <summary>A node became Ready, or ceased to be; raised on the thread of the controllers.</summary>
@@ -43,11 +43,11 @@ public sealed class KubernetesApi : IAsyncDisposable
         set
         {
             _listener.Available = value;
-            _controlPlane.IsPaused = !value;
+            _controlPlane.Queue.IsPaused = !value;
         }
     }
 
-    internal Exception? ControllerFailure => _controlPlane.Failure;
+    internal Exception? ControllerFailure => _controlPlane.Queue.Failure;
 
     /// <exception cref="IOException">The address is in use.</exception>
     public static async Task<KubernetesApi> StartAsync(KubernetesApiOptions options, CancellationToken cancellationToken)
@@ -92,13 +92,13 @@ public sealed class KubernetesApi : IAsyncDisposable
     /// <summary>
     /// The kubelet comes up: the Node appears, NotReady until a CNI runs on it. Registering again updates labels and taints.
     /// </summary>
-    public void RegisterNode(RehearsedKubelet kubelet) => _controlPlane.RegisterNode(kubelet);
+    public void RegisterNode(RehearsedKubelet kubelet) => _controlPlane.Nodes.Register(kubelet);
 
     /// <summary>The machine is off or rebooting: after 40 s without heartbeats its Ready turns Unknown.</summary>
-    public void SetNodeDown(string name) => _controlPlane.SetNodeDown(name);
+    public void SetNodeDown(string name) => _controlPlane.Nodes.SetDown(name);
 
     /// <summary>The machine has booted: kubelet and pods start again, and the CNI has to come up anew.</summary>
-    public void SetNodeUp(string name) => _controlPlane.SetNodeUp(name);
+    public void SetNodeUp(string name) => _controlPlane.Nodes.SetUp(name);
 
     public async ValueTask DisposeAsync()
     {

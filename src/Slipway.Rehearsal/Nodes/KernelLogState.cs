@@ -4,7 +4,7 @@ namespace Slipway.Rehearsal.Nodes;
 internal sealed class KernelLogState(VirtualClock clock)
 {
     private readonly List<string> _past = [];
-    private readonly List<Listener<string>> _listeners = [];
+    private readonly Audience<string> _audience = new(clock);
 
     public IReadOnlyList<string> Past => _past;
 
@@ -12,21 +12,10 @@ internal sealed class KernelLogState(VirtualClock clock)
     {
         var line = $"user: warning: [{clock.GetUtcNow():yyyy-MM-ddTHH:mm:ss.fffffffZ}]: [talos] {text}\n";
         _past.Add(line);
-        _listeners.ForEach(listener => listener.Notify(line));
+        _audience.Notify(line);
     }
 
-    public Listener<string> Listen()
-    {
-        var listener = new Listener<string>(clock);
-        _listeners.Add(listener);
-        return listener;
-    }
-
-    public void Leave(Listener<string> listener)
-    {
-        _listeners.Remove(listener);
-        listener.Abandon();
-    }
+    public Listener<string> Listen() => _audience.Listen();
 
     /// <summary>A boot forgets. Its listeners end with their connections.</summary>
     public void Clear() => _past.Clear();

@@ -11,13 +11,13 @@ internal sealed class NodeEventsState(VirtualClock clock)
     private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(10);
 
     private readonly Queue<NodeEvent> _past = [];
-    private readonly List<Listener<NodeEvent>> _listeners = [];
+    private readonly Audience<NodeEvent> _audience = new(clock);
     private long _count;
     private IDisposable? _hold;
 
     public IReadOnlyCollection<NodeEvent> Past => _past;
 
-    public bool HasListeners => _listeners.Count > 0;
+    public bool HasListeners => _audience.HasListeners;
 
     public void Publish(DateTimeOffset at, string actorId, IMessage payload)
     {
@@ -28,10 +28,7 @@ internal sealed class NodeEventsState(VirtualClock clock)
             _past.Dequeue();
         }
 
-        foreach (var listener in _listeners)
-        {
-            listener.Notify(happened);
-        }
+        _audience.Notify(happened);
     }
 
     /// <summary>Holds virtual time until the next listener comes, or its caller is gone.</summary>
@@ -45,15 +42,7 @@ internal sealed class NodeEventsState(VirtualClock clock)
     public Listener<NodeEvent> Listen()
     {
         _hold?.Dispose();
-        var listener = new Listener<NodeEvent>(clock);
-        _listeners.Add(listener);
-        return listener;
-    }
-
-    public void Leave(Listener<NodeEvent> listener)
-    {
-        _listeners.Remove(listener);
-        listener.Abandon();
+        return _audience.Listen();
     }
 
     /// <summary>A boot forgets; its listeners hear no more.</summary>
@@ -61,11 +50,6 @@ internal sealed class NodeEventsState(VirtualClock clock)
     {
         _past.Clear();
         _count = 0;
-        foreach (var listener in _listeners)
-        {
-            listener.Close();
-        }
-
-        _listeners.Clear();
+        _audience.Close();
     }
 }

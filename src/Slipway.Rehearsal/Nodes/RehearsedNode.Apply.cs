@@ -115,26 +115,16 @@ internal sealed partial class RehearsedNode
 
         Persistent = trial ? null : config;
         SetApi(ApiPresence.Away);
-        if (!Traits.AppliesWithoutReboot)
+        if (!Traits.AppliesWithoutReboot && !_disk.IsInstalled)
         {
-            if (_disk.IsInstalled)
-            {
-                // Talos is on the disk and only its STATE was wiped: the config is saved and the machine boots on.
-                _disk = _disk with { Config = config.Text };
-                SetStage(MachineStage.Booting);
-                StartWith(config);
-            }
-            else
-            {
-                InstallThenReboot(config);
-            }
-
+            InstallThenReboot(config);
             return;
         }
 
         SetStage(MachineStage.Booting);
         if (_disk.IsInstalled)
         {
+            // Talos is on the disk and only its STATE was wiped: the config is saved and the machine boots on.
             _disk = _disk with { Config = config.Text };
         }
         else if (config.Install is not null || config.UnattendedInstall is not null)

@@ -77,7 +77,7 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>By a fault, or since its member was removed while it ran.</summary>
-    public bool EtcdExits => _etcd is { } etcd && (!etcd.Running.Contains(this) || _simulation.Has(Misconfiguration.EtcdExits, Info.Name));
+    public bool EtcdExits => _etcd is { } etcd && (!etcd.Running.Contains(this) || Has(Misconfiguration.EtcdExits));
 
     /// <summary>Talos waits for an etcd that does not run until the call's deadline, which passes at once here.</summary>
     public EtcdState RunningEtcd() =>
@@ -89,7 +89,7 @@ internal sealed partial class RehearsedNode
             )
         : _etcd is not { } etcd || EtcdExits ? throw new Refusal(RefusalCode.DeadlineExceeded, "context deadline exceeded")
         // Talos hands the call's deadline on to etcd, and passes the error back without its code.
-        : _simulation.Has(Misconfiguration.SlowEtcd, Info.Name) ? throw new Refusal(RefusalCode.Unknown, "context deadline exceeded")
+        : Has(Misconfiguration.SlowEtcd) ? throw new Refusal(RefusalCode.Unknown, "context deadline exceeded")
         : etcd;
 
     /// <exception cref="Refusal">No member runs here.</exception>
@@ -141,7 +141,9 @@ internal sealed partial class RehearsedNode
             _disk = _disk with { Etcd = null };
             _etcd = null;
             Service("etcd", "Finished", "left the cluster", null);
-            Cluster!.EtcdLeft(this);
+
+            // The API server of a control plane asks the etcd beside it, and stops without it.
+            Cluster!.ApiServerDown(this);
         }
     }
 

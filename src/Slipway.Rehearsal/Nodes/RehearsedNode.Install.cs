@@ -69,7 +69,7 @@ internal sealed partial class RehearsedNode
         (Install, InstallPercent, InstallError) = (InstallPhase.Installing, 0, null);
         Write(LedgerKind.InstallStarted, image);
         Changed(ResourceTypes.UnattendedInstallStatus);
-        if (_simulation.Has(Misconfiguration.RegistryAway, Info.Name))
+        if (Has(Misconfiguration.RegistryAway))
         {
             RetryPull(image, problem => InstallFailed(problem, () => RunInstall(_active ?? config, then)));
             return;
@@ -81,19 +81,8 @@ internal sealed partial class RehearsedNode
                 again: () => RunInstall(_active ?? config, then),
                 done: () =>
                 {
-                    _disk = _disk with
-                    {
-                        System = target,
-                        Image = image,
-                        Entry = EntryFor(VersionOf(image) ?? Traits.Version, null),
-                        Talos = VersionOf(image) ?? Traits.Version,
-                        Arguments = ArgumentsOf(image, _active ?? config),
-                        Extensions = ExtensionsIn(image),
-                        Config = (_active ?? config).Text,
-                    };
                     Persistent = _active;
-                    Write(LedgerKind.Installed, image);
-                    Changed(ResourceTypes.SystemDisk);
+                    InstallTo(target, image, _active ?? config);
                     Changed(ResourceTypes.MachineConfig);
                     Install = InstallPhase.Installed;
                     then();
@@ -160,17 +149,8 @@ internal sealed partial class RehearsedNode
     private void FailInstallSequence(int phase, string problem)
     {
         PublishSequence("install", SequenceEvent.Types.Action.Stop);
-        Publish(
-            new SequenceEvent
-            {
-                Sequence = "install",
-                Action = SequenceEvent.Types.Action.Noop,
-                Error = new Talos.Wire.Common.Error
-                {
-                    Message = $"sequence failed: error running phase {phase} in install sequence: task 1/1: failed, {problem}",
-                },
-            }
-        );
+        var error = $"sequence failed: error running phase {phase} in install sequence: task 1/1: failed, {problem}";
+        PublishSequence("install", SequenceEvent.Types.Action.Noop, error: error);
     }
 
     /// <summary>
@@ -182,20 +162,12 @@ internal sealed partial class RehearsedNode
         var parts = former?[..^".efi".Length].Split('~');
         return !version.IsAtLeast(1, 12) || parts?[0] != plain
             ? $"{plain}.efi"
-            : string.Create(
-                System.Globalization.CultureInfo.InvariantCulture,
-                $"{plain}~{(parts.Length == 1 ? 0 : int.Parse(parts[1], System.Globalization.CultureInfo.InvariantCulture)) + 1}.efi"
-            );
+            : $"{plain}~{(parts.Length == 1 ? 0 : int.Parse(parts[1], System.Globalization.CultureInfo.InvariantCulture)) + 1}.efi";
     }
 
     /// <summary>Installer images are tagged with the Talos version that they carry.</summary>
-    private static ReleaseVersion? VersionOf(string image)
-    {
-        var name = image.Split('@')[0];
-        return ReleaseVersion.TryParse(name[(name.LastIndexOf(':') + 1)..], out var version) && TalosTraits.IsRehearsed(version)
-            ? version
-            : null;
-    }
+    private static ReleaseVersion? VersionOf(string image) =>
+        StaticPodSettings.VersionOf(image) is { } version && TalosTraits.IsRehearsed(version) ? version : null;
 
     /// <summary>
     /// The boot entry's kernel arguments besides Talos' own: GRUB's takes them from the config, unless that says that the
@@ -247,7 +219,7 @@ internal sealed partial class RehearsedNode
     /// one of which nobody said anything those that the config speaks of.
     /// </summary>
     public IReadOnlyList<string> ExtensionNames =>
-        _simulation.Has(Misconfiguration.NoExtension, Info.Name) ? []
+        Has(Misconfiguration.NoExtension) ? []
         : Booted.Extensions is { } extensions ? extensions
         : HasOwnImage && _active is { } config
             ?

@@ -166,7 +166,7 @@ internal sealed partial class RehearsedNode
     /// </summary>
     private void BootDisk()
     {
-        if (_disk is { IsNew: true, Previous: { } former } && _simulation.Has(Misconfiguration.NewImageDoesNotBoot, Info.Name))
+        if (_disk is { IsNew: true, Previous: { } former } && Has(Misconfiguration.NewImageDoesNotBoot))
         {
             Write(LedgerKind.Fault, $"{_disk.Entry} does not boot; {former.Entry} does");
             _disk = _disk with

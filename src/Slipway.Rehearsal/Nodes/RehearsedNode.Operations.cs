@@ -192,7 +192,7 @@ internal sealed partial class RehearsedNode
             }
             else
             {
-                InstallTo(DiskAt(disk)!, image);
+                InstallTo(DiskAt(disk)!, image, null);
             }
 
             return 0;
@@ -225,7 +225,7 @@ internal sealed partial class RehearsedNode
     {
         lock (_simulation.Gate)
         {
-            if (!CanBeHad(reference) || _simulation.Has(Misconfiguration.NoKubernetesImage, Info.Name))
+            if (!CanBeHad(reference) || Has(Misconfiguration.NoKubernetesImage))
             {
                 throw new Refusal(RefusalCode.NotFound, $"error pulling image: failed to resolve reference \"{reference}\": not found");
             }
@@ -294,24 +294,24 @@ internal sealed partial class RehearsedNode
             IsNew = true,
             Talos = VersionOf(image),
             Arguments = ArgumentsOf(image, config),
-            Extensions = _simulation.Has(Misconfiguration.ExtensionsDropped, Info.Name) ? [] : ExtensionsIn(image),
+            Extensions = Has(Misconfiguration.ExtensionsDropped) ? [] : ExtensionsIn(image),
             Previous = _disk with { Previous = null },
         };
         Write(LedgerKind.Upgraded, image);
     }
 
     /// <summary>Only writes: what runs goes on running, and nothing reboots.</summary>
-    private void InstallTo(DiskHardware disk, string image)
+    private void InstallTo(DiskHardware disk, string image, NodeConfig? config)
     {
         _disk = _disk with
         {
             System = disk,
             Image = image,
             Entry = EntryFor(VersionOf(image) ?? Traits.Version, null),
-            Talos = VersionOf(image),
-            Arguments = ArgumentsOf(image, null),
+            Talos = VersionOf(image) ?? Traits.Version,
+            Arguments = ArgumentsOf(image, config),
             Extensions = ExtensionsIn(image),
-            Config = Persistent?.Text,
+            Config = (config ?? Persistent)?.Text,
         };
         Write(LedgerKind.Installed, image);
         Changed(ResourceTypes.SystemDisk);

@@ -29,25 +29,11 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    public Listener<ResourceChange> Watch(
-        string @namespace,
-        string type,
-        bool admin,
-        out IReadOnlyList<ResourceInstance> now,
-        out Action stop
-    )
+    public Listener<ResourceChange> Watch(string @namespace, string type, bool admin, out IReadOnlyList<ResourceInstance> now)
     {
         lock (_simulation.Gate)
         {
-            var listener = Resources.Watch(Allowed(@namespace, type, admin), out now, out var unlocked);
-            stop = () =>
-            {
-                lock (_simulation.Gate)
-                {
-                    unlocked();
-                }
-            };
-            return listener;
+            return Resources.Watch(Allowed(@namespace, type, admin), out now);
         }
     }
 

@@ -21,11 +21,7 @@ internal sealed partial class RehearsedNode
     {
         lock (_simulation.Gate)
         {
-            if (!_services.TryGetValue(id, out var service))
-            {
-                throw new Refusal(RefusalCode.NotFound, $"service \"{id}\" not found");
-            }
-
+            var service = KnownService(id);
             if (id is not ("kubelet" or "cri" or "trustd") && !id.StartsWith("ext-", StringComparison.Ordinal))
             {
                 throw new Refusal(RefusalCode.Unknown, $"service \"{id}\" doesn't support restart operation via API");
@@ -52,13 +48,13 @@ internal sealed partial class RehearsedNode
     private void StartKubelet()
     {
         _kubeletImage = _active!.KubeletImage;
-        if (_simulation.Has(Misconfiguration.KubeletExits, Info.Name))
+        if (Has(Misconfiguration.KubeletExits))
         {
             RunKubeletThatExits();
             return;
         }
 
-        if (_simulation.Has(Misconfiguration.KubeletRegistryAway, Info.Name))
+        if (Has(Misconfiguration.KubeletRegistryAway))
         {
             Service("kubelet", "Preparing", "Running pre state", null);
             RetryPull(_kubeletImage ?? "ghcr.io/siderolabs/kubelet:latest", problem =>
@@ -120,11 +116,7 @@ internal sealed partial class RehearsedNode
     {
         lock (_simulation.Gate)
         {
-            if (!_services.ContainsKey(id))
-            {
-                throw new Refusal(RefusalCode.NotFound, $"service \"{id}\" not found");
-            }
-
+            KnownService(id);
             if (!id.StartsWith("ext-", StringComparison.Ordinal))
             {
                 throw new Refusal(RefusalCode.Unknown, $"service \"{id}\" doesn't support this operation via API");
@@ -134,6 +126,9 @@ internal sealed partial class RehearsedNode
             return string.Format(System.Globalization.CultureInfo.InvariantCulture, answer, id);
         }
     }
+
+    private ServiceState KnownService(string id) =>
+        _services.GetValueOrDefault(id) ?? throw new Refusal(RefusalCode.NotFound, $"service \"{id}\" not found");
 
     private void Service(string id, string state, string message, bool? healthy)
     {

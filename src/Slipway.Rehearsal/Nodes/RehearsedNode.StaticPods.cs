@@ -96,7 +96,7 @@ internal sealed partial class RehearsedNode
         var problem = ContainerLimits.Problem(_active!)
             ?? StaticPodSettings.Problem(name, _active!)
             ?? (
-                name == ApiServer && revision > 1 && _simulation.Has(Misconfiguration.ApiServerRefusesChanges, Info.Name)
+                name == ApiServer && revision > 1 && Has(Misconfiguration.ApiServerRefusesChanges)
                     ? "the server refuses its new settings"
                     : null
             );

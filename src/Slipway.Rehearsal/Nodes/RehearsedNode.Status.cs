@@ -9,8 +9,8 @@ internal sealed partial class RehearsedNode
 {
     /// <summary>How far the node's clock is ahead.</summary>
     public TimeSpan ClockError =>
-        _simulation.Has(Misconfiguration.ClockHoursOff, Info.Name) ? TimeSpan.FromHours(-2)
-        : _simulation.Has(Misconfiguration.ClockOff, Info.Name) ? TimeSpan.FromSeconds(5)
+        Has(Misconfiguration.ClockHoursOff) ? TimeSpan.FromHours(-2)
+        : Has(Misconfiguration.ClockOff) ? TimeSpan.FromSeconds(5)
         : TimeSpan.Zero;
 
     private bool _wasReady;

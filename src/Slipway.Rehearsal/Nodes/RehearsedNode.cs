@@ -79,6 +79,8 @@ internal sealed partial class RehearsedNode
 
     public DateTimeOffset BootedAt { get; private set; }
 
+    public bool Has(Misconfiguration misconfiguration) => _simulation.Has(misconfiguration, Info.Name);
+
     /// <summary>
     /// A duration between two bounds in seconds: the same for the same node, occasion and order of events, longer on a slow
     /// node. Whole seconds, so that many nodes meet at the same instants.

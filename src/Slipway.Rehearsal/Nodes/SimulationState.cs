@@ -53,11 +53,8 @@ internal sealed class SimulationState(
     }
 
     /// <summary>There is one address for a Kubernetes API, so the first cluster to be born gets it and any other has none.</summary>
-    public IRehearsedKubernetes KubernetesFor(RehearsedCluster cluster)
-    {
-        var first = _clusters.Values.All(other => other == cluster || !other.KubernetesBorn);
-        return first ? kubernetes() : new NoKubernetes();
-    }
+    public IRehearsedKubernetes? KubernetesFor(RehearsedCluster cluster) =>
+        _clusters.Values.All(other => other == cluster || !other.KubernetesBorn) ? kubernetes() : null;
 
     /// <summary>Lets the faults strike that wait for this phase of the run. Under the lock.</summary>
     public void BeginPhase(string phase, IReadOnlyList<RehearsedNode> nodes)

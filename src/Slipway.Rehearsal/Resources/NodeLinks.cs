@@ -13,7 +13,7 @@ internal static class NodeLinks
     /// <summary>As a document or the old interfaces list asks for it by the link's name; 1500 when nobody does.</summary>
     public static int Mtu(RehearsedNode node, string link)
     {
-        if (node.Simulation.Has(Misconfiguration.LowMtu, node.Info.Name))
+        if (node.Has(Misconfiguration.LowMtu))
         {
             return 1500;
         }
@@ -48,12 +48,12 @@ internal static class NodeLinks
 
     /// <summary>The link's EthernetConfig, if the NIC follows it.</summary>
     public static YamlNode? Ethernet(RehearsedNode node, string link) =>
-        node.Simulation.Has(Misconfiguration.StubbornNic, node.Info.Name)
+        node.Has(Misconfiguration.StubbornNic)
             ? null
             : node.Active?.DocumentsOf("EthernetConfig").FirstOrDefault(document => document.TextAt("name") == link);
 
     public static int Queues(RehearsedNode node, string link) =>
-        node.Simulation.Has(Misconfiguration.SingleQueue, node.Info.Name) ? 1
+        node.Has(Misconfiguration.SingleQueue) ? 1
         : int.TryParse(Ethernet(node, link).TextAt("channels", "combined"), CultureInfo.InvariantCulture, out var combined)
             ? Math.Clamp(combined, 1, 63)
         : 32;

@@ -9,7 +9,7 @@ namespace Slipway.Rehearsal.Resources;
 internal sealed class NodeResourcesState(VirtualClock clock, Func<ResourceType, IEnumerable<ResourceBody>> render)
 {
     private readonly Dictionary<ResourceType, SortedDictionary<string, ResourceInstance>> _known = [];
-    private readonly Dictionary<ResourceType, List<Listener<ResourceChange>>> _watches = [];
+    private readonly Dictionary<ResourceType, Audience<ResourceChange>> _watches = [];
 
     public IReadOnlyCollection<ResourceInstance> Now(ResourceType type)
     {
@@ -26,39 +26,24 @@ internal sealed class NodeResourcesState(VirtualClock clock, Func<ResourceType, 
     /// <summary>The state behind a type changed: those who watch are told.</summary>
     public void Changed(ResourceType type)
     {
-        if (_watches.ContainsKey(type))
+        if (_watches.GetValueOrDefault(type) is { HasListeners: true })
         {
             Refresh(type);
         }
     }
 
     /// <summary>Returns the current resources and subscribes to changes.</summary>
-    public Listener<ResourceChange> Watch(ResourceType type, out IReadOnlyList<ResourceInstance> now, out Action stop)
+    public Listener<ResourceChange> Watch(ResourceType type, out IReadOnlyList<ResourceInstance> now)
     {
         now = [.. Now(type)];
-        var listener = new Listener<ResourceChange>(clock);
-        if (!_watches.TryGetValue(type, out var watches))
-        {
-            _watches[type] = watches = [];
-        }
-
-        watches.Add(listener);
-        stop = () =>
-        {
-            watches.Remove(listener);
-            listener.Abandon();
-            if (watches.Count == 0 && _watches.GetValueOrDefault(type) == watches)
-            {
-                _watches.Remove(type);
-            }
-        };
-        return listener;
+        _watches.TryAdd(type, new Audience<ResourceChange>(clock));
+        return _watches[type].Listen();
     }
 
     /// <summary>A node that goes down takes its memory and its watches with it.</summary>
     public void Clear()
     {
-        foreach (var watch in _watches.Values.SelectMany(watches => watches))
+        foreach (var watch in _watches.Values)
         {
             watch.Close();
         }
@@ -76,31 +61,17 @@ internal sealed class NodeResourcesState(VirtualClock clock, Func<ResourceType, 
 
         var gone = known.Keys.ToHashSet();
         var now = clock.GetUtcNow();
+        var watches = _watches.GetValueOrDefault(type);
         foreach (var body in render(type))
         {
             gone.Remove(body.Id);
-            if (!known.TryGetValue(body.Id, out var old))
+            var old = known.GetValueOrDefault(body.Id);
+            if (old?.Body.Yaml != body.Yaml)
             {
-                Set(
-                    type,
-                    known,
-                    new ResourceInstance(type, SpecEncoding.AddProto(type, body), 1, body.Updated ?? now, body.Updated ?? now),
-                    null
-                );
-            }
-            else if (old.Body.Yaml != body.Yaml)
-            {
-                Set(
-                    type,
-                    known,
-                    old with
-                    {
-                        Body = SpecEncoding.AddProto(type, body),
-                        Version = old.Version + 1,
-                        Updated = body.Updated ?? now,
-                    },
-                    old
-                );
+                var (version, updated) = ((old?.Version ?? 0) + 1, body.Updated ?? now);
+                var resource = new ResourceInstance(type, SpecEncoding.AddProto(type, body), version, old?.Created ?? updated, updated);
+                known[body.Id] = resource;
+                watches?.Notify(new ResourceChange(old is null ? ResourceChangeKind.Created : ResourceChangeKind.Updated, resource, old));
             }
         }
 
@@ -108,21 +79,7 @@ internal sealed class NodeResourcesState(VirtualClock clock, Func<ResourceType, 
         {
             var old = known[id];
             known.Remove(id);
-            NotifyWatchers(type, new ResourceChange(ResourceChangeKind.Destroyed, old, null));
-        }
-    }
-
-    private void Set(ResourceType type, SortedDictionary<string, ResourceInstance> known, ResourceInstance resource, ResourceInstance? old)
-    {
-        known[resource.Body.Id] = resource;
-        NotifyWatchers(type, new ResourceChange(old is null ? ResourceChangeKind.Created : ResourceChangeKind.Updated, resource, old));
-    }
-
-    private void NotifyWatchers(ResourceType type, ResourceChange change)
-    {
-        foreach (var watch in _watches.GetValueOrDefault(type) ?? [])
-        {
-            watch.Notify(change);
+            watches?.Notify(new ResourceChange(ResourceChangeKind.Destroyed, old, null));
         }
     }
 }

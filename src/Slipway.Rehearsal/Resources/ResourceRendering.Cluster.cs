@@ -23,7 +23,7 @@ internal static partial class ResourceRendering
             : [];
 
     private static string Labels(RehearsedNode node) =>
-        node.Simulation.Has(Misconfiguration.LabelsGone, node.Info.Name)
+        node.Has(Misconfiguration.LabelsGone)
             ? ""
             : string.Concat(node.Active!.NodeLabels.Select(label => $"    {Quote(label.Key)}: {Quote(label.Value)}\n"));
 
@@ -39,7 +39,7 @@ internal static partial class ResourceRendering
             : [];
 
     private static bool IsKubePrismHealthy(RehearsedNode node) =>
-        node.Cluster is { KubernetesBorn: true } && !node.Simulation.Has(Misconfiguration.KubePrismSick, node.Info.Name);
+        node.Cluster is { KubernetesBorn: true } && !node.Has(Misconfiguration.KubePrismSick);
 
     private static IEnumerable<ResourceBody> KubeletSpecs(RehearsedNode node) =>
         node.Active is { } config
@@ -63,23 +63,20 @@ internal static partial class ResourceRendering
     private static IEnumerable<ResourceBody> StaticPods(RehearsedNode node) =>
         node.StaticPods.Select(pod => new ResourceBody(
             pod.Name,
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"""
-                apiVersion: v1
-                kind: Pod
-                metadata:
-                    name: {pod.Name}
-                    namespace: kube-system
-                    annotations:
-                        talos.dev/config-version: "{pod.Revision}"
-                spec:
-                    containers:
-                        - name: {pod.Name}
-                          image: {Quote(pod.Image ?? "")}
+            $"""
+            apiVersion: v1
+            kind: Pod
+            metadata:
+                name: {pod.Name}
+                namespace: kube-system
+                annotations:
+                    talos.dev/config-version: "{pod.Revision}"
+            spec:
+                containers:
+                    - name: {pod.Name}
+                      image: {Quote(pod.Image ?? "")}
 
-                """
-            ),
+            """,
             Updated: pod.Defined
         ));
 

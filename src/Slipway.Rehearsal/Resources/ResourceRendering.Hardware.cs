@@ -1,4 +1,3 @@
-using System.Globalization;
 using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Nodes;
 
@@ -77,9 +76,7 @@ internal static partial class ResourceRendering
         );
 
     private static string DiskSpec(DiskHardware disk, int index) =>
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $"""
+        $"""
             dev_path: {disk.Path}
             size: {disk.Size}
             pretty_size: {PrettySize(disk.Size)}
@@ -96,8 +93,7 @@ internal static partial class ResourceRendering
             symlinks:
                 - /dev/disk/by-id/nvme-{disk.Wwid}
 
-            """
-        );
+            """;
 
     private static IEnumerable<ResourceBody> SystemDisks(RehearsedNode node) =>
         node.Disk.System is { } disk ? [new("system-disk", $"diskID: {disk.Device}\ndevPath: {disk.Path}\n")] : [];

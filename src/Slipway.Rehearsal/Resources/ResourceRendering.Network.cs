@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Hardware;
@@ -13,8 +12,7 @@ internal static partial class ResourceRendering
     private const long UnknownSpeed = uint.MaxValue;
 
     private static IEnumerable<ResourceBody> Chains(RehearsedNode node) =>
-        node.Active?.Document("NetworkDefaultActionConfig").TextAt("ingress") is { } ingress
-        && !node.Simulation.Has(Misconfiguration.NoFirewall, node.Info.Name)
+        node.Active?.Document("NetworkDefaultActionConfig").TextAt("ingress") is { } ingress && !node.Has(Misconfiguration.NoFirewall)
             ?
             [
                 new(
@@ -76,10 +74,8 @@ internal static partial class ResourceRendering
     private static string Physical(RehearsedNode node, LinkHardware link, int index, int master)
     {
         var up = index == 2 || master > 0;
-        var speed = index == 2 && node.Simulation.Has(Misconfiguration.SlowLink, node.Info.Name) ? 100 : link.SpeedMbit;
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"""
+        var speed = index == 2 && node.Has(Misconfiguration.SlowLink) ? 100 : link.SpeedMbit;
+        return $"""
             altNames: [enx{link.Mac.Replace(":", "", StringComparison.Ordinal)}]
             index: {index}
             type: ether
@@ -96,7 +92,7 @@ internal static partial class ResourceRendering
             slaveKind: ""
             busPath: {link.PciAddress}
             pciID: "15B3:101F"
-            driver: {(node.Simulation.Has(Misconfiguration.OldDriver, node.Info.Name) ? "ixgbe" : link.Driver)}
+            driver: {(node.Has(Misconfiguration.OldDriver) ? "ixgbe" : link.Driver)}
             driverVersion: 6.12.0-talos
             firmwareVersion: 26.39.1002 (MT_0000000547)
             productID: "0x101f"
@@ -108,14 +104,11 @@ internal static partial class ResourceRendering
             port: DirectAttach
             duplex: {(up ? "Full" : "Unknown")}
 
-            """
-        );
+            """;
     }
 
     private static string Virtual(RehearsedNode node, string name, string kind, int index, int parent) =>
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $"""
+        $"""
             altNames: []
             index: {index}
             type: ether
@@ -135,8 +128,7 @@ internal static partial class ResourceRendering
             port: Other
             duplex: Full
 
-            """
-        );
+            """;
 
     private static IEnumerable<ResourceBody> Ethernets(RehearsedNode node) =>
         node.Info.Hardware.Links.Select(

@@ -85,7 +85,7 @@ internal static partial class ResourceRendering
             var device = node.DataVolumes.FirstOrDefault(partition => partition.Value == id).Key;
             var problem =
                 device is null ? NoDisk(node, name, disk)
-                : node.Simulation.Has(Misconfiguration.VolumeFails, node.Info.Name) ? "error formatting XFS: exit status 1"
+                : node.Has(Misconfiguration.VolumeFails) ? "error formatting XFS: exit status 1"
                 : null;
             if (problem is null)
             {

@@ -5,10 +5,11 @@ namespace Slipway.Rehearsal.Resources;
 /// <summary>Turns a node's state into what its resources say. One file a subject.</summary>
 internal static partial class ResourceRendering
 {
+    /// <summary>A node knows a type by its renderer.</summary>
+    public static IEnumerable<ResourceType> Types => Renderers.Keys;
+
     public static IEnumerable<ResourceBody> Render(RehearsedNode node, ResourceType type) =>
-        Renderers.TryGetValue(type, out var render)
-            ? render(node).Select(body => body with { Yaml = OmittedFields.Drop(type, body.Yaml) })
-            : [];
+        Renderers[type](node).Select(body => body with { Yaml = OmittedFields.Drop(type, body.Yaml) });
 
     private static readonly Dictionary<ResourceType, Func<RehearsedNode, IEnumerable<ResourceBody>>> Renderers = new()
     {
@@ -59,6 +60,7 @@ internal static partial class ResourceRendering
         [ResourceTypes.ApiServerConfig] = node => ComponentConfigs(node, "kube-apiserver", ""),
         [ResourceTypes.ControllerManagerConfig] = node => ComponentConfigs(node, "kube-controller-manager", "enabled: true\n"),
         [ResourceTypes.SchedulerConfig] = node => ComponentConfigs(node, "kube-scheduler", "enabled: true\n"),
+        [ResourceTypes.Manifest] = _ => [],
     };
 
     private static string Bool(bool value) => value ? "true" : "false";

@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Rehearsal.Resources;
@@ -118,58 +117,6 @@ internal static class ResourceTypes
     /// <summary>None is listed: the rehearsed Kubernetes makes its first objects by itself.</summary>
     public static readonly ResourceType Manifest = new("Manifests.kubernetes.talos.dev", "controlplane", "k8s.ManifestController");
 
-    private static readonly FrozenDictionary<string, ResourceType> ByName = new[]
-    {
-        ResourceDefinition,
-        Namespace,
-        MachineConfig,
-        MachineType,
-        MachineStatus,
-        Diagnostic,
-        KernelParamStatus,
-        KernelCmdline,
-        ExtensionStatus,
-        LoadedKernelModule,
-        SecurityState,
-        BootId,
-        BootedEntry,
-        UnattendedInstallStatus,
-        MetaKey,
-        Version,
-        Disk,
-        SystemDisk,
-        DiscoveredVolume,
-        VolumeStatus,
-        MountStatus,
-        Service,
-        TimeStatus,
-        NodeStatus,
-        Nodename,
-        StaticPod,
-        StaticPodStatus,
-        LinkStatus,
-        EthernetStatus,
-        NetworkStatus,
-        HostnameStatus,
-        NodeAddress,
-        AddressStatus,
-        Processor,
-        MemoryModule,
-        SystemInformation,
-        PciDevice,
-        Member,
-        EtcdMember,
-        KubePrismStatuses,
-        NfTablesChain,
-        CpuStatistics,
-        ClusterInfo,
-        KubeletSpec,
-        ApiServerConfig,
-        ControllerManagerConfig,
-        SchedulerConfig,
-        Manifest,
-    }.ToFrozenDictionary(type => type.Name);
-
     public static readonly IReadOnlyList<string> Namespaces =
     [
         "cluster",
@@ -187,10 +134,10 @@ internal static class ResourceTypes
 
     /// <summary>Null for what the version does not know.</summary>
     public static ResourceType? Find(string name, ReleaseVersion talos) =>
-        ByName.TryGetValue(name, out var type) && talos.IsAtLeast(1, type.Since) ? type : null;
+        ResourceRendering.Types.FirstOrDefault(type => type.Name == name && talos.IsAtLeast(1, type.Since));
 
     public static IEnumerable<ResourceType> ForVersion(ReleaseVersion talos) =>
-        ByName.Values.Where(type => talos.IsAtLeast(1, type.Since)).OrderBy(type => type.Name, StringComparer.Ordinal);
+        ResourceRendering.Types.Where(type => talos.IsAtLeast(1, type.Since)).OrderBy(type => type.Name, StringComparer.Ordinal);
 }
 
 /// <summary>One registered kind of resource, as ResourceDefinitions tells it.</summary>

@@ -37,12 +37,12 @@ internal sealed class ClusterApi : ClusterService.ClusterServiceBase
         var clock = node.Simulation.Clock;
         using var timeout = new CancellationTokenSource(request.WaitTimeout?.ToTimeSpan() ?? TimeSpan.Zero, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.CancellationToken);
-        var discovered = Query(node, () => cluster.Discovered.Values.Select(member => $"\"{member.Info.Address}\"").ToList());
+        var discovered = NodeCall.Ask(context, _ => cluster.Discovered.Values.Select(member => $"\"{member.Info.Address}\"").ToList());
         await ReportProgressAsync($"discovered nodes: [{string.Join(' ', discovered)}]");
         foreach (var (condition, problem) in s_checks)
         {
             await ReportProgressAsync($"waiting for {condition}: ...");
-            for (string? told = null; Query(node, () => problem(cluster)) is { } found; told = found)
+            for (string? told = null; NodeCall.Ask(context, _ => problem(cluster)) is { } found; told = found)
             {
                 if (found != told)
                 {
@@ -64,14 +64,6 @@ internal sealed class ClusterApi : ClusterService.ClusterServiceBase
 
         Task ReportProgressAsync(string message) =>
             responseStream.WriteAsync(new HealthCheckProgress { Message = message }, context.CancellationToken);
-    }
-
-    private static T Query<T>(RehearsedNode node, Func<T> question)
-    {
-        lock (node.Simulation.Gate)
-        {
-            return question();
-        }
     }
 
     private static string? Waiting(RehearsedCluster cluster, Func<RehearsedNode, bool> isReady) =>

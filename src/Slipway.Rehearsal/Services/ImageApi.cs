@@ -22,19 +22,15 @@ internal sealed class ImageApi : ImageService.ImageServiceBase
     )
     {
         var node = NodeCall.Create(context).Node;
-        foreach (var image in node.ImageNames())
-        {
-            await responseStream.WriteAsync(
-                new ImageServiceListResponse
-                {
-                    Name = image,
-                    Digest = DigestOf(image),
-                    Size = Size,
-                    CreatedAt = Timestamp.FromDateTimeOffset(node.BootedAt),
-                },
-                context.CancellationToken
-            );
-        }
+        var list = node.ImageNames()
+            .Select(image => new ImageServiceListResponse
+            {
+                Name = image,
+                Digest = DigestOf(image),
+                Size = Size,
+                CreatedAt = Timestamp.FromDateTimeOffset(node.BootedAt),
+            });
+        await NodeCall.SendAsync(context, responseStream, list);
     }
 
     /// <summary>Progress of one layer, then the name pinned by digest, which is what Lifecycle calls want.</summary>

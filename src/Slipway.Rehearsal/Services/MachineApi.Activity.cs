@@ -12,13 +12,7 @@ internal sealed partial class MachineApi
 {
     public override Task<MemoryResponse> Memory(Empty request, ServerCallContext context)
     {
-        var node = NodeCall.Create(context).Node;
-        string[] lines;
-        lock (node.Simulation.Gate)
-        {
-            lines = (NodeFiles.Read(node, "/proc/meminfo") ?? "").Split('\n');
-        }
-
+        var lines = NodeCall.Ask(context, node => NodeFiles.Read(node, "/proc/meminfo") ?? "").Split('\n');
         var memory = new MemInfo
         {
             Memtotal = KiB("MemTotal:"),
@@ -143,12 +137,6 @@ internal sealed partial class MachineApi
         return Task.FromResult(new NetstatResponse { Messages = { new Netstat { Connectrecord = { list } } } });
     }
 
-    private static (IReadOnlyList<NodeProcess> Processes, DateTimeOffset Now) Activity(ServerCallContext context)
-    {
-        var node = NodeCall.Create(context).Node;
-        lock (node.Simulation.Gate)
-        {
-            return (NodeProcess.List(node), node.Simulation.Clock.GetUtcNow());
-        }
-    }
+    private static (IReadOnlyList<NodeProcess> Processes, DateTimeOffset Now) Activity(ServerCallContext context) =>
+        NodeCall.Ask(context, node => (NodeProcess.List(node), node.Simulation.Clock.GetUtcNow()));
 }

@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Grpc.Core;
 using Slipway.Rehearsal.Clusters;
 using Slipway.Rehearsal.Nodes;
@@ -40,35 +39,8 @@ internal sealed partial class MachineApi
 
     public override Task<EtcdStatusResponse> EtcdStatus(Empty request, ServerCallContext context)
     {
-        var node = NodeCall.Create(context).Node;
-        lock (node.Simulation.Gate)
-        {
-            var etcd = node.RunningEtcd();
-            var self = Self(etcd, node);
-            return Task.FromResult(
-                new EtcdStatusResponse
-                {
-                    Messages =
-                    {
-                        new EtcdStatus
-                        {
-                            MemberStatus = new EtcdMemberStatus
-                            {
-                                MemberId = self.Id,
-                                Leader = etcd.HasQuorum ? etcd.Members.First(member => etcd.Running.Contains(member.Node)).Id : 0,
-                                DbSize = 4_194_304,
-                                DbSizeInUse = 2_097_152,
-                                RaftIndex = (ulong)etcd.RaftIndex,
-                                RaftAppliedIndex = (ulong)etcd.RaftIndex,
-                                RaftTerm = 2,
-                                ProtocolVersion = "3.6.4",
-                                StorageVersion = "3.6.0",
-                            },
-                        },
-                    },
-                }
-            );
-        }
+        var status = NodeCall.Ask(context, node => StatusOf(node.RunningEtcd(), node));
+        return Task.FromResult(new EtcdStatusResponse { Messages = { new EtcdStatus { MemberStatus = status } } });
     }
 
     public override async Task EtcdSnapshot(
@@ -78,10 +50,7 @@ internal sealed partial class MachineApi
     )
     {
         var snapshot = NodeCall.Create(context).Node.TakeEtcdSnapshot();
-        foreach (var chunk in snapshot.Chunk(32 * 1024))
-        {
-            await responseStream.WriteAsync(new Data { Bytes = ByteString.CopyFrom(chunk) }, context.CancellationToken);
-        }
+        await SendAsync(context, responseStream, snapshot.Chunk(32 * 1024));
     }
 
     public override async Task<EtcdRecoverResponse> EtcdRecover(IAsyncStreamReader<Data> requestStream, ServerCallContext context)
@@ -115,16 +84,9 @@ internal sealed partial class MachineApi
         ServerCallContext context
     )
     {
-        var node = NodeCall.Create(context).Node;
-        lock (node.Simulation.Gate)
-        {
-            var etcd = node.RunningEtcd();
-            var other = etcd.Members.FirstOrDefault(member => member.Node != node)
-                ?? throw Refusal.NotNow("no other member to take the leadership");
-            return Task.FromResult(
-                new EtcdForfeitLeadershipResponse { Messages = { new EtcdForfeitLeadership { Member = other.Hostname } } }
-            );
-        }
+        var other = NodeCall.Ask(context, node => node.RunningEtcd().Members.Find(member => member.Node != node))
+            ?? throw Refusal.NotNow("no other member to take the leadership");
+        return Task.FromResult(new EtcdForfeitLeadershipResponse { Messages = { new EtcdForfeitLeadership { Member = other.Hostname } } });
     }
 
     public override Task<EtcdAlarmResponse> EtcdAlarmList(Empty request, ServerCallContext context) =>
@@ -137,13 +99,23 @@ internal sealed partial class MachineApi
 
     private static Task<T> FromRunningEtcd<T>(ServerCallContext context, T answer)
     {
-        var node = NodeCall.Create(context).Node;
-        lock (node.Simulation.Gate)
-        {
-            node.RunningEtcd();
-            return Task.FromResult(answer);
-        }
+        NodeCall.Ask(context, node => node.RunningEtcd());
+        return Task.FromResult(answer);
     }
+
+    private static EtcdMemberStatus StatusOf(EtcdState etcd, RehearsedNode node) =>
+        new()
+        {
+            MemberId = Self(etcd, node).Id,
+            Leader = etcd.HasQuorum ? etcd.Members.First(member => etcd.Running.Contains(member.Node)).Id : 0,
+            DbSize = 4_194_304,
+            DbSizeInUse = 2_097_152,
+            RaftIndex = (ulong)etcd.RaftIndex,
+            RaftAppliedIndex = (ulong)etcd.RaftIndex,
+            RaftTerm = 2,
+            ProtocolVersion = "3.6.4",
+            StorageVersion = "3.6.0",
+        };
 
     private static EtcdMembership Self(EtcdState etcd, RehearsedNode node) =>
         etcd.Members.FirstOrDefault(member => member.Node == node) ?? throw Refusal.NotNow("this node was removed from the etcd cluster");

@@ -23,13 +23,9 @@ internal sealed partial class MachineApi
             NodeAgent.Owns(request.Path) && node.Simulation.Agents?.Find(node.Info.Name) is { } agent
                 ? await agent.ReadAsync(request.Path, node.Simulation.Clock.GetUtcNow(), context.CancellationToken)
                 : null;
-        string text;
-        lock (node.Simulation.Gate)
-        {
-            text = own
-                ?? NodeFiles.Read(node, request.Path)
-                ?? throw new Refusal(RefusalCode.NotFound, $"stat {request.Path}: no such file or directory");
-        }
+        var text = own
+            ?? NodeCall.Ask(context, _ => NodeFiles.Read(node, request.Path))
+            ?? throw new Refusal(RefusalCode.NotFound, $"stat {request.Path}: no such file or directory");
 
         await responseStream.WriteAsync(new Data { Bytes = ByteString.CopyFromUtf8(text) }, context.CancellationToken);
     }
@@ -127,21 +123,15 @@ internal sealed partial class MachineApi
         ServerCallContext context
     )
     {
-        var node = NodeCall.Create(context).Node;
-        byte[] archive;
-        lock (node.Simulation.Gate)
-        {
-            archive = NodeKubeconfig.Archive(node);
-        }
+        var archive = NodeCall.Ask(context, NodeKubeconfig.Archive);
 
         // In two pieces, so that nobody takes one message for the whole.
         var half = archive.Length / 2;
-        await responseStream.WriteAsync(new Data { Bytes = ByteString.CopyFrom(archive, 0, half) }, context.CancellationToken);
-        await responseStream.WriteAsync(
-            new Data { Bytes = ByteString.CopyFrom(archive, half, archive.Length - half) },
-            context.CancellationToken
-        );
+        await SendAsync(context, responseStream, [archive[..half], archive[half..]]);
     }
+
+    private static Task SendAsync(ServerCallContext context, IServerStreamWriter<Data> stream, IEnumerable<byte[]> pieces) =>
+        NodeCall.SendAsync(context, stream, pieces.Select(piece => new Data { Bytes = ByteString.CopyFrom(piece) }));
 
     /// <summary>Unlike Read, these calls pass Go's error on without a code (Talos: v1alpha1_server.go).</summary>
     private static List<WalkedFile> Walk(RehearsedNode node, string path)

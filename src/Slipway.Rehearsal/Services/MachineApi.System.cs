@@ -64,7 +64,7 @@ internal sealed partial class MachineApi
         foreach (var (link, index) in node.Info.Hardware.Links.Select((link, index) => (link, index)))
         {
             var packets = index == 0 ? seconds * 120 : 0;
-            var bad = node.Simulation.Has(Misconfiguration.LinkErrors, node.Info.Name) ? 1 + (packets / 1000) : 0;
+            var bad = node.Has(Misconfiguration.LinkErrors) ? 1 + (packets / 1000) : 0;
             stats.Devices.Add(
                 new NetDev
                 {
@@ -90,7 +90,7 @@ internal sealed partial class MachineApi
     {
         var node = NodeCall.Create(context).Node;
         var hardware = node.Info.Hardware;
-        var weak = node.Simulation.Has(Misconfiguration.WeakCpu, node.Info.Name);
+        var weak = node.Has(Misconfiguration.WeakCpu);
         var all = new CPUsInfo();
         for (var thread = 0; thread < (weak ? 8 : hardware.Threads); thread++)
         {
@@ -128,18 +128,14 @@ internal sealed partial class MachineApi
         ServerCallContext context
     )
     {
-        foreach (var image in NodeCall.Create(context).Node.ImageNames(request.Namespace == Talos.Wire.Common.ContainerdNamespace.NsCri))
+        var images = NodeCall.Create(context).Node.ImageNames(request.Namespace == Talos.Wire.Common.ContainerdNamespace.NsCri);
+        var list = images.Select(image => new ImageListResponse
         {
-            await responseStream.WriteAsync(
-                new ImageListResponse
-                {
-                    Name = image,
-                    Digest = ImageApi.DigestOf(image),
-                    Size = ImageApi.Size,
-                },
-                context.CancellationToken
-            );
-        }
+            Name = image,
+            Digest = ImageApi.DigestOf(image),
+            Size = ImageApi.Size,
+        });
+        await NodeCall.SendAsync(context, responseStream, list);
     }
 
     /// <summary>An image that is there is not pulled again (v1alpha1_images.go, WithSkipIfAlreadyPulled).</summary>

@@ -34,10 +34,7 @@ internal sealed partial class MachineApi
             }
         }
 
-        if (
-            node.Simulation.Has(Misconfiguration.SickService, node.Info.Name)
-            && list.Services.FirstOrDefault(service => service.Id == "kubelet") is { } kubelet
-        )
+        if (node.Has(Misconfiguration.SickService) && list.Services.FirstOrDefault(service => service.Id == "kubelet") is { } kubelet)
         {
             (kubelet.Health.Healthy, kubelet.Health.Unknown, kubelet.Health.LastMessage) = (
                 false,
@@ -71,14 +68,7 @@ internal sealed partial class MachineApi
     public override async Task Events(EventsRequest request, IServerStreamWriter<Event> responseStream, ServerCallContext context)
     {
         var node = NodeCall.Create(context).Node;
-        List<NodeEvent> past;
-        Listener<NodeEvent> listener;
-        lock (node.Simulation.Gate)
-        {
-            past = Past(node, request);
-            listener = node.Events.Listen();
-        }
-
+        var (past, listener) = NodeCall.Ask(context, _ => (Past(node, request), node.Events.Listen()));
         try
         {
             using (node.Simulation.Clock.Busy())
@@ -102,10 +92,7 @@ internal sealed partial class MachineApi
         }
         finally
         {
-            lock (node.Simulation.Gate)
-            {
-                node.Events.Leave(listener);
-            }
+            listener.Dispose();
         }
 
         Task Send(NodeEvent happened) =>
@@ -161,31 +148,19 @@ internal sealed partial class MachineApi
         }
         finally
         {
-            lock (node.Simulation.Gate)
-            {
-                node.KernelLog.Leave(listener);
-            }
+            listener.Dispose();
         }
     }
 
     public override Task<LogsContainersResponse> LogsContainers(Google.Protobuf.WellKnownTypes.Empty request, ServerCallContext context)
     {
-        var node = NodeCall.Create(context).Node;
-        var list = new LogsContainer();
-        lock (node.Simulation.Gate)
-        {
-            list.Ids.AddRange(node.Services.Select(service => service.Id));
-        }
-
+        var list = NodeCall.Ask(context, node => new LogsContainer { Ids = { node.Services.Select(service => service.Id) } });
         return Task.FromResult(new LogsContainersResponse { Messages = { list } });
     }
 
     private static async Task Lines(IEnumerable<string> lines, bool follow, IServerStreamWriter<Data> stream, ServerCallContext context)
     {
-        foreach (var line in lines)
-        {
-            await stream.WriteAsync(new Data { Bytes = ByteString.CopyFromUtf8(line) }, context.CancellationToken);
-        }
+        await NodeCall.SendAsync(context, stream, lines.Select(line => new Data { Bytes = ByteString.CopyFromUtf8(line) }));
 
         if (follow)
         {

@@ -27,14 +27,10 @@ internal sealed class StateApi : State.StateBase
         var call = NodeCall.Create(context);
         var wanted = IdFilter(request.Options?.IdQuery);
         var queries = request.Options?.LabelQuery ?? [];
-        foreach (
-            var resource in call
-                .Node.List(request.Namespace, request.Type, call.IsAdmin)
-                .Where(resource => wanted(resource.Body.Id) && (queries.Count == 0 || queries.Any(query => Matches(resource.Body, query))))
-        )
-        {
-            await responseStream.WriteAsync(new ListResponse { Resource = ToWire(resource) }, context.CancellationToken);
-        }
+        var found = call
+            .Node.List(request.Namespace, request.Type, call.IsAdmin)
+            .Where(resource => wanted(resource.Body.Id) && (queries.Count == 0 || queries.Any(query => Matches(resource.Body, query))));
+        await NodeCall.SendAsync(context, responseStream, found.Select(resource => new ListResponse { Resource = ToWire(resource) }));
     }
 
     /// <summary>The first answer is empty: the watch stands. Then what is there, if asked for, then what changes.</summary>
@@ -48,26 +44,21 @@ internal sealed class StateApi : State.StateBase
         }
 
         var wanted = request.HasId ? id => id == request.Id : IdFilter(request.Options?.IdQuery);
-        var reader = call.Node.Watch(request.Namespace, request.Type, call.IsAdmin, out var present, out var stop);
+        using var reader = call.Node.Watch(request.Namespace, request.Type, call.IsAdmin, out var present);
         try
         {
             await responseStream.WriteAsync(new WatchResponse(), context.CancellationToken);
-            await SendPresent(request, responseStream, present.Where(resource => wanted(resource.Body.Id)).ToList(), context);
+            await NodeCall.SendAsync(context, responseStream, Present(request, [.. present.Where(resource => wanted(resource.Body.Id))]));
             await foreach (var change in reader.ReadAllAsync(context.CancellationToken))
             {
                 if (wanted(change.Resource.Body.Id))
                 {
-                    await responseStream.WriteAsync(
-                        Response(
-                            new Event
-                            {
-                                Resource = ToWire(change.Resource),
-                                EventType = (EventType)change.Kind,
-                                Old = change.Old is null ? null : ToWire(change.Old),
-                            }
-                        ),
-                        context.CancellationToken
+                    var response = Response(
+                        (EventType)change.Kind,
+                        ToWire(change.Resource),
+                        change.Old is null ? null : ToWire(change.Old)
                     );
+                    await responseStream.WriteAsync(response, context.CancellationToken);
                 }
             }
         }
@@ -75,53 +66,25 @@ internal sealed class StateApi : State.StateBase
         {
             // The caller has seen enough, or its connection is gone.
         }
-        finally
-        {
-            stop();
-        }
     }
 
-    private static async Task SendPresent(
-        WatchRequest request,
-        IServerStreamWriter<WatchResponse> stream,
-        List<ResourceInstance> present,
-        ServerCallContext context
-    )
+    private static IEnumerable<WatchResponse> Present(WatchRequest request, List<ResourceInstance> present)
     {
         if (request.HasId)
         {
-            var only = present.FirstOrDefault();
-            await stream.WriteAsync(
-                Response(
-                    new Event
-                    {
-                        Resource = only is null ? Tombstone(request) : ToWire(only),
-                        EventType = only is null ? EventType.Destroyed : EventType.Created,
-                    }
-                ),
-                context.CancellationToken
-            );
-            return;
+            return
+            [
+                present is [var only, ..] ? Response(EventType.Created, ToWire(only)) : Response(EventType.Destroyed, Tombstone(request)),
+            ];
         }
 
-        if (request.Options?.BootstrapContents == true)
+        if (request.Options?.BootstrapContents != true)
         {
-            foreach (var resource in present)
-            {
-                await stream.WriteAsync(
-                    Response(new Event { Resource = ToWire(resource), EventType = EventType.Created }),
-                    context.CancellationToken
-                );
-            }
-
-            if (request.ApiVersion >= 1)
-            {
-                await stream.WriteAsync(
-                    Response(new Event { Resource = Tombstone(request), EventType = EventType.Bootstrapped }),
-                    context.CancellationToken
-                );
-            }
+            return [];
         }
+
+        var created = present.Select(resource => Response(EventType.Created, ToWire(resource)));
+        return request.ApiVersion >= 1 ? created.Append(Response(EventType.Bootstrapped, Tombstone(request))) : created;
     }
 
     /// <summary>Stands for a resource that is not there. Clients in Go refuse one without a version or a spec.</summary>
@@ -139,7 +102,19 @@ internal sealed class StateApi : State.StateBase
             Spec = new Spec(),
         };
 
-    private static WatchResponse Response(Event happened) => new() { Event = { happened } };
+    private static WatchResponse Response(EventType type, Resource resource, Resource? old = null) =>
+        new()
+        {
+            Event =
+            {
+                new Event
+                {
+                    EventType = type,
+                    Resource = resource,
+                    Old = old,
+                },
+            },
+        };
 
     /// <summary>Labels have no values here, so a term holds only if it asks for a key.</summary>
     private static bool Matches(ResourceBody body, LabelQuery query) =>

@@ -36,7 +36,7 @@ internal sealed class StorageApi : StorageService.StorageServiceBase
                 Subsystem = "/sys/class/block",
                 SystemDisk =
                     node.Disk.System is { } system
-                    && disk == (node.Simulation.Has(Misconfiguration.OtherDisk, node.Info.Name) ? node.Info.Hardware.Disks[^1] : system),
+                    && disk == (node.Has(Misconfiguration.OtherDisk) ? node.Info.Hardware.Disks[^1] : system),
             })
         );
         return Task.FromResult(new DisksResponse { Messages = { disks } });

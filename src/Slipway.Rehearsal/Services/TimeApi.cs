@@ -17,7 +17,7 @@ internal sealed class TimeApi : TimeService.TimeServiceBase
     {
         var node = NodeCall.Create(context).Node;
         var now = node.Simulation.Clock.GetUtcNow();
-        if (node.Simulation.Has(Misconfiguration.ClockHoursOff, node.Info.Name))
+        if (node.Has(Misconfiguration.ClockHoursOff))
         {
             // Without its time server a node does not even tell its own time (Talos: v1alpha1_time.go).
             throw new RpcException(new Status(StatusCode.Unknown, $"error querying NTP server \"{server}\": read udp: i/o timeout"));

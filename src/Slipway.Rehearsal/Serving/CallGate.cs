@@ -276,5 +276,23 @@ internal sealed record NodeCall(RehearsedNode Node, IReadOnlyList<string> Roles)
 
     public static NodeCall Create(ServerCallContext context) => (NodeCall)context.UserState[Slot];
 
+    /// <summary>Asks the called node under the world's lock.</summary>
+    public static T Ask<T>(ServerCallContext context, Func<RehearsedNode, T> question)
+    {
+        var node = Create(context).Node;
+        lock (node.Simulation.Gate)
+        {
+            return question(node);
+        }
+    }
+
+    public static async Task SendAsync<T>(ServerCallContext context, IServerStreamWriter<T> stream, IEnumerable<T> messages)
+    {
+        foreach (var message in messages)
+        {
+            await stream.WriteAsync(message, context.CancellationToken);
+        }
+    }
+
     public void AttachTo(ServerCallContext context) => context.UserState[Slot] = this;
 }

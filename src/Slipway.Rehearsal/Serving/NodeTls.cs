@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Slipway.Rehearsal.Nodes;
@@ -6,10 +7,21 @@ using Slipway.Talos.Tls;
 namespace Slipway.Rehearsal.Serving;
 
 /// <summary>Kestrel's connection middleware of one node: refuses, or shakes hands with the certificate of the moment.</summary>
-internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates, NodeConnectionsState connections)
+internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
 {
     /// <summary>A peer that opens a connection and says nothing may not keep it for ever. Real time: it guards real sockets.</summary>
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<ConnectionContext, bool> _open = new();
+
+    /// <summary>Connections die with the node's API. Comes under the world's lock: the cutting itself is done elsewhere.</summary>
+    public void CutAll()
+    {
+        foreach (var connection in _open.Keys.Where(connection => _open.TryRemove(connection, out _)))
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(static dying => dying.Abort(), connection, preferLocal: false);
+        }
+    }
 
     public async Task HandleAsync(ConnectionContext connection, ConnectionDelegate next)
     {
@@ -19,7 +31,7 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates,
             return;
         }
 
-        connections.Add(connection);
+        _open[connection] = true;
         var transport = connection.Transport;
         try
         {
@@ -51,7 +63,7 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates,
         }
         finally
         {
-            connections.Remove(connection);
+            _open.TryRemove(connection, out _);
             connection.Transport = transport;
         }
     }

@@ -44,7 +44,8 @@ internal sealed class TalosHost : IAsyncDisposable
                 kestrel.Limits.Http2.MaxStreamsPerConnection = 1000;
                 foreach (var (node, certificates) in nodes)
                 {
-                    var tls = new NodeTls(node, certificates, new NodeConnectionsState(node));
+                    var tls = new NodeTls(node, certificates);
+                    node.ApiChanged += _ => tls.CutAll();
                     kestrel.Listen(node.Info.Address, LoopbackBlock.TalosPort, listen =>
                     {
                         listen.Protocols = HttpProtocols.Http2;

@@ -9,6 +9,7 @@ using Slipway.Kubernetes;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal.Clusters;
 using Slipway.Rehearsal.Configs;
+using Slipway.Rehearsal.Kubernetes;
 using Slipway.Rehearsal.Kubernetes.Controllers;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Nodes;
@@ -29,7 +30,7 @@ internal sealed class RealKubernetes : IRehearsalSite, IAsyncDisposable
 
     private readonly string _folder;
     private readonly List<NodeHost> _hosts = [];
-    private readonly Dictionary<string, KubeletRegistration> _kubelets = [];
+    private readonly Dictionary<string, RehearsedKubelet> _kubelets = [];
     private readonly Channel<Action> _orders = Channel.CreateUnbounded<Action>();
     private readonly CancellationTokenSource _stop = new();
     private IReadOnlyList<RehearsedNode> _machines = [];
@@ -88,7 +89,7 @@ internal sealed class RealKubernetes : IRehearsalSite, IAsyncDisposable
         });
     }
 
-    public void Register(KubeletRegistration kubelet) => _orders.Writer.TryWrite(() => _kubelets[kubelet.Name] = kubelet);
+    public void Register(RehearsedKubelet kubelet) => _orders.Writer.TryWrite(() => _kubelets[kubelet.Name] = kubelet);
 
     public void SetUp(string node, bool up)
     {
@@ -198,7 +199,7 @@ internal sealed class RealKubernetes : IRehearsalSite, IAsyncDisposable
     }
 
     /// <summary>Talos gives a Node the labels of its machine config, and a control plane its role and taint.</summary>
-    private async Task LabelAsync(JsonObject node, KubeletRegistration kubelet)
+    private async Task LabelAsync(JsonObject node, RehearsedKubelet kubelet)
     {
         const string Role = "node-role.kubernetes.io/control-plane";
         var labels = new JsonObject(kubelet.Labels.Select(label => KeyValuePair.Create(label.Key, (JsonNode?)label.Value)));

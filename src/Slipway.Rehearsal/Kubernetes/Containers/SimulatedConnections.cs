@@ -89,11 +89,7 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
             ?.Json;
         return service is null
             ? pods.Find(pod => pod.Text("status", "podIP") == $"{target.Address}" && !pod.Flag("spec", "hostNetwork"))
-            : pods.Find(pod =>
-                (service.At("spec", "selector") as JsonObject ?? []).All(label =>
-                    Labels(pod).GetValueOrDefault(label.Key) == label.Value.Text()
-                )
-            );
+            : pods.Find(pod => pod.HasLabels(service.At("spec", "selector")));
     }
 
     private static NetworkEnd End(JsonObject pod) =>

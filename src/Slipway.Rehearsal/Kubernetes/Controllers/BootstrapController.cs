@@ -153,30 +153,21 @@ internal static class BootstrapObjects
             },
         };
 
-    private static JsonObject Service(string address, JsonObject selector, params (string Name, int Port, string Protocol)[] ports)
-    {
-        var list = new JsonArray();
-        foreach (var (name, port, protocol) in ports)
-        {
-            list.Add(
-                (JsonNode)
-                    new JsonObject
-                    {
-                        ["name"] = name,
-                        ["port"] = port,
-                        ["protocol"] = protocol,
-                    }
-            );
-        }
-
-        return new JsonObject
+    private static JsonObject Service(string address, JsonObject selector, params (string Name, int Port, string Protocol)[] ports) =>
+        new()
         {
             ["spec"] = new JsonObject
             {
                 ["clusterIP"] = address,
                 ["selector"] = selector,
-                ["ports"] = list,
+                ["ports"] = ports
+                    .Select(port => new JsonObject
+                    {
+                        ["name"] = port.Name,
+                        ["port"] = port.Port,
+                        ["protocol"] = port.Protocol,
+                    })
+                    .ToJsonArray(),
             },
         };
-    }
 }

@@ -75,16 +75,15 @@ internal sealed partial class CiliumController(ObjectAccess objects, WorkQueue q
     {
         var problem = Rules(policy.Json).SelectMany(Ports).Select(ProblemOf).FirstOrDefault(problem => problem is not null);
         objects.ChangeStatus(type, policy, status =>
-        {
-            if (problem is null)
-            {
-                Conditions.Set(status, "Valid", "True", "", "Policy validation succeeded", time.GetUtcNow());
-            }
-            else
-            {
-                Conditions.Set(status, "Valid", "False", "", problem, time.GetUtcNow());
-            }
-        });
+            Conditions.Set(
+                status,
+                "Valid",
+                problem is null ? "True" : "False",
+                "",
+                problem ?? "Policy validation succeeded",
+                time.GetUtcNow()
+            )
+        );
     }
 
     private static IEnumerable<JsonNode> Rules(JsonObject policy) =>

@@ -8,8 +8,6 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 internal sealed class ControlPlane : IDisposable
 {
     private readonly KubernetesStore _store;
-    private readonly WorkQueue _queue;
-    private readonly NodeController _nodes;
     private readonly IReadOnlyList<IController> _controllers;
 
     public ControlPlane(
@@ -21,27 +19,26 @@ internal sealed class ControlPlane : IDisposable
     )
     {
         _store = options.Store;
-        _queue = new WorkQueue(options.Time);
+        Queue = new WorkQueue(options.Time);
         var objects = new ObjectAccess(_store, writer, deleter);
         var pods = new PodIndex();
         var workloads = new WorkloadPods(objects, security, options.Time);
-        _nodes = new NodeController(objects, _queue, options, pods);
-        _nodes.ReadyChanged += (name, isReady) => NodeReadyChanged?.Invoke(name, isReady);
+        Nodes = new NodeController(objects, Queue, options, pods);
         _controllers =
         [
             pods,
-            _nodes,
-            new PodController(objects, _queue, options.Time, _nodes, pods),
-            new DaemonSetController(objects, _queue, workloads),
-            new DeploymentController(objects, _queue, options.Time),
-            new ReplicaSetController(objects, _queue, workloads),
-            new StatefulSetController(objects, _queue, workloads),
-            new JobController(objects, _queue, workloads, options.Time),
-            new DisruptionController(objects, _queue),
-            new GarbageCollector(objects, _queue),
-            new NamespaceController(objects, _queue),
-            new BootstrapController(objects, _queue, options, addresses),
-            new CiliumController(objects, _queue, options.Time),
+            Nodes,
+            new PodController(objects, Queue, options.Time, Nodes, pods),
+            new DaemonSetController(objects, Queue, workloads),
+            new DeploymentController(objects, Queue, options.Time),
+            new ReplicaSetController(objects, Queue, workloads),
+            new StatefulSetController(objects, Queue, workloads),
+            new JobController(objects, Queue, workloads, options.Time),
+            new DisruptionController(objects, Queue),
+            new GarbageCollector(objects, Queue),
+            new NamespaceController(objects, Queue),
+            new BootstrapController(objects, Queue, options, addresses),
+            new CiliumController(objects, Queue, options.Time),
         ];
         _store.Changed += Observe;
         foreach (var item in _store.Everything())
@@ -50,26 +47,14 @@ internal sealed class ControlPlane : IDisposable
         }
     }
 
-    public event Action<string, bool>? NodeReadyChanged;
+    public WorkQueue Queue { get; }
 
-    public Exception? Failure => _queue.Failure;
-
-    public bool IsPaused
-    {
-        get => _queue.IsPaused;
-        set => _queue.IsPaused = value;
-    }
-
-    public void RegisterNode(RehearsedKubelet kubelet) => _nodes.Register(kubelet);
-
-    public void SetNodeDown(string name) => _nodes.SetDown(name);
-
-    public void SetNodeUp(string name) => _nodes.SetUp(name);
+    public NodeController Nodes { get; }
 
     public void Dispose()
     {
         _store.Changed -= Observe;
-        _queue.Dispose();
+        Queue.Dispose();
     }
 
     private void Observe(StoreEvent change)

@@ -116,22 +116,11 @@ internal sealed class DeploymentController(ObjectAccess objects, WorkQueue queue
             status["readyReplicas"] = available;
             status["availableReplicas"] = available;
             status["unavailableReplicas"] = Math.Max(0, Math.Max(wanted, all) - available);
-            if (available >= minimum)
-            {
-                Conditions.Set(status, "Available", "True", "MinimumReplicasAvailable", "Deployment has minimum availability.", now);
-            }
-            else
-            {
-                Conditions.Set(
-                    status,
-                    "Available",
-                    "False",
-                    "MinimumReplicasUnavailable",
-                    "Deployment does not have minimum availability.",
-                    now
-                );
-            }
-
+            var (word, reason, message) =
+                available >= minimum
+                    ? ("True", "MinimumReplicasAvailable", "Deployment has minimum availability.")
+                    : ("False", "MinimumReplicasUnavailable", "Deployment does not have minimum availability.");
+            Conditions.Set(status, "Available", word, reason, message, now);
             Conditions.Set(
                 status,
                 "Progressing",

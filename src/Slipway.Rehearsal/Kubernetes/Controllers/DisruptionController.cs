@@ -16,10 +16,8 @@ internal sealed class DisruptionController(ObjectAccess objects, WorkQueue queue
         }
         else if (change.StorageKey == BuiltInResources.Pods.StorageKey)
         {
-            foreach (var budget in objects.Store.List(BuiltInResources.PodDisruptionBudgets, change.Object.Namespace).Items)
-            {
-                queue.Add(this, ObjectKey.Create(budget));
-            }
+            var budgets = objects.Store.List(BuiltInResources.PodDisruptionBudgets, change.Object.Namespace).Items;
+            queue.AddAll(this, budgets.Select(ObjectKey.Create));
         }
     }
 

@@ -1,10 +1,10 @@
-using System.Buffers.Binary;
 using System.Net;
 using System.Text.Json.Nodes;
 using Slipway.Core.Spec;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Resources;
 using Slipway.Rehearsal.Kubernetes.Storage;
+using Slipway.Rehearsal.Kubernetes.Writing;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
@@ -229,10 +229,5 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
         }
     }
 
-    private IPAddress PodNetwork(int index)
-    {
-        var bytes = options.PodCidr.BaseAddress.GetAddressBytes();
-        BinaryPrimitives.WriteUInt32BigEndian(bytes, BinaryPrimitives.ReadUInt32BigEndian(bytes) + ((uint)index << 8));
-        return new IPAddress(bytes);
-    }
+    private IPAddress PodNetwork(int index) => ServiceAddresses.Offset(options.PodCidr.BaseAddress, (uint)index << 8);
 }

@@ -10,23 +10,25 @@ internal static class NodeStatus
     {
         var now = options.Time.GetUtcNow();
         var kubelet = state.Kubelet;
-        foreach (
-            var (type, problem) in (ReadOnlySpan<(string, string)>)
-                [("MemoryPressure", "Memory"), ("DiskPressure", "Disk"), ("PIDPressure", "PID")]
-        )
-        {
-            Set(
-                type,
-                isLost ? "Unknown" : "False",
-                $"KubeletHasNo{problem}Pressure",
-                $"kubelet has no {problem.ToLowerInvariant()} pressure"
-            );
-        }
-
+        string[] pressures = ["Memory", "Disk", "PID"];
         if (isLost)
         {
-            Set("Ready", "Unknown", "NodeStatusUnknown", "Kubelet stopped posting node status.");
+            foreach (var type in pressures.Select(pressure => $"{pressure}Pressure").Append("Ready"))
+            {
+                Set(type, "Unknown", "NodeStatusUnknown", "Kubelet stopped posting node status.");
+            }
+
             return;
+        }
+
+        foreach (var pressure in pressures)
+        {
+            Set(
+                $"{pressure}Pressure",
+                "False",
+                $"KubeletHasNo{pressure}Pressure",
+                $"kubelet has no {pressure.ToLowerInvariant()} pressure"
+            );
         }
 
         if (state.HasNetwork)
@@ -67,15 +69,7 @@ internal static class NodeStatus
             ["bootID"] = $"rehearsal-{state.Boot}",
         };
 
-        void Set(string type, string word, string reason, string message) =>
-            Conditions.Set(
-                status,
-                type,
-                word,
-                isLost && type != "Ready" ? "NodeStatusUnknown" : reason,
-                isLost ? "Kubelet stopped posting node status." : message,
-                now
-            );
+        void Set(string type, string word, string reason, string message) => Conditions.Set(status, type, word, reason, message, now);
     }
 
     private static JsonObject Resources(int cpus, long memoryMiB, HugePagesSpec pages) =>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Resources;
@@ -19,8 +20,7 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
 
     private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan JobTime = TimeSpan.FromSeconds(2);
-    private readonly Dictionary<string, Run> _runs = new(StringComparer.Ordinal);
-    private readonly Lock _gate = new();
+    private readonly ConcurrentDictionary<string, Run> _runs = new(StringComparer.Ordinal);
 
     public void Observe(StoreEvent change)
     {
@@ -28,16 +28,10 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
         {
             if (change.Change == StoreChange.Deleted)
             {
-                lock (_gate)
-                {
-                    _runs.Remove(change.Object.Uid);
-                }
+                _runs.TryRemove(change.Object.Uid, out _);
 
                 // Its requests or its anti-affinity may have kept a pending pod off the node.
-                foreach (var (ns, name) in index.On(""))
-                {
-                    queue.Add(this, $"{ns}/{name}");
-                }
+                queue.AddAll(this, index.On("").Select(pod => $"{pod.Namespace}/{pod.Name}"));
             }
             else
             {
@@ -46,15 +40,8 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
         }
         else if (change.StorageKey == BuiltInResources.Secrets.StorageKey && change.Change == StoreChange.Added)
         {
-            var secret = change.Object;
-            foreach (
-                var pod in objects
-                    .Store.List(BuiltInResources.Pods)
-                    .Items.Where(pod => pod.Namespace == secret.Namespace && SecretsOf(pod).Contains(secret.Name))
-            )
-            {
-                queue.Add(this, ObjectKey.Create(pod));
-            }
+            var neighbors = objects.Store.List(BuiltInResources.Pods, change.Object.Namespace).Items;
+            queue.AddAll(this, neighbors.Where(pod => SecretsOf(pod).Contains(change.Object.Name)).Select(ObjectKey.Create));
         }
         else if (change.StorageKey == BuiltInResources.Nodes.StorageKey)
         {
@@ -260,38 +247,24 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
 
     /// <summary>The lowest wins: first a node without pods that this one would rather avoid, then the emptier one.</summary>
     private (bool, int) Rank(StoredObject pod, string node) =>
-        (AntiAffinity(pod, "preferred").Any(term => HasMatch(term["podAffinityTerm"], pod, node)), index.CountOn(node));
+        (AntiAffinity(pod, "preferred").Any(term => HasMatch(term["podAffinityTerm"], pod, node)), index.On(node).Count);
 
     private static IEnumerable<JsonObject> AntiAffinity(StoredObject pod, string strength) =>
         pod.Json.Items("spec", "affinity", "podAntiAffinity", $"{strength}DuringSchedulingIgnoredDuringExecution");
 
-    private bool HasMatch(JsonNode? term, StoredObject pod, string node)
-    {
-        var wanted = term.At("labelSelector", "matchLabels") as JsonObject ?? [];
-        return term.Text("topologyKey") == "kubernetes.io/hostname"
-            && index
-                .On(node)
-                .Any(key =>
-                    key.Namespace == pod.Namespace
-                    && objects.Find(BuiltInResources.Pods, key.Namespace, key.Name) is { } other
-                    && wanted.All(label => other.Json.Text("metadata", "labels", label.Key) == label.Value.Text())
-                );
-    }
+    private bool HasMatch(JsonNode? term, StoredObject pod, string node) =>
+        term.Text("topologyKey") == "kubernetes.io/hostname"
+        && index
+            .On(node)
+            .Any(key =>
+                key.Namespace == pod.Namespace
+                && objects.Find(BuiltInResources.Pods, key.Namespace, key.Name) is { } other
+                && other.Json.HasLabels(term.At("labelSelector", "matchLabels"))
+            );
 
-    private Run RunOf(StoredObject pod, NodeState? node)
-    {
-        lock (_gate)
-        {
-            if (!_runs.TryGetValue(pod.Uid, out var run))
-            {
-                // A pod that is Ready and that we have not started ran before the API server went away.
-                var isRunning = Conditions.IsTrue(pod.Json, "Ready");
-                _runs[pod.Uid] = run = new Run { Boot = node?.Boot ?? 0, IsStarted = isRunning };
-            }
-
-            return run;
-        }
-    }
+    private Run RunOf(StoredObject pod, NodeState? node) =>
+        // A pod that is Ready and that we have not started ran before the API server went away.
+        _runs.GetOrAdd(pod.Uid, _ => new Run { Boot = node?.Boot ?? 0, IsStarted = Conditions.IsTrue(pod.Json, "Ready") });
 
     private sealed class Run
     {

@@ -20,14 +20,6 @@ internal sealed class PodIndex : IController
         }
     }
 
-    public int CountOn(string node)
-    {
-        lock (_gate)
-        {
-            return _byNode.TryGetValue(node, out var pods) ? pods.Count : 0;
-        }
-    }
-
     public void Observe(StoreEvent change)
     {
         if (change.StorageKey != BuiltInResources.Pods.StorageKey)

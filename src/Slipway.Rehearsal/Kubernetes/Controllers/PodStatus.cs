@@ -1,8 +1,7 @@
-using System.Buffers.Binary;
-using System.Net;
 using System.Text.Json.Nodes;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Storage;
+using Slipway.Rehearsal.Kubernetes.Writing;
 
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
@@ -20,20 +19,7 @@ internal static class PodStatus
         status["phase"] ??= "Pending";
         Conditions.Set(status, "PodScheduled", "True", "Scheduled", "", now);
         NotReady(status, "ContainersNotReady", now);
-        status["containerStatuses"] = pod
-            .Json.Items("spec", "containers")
-            .Select(container =>
-                (JsonNode?)Container(
-                    container,
-                    isReady: false,
-                    Restarts(status, container),
-                    new JsonObject
-                    {
-                        ["waiting"] = new JsonObject { ["reason"] = reason, ["message"] = message },
-                    }
-                )
-            )
-            .ToJsonArray();
+        SetContainers(status, pod, isReady: false, isRestart: false, "waiting", new() { ["reason"] = reason, ["message"] = message });
     }
 
     public static void Running(JsonObject status, StoredObject pod, NodeState node, DateTimeOffset now)
@@ -50,17 +36,7 @@ internal static class PodStatus
             Conditions.Set(status, type, "True", "", "", now);
         }
 
-        status["containerStatuses"] = pod
-            .Json.Items("spec", "containers")
-            .Select(container =>
-                (JsonNode?)Container(
-                    container,
-                    isReady: true,
-                    Restarts(status, container) + (isRestart ? 1 : 0),
-                    new JsonObject { ["running"] = new JsonObject { ["startedAt"] = now.Timestamp() } }
-                )
-            )
-            .ToJsonArray();
+        SetContainers(status, pod, isReady: true, isRestart, "running", new() { ["startedAt"] = now.Timestamp() });
     }
 
     public static void Succeeded(JsonObject status, DateTimeOffset now)
@@ -92,28 +68,31 @@ internal static class PodStatus
         }
     }
 
-    private static JsonObject Container(JsonObject container, bool isReady, long restarts, JsonObject state) =>
-        new()
-        {
-            ["name"] = container.Text("name"),
-            ["image"] = container.Text("image"),
-            ["imageID"] = container.Text("image"),
-            ["ready"] = isReady,
-            ["started"] = isReady,
-            ["restartCount"] = restarts,
-            ["state"] = state,
-        };
+    private static void SetContainers(
+        JsonObject status,
+        StoredObject pod,
+        bool isReady,
+        bool isRestart,
+        string state,
+        JsonObject details
+    ) =>
+        status["containerStatuses"] = pod
+            .Json.Items("spec", "containers")
+            .Select(container => new JsonObject
+            {
+                ["name"] = container.Text("name"),
+                ["image"] = container.Text("image"),
+                ["imageID"] = container.Text("image"),
+                ["ready"] = isReady,
+                ["started"] = isReady,
+                ["restartCount"] = Restarts(status, container) + (isRestart ? 1 : 0),
+                ["state"] = new JsonObject { [state] = details.Clone() },
+            })
+            .ToJsonArray();
 
     private static long Restarts(JsonObject status, JsonObject container) =>
         status.Items("containerStatuses").FirstOrDefault(item => item.Text("name") == container.Text("name")).Number("restartCount") ?? 0;
 
-    private static string NextAddress(NodeState node)
-    {
-        var bytes = node.PodNetwork.GetAddressBytes();
-        BinaryPrimitives.WriteUInt32BigEndian(
-            bytes,
-            BinaryPrimitives.ReadUInt32BigEndian(bytes) + (uint)(2 + (node.NextPodAddress++ % 252))
-        );
-        return new IPAddress(bytes).ToString();
-    }
+    private static string NextAddress(NodeState node) =>
+        ServiceAddresses.Offset(node.PodNetwork, (uint)(2 + (node.NextPodAddress++ % 252))).ToString();
 }

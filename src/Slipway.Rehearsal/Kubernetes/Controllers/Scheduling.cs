@@ -22,7 +22,7 @@ internal static class Scheduling
     /// <summary>Null when it fits, else the reason in the scheduler's words.</summary>
     public static string? Misfit(JsonNode? podSpec, JsonObject node, bool isDaemon)
     {
-        if (!MatchesSelector(podSpec, node) || !MatchesAffinity(podSpec, node))
+        if (!node.HasLabels(podSpec.At("nodeSelector")) || !MatchesAffinity(podSpec, node))
         {
             return "node(s) didn't match Pod's node affinity/selector";
         }
@@ -41,9 +41,6 @@ internal static class Scheduling
             .FirstOrDefault(taint => taint.Text("effect") != "PreferNoSchedule" && !Tolerates(podSpec, taint, isDaemon));
         return taint is null ? null : $"node(s) had untolerated taint {{{taint.Text("key")}: {taint.Text("value")}}}";
     }
-
-    private static bool MatchesSelector(JsonNode? podSpec, JsonObject node) =>
-        (podSpec.At("nodeSelector") as JsonObject ?? []).All(label => node.Text("metadata", "labels", label.Key) == label.Value.Text());
 
     private static bool MatchesAffinity(JsonNode? podSpec, JsonObject node)
     {

@@ -144,15 +144,10 @@ internal sealed class JobController(ObjectAccess objects, WorkQueue queue, Workl
             {
                 status["active"] = 0;
                 status["completionTime"] = now.Timestamp();
-                Conditions.Set(
-                    status,
-                    "SuccessCriteriaMet",
-                    "True",
-                    "CompletionsReached",
-                    "Reached expected number of succeeded pods",
-                    now
-                );
-                Conditions.Set(status, "Complete", "True", "CompletionsReached", "Reached expected number of succeeded pods", now);
+                foreach (var type in (string[])["SuccessCriteriaMet", "Complete"])
+                {
+                    Conditions.Set(status, type, "True", "CompletionsReached", "Reached expected number of succeeded pods", now);
+                }
             }
         });
     }

@@ -67,15 +67,12 @@ internal sealed class ApiException(int code, string reason, string message) : Ex
         if (Causes.Count > 0)
         {
             details["causes"] = Causes
-                .Select(cause =>
-                    (JsonNode?)
-                        new JsonObject
-                        {
-                            ["reason"] = cause.Reason,
-                            ["message"] = cause.Message,
-                            ["field"] = cause.Field,
-                        }
-                )
+                .Select(cause => new JsonObject
+                {
+                    ["reason"] = cause.Reason,
+                    ["message"] = cause.Message,
+                    ["field"] = cause.Field,
+                })
                 .ToJsonArray();
         }
 

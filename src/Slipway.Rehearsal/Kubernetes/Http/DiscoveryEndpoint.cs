@@ -17,29 +17,26 @@ internal static class DiscoveryEndpoint
         var wantsAggregated =
             http.Request.Headers.Accept.ToString().Contains("as=APIGroupDiscoveryList", StringComparison.Ordinal)
             && http.Request.Headers.Accept.ToString().Contains("v=v2;", StringComparison.Ordinal);
-        return parts switch
+        if (parts is ["api" or "apis"] && wantsAggregated)
         {
-            ["api" or "apis"] when wantsAggregated => (All(registry, isCore: parts[0] == "api"), Aggregated),
-            ["api"] => (new JsonObject { ["kind"] = "APIVersions", ["versions"] = new JsonArray("v1") }, "application/json"),
-            ["apis"] => (
-                new JsonObject
-                {
-                    ["kind"] = "APIGroupList",
-                    ["apiVersion"] = "v1",
-                    ["groups"] = registry
-                        .Groups.Where(group => group.Key.Length > 0)
-                        .Select(group => (JsonNode?)Group(group))
-                        .ToJsonArray(),
-                },
-                "application/json"
-            ),
-            ["apis", var name] => registry.Groups.FirstOrDefault(group => group.Key == name) is { } found
-                ? (Group(found), "application/json")
-                : null,
+            return (All(registry, isCore: parts[0] == "api"), Aggregated);
+        }
+
+        var json = parts switch
+        {
+            ["api"] => new JsonObject { ["kind"] = "APIVersions", ["versions"] = new JsonArray("v1") },
+            ["apis"] => new JsonObject
+            {
+                ["kind"] = "APIGroupList",
+                ["apiVersion"] = "v1",
+                ["groups"] = registry.Groups.Where(group => group.Key.Length > 0).Select(Group).ToJsonArray(),
+            },
+            ["apis", var name] => registry.Groups.Where(group => group.Key == name).Select(Group).FirstOrDefault(),
             ["api", var version] => Resources(registry, "", version),
             ["apis", var name, var version] => Resources(registry, name, version),
             _ => null,
         };
+        return json is null ? null : (json, "application/json");
     }
 
     private static JsonObject All(ResourceRegistry registry, bool isCore) =>
@@ -50,25 +47,19 @@ internal static class DiscoveryEndpoint
             ["metadata"] = new JsonObject(),
             ["items"] = registry
                 .Groups.Where(group => (group.Key.Length == 0) == isCore)
-                .Select(group =>
-                    (JsonNode?)
-                        new JsonObject
+                .Select(group => new JsonObject
+                {
+                    ["metadata"] = group.Key.Length == 0 ? new JsonObject() : new JsonObject { ["name"] = group.Key },
+                    ["versions"] = group
+                        .GroupBy(type => type.Version)
+                        .Select(version => new JsonObject
                         {
-                            ["metadata"] = group.Key.Length == 0 ? new JsonObject() : new JsonObject { ["name"] = group.Key },
-                            ["versions"] = group
-                                .GroupBy(type => type.Version)
-                                .Select(version =>
-                                    (JsonNode?)
-                                        new JsonObject
-                                        {
-                                            ["version"] = version.Key,
-                                            ["freshness"] = "Current",
-                                            ["resources"] = version.Select(type => (JsonNode?)Discovered(type)).ToJsonArray(),
-                                        }
-                                )
-                                .ToJsonArray(),
-                        }
-                )
+                            ["version"] = version.Key,
+                            ["freshness"] = "Current",
+                            ["resources"] = version.Select(Discovered).ToJsonArray(),
+                        })
+                        .ToJsonArray(),
+                })
                 .ToJsonArray(),
         };
 
@@ -83,19 +74,16 @@ internal static class DiscoveryEndpoint
             ["shortNames"] = type.ShortNames.ToJsonArray(),
             ["categories"] = type.Categories.ToJsonArray(),
             ["subresources"] = Subresources(type)
-                .Select(sub =>
-                    (JsonNode?)
-                        new JsonObject
-                        {
-                            ["subresource"] = sub.Name,
-                            ["responseKind"] = Kind(sub.Group, sub.Version, sub.Kind),
-                            ["verbs"] = sub.Verbs.ToJsonArray(),
-                        }
-                )
+                .Select(sub => new JsonObject
+                {
+                    ["subresource"] = sub.Name,
+                    ["responseKind"] = Kind(sub.Group, sub.Version, sub.Kind),
+                    ["verbs"] = sub.Verbs.ToJsonArray(),
+                })
                 .ToJsonArray(),
         };
 
-    private static JsonObject Kind(string group, string version, string kind) =>
+    public static JsonObject Kind(string group, string version, string kind) =>
         new()
         {
             ["group"] = group,
@@ -115,12 +103,12 @@ internal static class DiscoveryEndpoint
             ["kind"] = "APIGroup",
             ["apiVersion"] = "v1",
             ["name"] = group.Key,
-            ["versions"] = versions.Select(version => (JsonNode?)version.Clone()).ToJsonArray(),
+            ["versions"] = versions.Select(version => version.Clone()).ToJsonArray(),
             ["preferredVersion"] = versions[0],
         };
     }
 
-    private static (JsonObject Json, string ContentType)? Resources(ResourceRegistry registry, string group, string version)
+    private static JsonObject? Resources(ResourceRegistry registry, string group, string version)
     {
         var types = registry.All.Where(type => type.Group == group && type.Version == version).ToList();
         if (types.Count == 0)
@@ -129,16 +117,13 @@ internal static class DiscoveryEndpoint
         }
 
         var rows = types.SelectMany(type => Subresources(type).Select(sub => SubresourceRow(type, sub)).Prepend(Listed(type)));
-        return (
-            new JsonObject
-            {
-                ["kind"] = "APIResourceList",
-                ["apiVersion"] = "v1",
-                ["groupVersion"] = types[0].GroupVersion,
-                ["resources"] = rows.Select(row => (JsonNode?)row).ToJsonArray(),
-            },
-            "application/json"
-        );
+        return new JsonObject
+        {
+            ["kind"] = "APIResourceList",
+            ["apiVersion"] = "v1",
+            ["groupVersion"] = types[0].GroupVersion,
+            ["resources"] = rows.ToJsonArray(),
+        };
     }
 
     private static JsonObject Listed(ResourceType type)

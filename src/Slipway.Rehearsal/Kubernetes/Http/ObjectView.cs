@@ -14,7 +14,7 @@ internal sealed class ObjectView(ResourceRequest request, TimeProvider time)
     /// <summary>One object, as get and watch send it.</summary>
     public ReadOnlyMemory<byte> One(StoredObject item) =>
         request.WantsTable ? Table([item], new JsonObject { ["resourceVersion"] = item.Json.Text("metadata", "resourceVersion") }).ToUtf8()
-        : request.WantsMetadata ? Metadata(item.Json).ToUtf8()
+        : request.WantsMetadata ? ObjectTable.MetadataOnly(item.Json).ToUtf8()
         : item.Json.Text("apiVersion") == _type.GroupVersion ? item.Utf8
         : InVersion(item.Json).ToUtf8();
 
@@ -30,8 +30,6 @@ internal sealed class ObjectView(ResourceRequest request, TimeProvider time)
 
     private JsonObject Table(IReadOnlyList<StoredObject> items, JsonObject metadata) =>
         ObjectTable.Render(_type, items, metadata, request.Query("includeObject"), time.GetUtcNow());
-
-    private static JsonObject Metadata(JsonObject json) => ObjectTable.MetadataOnly(json);
 
     private JsonObject InVersion(JsonObject json)
     {

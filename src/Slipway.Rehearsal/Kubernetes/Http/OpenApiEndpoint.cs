@@ -82,11 +82,5 @@ internal static class OpenApiEndpoint
             ["schema"] = new JsonObject { ["type"] = "string" },
         };
 
-    private static JsonObject GroupVersionKind(ResourceType type) =>
-        new()
-        {
-            ["group"] = type.Group,
-            ["version"] = type.Version,
-            ["kind"] = type.Kind,
-        };
+    private static JsonObject GroupVersionKind(ResourceType type) => DiscoveryEndpoint.Kind(type.Group, type.Version, type.Kind);
 }

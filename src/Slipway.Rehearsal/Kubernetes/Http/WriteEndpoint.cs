@@ -94,7 +94,7 @@ internal sealed class WriteEndpoint(KubernetesStore store, ObjectWriter writer, 
                 ["kind"] = request.Type.ListKind,
                 ["apiVersion"] = request.Type.GroupVersion,
                 ["metadata"] = new JsonObject(),
-                ["items"] = doomed.Select(item => (JsonNode?)item.Json.Clone()).ToJsonArray(),
+                ["items"] = doomed.Select(item => item.Json.Clone()).ToJsonArray(),
             }
         );
     }

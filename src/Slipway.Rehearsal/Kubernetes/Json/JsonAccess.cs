@@ -48,29 +48,15 @@ internal static class JsonAccess
         (node.At(path) as JsonArray)?.Select(item => item.Text()).OfType<string>() ?? [];
 
     /// <summary>The child object of that name, made when it is not there (or is not an object).</summary>
-    public static JsonObject Ensure(this JsonObject parent, string name)
-    {
-        if (parent[name] is JsonObject present)
-        {
-            return present;
-        }
+    public static JsonObject Ensure(this JsonObject parent, string name) =>
+        parent[name] as JsonObject ?? (JsonObject)(parent[name] = new JsonObject());
 
-        var made = new JsonObject();
-        parent[name] = made;
-        return made;
-    }
+    public static JsonArray EnsureList(this JsonObject parent, string name) =>
+        parent[name] as JsonArray ?? (JsonArray)(parent[name] = new JsonArray());
 
-    public static JsonArray EnsureList(this JsonObject parent, string name)
-    {
-        if (parent[name] is JsonArray present)
-        {
-            return present;
-        }
-
-        var made = new JsonArray();
-        parent[name] = made;
-        return made;
-    }
+    /// <summary>Whether an object has every one of these labels. True when none are asked for.</summary>
+    public static bool HasLabels(this JsonNode? item, JsonNode? labels) =>
+        (labels as JsonObject ?? []).All(label => item.Text("metadata", "labels", label.Key) == label.Value.Text());
 
     public static JsonObject Clone(this JsonObject node) => (JsonObject)node.DeepClone();
 

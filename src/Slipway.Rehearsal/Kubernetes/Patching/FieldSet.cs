@@ -22,56 +22,32 @@ internal sealed class FieldSet
 
     public bool IsEmpty => !Self && Children.Count == 0;
 
-    public static FieldSet Parse(JsonNode? fieldsV1)
-    {
-        var children = Sorted();
-        foreach (var (step, below) in fieldsV1 as JsonObject ?? [])
-        {
-            if (step != ".")
-            {
-                var child = Parse(below);
-                children[step] = below is JsonObject { Count: > 0 } ? child : Leaf;
-            }
-        }
-
-        return new FieldSet(fieldsV1.At(".") is not null, children);
-    }
+    public static FieldSet Parse(JsonNode? fieldsV1) =>
+        Of(
+            fieldsV1.At(".") is not null,
+            (fieldsV1 as JsonObject ?? [])
+                .Where(step => step.Key != ".")
+                .Select(step => (step.Key, step.Value is JsonObject { Count: > 0 } ? Parse(step.Value) : Leaf))
+        );
 
     /// <summary>Every field that <paramref name="node"/> has.</summary>
-    public static FieldSet Create(SchemaNode schema, JsonNode? node)
+    public static FieldSet Create(SchemaNode schema, JsonNode? node) => Create(schema, node, isElement: false);
+
+    /// <summary>An element of a list with keys is owned as such, beside its fields.</summary>
+    private static FieldSet Create(SchemaNode schema, JsonNode? node, bool isElement)
     {
-        switch (node)
+        var children = node switch
         {
-            case JsonObject { Count: > 0 } fields when !schema.IsAtomic:
-                var children = Sorted();
-                foreach (var (name, value) in fields)
-                {
-                    children["f:" + name] = Create(schema.Field(name) ?? SchemaNode.Anything, value);
-                }
-
-                return new FieldSet(false, children);
-            case JsonArray { Count: > 0 } list when schema.Keys.Count > 0:
-                var items = Sorted();
-                foreach (var item in list)
-                {
-                    items[FieldPath.KeyStep(item, schema.Keys)] = new FieldSet(
-                        true,
-                        Create(schema.Items ?? SchemaNode.Anything, item).Children
-                    );
-                }
-
-                return new FieldSet(false, items);
-            case JsonArray { Count: > 0 } list when schema.IsSet:
-                var members = Sorted();
-                foreach (var item in list)
-                {
-                    members[FieldPath.ValueStep(item)] = Leaf;
-                }
-
-                return new FieldSet(false, members);
-            default:
-                return Leaf;
-        }
+            JsonObject { Count: > 0 } fields when !schema.IsAtomic => fields.Select(field =>
+                ("f:" + field.Key, Create(schema.Field(field.Key) ?? SchemaNode.Anything, field.Value))
+            ),
+            JsonArray { Count: > 0 } list when schema.Keys.Count > 0 => list.Select(item =>
+                (FieldPath.KeyStep(item, schema.Keys), Create(schema.Items ?? SchemaNode.Anything, item, isElement: true))
+            ),
+            JsonArray { Count: > 0 } list when schema.IsSet => list.Select(item => (FieldPath.ValueStep(item), Leaf)),
+            _ => null,
+        };
+        return children is null ? Leaf : Of(isElement, children);
     }
 
     /// <summary>The fields of <paramref name="after"/> that were not there before or had another value.</summary>
@@ -88,12 +64,7 @@ internal sealed class FieldSet
 
     public FieldSet Union(FieldSet other)
     {
-        var children = Sorted();
-        foreach (var (step, field) in Children)
-        {
-            children[step] = field;
-        }
-
+        var children = new SortedDictionary<string, FieldSet>(Children, StringComparer.Ordinal);
         foreach (var (step, field) in other.Children)
         {
             children[step] = children.TryGetValue(step, out var present) ? present.Union(field) : field;
@@ -143,19 +114,17 @@ internal sealed class FieldSet
             return (child.Value.Self ? [(here, below)] : Enumerable.Empty<(string, string[])>()).Concat(child.Value.Members(here, below));
         });
 
-    private FieldSet Select(Func<string, FieldSet, FieldSet> change)
+    private FieldSet Select(Func<string, FieldSet, FieldSet> change) =>
+        Of(Self, Children.Select(child => (child.Key, Field: change(child.Key, child.Value))).Where(child => !child.Field.IsEmpty));
+
+    private static FieldSet Of(bool self, IEnumerable<(string Step, FieldSet Field)> children)
     {
-        var children = Sorted();
-        foreach (var (step, field) in Children)
+        var sorted = new SortedDictionary<string, FieldSet>(StringComparer.Ordinal);
+        foreach (var (step, field) in children)
         {
-            if (change(step, field) is { IsEmpty: false } changed)
-            {
-                children[step] = changed;
-            }
+            sorted[step] = field;
         }
 
-        return new FieldSet(Self, children);
+        return new FieldSet(self, sorted);
     }
-
-    private static SortedDictionary<string, FieldSet> Sorted() => new(StringComparer.Ordinal);
 }

@@ -88,7 +88,7 @@ internal sealed class ManagedFields
                     json["subresource"] = entry.Subresource;
                 }
 
-                return (JsonNode?)json;
+                return json;
             })
             .ToJsonArray();
 

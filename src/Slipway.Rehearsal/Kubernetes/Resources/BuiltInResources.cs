@@ -5,59 +5,35 @@ namespace Slipway.Rehearsal.Kubernetes.Resources;
 /// <summary>The kinds that a kube-apiserver has without any CRD, as far as charts and operators of a young cluster use them.</summary>
 internal static class BuiltInResources
 {
-    public static readonly ResourceType Namespaces = Cluster("", "v1", "namespaces", "Namespace", "ns") with { HasStatus = true };
-    public static readonly ResourceType Nodes = Cluster("", "v1", "nodes", "Node", "no") with { HasStatus = true };
-    public static readonly ResourceType Pods = Namespaced("", "v1", "pods", "Pod", "po") with { HasStatus = true, Categories = ["all"] };
+    public static readonly ResourceType Namespaces = Cluster("", "v1", "namespaces", "Namespace", "ns").WithStatus();
+    public static readonly ResourceType Nodes = Cluster("", "v1", "nodes", "Node", "no").WithStatus();
+    public static readonly ResourceType Pods = InAll("", "pods", "Pod", "po");
     public static readonly ResourceType ConfigMaps = Namespaced("", "v1", "configmaps", "ConfigMap", "cm");
     public static readonly ResourceType Secrets = Namespaced("", "v1", "secrets", "Secret");
-    public static readonly ResourceType Services = Namespaced("", "v1", "services", "Service", "svc") with
-    {
-        HasStatus = true,
-        Categories = ["all"],
-    };
+    public static readonly ResourceType Services = InAll("", "services", "Service", "svc");
     public static readonly ResourceType ServiceAccounts = Namespaced("", "v1", "serviceaccounts", "ServiceAccount", "sa");
-    public static readonly ResourceType Deployments = Namespaced("apps", "v1", "deployments", "Deployment", "deploy") with
-    {
-        HasStatus = true,
-        Categories = ["all"],
-    };
-    public static readonly ResourceType DaemonSets = Namespaced("apps", "v1", "daemonsets", "DaemonSet", "ds") with
-    {
-        HasStatus = true,
-        Categories = ["all"],
-    };
-    public static readonly ResourceType ReplicaSets = Namespaced("apps", "v1", "replicasets", "ReplicaSet", "rs") with
-    {
-        HasStatus = true,
-        Categories = ["all"],
-    };
-    public static readonly ResourceType StatefulSets = Namespaced("apps", "v1", "statefulsets", "StatefulSet", "sts") with
-    {
-        HasStatus = true,
-        Categories = ["all"],
-    };
-    public static readonly ResourceType Jobs = Namespaced("batch", "v1", "jobs", "Job") with { HasStatus = true, Categories = ["all"] };
+    public static readonly ResourceType Deployments = InAll("apps", "deployments", "Deployment", "deploy");
+    public static readonly ResourceType DaemonSets = InAll("apps", "daemonsets", "DaemonSet", "ds");
+    public static readonly ResourceType ReplicaSets = InAll("apps", "replicasets", "ReplicaSet", "rs");
+    public static readonly ResourceType StatefulSets = InAll("apps", "statefulsets", "StatefulSet", "sts");
+    public static readonly ResourceType Jobs = InAll("batch", "jobs", "Job");
     public static readonly ResourceType PodDisruptionBudgets = Namespaced(
-        "policy",
-        "v1",
-        "poddisruptionbudgets",
-        "PodDisruptionBudget",
-        "pdb"
-    ) with
-    {
-        HasStatus = true,
-    };
+            "policy",
+            "v1",
+            "poddisruptionbudgets",
+            "PodDisruptionBudget",
+            "pdb"
+        )
+        .WithStatus();
     public static readonly ResourceType CustomResourceDefinitions = Cluster(
-        "apiextensions.k8s.io",
-        "v1",
-        "customresourcedefinitions",
-        "CustomResourceDefinition",
-        "crd",
-        "crds"
-    ) with
-    {
-        HasStatus = true,
-    };
+            "apiextensions.k8s.io",
+            "v1",
+            "customresourcedefinitions",
+            "CustomResourceDefinition",
+            "crd",
+            "crds"
+        )
+        .WithStatus();
 
     public static readonly IReadOnlyList<ResourceType> All =
     [
@@ -73,44 +49,22 @@ internal static class BuiltInResources
             Namespaced("", "v1", "endpoints", "Endpoints", "ep"),
             Namespaced("", "v1", "events", "Event", "ev"),
             Namespaced("", "v1", "limitranges", "LimitRange", "limits"),
-            Namespaced("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim", "pvc") with
-            {
-                HasStatus = true,
-            },
-            Cluster("", "v1", "persistentvolumes", "PersistentVolume", "pv") with
-            {
-                HasStatus = true,
-            },
+            Namespaced("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim", "pvc").WithStatus(),
+            Cluster("", "v1", "persistentvolumes", "PersistentVolume", "pv").WithStatus(),
             Namespaced("", "v1", "podtemplates", "PodTemplate"),
-            Namespaced("", "v1", "replicationcontrollers", "ReplicationController", "rc") with
-            {
-                HasStatus = true,
-            },
-            Namespaced("", "v1", "resourcequotas", "ResourceQuota", "quota") with
-            {
-                HasStatus = true,
-            },
+            Namespaced("", "v1", "replicationcontrollers", "ReplicationController", "rc").WithStatus(),
+            Namespaced("", "v1", "resourcequotas", "ResourceQuota", "quota").WithStatus(),
             Deployments,
             DaemonSets,
             ReplicaSets,
             StatefulSets,
             Namespaced("apps", "v1", "controllerrevisions", "ControllerRevision"),
             Jobs,
-            Namespaced("batch", "v1", "cronjobs", "CronJob", "cj") with
-            {
-                HasStatus = true,
-                Categories = ["all"],
-            },
-            Namespaced("autoscaling", "v2", "horizontalpodautoscalers", "HorizontalPodAutoscaler", "hpa") with
-            {
-                HasStatus = true,
-            },
+            InAll("batch", "cronjobs", "CronJob", "cj"),
+            Namespaced("autoscaling", "v2", "horizontalpodautoscalers", "HorizontalPodAutoscaler", "hpa").WithStatus(),
             PodDisruptionBudgets,
             Namespaced("networking.k8s.io", "v1", "networkpolicies", "NetworkPolicy", "netpol"),
-            Namespaced("networking.k8s.io", "v1", "ingresses", "Ingress", "ing") with
-            {
-                HasStatus = true,
-            },
+            Namespaced("networking.k8s.io", "v1", "ingresses", "Ingress", "ing").WithStatus(),
             Cluster("networking.k8s.io", "v1", "ingressclasses", "IngressClass"),
             Namespaced("rbac.authorization.k8s.io", "v1", "roles", "Role"),
             Namespaced("rbac.authorization.k8s.io", "v1", "rolebindings", "RoleBinding"),
@@ -126,14 +80,8 @@ internal static class BuiltInResources
             Cluster("storage.k8s.io", "v1", "csinodes", "CSINode"),
             Cluster("admissionregistration.k8s.io", "v1", "validatingwebhookconfigurations", "ValidatingWebhookConfiguration"),
             Cluster("admissionregistration.k8s.io", "v1", "mutatingwebhookconfigurations", "MutatingWebhookConfiguration"),
-            Cluster("certificates.k8s.io", "v1", "certificatesigningrequests", "CertificateSigningRequest", "csr") with
-            {
-                HasStatus = true,
-            },
-            Cluster("apiregistration.k8s.io", "v1", "apiservices", "APIService") with
-            {
-                HasStatus = true,
-            },
+            Cluster("certificates.k8s.io", "v1", "certificatesigningrequests", "CertificateSigningRequest", "csr").WithStatus(),
+            Cluster("apiregistration.k8s.io", "v1", "apiservices", "APIService").WithStatus(),
             CustomResourceDefinitions,
             Review("authentication.k8s.io", "selfsubjectreviews", "SelfSubjectReview"),
             Review("authorization.k8s.io", "selfsubjectaccessreviews", "SelfSubjectAccessReview"),
@@ -141,6 +89,15 @@ internal static class BuiltInResources
             Review("authorization.k8s.io", "subjectaccessreviews", "SubjectAccessReview"),
         }.Select(type => type with { Schema = BuiltInSchemas.ForKind(type.Kind) }),
     ];
+
+    private static ResourceType WithStatus(this ResourceType type) => type with { HasStatus = true };
+
+    /// <summary>One of the kinds that <c>kubectl get all</c> lists.</summary>
+    private static ResourceType InAll(string group, string plural, string kind, params string[] shortNames) =>
+        Namespaced(group, "v1", plural, kind, shortNames).WithStatus() with
+        {
+            Categories = ["all"],
+        };
 
     private static ResourceType Review(string group, string plural, string kind) =>
         Cluster(group, "v1", plural, kind) with

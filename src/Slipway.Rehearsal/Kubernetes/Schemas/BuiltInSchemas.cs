@@ -22,16 +22,7 @@ internal static class BuiltInSchemas
     }
 
     /// <summary>metadata is the same in every kind, those of CRDs included.</summary>
-    public static SchemaNode Metadata
-    {
-        get
-        {
-            lock (Gate)
-            {
-                return Named("ObjectMeta");
-            }
-        }
-    }
+    public static SchemaNode Metadata => ForKind("ObjectMeta");
 
     private static SchemaNode Named(string name)
     {

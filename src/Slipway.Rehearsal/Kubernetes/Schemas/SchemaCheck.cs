@@ -104,7 +104,7 @@ internal static class SchemaCheck
 
         foreach (var (name, value) in fields.ToList())
         {
-            var here = path.Length == 0 ? name : $"{path}.{name}";
+            var here = Join(path, name);
             if (schema.Field(name) is { } field)
             {
                 Walk(field, value, here, unknown, prune);
@@ -139,11 +139,7 @@ internal static class SchemaCheck
             return;
         }
 
-        foreach (var message in ValueProblems(schema, node, path))
-        {
-            causes.Add(message);
-        }
-
+        causes.AddRange(ValueProblems(schema, node, path));
         if (node is JsonArray list)
         {
             for (var i = 0; i < list.Count; i++)

@@ -8,10 +8,14 @@ internal sealed class ObjectCollection
     // Enough for a client to reconnect in the middle of a 500-node start; small enough that "410 Gone" is reachable in a test.
     private const int HistoryLimit = 8192;
 
+    private static readonly Comparer<(string Namespace, string Name)> ByText = Comparer<(string Namespace, string Name)>.Create(
+        (x, y) => x.Namespace == y.Namespace ? string.CompareOrdinal(x.Name, y.Name) : string.CompareOrdinal(x.Namespace, y.Namespace)
+    );
+
     private readonly Queue<StoreEvent> _history = new();
     private readonly List<ChannelWriter<StoreEvent>> _watchers = [];
 
-    public SortedDictionary<(string Namespace, string Name), StoredObject> Objects { get; } = new(ByText.Instance);
+    public SortedDictionary<(string Namespace, string Name), StoredObject> Objects { get; } = new(ByText);
 
     /// <summary>Changes up to this revision are forgotten.</summary>
     public long Forgotten { get; private set; }
@@ -41,15 +45,4 @@ internal sealed class ObjectCollection
     public void Attach(ChannelWriter<StoreEvent> watcher) => _watchers.Add(watcher);
 
     public void Detach(ChannelWriter<StoreEvent> watcher) => _watchers.Remove(watcher);
-
-    private sealed class ByText : IComparer<(string Namespace, string Name)>
-    {
-        public static readonly ByText Instance = new();
-
-        public int Compare((string Namespace, string Name) x, (string Namespace, string Name) y)
-        {
-            var order = string.CompareOrdinal(x.Namespace, y.Namespace);
-            return order != 0 ? order : string.CompareOrdinal(x.Name, y.Name);
-        }
-    }
 }

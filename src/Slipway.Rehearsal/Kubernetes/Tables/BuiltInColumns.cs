@@ -136,12 +136,11 @@ internal static class BuiltInColumns
     private static string Roles(JsonObject json)
     {
         const string Prefix = "node-role.kubernetes.io/";
-        var roles = (json.At("metadata", "labels") as JsonObject ?? [])
-            .Select(label => label.Key)
-            .Where(label => label.StartsWith(Prefix, StringComparison.Ordinal))
-            .Select(label => label[Prefix.Length..])
-            .ToList();
-        return roles.Count == 0 ? "<none>" : string.Join(',', roles);
+        return Listed(
+            (json.At("metadata", "labels") as JsonObject ?? [])
+                .Where(label => label.Key.StartsWith(Prefix, StringComparison.Ordinal))
+                .Select(label => label.Key[Prefix.Length..])
+        );
     }
 
     private static string PodReady(JsonObject json) =>
@@ -166,21 +165,18 @@ internal static class BuiltInColumns
     private static long Sum(JsonObject json, string field) =>
         json.Items("status", "containerStatuses").Sum(status => status.Number(field) ?? 0);
 
-    private static string NodeSelector(JsonObject json)
-    {
-        var labels = (json.At("spec", "template", "spec", "nodeSelector") as JsonObject ?? [])
-            .Select(label => $"{label.Key}={label.Value.Text()}")
-            .ToList();
-        return labels.Count == 0 ? "<none>" : string.Join(',', labels);
-    }
+    private static string NodeSelector(JsonObject json) =>
+        Listed(
+            (json.At("spec", "template", "spec", "nodeSelector") as JsonObject ?? []).Select(label => $"{label.Key}={label.Value.Text()}")
+        );
 
-    private static string Ports(JsonObject json)
-    {
-        var ports = json.Items("spec", "ports")
-            .Select(port => $"{port.Number("port")}{(port.Number("nodePort") is { } node ? $":{node}" : "")}/{port.Text("protocol")}")
-            .ToList();
-        return ports.Count == 0 ? "<none>" : string.Join(',', ports);
-    }
+    private static string Ports(JsonObject json) =>
+        Listed(
+            json.Items("spec", "ports")
+                .Select(port => $"{port.Number("port")}{(port.Number("nodePort") is { } node ? $":{node}" : "")}/{port.Text("protocol")}")
+        );
+
+    private static string Listed(IEnumerable<string> words) => string.Join(',', words.DefaultIfEmpty("<none>"));
 }
 
 /// <param name="Priority">Above 0 is shown with <c>-o wide</c> only.</param>

@@ -24,32 +24,26 @@ internal static partial class ObjectTable
             ["apiVersion"] = "meta.k8s.io/v1",
             ["metadata"] = metadata,
             ["columnDefinitions"] = columns
-                .Select(column =>
-                    (JsonNode?)
-                        new JsonObject
-                        {
-                            ["name"] = column.Name,
-                            ["type"] = column.Type,
-                            ["format"] = column.Name == "Name" ? "name" : "",
-                            ["description"] = "",
-                            ["priority"] = column.Priority,
-                        }
-                )
+                .Select(column => new JsonObject
+                {
+                    ["name"] = column.Name,
+                    ["type"] = column.Type,
+                    ["format"] = column.Name == "Name" ? "name" : "",
+                    ["description"] = "",
+                    ["priority"] = column.Priority,
+                })
                 .ToJsonArray(),
             ["rows"] = items
-                .Select(item =>
-                    (JsonNode?)
-                        new JsonObject
-                        {
-                            ["cells"] = columns.Select(column => column.Cell(item.Json, now)).ToJsonArray(),
-                            ["object"] = includeObject switch
-                            {
-                                "Object" => item.Json.Clone(),
-                                "None" => null,
-                                _ => MetadataOnly(item.Json),
-                            },
-                        }
-                )
+                .Select(item => new JsonObject
+                {
+                    ["cells"] = columns.Select(column => column.Cell(item.Json, now)).ToJsonArray(),
+                    ["object"] = includeObject switch
+                    {
+                        "Object" => item.Json.Clone(),
+                        "None" => null,
+                        _ => MetadataOnly(item.Json),
+                    },
+                })
                 .ToJsonArray(),
         };
     }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slipway.Rehearsal.Kubernetes.Controllers;
 using Slipway.Rehearsal.Kubernetes.Http;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Resources;
@@ -29,27 +30,20 @@ internal static class DefinitionAdmission
             .Where(version => version.Flag("storage"))
             .Select(version => version.Text("name") ?? "")
             .ToJsonArray();
-        status["conditions"] ??= new JsonArray(
-            Condition("NamesAccepted", "NoConflicts", "no conflicts found", now),
-            Condition("Established", "InitialNamesAccepted", "the initial names have been accepted", now)
-        );
+        if (status["conditions"] is null)
+        {
+            Conditions.Set(status, "NamesAccepted", "True", "NoConflicts", "no conflicts found", now);
+            Conditions.Set(status, "Established", "True", "InitialNamesAccepted", "the initial names have been accepted", now);
+        }
     }
 
     private static IEnumerable<StatusCause> Problems(JsonObject spec, string name)
     {
-        foreach (
-            var path in (string[][])
-                [
-                    ["group"],
-                    ["names", "plural"],
-                    ["names", "kind"],
-                    ["scope"],
-                ]
-        )
+        foreach (var path in (string[])["group", "names.plural", "names.kind", "scope"])
         {
-            if (spec.Text(path) is not { Length: > 0 })
+            if (spec.Text(path.Split('.')) is not { Length: > 0 })
             {
-                yield return new("FieldValueRequired", "Required value", $"spec.{string.Join('.', path)}");
+                yield return new("FieldValueRequired", "Required value", $"spec.{path}");
             }
         }
 
@@ -71,14 +65,4 @@ internal static class DefinitionAdmission
             );
         }
     }
-
-    private static JsonObject Condition(string type, string reason, string message, DateTimeOffset now) =>
-        new()
-        {
-            ["type"] = type,
-            ["status"] = "True",
-            ["reason"] = reason,
-            ["message"] = message,
-            ["lastTransitionTime"] = now.Timestamp(),
-        };
 }

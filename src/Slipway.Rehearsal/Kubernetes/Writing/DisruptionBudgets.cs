@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Slipway.Rehearsal.Kubernetes.Controllers;
 using Slipway.Rehearsal.Kubernetes.Http;
 using Slipway.Rehearsal.Kubernetes.Json;
@@ -75,9 +74,7 @@ internal static class DisruptionBudgets
     private static bool Covers(StoredObject budget, StoredObject pod) =>
         budget.Namespace == pod.Namespace
         && budget.Json.At("spec", "selector") is not null
-        && (budget.Json.At("spec", "selector", "matchLabels") as JsonObject ?? []).All(label =>
-            pod.Json.Text("metadata", "labels", label.Key) == label.Value.Text()
-        );
+        && pod.Json.HasLabels(budget.Json.At("spec", "selector", "matchLabels"));
 
     internal readonly record struct Counts(int Expected, int Healthy, int Desired)
     {

@@ -19,7 +19,7 @@ internal sealed class ObjectAdmission(TimeProvider time, ServiceAddresses addres
     {
         if (Names.LongLabel(body.At("metadata", "labels")) is { } tooLong)
         {
-            throw ApiException.Invalid(type, body.Text("metadata", "name") ?? "", [new("FieldValueInvalid", tooLong, "metadata.labels")]);
+            throw Invalid(type, body, "metadata.labels", tooLong);
         }
 
         switch (type.Kind)
@@ -163,30 +163,18 @@ internal sealed class ObjectAdmission(TimeProvider time, ServiceAddresses addres
         var spec = body.Ensure("spec");
         if (live?["spec"]?["selector"] is { } selector && !JsonNode.DeepEquals(selector, spec["selector"]))
         {
-            throw ApiException.Invalid(
-                type,
-                body.Text("metadata", "name") ?? "",
-                [new("FieldValueInvalid", $"Invalid value: {spec["selector"]?.ToJsonString()}: field is immutable", "spec.selector")]
-            );
+            throw Invalid(type, body, "spec.selector", $"Invalid value: {spec["selector"]?.ToJsonString()}: field is immutable");
         }
 
-        var labels = spec.At("template", "metadata", "labels");
-        foreach (var (name, value) in spec.At("selector", "matchLabels") as JsonObject ?? [])
+        if (!spec["template"].HasLabels(spec.At("selector", "matchLabels")))
         {
-            if (labels.Text(name) != value.Text())
-            {
-                throw ApiException.Invalid(
-                    type,
-                    body.Text("metadata", "name") ?? "",
-                    [
-                        new(
-                            "FieldValueInvalid",
-                            $"Invalid value: {labels?.ToJsonString() ?? "null"}: `selector` does not match template `labels`",
-                            "spec.template.metadata.labels"
-                        ),
-                    ]
-                );
-            }
+            var labels = spec.At("template", "metadata", "labels")?.ToJsonString() ?? "null";
+            throw Invalid(
+                type,
+                body,
+                "spec.template.metadata.labels",
+                $"Invalid value: {labels}: `selector` does not match template `labels`"
+            );
         }
 
         Pod(spec.Ensure("template").Ensure("spec"));
@@ -231,6 +219,9 @@ internal sealed class ObjectAdmission(TimeProvider time, ServiceAddresses addres
     }
 
     private static void Default(JsonObject target, string name, JsonNode value) => target[name] ??= value;
+
+    private static ApiException Invalid(ResourceType type, JsonObject body, string field, string message) =>
+        ApiException.Invalid(type, body.Text("metadata", "name") ?? "", [new("FieldValueInvalid", message, field)]);
 }
 
 /// <summary>
@@ -252,10 +243,12 @@ internal sealed class ServiceAddresses(KubernetesStore store, IPNetwork network)
         return address;
     }
 
-    public string At(uint index)
+    public string At(uint index) => Offset(network.BaseAddress, index).ToString();
+
+    public static IPAddress Offset(IPAddress first, uint index)
     {
-        var bytes = network.BaseAddress.GetAddressBytes();
+        var bytes = first.GetAddressBytes();
         BinaryPrimitives.WriteUInt32BigEndian(bytes, BinaryPrimitives.ReadUInt32BigEndian(bytes) + index);
-        return new IPAddress(bytes).ToString();
+        return new IPAddress(bytes);
     }
 }

@@ -46,7 +46,13 @@ internal sealed class ObjectDeleter(KubernetesStore store, TimeProvider time)
                 DeleteInstances(name);
             }
 
-            return WaitsForSomebody(type, live, options) ? Mark(type, live, options) : Gone(type, live);
+            if (WaitsForSomebody(type, live, options))
+            {
+                return Mark(type, live, options);
+            }
+
+            store.Remove(type.StorageKey, live.Namespace, live.Name);
+            return null;
         }
     }
 
@@ -81,12 +87,6 @@ internal sealed class ObjectDeleter(KubernetesStore store, TimeProvider time)
         }
 
         return store.Put(type, json);
-    }
-
-    private StoredObject? Gone(ResourceType type, StoredObject live)
-    {
-        store.Remove(type.StorageKey, live.Namespace, live.Name);
-        return null;
     }
 
     private void Orphan(string uid)

@@ -93,11 +93,7 @@ internal static class ObjectIdentity
         {
             var managed = body.At("metadata", "managedFields")?.DeepClone();
             var status = body["status"]?.DeepClone();
-            foreach (var name in body.Select(field => field.Key).ToList())
-            {
-                body.Remove(name);
-            }
-
+            body.Clear();
             foreach (var (name, value) in live)
             {
                 body[name] = value?.DeepClone();

@@ -1,5 +1,6 @@
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal.Clusters;
+using Slipway.Rehearsal.Kubernetes;
 
 namespace Slipway.Tests.Rehearsal.Nodes;
 
@@ -18,7 +19,7 @@ internal sealed class FakeKubernetes : IRehearsedKubernetes
 
     public void SetVersion(ReleaseVersion version) { }
 
-    public void Register(KubeletRegistration kubelet) => Registered.Add(kubelet.Name);
+    public void Register(RehearsedKubelet kubelet) => Registered.Add(kubelet.Name);
 
     public void SetUp(string node, bool up) { }
 

@@ -1,14 +1,10 @@
-using System.Globalization;
-
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 
 /// <summary>Some of the metrics of an agent; a rehearsed node forwards 1,000 packets a second.</summary>
 internal static class AgentMetrics
 {
     public static string Cilium(AgentView agent) =>
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $$"""
+        $$"""
             # TYPE cilium_controllers_failing gauge
             cilium_controllers_failing 0
             # TYPE cilium_forward_count_total counter
@@ -17,22 +13,18 @@ internal static class AgentMetrics
             # TYPE cilium_unreachable_nodes gauge
             cilium_unreachable_nodes {{agent.Nodes.Count(node => !AgentView.IsReady(node))}}
 
-            """
-        );
+            """;
 
     public static string Hubble(AgentView agent) =>
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $$"""
-            # TYPE hubble_flows_processed_total counter
-            hubble_flows_processed_total{protocol="UDP",subtype="to-endpoint",type="Trace",verdict="FORWARDED"} {{agent.SecondsUp}}
-            # TYPE hubble_policy_verdicts_total counter
-            hubble_policy_verdicts_total{action="{{(agent.IsAudit ? "audit" : "dropped")}}",direction="ingress",match="none"} {{Refused(
-                agent
-            )}}
+        $$"""
+        # TYPE hubble_flows_processed_total counter
+        hubble_flows_processed_total{protocol="UDP",subtype="to-endpoint",type="Trace",verdict="FORWARDED"} {{agent.SecondsUp}}
+        # TYPE hubble_policy_verdicts_total counter
+        hubble_policy_verdicts_total{action="{{(agent.IsAudit ? "audit" : "dropped")}}",direction="ingress",match="none"} {{Refused(
+            agent
+        )}}
 
-            """
-        );
+        """;
 
     private static long Refused(AgentView agent) => agent.Enforcement == "none" ? 0 : agent.SecondsUp / 60;
 }

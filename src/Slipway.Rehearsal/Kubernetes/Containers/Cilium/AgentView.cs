@@ -29,10 +29,10 @@ internal sealed class AgentView
         SecondsUp = (long)Math.Max((Now - StartOf(pod)).TotalSeconds, 0);
         _config = store.Find(BuiltInResources.ConfigMaps, "kube-system", "cilium-config")?.Json["data"] as JsonObject ?? [];
         Nodes = [.. store.List(BuiltInResources.Nodes).Items.OrderBy(node => node.Name, StringComparer.Ordinal)];
-        var labels = Nodes.FirstOrDefault(node => node.Name == Node)?.Json.At("metadata", "labels");
+        var own = Nodes.FirstOrDefault(node => node.Name == Node)?.Json;
         var policies = store.Registry.Stored("ciliumclusterwidenetworkpolicies.cilium.io") is { } type ? store.List(type).Items : [];
         Revision = 1 + policies.Sum(policy => policy.Json.Number("metadata", "generation") ?? 1);
-        Policies = [.. policies.Where(policy => !policy.IsDeleting && Selects(policy.Json, labels)).Select(policy => policy.Name)];
+        Policies = [.. policies.Where(policy => !policy.IsDeleting && Selects(policy.Json, own)).Select(policy => policy.Name)];
     }
 
     public DateTimeOffset Now { get; }
@@ -89,7 +89,6 @@ internal sealed class AgentView
             ? start
             : DateTimeOffset.MaxValue;
 
-    private static bool Selects(JsonObject policy, JsonNode? labels) =>
-        policy.At("spec", "nodeSelector") is JsonObject selector
-        && (selector["matchLabels"] as JsonObject ?? []).All(label => labels.Text(label.Key) == label.Value.Text());
+    private static bool Selects(JsonObject policy, JsonNode? node) =>
+        policy.At("spec", "nodeSelector") is JsonObject selector && node.HasLabels(selector["matchLabels"]);
 }
