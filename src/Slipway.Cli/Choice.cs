@@ -43,31 +43,16 @@ internal static class Choice
     public static string Format<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 
-    public static bool TryParse<T>(string word, out T value)
-        where T : struct, Enum
-    {
-        foreach (var candidate in Enum.GetValues<T>())
-        {
-            if (string.Equals(Format(candidate), word, StringComparison.OrdinalIgnoreCase))
-            {
-                value = candidate;
-                return true;
-            }
-        }
-
-        value = default;
-        return false;
-    }
-
     private static T Parse<T>(string name, ArgumentResult result)
         where T : struct, Enum
     {
         var given = result.Tokens.Count > 0 ? result.Tokens[^1].Value : "";
-        if (!TryParse<T>(given, out var value))
+        var found = Array.FindAll(Enum.GetValues<T>(), value => Format(value).Equals(given, StringComparison.OrdinalIgnoreCase));
+        if (found.Length == 0)
         {
             result.AddError($"{name}: '{given}' is not one of {string.Join(", ", FormatAll<T>())}");
         }
 
-        return value;
+        return found.FirstOrDefault();
     }
 }

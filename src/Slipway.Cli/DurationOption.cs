@@ -14,25 +14,12 @@ internal static partial class DurationOption
     /// <param name="least">Minimum, inclusive; <paramref name="most"/> is inclusive too.</param>
     public static Option<TimeSpan?> Named(string name, string description, TimeSpan least, TimeSpan most)
     {
-        var examples = s_examples.Where(text => Parse(text) is { } time && time >= least && time <= most).ToList();
-        return new Option<TimeSpan?>(name)
-        {
-            Description = description,
-            HelpName = string.Join('|', examples),
-            CustomParser = result =>
-            {
-                var given = result.Tokens[^1].Value;
-                if (Parse(given) is { } time && time >= least && time <= most)
-                {
-                    return time;
-                }
+        var examples = s_examples.Where(text => Within(text) is not null).ToList();
+        return ValueOption.Parsed(name, string.Join('|', examples), description, Within, given =>
+            $"{name}: '{given}' is not a duration from {Text(least)} to {Text(most)}, for example {string.Join(" or ", examples)}"
+        );
 
-                result.AddError(
-                    $"{name}: '{given}' is not a duration from {Text(least)} to {Text(most)}, for example {string.Join(" or ", examples)}"
-                );
-                return null;
-            },
-        };
+        TimeSpan? Within(string text) => Parse(text) is { } time && time >= least && time <= most ? time : null;
     }
 
     /// <summary>Null when the text is not a duration, or too long.</summary>

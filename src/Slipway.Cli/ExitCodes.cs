@@ -37,16 +37,6 @@ public static class ExitCodes
             FailureReason.TimedOut => TimedOut,
             FailureReason.WrongNode or FailureReason.Unsafe or FailureReason.NotApproved => Unsafe,
             FailureReason.Interrupted => Interrupted,
-            FailureReason.Unknown
-            or FailureReason.MaintenanceMode
-            or FailureReason.NotSupported
-            or FailureReason.NotYet
-            or FailureReason.AlreadyDone
-            or FailureReason.NotFound
-            or FailureReason.Rejected
-            or FailureReason.Helm
-            or FailureReason.Kubernetes
-            or FailureReason.LocalState => Failure,
             _ => Failure,
         };
 }

@@ -24,22 +24,7 @@ internal static class VersionOption
     public static Option<ReleaseVersion?> Named(string name, string example, string description) => New(name, example, description, Full);
 
     private static Option<ReleaseVersion?> New(string name, string example, string description, Func<string, ReleaseVersion?> parse) =>
-        new(name)
-        {
-            Description = description,
-            HelpName = example,
-            CustomParser = result =>
-            {
-                var word = result.Tokens[^1].Value;
-                if (parse(word) is { } version)
-                {
-                    return version;
-                }
-
-                result.AddError($"{name}: '{word}' is not a version; expected for example {example}");
-                return null;
-            },
-        };
+        ValueOption.Parsed(name, example, description, parse, word => $"{name}: '{word}' is not a version; expected for example {example}");
 
     private static ReleaseVersion? Full(string word) => ReleaseVersion.TryParse(word, out var version) ? version : null;
 }

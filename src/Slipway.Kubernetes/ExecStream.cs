@@ -1,7 +1,5 @@
 using System.Net.WebSockets;
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
 using Slipway.Core.Ports;
 
@@ -111,7 +109,7 @@ internal sealed class ExecStream(KubernetesApiClient api, string what)
     /// <summary>The last message is a Status: Success, or a Failure that has the exit code as a cause.</summary>
     private CommandResult Result(string text, string output, string error)
     {
-        var status = Parse(text);
+        var status = ApiAnswer.Parse(text);
         if (ApiErrors.Text(status?["status"]) == "Success")
         {
             return new CommandResult(0, output, error);
@@ -124,17 +122,5 @@ internal sealed class ExecStream(KubernetesApiClient api, string what)
                 FailureReason.Kubernetes,
                 $"{what}: {(status is null ? "the connection ended before the command did" : ApiErrors.Text(status["message"]))}"
             );
-    }
-
-    private static JsonObject? Parse(string text)
-    {
-        try
-        {
-            return text.Length > 0 ? JsonNode.Parse(text, documentOptions: ApiAnswer.Options) as JsonObject : null;
-        }
-        catch (Exception error) when (error is JsonException or InvalidOperationException)
-        {
-            return null;
-        }
     }
 }

@@ -21,11 +21,13 @@ internal sealed record ApiAnswer(HttpStatusCode Status, string Body)
     public bool IsSuccess => (int)Status is >= 200 and < 300;
 
     /// <summary>The body as a JSON object; null for other content.</summary>
-    public JsonObject? Json()
+    public JsonObject? Json() => Parse(Body);
+
+    public static JsonObject? Parse(string text)
     {
         try
         {
-            return JsonNode.Parse(Body, documentOptions: Options) as JsonObject;
+            return JsonNode.Parse(text, documentOptions: Options) as JsonObject;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
@@ -101,15 +103,14 @@ internal sealed class KubernetesApiClient : IDisposable
     public Task<ApiAnswer> GetAsync(string path, string accept, TimeSpan deadline, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, path, accept, null, deadline, cancellationToken);
 
-    /// <exception cref="SlipwayException">Unreachable, UntrustedPeer or TimedOut; an answer of any status is returned.</exception>
-    public Task<ApiAnswer> SendAsync(
+    public Task<ApiAnswer> WriteAsync(
         HttpMethod method,
         string path,
         (string Type, JsonNode Body)? content,
-        TimeSpan deadline,
         CancellationToken cancellationToken
-    ) => SendAsync(method, path, Json, content, deadline, cancellationToken);
+    ) => SendAsync(method, path, Json, content, KubernetesDeadlines.Write, cancellationToken);
 
+    /// <exception cref="SlipwayException">Unreachable, UntrustedPeer or TimedOut; an answer of any status is returned.</exception>
     private async Task<ApiAnswer> SendAsync(
         HttpMethod method,
         string path,

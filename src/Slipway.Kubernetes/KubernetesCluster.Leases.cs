@@ -49,17 +49,8 @@ internal sealed partial class KubernetesCluster
             ["metadata"] = metadata,
             ["spec"] = spec,
         };
-        var answer = await (
-            seen.Version is null
-                ? api.SendAsync(HttpMethod.Post, Leases, ("application/json", lease), KubernetesDeadlines.Write, cancellationToken)
-                : api.SendAsync(
-                    HttpMethod.Put,
-                    $"{Leases}/{LeaseName}",
-                    ("application/json", lease),
-                    KubernetesDeadlines.Write,
-                    cancellationToken
-                )
-        );
+        var (method, path) = seen.Version is null ? (HttpMethod.Post, Leases) : (HttpMethod.Put, $"{Leases}/{LeaseName}");
+        var answer = await api.WriteAsync(method, path, (KubernetesApiClient.Json, lease), cancellationToken);
         return answer.Status is not (HttpStatusCode.Conflict or HttpStatusCode.NotFound)
             && (answer.IsSuccess ? true : throw ApiErrors.From(answer, $"writing lease {LeaseName}"));
     }

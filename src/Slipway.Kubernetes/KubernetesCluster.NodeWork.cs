@@ -62,13 +62,7 @@ internal sealed partial class KubernetesCluster
             ["deleteOptions"] = new JsonObject { ["preconditions"] = new JsonObject { ["uid"] = pod.Uid } },
         };
         var path = $"/api/v1/namespaces/{Uri.EscapeDataString(pod.Namespace)}/pods/{Uri.EscapeDataString(pod.Name)}/eviction";
-        var answer = await api.SendAsync(
-            HttpMethod.Post,
-            path,
-            ("application/json", eviction),
-            KubernetesDeadlines.Write,
-            cancellationToken
-        );
+        var answer = await api.WriteAsync(HttpMethod.Post, path, (KubernetesApiClient.Json, eviction), cancellationToken);
         return answer.Status switch
         {
             HttpStatusCode.NotFound or HttpStatusCode.Conflict => null,
@@ -114,13 +108,7 @@ internal sealed partial class KubernetesCluster
                 return;
             }
 
-            var answer = await api.SendAsync(
-                HttpMethod.Patch,
-                $"{path}?fieldManager={ServerSideApply.Manager}",
-                ("application/merge-patch+json", patch),
-                KubernetesDeadlines.Write,
-                cancellationToken
-            );
+            var answer = await SendPatchAsync(path, patch, dryRun: false, cancellationToken);
             if (answer.IsSuccess)
             {
                 return;

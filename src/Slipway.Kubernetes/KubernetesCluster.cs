@@ -115,14 +115,7 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
         var what = dryRun ? $"patching {id} in a dry run" : $"patching {id}";
         var path = await _paths.ResolveAsync(id, cancellationToken)
             ?? throw new SlipwayException(FailureReason.NotFound, $"{what}: the API server does not know {id.Kind} of {id.ApiVersion}");
-        var answer = await api.SendAsync(
-            HttpMethod.Patch,
-            $"{path}?fieldManager={ServerSideApply.Manager}{(dryRun ? "&dryRun=All" : "")}",
-            ("application/merge-patch+json", patch),
-            KubernetesDeadlines.Write,
-            cancellationToken
-        );
-        return Object(answer, what);
+        return Object(await SendPatchAsync(path, patch, dryRun, cancellationToken), what);
     }
 
     public async Task<IReadOnlyList<Workload>> WorkloadsAsync(string ns, CancellationToken cancellationToken)
@@ -143,18 +136,25 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
             return false;
         }
 
-        var answer = await api.SendAsync(HttpMethod.Delete, path, null, KubernetesDeadlines.Write, cancellationToken);
+        var answer = await api.WriteAsync(HttpMethod.Delete, path, null, cancellationToken);
         return answer.Status != HttpStatusCode.NotFound && (answer.IsSuccess ? true : throw ApiErrors.From(answer, $"deleting {id}"));
     }
 
     public void Dispose() => api.Dispose();
 
+    private Task<ApiAnswer> SendPatchAsync(string path, JsonObject patch, bool dryRun, CancellationToken cancellationToken) =>
+        api.WriteAsync(
+            HttpMethod.Patch,
+            $"{path}?fieldManager={ServerSideApply.Manager}{(dryRun ? "&dryRun=All" : "")}",
+            ("application/merge-patch+json", patch),
+            cancellationToken
+        );
+
     private Task<ApiAnswer> SendApplyAsync(string path, Manifest manifest, bool force, CancellationToken cancellationToken) =>
-        api.SendAsync(
+        api.WriteAsync(
             HttpMethod.Patch,
             $"{path}?fieldManager={ServerSideApply.Manager}&fieldValidation=Strict&force={(force ? "true" : "false")}",
             ("application/apply-patch+yaml", manifest.Content),
-            KubernetesDeadlines.Write,
             cancellationToken
         );
 

@@ -1,14 +1,31 @@
 using System.CommandLine;
+using Slipway.Cli.Input;
+using Slipway.Core.Layouts;
+using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Commands;
 
 /// <summary>The repeatable <c>--node</c>, which limits a command to some nodes.</summary>
 internal sealed class NodesOption : Option<string[]>
 {
-    public NodesOption(string description)
+    public NodesOption(string description = "only this node; repeatable (default: all)")
         : base("--node", "-n")
     {
         Description = description;
         HelpName = "name";
+    }
+
+    /// <summary>The nodes that were named, or else all.</summary>
+    public IReadOnlyList<NodeSpec> Select(CommandContext context, ClusterSpec spec) =>
+        ChosenNodes.Select(spec, spec.Nodes, context.Get(this) ?? []);
+
+    /// <summary>The nodes that were named, or else those with the XDP filter; never none.</summary>
+    public IReadOnlyList<NodeSpec> SelectFiltered(CommandContext context, ClusterSpec spec, string expected, string hint)
+    {
+        var filtered = spec.Nodes.Where(node => AgentConfigJson.IsWanted(spec, node)).ToList();
+        var file = context.Settings.File ?? GlobalOptions.DefaultFile;
+        return ChosenNodes.Select(spec, filtered, context.Get(this) ?? []) is { Count: > 0 } chosen
+            ? chosen
+            : throw TextFiles.Bad(file, "no node in the spec has the filter enabled", expected, hint);
     }
 }

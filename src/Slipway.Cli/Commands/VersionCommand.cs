@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Spectre.Console;
 
 namespace Slipway.Cli.Commands;
 
@@ -11,7 +10,7 @@ internal sealed class VersionCommand() : SlipwayCommand("version", "Print the ve
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var info = new VersionInfo(BuildInfo.Version, RuntimeInformation.FrameworkDescription, RuntimeInformation.RuntimeIdentifier);
-        context.Output.Write("Version", info, console => console.WriteLine($"slipway {info.Version} ({info.Runtime}, {info.Platform})"));
+        context.Output.Write("Version", info, $"slipway {info.Version} ({info.Runtime}, {info.Platform})");
         return Task.FromResult(ExitCodes.Ok);
     }
 

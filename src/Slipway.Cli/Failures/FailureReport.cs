@@ -47,11 +47,8 @@ public sealed record FailureReport
         var message = mistyped is null
             ? parsed.Errors[0].Message.ReplaceLineEndings(" ").TrimEnd('.', ' ')
             : $"'{path}' has no option '{mistyped.Split('=')[0]}'";
-        return new FailureReport
+        return For(FailureReason.BadInput, message) with
         {
-            Reason = FailureReason.BadInput,
-            ExitCode = ExitCodes.BadInput,
-            Message = message,
             Hint =
                 (mistyped ?? (parsed.UnmatchedTokens is [var word, ..] ? word : null)) is { } written
                 && DidYouMean.Suggest(written.Split('=')[0], CommandNames.After(command)) is { } nearest
@@ -64,23 +61,15 @@ public sealed record FailureReport
     public static FailureReport Create(Exception error, CommandContext context, CancellationToken cancellationToken) =>
         error switch
         {
-            BadInputException bad => new FailureReport
-            {
-                Reason = FailureReason.BadInput,
-                ExitCode = ExitCodes.BadInput,
-                Message = bad.Diagnostics.Count(finding => finding.Severity == Severity.Error) is 1 and var one
-                    ? $"{one} error"
-                    : $"{bad.Diagnostics.Count(finding => finding.Severity == Severity.Error)} errors",
-                Findings = bad.Diagnostics,
-            },
+            BadInputException bad => For(FailureReason.BadInput, CountErrors(bad)) with { Findings = bad.Diagnostics },
             // Only runs count changes; other commands change nothing or start over.
-            SlipwayException { Reason: FailureReason.Interrupted } run => Interrupted(run.Message),
-            OperationCanceledException or SlipwayException when cancellationToken.IsCancellationRequested => Interrupted("interrupted"),
-            SlipwayException known => new FailureReport
+            SlipwayException { Reason: FailureReason.Interrupted } run => For(run.Reason, run.Message),
+            OperationCanceledException or SlipwayException when cancellationToken.IsCancellationRequested => For(
+                FailureReason.Interrupted,
+                "interrupted"
+            ),
+            SlipwayException known => For(known.Reason, known.Message) with
             {
-                Reason = known.Reason,
-                ExitCode = ExitCodes.For(known.Reason),
-                Message = known.Message,
                 Node = known.Node,
                 Phase = known.Phase,
                 Expected = known.Expected,
@@ -94,11 +83,8 @@ public sealed record FailureReport
     public static bool IsFullDisk(IOException error) => error.HResult is NoSpace or NoQuota;
 
     public static FailureReport FromFullDisk(IOException error) =>
-        new()
+        For(FailureReason.LocalState, error.Message) with
         {
-            Reason = FailureReason.LocalState,
-            ExitCode = ExitCodes.For(FailureReason.LocalState),
-            Message = error.Message,
             Hint = "free disk space on this machine, then run the command again",
         };
 
@@ -146,13 +132,16 @@ public sealed record FailureReport
         }
     }
 
-    private static FailureReport Interrupted(string message) =>
+    private static FailureReport For(FailureReason reason, string message) =>
         new()
         {
-            Reason = FailureReason.Interrupted,
-            ExitCode = ExitCodes.Interrupted,
+            Reason = reason,
+            ExitCode = ExitCodes.For(reason),
             Message = message,
         };
+
+    private static string CountErrors(BadInputException bad) =>
+        bad.Diagnostics.Count(finding => finding.Severity == Severity.Error) is var count and not 1 ? $"{count} errors" : "1 error";
 
     private static FailureReport Unexpected(Exception error, CommandContext context)
     {
@@ -161,11 +150,8 @@ public sealed record FailureReport
             context.Output.Notes.WriteLine(error.ToString(), Style.Plain);
         }
 
-        return new FailureReport
+        return For(FailureReason.Unknown, $"unexpected: {error.Message.ReplaceLineEndings(" ")} ({error.GetType().Name})") with
         {
-            Reason = FailureReason.Unknown,
-            ExitCode = ExitCodes.Failure,
-            Message = $"unexpected: {error.Message.ReplaceLineEndings(" ")} ({error.GetType().Name})",
             LogFile = CrashLog.Write(error, context),
             Hint = context.Settings.Verbose ? null : "this is a defect in Slipway; the log has the details, and -v prints them",
         };

@@ -9,8 +9,7 @@ namespace Slipway.Cli.Input;
 /// <summary>A valid spec, without the files that it names.</summary>
 /// <param name="File">The path as the user wrote it.</param>
 /// <param name="Folder">Folder that relative paths in the spec start from.</param>
-/// <param name="Findings">Warnings; already printed.</param>
-internal sealed record LoadedSpec(ClusterSpec Spec, string File, string Folder, IReadOnlyList<Diagnostic> Findings)
+internal sealed record LoadedSpec(ClusterSpec Spec, string File, string Folder)
 {
     /// <exception cref="BadInputException">It cannot be read, or has errors.</exception>
     public static Task<LoadedSpec> LoadAsync(CommandContext context, CancellationToken cancellationToken) =>
@@ -31,11 +30,6 @@ internal sealed record LoadedSpec(ClusterSpec Spec, string File, string Folder, 
         }
 
         DiagnosticsView.Write(context, result.Findings);
-        return new LoadedSpec(
-            spec.WithArchives(path => Path.GetFullPath(path, request.Folder)),
-            request.File,
-            request.Folder,
-            result.Findings
-        );
+        return new LoadedSpec(spec.WithArchives(path => Path.GetFullPath(path, request.Folder)), request.File, request.Folder);
     }
 }

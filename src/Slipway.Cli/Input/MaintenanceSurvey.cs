@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Slipway.Cli.Commands;
+using Slipway.Cli.Composition;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
@@ -27,17 +28,8 @@ internal static class MaintenanceSurvey
 
         // TalosFleet needs a CA. There is no cluster yet, so use a throw-away CA: configured nodes are then rejected.
         using var random = RandomNumberGenerator.Create();
-        var throwAway = SecretsFactory
-            .Create(
-                VersionOption.DefaultTalos,
-                time.GetUtcNow(),
-                random,
-                SecretsOptions.Default with
-                {
-                    ServiceAccountKey = KeyAlgorithm.EcdsaP256,
-                }
-            )
-            .Os;
+        var options = SecretsOptions.Default with { ServiceAccountKey = KeyAlgorithm.EcdsaP256 };
+        var throwAway = SecretsFactory.Create(VersionOption.DefaultTalos, time.GetUtcNow(), random, options).Os;
         var identity = ClientIdentity.Mint(throwAway, ["os:admin"], TimeSpan.FromHours(1), time.GetUtcNow()).Pair;
         await using var fleet = new TalosFleet(
             time,
@@ -48,7 +40,7 @@ internal static class MaintenanceSurvey
         var seen = new SurveyedMachine[addresses.Count];
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, addresses.Count, parallel, async (index, token) =>
-            seen[index] = await RunAsync(fleet.Node(NodeAt(addresses[index])), token)
+            seen[index] = await RunAsync(fleet.Node(TalosconfigNodes.NodeAt(addresses[index])), token)
         );
         return seen;
     }
@@ -86,15 +78,6 @@ internal static class MaintenanceSurvey
         var folders = await node.ListFoldersAsync(paths, cancellationToken);
         return [.. paths.Select(path => CpuSet.Named(folders.GetValueOrDefault(path) ?? [])).Where(cpus => cpus.Count > 0)];
     }
-
-    private static NodeSpec NodeAt(string address) =>
-        new()
-        {
-            Name = address,
-            Address = address,
-            Role = NodeRole.Worker,
-            Install = new InstallSpec(),
-        };
 }
 
 /// <summary>Hardware of a machine in maintenance mode.</summary>

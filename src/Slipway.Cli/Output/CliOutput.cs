@@ -89,6 +89,23 @@ public sealed class CliOutput : IDisposable
         }
     }
 
+    /// <summary>Prints the result as plain <paramref name="lines"/>, or as a document.</summary>
+    internal void Write<T>(string kind, T payload, params IEnumerable<string> lines) =>
+        Write(kind, payload, console => lines.ToList().ForEach(line => console.WriteLine(line)));
+
+    /// <summary>Prints a result that is YAML for another program, or a document.</summary>
+    internal void Text<T>(string kind, T payload, Func<string> yaml)
+    {
+        if (Settings.Format == OutputFormat.Table)
+        {
+            Text(yaml());
+        }
+        else
+        {
+            Document(Json.Document(kind, payload));
+        }
+    }
+
     /// <summary>Prints a document in JSON or YAML, also when the format is a table.</summary>
     public void Document(JsonObject document)
     {

@@ -15,17 +15,7 @@ internal sealed class RedactingWriter(TextWriter inner, Redactor redactor, bool 
 
     public override Encoding Encoding => inner.Encoding;
 
-    public override void Write(char value)
-    {
-        lock (_lock)
-        {
-            _pending.Append(value);
-            if (value == '\n')
-            {
-                PassOn();
-            }
-        }
-    }
+    public override void Write(char value) => Write(new ReadOnlySpan<char>(in value));
 
     public override void Write(string? value) => Write(value.AsSpan());
 

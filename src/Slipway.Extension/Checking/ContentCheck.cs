@@ -1,8 +1,6 @@
-using System.Text;
 using Slipway.Extension.Building;
 using Slipway.Extension.Manifests;
 using Slipway.Extension.Services;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Extension.Checking;
@@ -68,15 +66,7 @@ internal sealed class ContentCheck(FileTree tree, CheckLimits limits, FindingLis
             return null;
         }
 
-        if (entry.Content is not { } content)
-        {
-            return null;
-        }
-
-        var own = new List<Diagnostic>();
-        var manifest = ExtensionManifestReader.Read(findings.FileIn(entry.Path), Encoding.UTF8.GetString(content), own);
-        findings.AddRange(own);
-        return manifest;
+        return entry.Content is { } content ? findings.Read(entry.Path, content, ExtensionManifestReader.Read) : null;
     }
 }
 
@@ -103,7 +93,7 @@ internal sealed class ServiceCheck(FileTree tree, FindingList findings)
             {
                 findings.Warning(entry.Path, "Talos ignores this file", "a name ending in .yaml, directly in this folder");
             }
-            else if (entry.Content is { } content && Read(entry.Path, content) is { } service)
+            else if (entry.Content is { } content && findings.Read(entry.Path, content, ServiceDefinitionReader.Read) is { } service)
             {
                 if (names.Contains(service.Name, StringComparer.Ordinal))
                 {
@@ -116,14 +106,6 @@ internal sealed class ServiceCheck(FileTree tree, FindingList findings)
         }
 
         return [.. names.Select(name => "ext-" + name)];
-    }
-
-    private ServiceDefinition? Read(string path, byte[] content)
-    {
-        var own = new List<Diagnostic>();
-        var service = ServiceDefinitionReader.Read(findings.FileIn(path), Encoding.UTF8.GetString(content), own);
-        findings.AddRange(own);
-        return service;
     }
 
     private void Runs(string path, ServiceDefinition service)

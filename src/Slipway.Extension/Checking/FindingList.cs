@@ -1,3 +1,4 @@
+using System.Text;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Extension.Checking;
@@ -19,16 +20,14 @@ internal sealed class FindingList(string image)
     public void Warning(string path, string message, string? expected = null, string? hint = null) =>
         Add(Severity.Warning, path, message, expected, hint);
 
-    /// <summary>Adds findings about a text file in the image; their file name is <see cref="FileIn"/>.</summary>
-    public void AddRange(IEnumerable<Diagnostic> findings)
+    /// <summary>Parses a text file in the image, and adds the findings about it.</summary>
+    public T? Read<T>(string path, byte[] content, Func<string, string, ICollection<Diagnostic>, T?> read)
     {
-        foreach (var finding in findings)
-        {
-            Add(finding);
-        }
+        var own = new List<Diagnostic>();
+        var value = read($"{image}/{path}", Encoding.UTF8.GetString(content), own);
+        own.ForEach(Add);
+        return value;
     }
-
-    public string FileIn(string path) => $"{image}/{path}";
 
     private void Add(Severity severity, string path, string message, string? expected, string? hint) =>
         Add(Diagnostic.ForFile(image, message, expected, hint) with { Severity = severity, Path = Printable(path) });

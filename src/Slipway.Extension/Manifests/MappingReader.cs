@@ -61,21 +61,8 @@ internal sealed class MappingReader(string file, string path, YamlMappingNode ma
         return new MappingReader(file, "", mapping, findings);
     }
 
-    public string? Text(string key, bool required = false)
-    {
-        if (Find(key, required) is not { } node)
-        {
-            return null;
-        }
-
-        if (node is YamlScalarNode scalar)
-        {
-            return scalar.Value ?? "";
-        }
-
-        Error(key, node, "is not a text");
-        return null;
-    }
+    public string? Text(string key, bool required = false) =>
+        Find<YamlScalarNode>(key, required, "a text") is { } scalar ? scalar.Value ?? "" : null;
 
     public bool? Flag(string key)
     {
@@ -89,25 +76,12 @@ internal sealed class MappingReader(string file, string path, YamlMappingNode ma
             return text == "true";
         }
 
-        Error(key, Find(key, false)!, $"'{text}' is not true or false");
+        Error(key, $"'{text}' is not true or false");
         return null;
     }
 
-    public MappingReader? Mapping(string key, bool required = false)
-    {
-        if (Find(key, required) is not { } node)
-        {
-            return null;
-        }
-
-        if (node is YamlMappingNode inner)
-        {
-            return new MappingReader(file, PathOf(key), inner, findings);
-        }
-
-        Error(key, node, "is not a mapping");
-        return null;
-    }
+    public MappingReader? Mapping(string key, bool required = false) =>
+        Find<YamlMappingNode>(key, required, "a mapping") is { } inner ? new MappingReader(file, PathOf(key), inner, findings) : null;
 
     public IReadOnlyList<string> Texts(string key) => [.. Items(key).OfType<YamlScalarNode>().Select(node => node.Value ?? "")];
 
@@ -142,21 +116,10 @@ internal sealed class MappingReader(string file, string path, YamlMappingNode ma
         }
     }
 
-    private IEnumerable<YamlNode> Items(string key)
-    {
-        switch (Find(key, false))
-        {
-            case null:
-                return [];
-            case YamlSequenceNode list:
-                return list.Children;
-            case var node:
-                Error(key, node, "is not a list");
-                return [];
-        }
-    }
+    private IEnumerable<YamlNode> Items(string key) => Find<YamlSequenceNode>(key, required: false, "a list")?.Children ?? [];
 
-    private YamlNode? Find(string key, bool required)
+    private T? Find<T>(string key, bool required, string kind)
+        where T : YamlNode
     {
         _asked.Add(key);
         var found = mapping.Children.TryGetValue(new YamlScalarNode(key), out var node) && !YamlText.IsEmpty(node) ? node : null;
@@ -164,13 +127,15 @@ internal sealed class MappingReader(string file, string path, YamlMappingNode ma
         {
             Add(Severity.Error, key, mapping, "is missing", null, null);
         }
+        else if (found is not (null or T))
+        {
+            Error(key, $"is not {kind}");
+        }
 
-        return found;
+        return found as T;
     }
 
     private string PathOf(string key) => path.Length > 0 ? $"{path}.{key}" : key;
-
-    private void Error(string key, YamlNode node, string message) => Add(Severity.Error, key, node, message, null, null);
 
     private void Add(Severity severity, string key, YamlNode node, string message, string? expected, string? hint) =>
         findings.Add(Diagnostic.At(file, node, PathOf(key), message, expected, hint) with { Severity = severity });

@@ -38,60 +38,60 @@ public sealed class RegistryPusher(HttpClient http, Func<string, RegistryCredent
 
         try
         {
-            return await PushAsync(path, reference, registry, tag, cancellationToken);
+            using var source = LayoutSources.Open(path);
+            var session = new RegistrySession(http, registry, credentials(registry));
+            var root = new Uri(session.Root, reference.Repository + "/");
+            return await new LayoutPush(source, session, root).RunAsync(tag, cancellationToken);
         }
         catch (Exception error) when (error is InvalidDataException or JsonException)
         {
             throw new SlipwayException(FailureReason.BadInput, $"{path} is not a complete image: {error.Message}", error);
         }
     }
+}
 
-    private async Task<PushResult> PushAsync(
-        string path,
-        ImageReference reference,
-        string registry,
-        string tag,
-        CancellationToken cancellationToken
-    )
+/// <param name="Digest">Digest for pinned references.</param>
+/// <param name="Sent">Blobs that were uploaded.</param>
+/// <param name="Present">Blobs that were already in the registry.</param>
+/// <param name="Bytes">Bytes of the blobs that were uploaded.</param>
+public sealed record PushResult(string Digest, int Sent, int Present, long Bytes);
+
+/// <summary>One push of a layout.</summary>
+/// <param name="root">URL of the repository.</param>
+internal sealed class LayoutPush(ILayoutSource source, RegistrySession session, Uri root)
+{
+    private int _sent;
+    private int _present;
+    private long _bytes;
+
+    /// <summary>Tags the manifest of a single image, or the index of several.</summary>
+    public async Task<PushResult> RunAsync(string tag, CancellationToken cancellationToken)
     {
-        using var source = LayoutSources.Open(path);
-        var session = new RegistrySession(http, registry, credentials(registry));
-        var root = new Uri(session.Root, reference.Repository + "/");
-        var index = OciJson.Read<OciIndex>(await BytesAsync(source, LayoutFiles.Index, cancellationToken));
-        var state = new PushState();
-        // Push the manifest of a single image, or the index of several.
+        var bytes = await BytesAsync(LayoutFiles.Index, cancellationToken);
+        var index = OciJson.Read<OciIndex>(bytes);
         if (index.Manifests is [var only])
         {
-            await ManifestAsync(source, session, root, only, tag, state, cancellationToken);
-            return state.Result(only.Digest);
+            await ManifestAsync(only, tag, cancellationToken);
+            return new PushResult(only.Digest, _sent, _present, _bytes);
         }
 
         foreach (var descriptor in index.Manifests)
         {
-            await ManifestAsync(source, session, root, descriptor, descriptor.Digest, state, cancellationToken);
+            await ManifestAsync(descriptor, descriptor.Digest, cancellationToken);
         }
 
-        var bytes = await BytesAsync(source, LayoutFiles.Index, cancellationToken);
-        await PutManifestAsync(session, root, tag, OciMediaTypes.Index, bytes, cancellationToken);
-        return state.Result(OciDigest.Compute(bytes));
+        await PutManifestAsync(tag, OciMediaTypes.Index, bytes, cancellationToken);
+        return new PushResult(OciDigest.Compute(bytes), _sent, _present, _bytes);
     }
 
-    private static async Task ManifestAsync(
-        ILayoutSource source,
-        RegistrySession session,
-        Uri root,
-        OciDescriptor descriptor,
-        string name,
-        PushState state,
-        CancellationToken cancellationToken
-    )
+    private async Task ManifestAsync(OciDescriptor descriptor, string name, CancellationToken cancellationToken)
     {
-        var bytes = await BytesAsync(source, PathOf(descriptor), cancellationToken);
+        var bytes = await BytesAsync(PathOf(descriptor), cancellationToken);
         if (OciMediaTypes.IsIndex(descriptor.MediaType))
         {
             foreach (var inner in OciJson.Read<OciIndex>(bytes).Manifests)
             {
-                await ManifestAsync(source, session, root, inner, inner.Digest, state, cancellationToken);
+                await ManifestAsync(inner, inner.Digest, cancellationToken);
             }
         }
         else
@@ -99,21 +99,14 @@ public sealed class RegistryPusher(HttpClient http, Func<string, RegistryCredent
             var manifest = OciJson.Read<OciManifest>(bytes);
             foreach (var blob in manifest.Layers.Append(manifest.Config))
             {
-                await BlobAsync(source, session, root, blob, state, cancellationToken);
+                await BlobAsync(blob, cancellationToken);
             }
         }
 
-        await PutManifestAsync(session, root, name, descriptor.MediaType, bytes, cancellationToken);
+        await PutManifestAsync(name, descriptor.MediaType, bytes, cancellationToken);
     }
 
-    private static async Task BlobAsync(
-        ILayoutSource source,
-        RegistrySession session,
-        Uri root,
-        OciDescriptor blob,
-        PushState state,
-        CancellationToken cancellationToken
-    )
+    private async Task BlobAsync(OciDescriptor blob, CancellationToken cancellationToken)
     {
         using (
             var head = await session.SendAsync(
@@ -125,7 +118,7 @@ public sealed class RegistryPusher(HttpClient http, Func<string, RegistryCredent
             // Registries with separate blob storage redirect to it if the blob exists (distribution: blobserver.go).
             if (head.IsSuccessStatusCode || head.StatusCode == HttpStatusCode.TemporaryRedirect)
             {
-                state.Present++;
+                _present++;
                 return;
             }
 
@@ -147,7 +140,7 @@ public sealed class RegistryPusher(HttpClient http, Func<string, RegistryCredent
         var target = new UriBuilder(new Uri(start.RequestMessage!.RequestUri!, location));
         target.Query = (target.Query.Length > 1 ? target.Query[1..] + "&" : "") + "digest=" + Uri.EscapeDataString(blob.Digest);
         using var put = await session.SendAsync(
-            () => new HttpRequestMessage(HttpMethod.Put, target.Uri) { Content = Content(source, blob) },
+            () => new HttpRequestMessage(HttpMethod.Put, target.Uri) { Content = Content(blob) },
             cancellationToken
         );
         if (put.StatusCode != HttpStatusCode.Created)
@@ -155,26 +148,19 @@ public sealed class RegistryPusher(HttpClient http, Func<string, RegistryCredent
             throw await RefusalAsync(put, $"uploading {blob.Digest}", cancellationToken);
         }
 
-        state.Sent++;
-        state.Bytes += blob.Size;
+        _sent++;
+        _bytes += blob.Size;
     }
 
-    private static StreamContent Content(ILayoutSource source, OciDescriptor blob)
+    private StreamContent Content(OciDescriptor blob)
     {
-        var content = new StreamContent(Open(source, PathOf(blob)));
+        var content = new StreamContent(Open(PathOf(blob)));
         content.Headers.ContentType = new MediaTypeHeaderValue("application/octet-stream");
         content.Headers.ContentLength = blob.Size;
         return content;
     }
 
-    private static async Task PutManifestAsync(
-        RegistrySession session,
-        Uri root,
-        string name,
-        string mediaType,
-        byte[] bytes,
-        CancellationToken cancellationToken
-    )
+    private async Task PutManifestAsync(string name, string mediaType, byte[] bytes, CancellationToken cancellationToken)
     {
         using var response = await session.SendAsync(
             () =>
@@ -190,15 +176,14 @@ public sealed class RegistryPusher(HttpClient http, Func<string, RegistryCredent
         }
     }
 
-    private static Stream Open(ILayoutSource source, string path) =>
-        source.Open(path)?.Content ?? throw new InvalidDataException($"{path} is missing");
+    private Stream Open(string path) => source.Open(path)?.Content ?? throw new InvalidDataException($"{path} is missing");
 
     private static string PathOf(OciDescriptor descriptor) =>
         LayoutFiles.PathOf(OciDigest.TryHex(descriptor.Digest, out var hex) ? hex : throw new InvalidDataException(descriptor.Digest));
 
-    private static async Task<byte[]> BytesAsync(ILayoutSource source, string path, CancellationToken cancellationToken)
+    private async Task<byte[]> BytesAsync(string path, CancellationToken cancellationToken)
     {
-        using var content = Open(source, path);
+        using var content = Open(path);
         using var bytes = new MemoryStream();
         await content.CopyToAsync(bytes, cancellationToken);
         return bytes.ToArray();
@@ -243,22 +228,4 @@ public sealed class RegistryPusher(HttpClient http, Func<string, RegistryCredent
             return null;
         }
     }
-}
-
-/// <param name="Digest">Digest for pinned references.</param>
-/// <param name="Sent">Blobs that were uploaded.</param>
-/// <param name="Present">Blobs that were already in the registry.</param>
-/// <param name="Bytes">Bytes of the blobs that were uploaded.</param>
-public sealed record PushResult(string Digest, int Sent, int Present, long Bytes);
-
-/// <summary>Progress of a push.</summary>
-internal sealed class PushState
-{
-    public int Sent { get; set; }
-
-    public int Present { get; set; }
-
-    public long Bytes { get; set; }
-
-    public PushResult Result(string digest) => new(digest, Sent, Present, Bytes);
 }

@@ -30,7 +30,7 @@ public sealed partial class HelmCli
         if (newest.Status == "uninstalling")
         {
             Succeeded(
-                await RunAsync(target, ["uninstall", target.Release, "--ignore-not-found"], cancellationToken),
+                await RunAsync(target, ["uninstall", target.Release, "--ignore-not-found"], s_query, null, null, cancellationToken),
                 "finishing the uninstall of the release"
             );
         }

@@ -45,9 +45,6 @@ public sealed partial class HelmCli(string? program, string workFolder, TimeProv
             };
     }
 
-    private Task<HelmResult> RunAsync(HelmTarget target, IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
-        RunAsync(target, arguments, s_query, null, null, cancellationToken);
-
     private async Task<HelmResult> RunAsync(
         HelmTarget target,
         IReadOnlyList<string> arguments,

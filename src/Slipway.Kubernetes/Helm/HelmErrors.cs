@@ -55,19 +55,15 @@ internal static partial class HelmErrors
         var (reason, hint, _) = s_signs.FirstOrDefault(sign =>
             sign.Signs.Any(text => result.Errors.Contains(text, StringComparison.OrdinalIgnoreCase))
         );
-        var known = hint is not null;
         // Check first: a failed chart download has the same messages as an unreachable cluster.
         if (s_fetching.IsMatch(result.Errors))
         {
-            (reason, hint, known) = (
-                FailureReason.Helm,
-                "check that cilium.chart is correct and reachable; a folder or .tgz works without network",
-                true
-            );
+            reason = FailureReason.Helm;
+            hint = "check that cilium.chart is correct and reachable; a folder or .tgz works without network";
         }
 
         return new SlipwayException(
-            known ? reason : FailureReason.Helm,
+            hint is not null ? reason : FailureReason.Helm,
             $"helm failed with exit code {result.ExitCode} while "
                 + $"{what}:\n{(result.Errors.Length > 0 ? result.Errors : "(helm printed nothing)")}"
         )

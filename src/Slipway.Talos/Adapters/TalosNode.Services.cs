@@ -61,24 +61,6 @@ internal sealed partial class TalosNode
             : follow
                 // The kernel's log cannot be asked for its last lines alone.
                 ? TextLines.ReadAsync(services.DmesgAsync(follow, onlyNew: past == 0, cancellationToken), cancellationToken)
-            : LastAsync(TextLines.ReadAsync(services.DmesgAsync(follow, onlyNew: false, cancellationToken), cancellationToken), past);
-    }
-
-    private static async IAsyncEnumerable<string> LastAsync(IAsyncEnumerable<string> lines, int most)
-    {
-        var last = new Queue<string>();
-        await foreach (var line in lines)
-        {
-            last.Enqueue(line);
-            if (last.Count > most)
-            {
-                last.Dequeue();
-            }
-        }
-
-        foreach (var line in last)
-        {
-            yield return line;
-        }
+            : TextLines.ReadAsync(services.DmesgAsync(follow, onlyNew: false, cancellationToken), cancellationToken).TakeLast(past);
     }
 }

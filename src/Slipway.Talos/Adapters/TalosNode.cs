@@ -97,11 +97,8 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
     public Task<EtcdStatus> EtcdStatusAsync(CancellationToken cancellationToken) =>
         QueryEtcdAsync(etcd => etcd.StatusAsync(cancellationToken), cancellationToken);
 
-    public Task EtcdSnapshotAsync(Stream target, CancellationToken cancellationToken) => CallAsync(maintenance: false, async connection =>
-        {
-            await new EtcdApi(connection).SnapshotAsync(target, cancellationToken);
-            return true;
-        });
+    public Task EtcdSnapshotAsync(Stream target, CancellationToken cancellationToken) =>
+        OrderAsync(connection => new EtcdApi(connection).SnapshotAsync(target, cancellationToken));
 
     public Task<IReadOnlyList<ControlPlanePod>> ControlPlanePodsAsync(CancellationToken cancellationToken) =>
         QueryAsync(maintenance: false, connection => new ControlPlaneFacts(new ResourceState(connection)).PodsAsync(cancellationToken));
@@ -124,11 +121,8 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
 
     public Task WipeDataAsync(CancellationToken cancellationToken) => WipeAsync([], cancellationToken);
 
-    public Task RollbackAsync(CancellationToken cancellationToken) => CallAsync(maintenance: false, async connection =>
-        {
-            await new LifecycleApi(connection).RollbackAsync(cancellationToken);
-            return true;
-        });
+    public Task RollbackAsync(CancellationToken cancellationToken) =>
+        OrderAsync(connection => new LifecycleApi(connection).RollbackAsync(cancellationToken));
 
     public Task ResetAsync(CancellationToken cancellationToken) => WipeAsync(["STATE"], cancellationToken);
 
@@ -148,17 +142,11 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
             );
         });
 
-    public Task EtcdLeaveAsync(CancellationToken cancellationToken) => CallAsync(maintenance: false, async connection =>
-        {
-            await new EtcdApi(connection).LeaveAsync(cancellationToken);
-            return true;
-        });
+    public Task EtcdLeaveAsync(CancellationToken cancellationToken) =>
+        OrderAsync(connection => new EtcdApi(connection).LeaveAsync(cancellationToken));
 
-    public Task EtcdRemoveMemberAsync(ulong id, CancellationToken cancellationToken) => CallAsync(maintenance: false, async connection =>
-        {
-            await new EtcdApi(connection).RemoveMemberAsync(id, cancellationToken);
-            return true;
-        });
+    public Task EtcdRemoveMemberAsync(ulong id, CancellationToken cancellationToken) =>
+        OrderAsync(connection => new EtcdApi(connection).RemoveMemberAsync(id, cancellationToken));
 
     public Task RestartKubeletAsync(CancellationToken cancellationToken) =>
         CallAsync(maintenance: false, connection => new ServicesApi(connection).RestartAsync("kubelet", cancellationToken));
@@ -180,11 +168,7 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
         });
 
     public Task PrefetchAsync(string image, ImageStore store, CancellationToken cancellationToken) =>
-        CallAsync(maintenance: false, async connection =>
-        {
-            await new ImagesApi(connection).PrefetchAsync(image, store, cancellationToken);
-            return true;
-        });
+        OrderAsync(connection => new ImagesApi(connection).PrefetchAsync(image, store, cancellationToken));
 
     public Task<PulledImage> ImportAsync(Stream archive, CancellationToken cancellationToken) =>
         CallAsync(maintenance: false, async connection => new PulledImage(
@@ -193,7 +177,7 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
         ));
 
     public Task UpgradeAsync(PulledImage image, Action<string> progress, CancellationToken cancellationToken) =>
-        CallAsync(maintenance: false, async connection =>
+        OrderAsync(async connection =>
         {
             var lifecycle = new LifecycleApi(connection);
             if (image.DoesTheRest)
@@ -205,8 +189,6 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
             {
                 await lifecycle.UpgradeAsync(image.Reference, line => progress(line.Trim()), cancellationToken);
             }
-
-            return true;
         });
 
     public async IAsyncEnumerable<StageObservation> WatchStageAsync([EnumeratorCancellation] CancellationToken cancellationToken)
@@ -303,6 +285,13 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
             return await CallAsync(maintenance, query);
         }
     }
+
+    /// <summary>For calls to a configured node that have no result.</summary>
+    private Task<bool> OrderAsync(Func<TalosConnection, Task> order) => CallAsync(maintenance: false, async connection =>
+        {
+            await order(connection);
+            return true;
+        });
 
     private async Task<T> CallAsync<T>(bool maintenance, Func<TalosConnection, Task<T>> call)
     {

@@ -54,6 +54,25 @@ public sealed class FilesApi(TalosConnection connection)
         return Encoding.UTF8.GetString(buffer.GetBuffer().AsSpan(0, (int)buffer.Length));
     }
 
+    /// <summary>The trimmed text of a file; null when the node does not have it or does not show it to us.</summary>
+    internal async Task<string?> TryReadLineAsync(string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await ReadTextAsync(path, cancellationToken)).Trim();
+        }
+        catch (SlipwayException error)
+            when (error.Reason
+                    is FailureReason.PermissionDenied
+                        or FailureReason.MaintenanceMode
+                        or FailureReason.NotSupported
+                        or FailureReason.NotFound
+            )
+        {
+            return null;
+        }
+    }
+
     /// <param name="depth">1 lists only the folder; 0 is unlimited.</param>
     public async Task<IReadOnlyList<FileEntry>> ListAsync(string root, int depth, CancellationToken cancellationToken)
     {

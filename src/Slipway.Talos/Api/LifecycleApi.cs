@@ -21,28 +21,9 @@ public sealed class LifecycleApi(TalosConnection connection)
     /// <summary>
     /// The boot id, which changes at each boot. A resource since 1.14; before that a file that needs os:admin. Null without that role.
     /// </summary>
-    public async Task<string?> BootIdAsync(CancellationToken cancellationToken)
-    {
-        if (await _facts.BootIdAsync(cancellationToken) is { } known)
-        {
-            return known;
-        }
-
-        try
-        {
-            return (await _files.ReadTextAsync(BootIdFile, cancellationToken)).Trim() is { Length: > 0 } read ? read : null;
-        }
-        catch (SlipwayException error)
-            when (error.Reason
-                    is FailureReason.PermissionDenied
-                        or FailureReason.MaintenanceMode
-                        or FailureReason.NotSupported
-                        or FailureReason.NotFound
-            )
-        {
-            return null;
-        }
-    }
+    public async Task<string?> BootIdAsync(CancellationToken cancellationToken) =>
+        await _facts.BootIdAsync(cancellationToken)
+        ?? (await _files.TryReadLineAsync(BootIdFile, cancellationToken) is { Length: > 0 } read ? read : null);
 
     /// <summary>Reboots without cordoning or draining. The reboot is complete when the node has a new boot id.</summary>
     public async Task<RebootTicket> RebootAsync(bool powerCycle, CancellationToken cancellationToken)

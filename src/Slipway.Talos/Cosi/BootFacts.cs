@@ -1,4 +1,3 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Talos.Api;
@@ -50,28 +49,9 @@ public sealed class BootFacts(TalosConnection connection)
     }
 
     /// <summary>A resource since 1.11; before that a file that needs os:admin.</summary>
-    private async Task<string?> CmdlineAsync(CancellationToken cancellationToken)
-    {
-        if ((await _state.FindAsync(CosiKinds.KernelCmdline, cancellationToken))?.Text("cmdline") is { } known)
-        {
-            return known.Trim();
-        }
-
-        try
-        {
-            return (await new FilesApi(connection).ReadTextAsync("/proc/cmdline", cancellationToken)).Trim();
-        }
-        catch (SlipwayException error)
-            when (error.Reason
-                    is FailureReason.PermissionDenied
-                        or FailureReason.NotSupported
-                        or FailureReason.NotFound
-                        or FailureReason.MaintenanceMode
-            )
-        {
-            return null;
-        }
-    }
+    private async Task<string?> CmdlineAsync(CancellationToken cancellationToken) =>
+        (await _state.FindAsync(CosiKinds.KernelCmdline, cancellationToken))?.Text("cmdline")?.Trim()
+        ?? await new FilesApi(connection).TryReadLineAsync("/proc/cmdline", cancellationToken);
 
     private static string Name(CosiResource extension) => extension.Text("metadata", "name") ?? extension.Id;
 }

@@ -256,7 +256,7 @@ internal sealed class RealKubernetes : IRehearsalSite, IAsyncDisposable
     private async Task SendAsync(HttpMethod method, string path, JsonNode body)
     {
         var type = method == HttpMethod.Patch ? "application/merge-patch+json" : KubernetesApiClient.Json;
-        var answer = await _api!.SendAsync(method, path, (type, body), s_deadline, _stop.Token);
+        var answer = await _api!.WriteAsync(method, path, (type, body), _stop.Token);
         if (answer.Status is HttpStatusCode.BadRequest or HttpStatusCode.UnprocessableEntity)
         {
             throw new InvalidOperationException($"{method} {path}: {answer.Body}");

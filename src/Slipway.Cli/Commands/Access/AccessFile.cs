@@ -4,7 +4,6 @@ using Slipway.Cli.Input;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.MachineConfig;
-using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Access;
 
@@ -56,7 +55,7 @@ internal sealed class AccessFile
             SecretFiles.Create(path, content);
         }
 
-        context.Output.Write("AccessFile", new WrittenFile(path), console => console.WriteLine($"{path}: {_name}, mode 0600"));
+        context.Output.Write("AccessFile", new WrittenFile(path), $"{path}: {_name}, mode 0600");
         return ExitCodes.Ok;
     }
 

@@ -68,9 +68,7 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
         var path = context.FullPath(name);
         SecretFiles.Create(path, yaml);
         var whose = from is null ? "a new cluster" : $"the cluster of {from}";
-        context.Output.Write("Secrets", new GeneratedSecrets(path, bundle.ClusterId), console =>
-            console.WriteLine($"{path}: secrets of {whose}, mode 0600")
-        );
+        context.Output.Write("Secrets", new GeneratedSecrets(path, bundle.ClusterId), $"{path}: secrets of {whose}, mode 0600");
         context.Output.Hint("keep this file safe: you need it to add or replace nodes");
         return ExitCodes.Ok;
     }

@@ -24,21 +24,10 @@ internal static class TalosconfigExpiry
                 certificate.Describe(now)
             ))
             .ToList();
-        context.Output.Write("TalosconfigCheck", new CertificateCheck(name, certificates), console =>
-        {
-            foreach (var certificate in certificates)
-            {
-                console.WriteLine(
-                    $"{certificate.Context}: {string.Join(", ", certificate.Roles)}; "
-                        + $"{certificate.State}{(certificate.Due ? "; renew it" : "")}"
-                );
-            }
-
-            if (certificates.Count == 0)
-            {
-                console.WriteLine($"{name}: no context has a client certificate");
-            }
-        });
+        var lines = certificates
+            .Select(row => $"{row.Context}: {string.Join(", ", row.Roles)}; {row.State}{(row.Due ? "; renew it" : "")}")
+            .DefaultIfEmpty($"{name}: no context has a client certificate");
+        context.Output.Write("TalosconfigCheck", new CertificateCheck(name, certificates), lines);
         return certificates.Exists(certificate => certificate.Due) ? ExitCodes.ChangesPending : ExitCodes.Ok;
     }
 
@@ -83,17 +72,11 @@ internal static class TalosconfigExpiry
         var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
         PrivateFiles.Write(target, renewed.Reveal());
         var rows = fresh.Select(pair => new RenewedCertificate(pair.Key, pair.Value.Roles, pair.Value.NotAfter)).ToList();
-        context.Output.Write("TalosconfigRenewal", new RenewalResult(path, rows), console =>
-        {
-            foreach (var row in rows)
-            {
-                console.WriteLine(
-                    $"{row.Context}: {string.Join(", ", row.Roles)}; valid until {row.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC"
-                );
-            }
-
-            console.WriteLine($"{path}: mode 0600, other contents unchanged");
-        });
+        var lines = rows.Select(row =>
+                $"{row.Context}: {string.Join(", ", row.Roles)}; valid until {row.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC"
+            )
+            .Append($"{path}: mode 0600, other contents unchanged");
+        context.Output.Write("TalosconfigRenewal", new RenewalResult(path, rows), lines);
         return ExitCodes.Ok;
     }
 

@@ -103,7 +103,7 @@ internal sealed class DoctorCommand : SlipwayCommand
 
 internal sealed class DoctorNetworkCommand : SlipwayCommand
 {
-    private readonly NodesOption _nodes = new("only this node; repeatable (default: all)");
+    private readonly NodesOption _nodes = new();
 
     private readonly Option<bool> _brief = new("--brief") { Description = "show only warnings and failures" };
 
@@ -122,7 +122,7 @@ internal sealed class DoctorNetworkCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var nodes = ChosenNodes.Select(session.Spec, session.Spec.Nodes, context.Get(_nodes) ?? []);
+        var nodes = _nodes.Select(context, session.Spec);
         using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
         var report = await new NetworkExaminer(session.Fleet, cluster).ExamineAsync(session.Desired, nodes, cancellationToken);
         context.Output.Write("DoctorReport", report, console => DoctorView.Write(console, report, context.Get(_brief)));

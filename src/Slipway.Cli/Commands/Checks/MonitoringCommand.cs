@@ -2,7 +2,6 @@ using System.CommandLine;
 using Slipway.Cli.Completion;
 using Slipway.Cli.Monitoring;
 using Slipway.Core.Failures;
-using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Checks;
 
@@ -47,13 +46,7 @@ internal sealed class MonitoringCommand : SlipwayCommand
         try
         {
             var written = MonitoringFiles.Write(context.FullPath(context.Get(_folder)!), context.Get(_force));
-            context.Output.Write("MonitoringFiles", new Written(written), console =>
-            {
-                foreach (var path in written)
-                {
-                    console.WriteLine(path);
-                }
-            });
+            context.Output.Write("MonitoringFiles", new Written(written), written);
             return Task.FromResult(ExitCodes.Ok);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

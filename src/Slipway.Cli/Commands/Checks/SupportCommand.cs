@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Slipway.Cli.Composition;
-using Slipway.Cli.Input;
 using Slipway.Cli.Output;
 using Slipway.Core.Cilium;
 using Slipway.Core.Failures;
@@ -42,7 +41,7 @@ internal sealed class SupportCommand : SlipwayCommand
     {
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         await using var session = ClusterSession.Open(context, input);
-        var nodes = ChosenNodes.Select(session.Spec, session.Spec.Nodes, context.Get(_nodes) ?? []);
+        var nodes = _nodes.Select(context, session.Spec);
         using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
         context.Output.Note($"asking {nodes.Count} nodes and Kubernetes ...");
         List<SupportItem> items =

@@ -35,12 +35,7 @@ internal sealed class ConfigValidateCommand : SlipwayCommand
     {
         var (name, talos) = (context.Get(_config)!, context.Get(_talos)!);
         var findings = ConfigValidator.Validate(name, await TextFiles.ReadAsync(context, name, cancellationToken), talos);
-        if (findings.Any(finding => finding.Severity == Severity.Error))
-        {
-            throw new BadInputException(findings);
-        }
-
-        DiagnosticsView.Write(context.Output, findings);
+        DiagnosticsView.WriteOrThrow(context.Output, findings);
         context.Output.Write("ConfigValidation", new Validation(name, talos, true, findings), console =>
             console.WriteLine($"{name}: valid for Talos {talos} (checked offline)")
         );
@@ -83,7 +78,7 @@ internal sealed class ConfigDiffCommand : SlipwayCommand
     }
 
     /// <summary>Parses the config once, so that errors name this file.</summary>
-    private static async Task<string> ReadAsync(CommandContext context, string name, CancellationToken cancellationToken)
+    internal static async Task<string> ReadAsync(CommandContext context, string name, CancellationToken cancellationToken)
     {
         var text = await TextFiles.ReadAsync(context, name, cancellationToken);
         var result = ConfigPatcher.Apply(name, text, []);
@@ -105,14 +100,7 @@ internal sealed class ConfigRedactCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var name = context.Get(_config)!;
-        var text = await TextFiles.ReadAsync(context, name, cancellationToken);
-        var result = ConfigPatcher.Apply(name, text, []);
-        if (result.HasErrors)
-        {
-            throw new BadInputException(result.Findings);
-        }
-
+        var text = await ConfigDiffCommand.ReadAsync(context, context.Get(_config)!, cancellationToken);
         context.Output.Text(ConfigRedactor.Redact(text));
         return ExitCodes.Ok;
     }

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using Slipway.Cli.Commands.Access;
+using Slipway.Cli.Commands.Network;
 using Slipway.Cli.Completion;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
-using Slipway.Cli.Output;
 using Slipway.Core.Files;
 using Slipway.Core.Identity;
 using Slipway.Core.Spec;
@@ -17,7 +17,7 @@ namespace Slipway.Cli.Commands.Configs;
 /// <summary>Prints the machine configs that 'slipway up' would send. Uses the same code, but contacts no node.</summary>
 internal sealed class ConfigRenderCommand : SlipwayCommand
 {
-    private readonly NodesOption _nodes = new("only this node; repeatable (default: all)");
+    private readonly NodesOption _nodes = new();
 
     private readonly Option<ReleaseVersion?> _talos = VersionOption.Talos("render for this Talos version (default: the spec's version)");
 
@@ -62,17 +62,14 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
             AccessFile.RequireSecrets(session);
         }
 
-        var configs = ChosenNodes
-            .Select(session.Spec, session.Spec.Nodes, context.Get(_nodes) ?? [])
-            .Select(node => Render(session, node, reveal))
-            .ToList();
+        var configs = _nodes.Select(context, session.Spec).Select(node => Render(session, node, reveal)).ToList();
         if (context.Get(_folder) is { } folder)
         {
             Write(context, context.FullPath(folder), configs, reveal);
         }
         else
         {
-            Print(context, configs, reveal);
+            RevealOption.Print(context, reveal, "RenderedConfigs", new Rendering(configs), () => Join(configs));
         }
 
         return ExitCodes.Ok;
@@ -102,51 +99,34 @@ internal sealed class ConfigRenderCommand : SlipwayCommand
             written.Add(config with { Path = path, Config = null });
         }
 
-        context.Output.Write("RenderedConfigs", new Rendering(written), console =>
-        {
-            foreach (var config in written)
-            {
-                console.WriteLine($"{config.Path}: {config.Role}, Talos {config.Talos}, mode 0600{(reveal ? "" : ", secrets masked")}");
-            }
-        });
+        var masked = reveal ? "" : ", secrets masked";
+        var lines = written.Select(config => $"{config.Path}: {config.Role}, Talos {config.Talos}, mode 0600{masked}");
+        context.Output.Write("RenderedConfigs", new Rendering(written), lines);
     }
 
-    private static void Print(CommandContext context, IReadOnlyList<RenderedConfig> configs, bool reveal)
-    {
-        // Print one config as is, for pipes. Separate several by a comment, because each config has many YAML documents.
-        var text =
-            context.Settings.Format != OutputFormat.Table ? context.Output.Render(Json.Document("RenderedConfigs", new Rendering(configs)))
-            : configs is [var only] ? only.Config!
+    /// <summary>One config as it is, for pipes. Several are separated by a comment, because each has many YAML documents.</summary>
+    private static string Join(IReadOnlyList<RenderedConfig> configs) =>
+        configs is [var only]
+            ? only.Config!
             : string.Join("---\n", configs.Select(config => $"# {config.Node}: {config.Role}, Talos {config.Talos}\n{config.Config}"));
-        if (reveal)
-        {
-            context.Output.Reveal(new Sensitive(text));
-        }
-        else
-        {
-            context.Output.Text(text);
-        }
-    }
 
     /// <summary>Returns the spec with another Talos version for all nodes, to preview the machine configs after an upgrade.</summary>
     /// <exception cref="BadInputException">Talos version not supported, or not compatible with the Kubernetes version.</exception>
-    private static ClusterSpec AtVersion(ClusterSpec spec, ReleaseVersion talos)
+    private ClusterSpec AtVersion(ClusterSpec spec, ReleaseVersion talos)
     {
         if (TalosRelease.ForVersion(talos) is not { } release)
         {
-            throw BadVersion($"Talos {talos} is not supported", $"a release of {TalosRelease.SupportedRange}");
+            throw TextFiles.Bad(_talos.Name, $"Talos {talos} is not supported", $"a release of {TalosRelease.SupportedRange}");
         }
 
         return release.Supports(spec.Kubernetes)
             ? spec.At(talos)
-            : throw BadVersion(
+            : throw TextFiles.Bad(
+                _talos.Name,
                 $"Talos {talos} does not support Kubernetes {spec.Kubernetes}, which the spec requires",
                 $"Kubernetes {release.KubernetesRange}"
             );
     }
-
-    private static BadInputException BadVersion(string message, string expected) =>
-        new([Diagnostic.ForFile("--talos-version", message, expected)]);
 
     private sealed record Rendering(IReadOnlyList<RenderedConfig> Nodes);
 }

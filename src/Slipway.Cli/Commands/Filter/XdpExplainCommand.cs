@@ -1,4 +1,3 @@
-using Slipway.Cli.Composition;
 using Slipway.Cli.Filter;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output;
@@ -11,7 +10,7 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Filter;
 
-internal sealed class XdpExplainCommand : SlipwayCommand
+internal sealed class XdpExplainCommand : XdpCommand
 {
     /// <summary>Largest frame that an interface can carry.</summary>
     private const int LargestFrame = 65_550;
@@ -22,13 +21,10 @@ internal sealed class XdpExplainCommand : SlipwayCommand
         [".hex", ".bin"]
     );
 
-    private readonly XdpNodes _nodes;
-
     public XdpExplainCommand()
         : base("explain", "Explain why a packet would be passed or dropped, using each node's current tables; rate limits are ignored")
     {
         Arguments.Add(_packet);
-        _nodes = new XdpNodes(this);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -40,12 +36,7 @@ internal sealed class XdpExplainCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var frame = await FrameAsync(context, cancellationToken);
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var reports = await new FilterReader(session.Fleet, session.Time).ReadAsync(
-            _nodes.Select(context, session),
-            tables: true,
-            cancellationToken
-        );
+        var (_, reports) = await ReadAsync(context, tables: true, cancellationToken);
         var verdicts = reports.Select(report => Explain(report, frame)).ToList();
         context.Output.Write("XdpExplanation", new Explanation(frame.Length, verdicts), console => Write(console, verdicts));
         return verdicts.All(verdict => verdict.Problem is null) ? ExitCodes.Ok : ExitCodes.Failure;
@@ -55,15 +46,7 @@ internal sealed class XdpExplainCommand : SlipwayCommand
     {
         if (report.Tables is not { } tables)
         {
-            return new NodeVerdict(
-                report.Node,
-                null,
-                null,
-                null,
-                null,
-                [],
-                report.Problems is [var problem, ..] ? problem : $"{FilterReader.TablesFile} not found"
-            );
+            return Unknown(report.Problems is [var problem, ..] ? problem : $"{FilterReader.TablesFile} not found");
         }
 
         try
@@ -75,16 +58,10 @@ internal sealed class XdpExplainCommand : SlipwayCommand
         }
         catch (FormatException error)
         {
-            return new NodeVerdict(
-                report.Node,
-                null,
-                null,
-                null,
-                null,
-                [],
-                $"{FilterReader.TablesFile} contains an invalid address: {error.Message}"
-            );
+            return Unknown($"{FilterReader.TablesFile} contains an invalid address: {error.Message}");
         }
+
+        NodeVerdict Unknown(string why) => new(report.Node, null, null, null, null, [], why);
     }
 
     private async Task<byte[]> FrameAsync(CommandContext context, CancellationToken cancellationToken)

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Slipway.Cli.Composition;
 using Slipway.Cli.Filter;
 using Slipway.Cli.Output;
 using Slipway.Xdp;
@@ -8,11 +7,10 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Filter;
 
-internal sealed class XdpPeersCommand : SlipwayCommand
+internal sealed class XdpPeersCommand : XdpCommand
 {
     private const int Shown = 40;
 
-    private readonly XdpNodes _nodes;
     private readonly Option<PeerClass?> _class = new("--class")
     {
         Description = "show all peers of this class (default: the peers with the highest stake of each node)",
@@ -21,7 +19,6 @@ internal sealed class XdpPeersCommand : SlipwayCommand
     public XdpPeersCommand()
         : base("peers", "Show the peers in each node's filter tables: validators by stake, operators, cluster nodes, banned addresses")
     {
-        _nodes = new XdpNodes(this);
         Options.Add(_class);
     }
 
@@ -33,12 +30,7 @@ internal sealed class XdpPeersCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var reports = await new FilterReader(session.Fleet, session.Time).ReadAsync(
-            _nodes.Select(context, session),
-            tables: true,
-            cancellationToken
-        );
+        var (cluster, reports) = await ReadAsync(context, tables: true, cancellationToken);
         var wanted = context.Get(_class);
         var nodes = reports
             .Select(report => new NodePeers(
@@ -48,7 +40,7 @@ internal sealed class XdpPeersCommand : SlipwayCommand
                 report.Tables is null ? report.Problems : []
             ))
             .ToList();
-        context.Output.Write("XdpPeers", new Peers(session.Spec.Name, nodes), console =>
+        context.Output.Write("XdpPeers", new Peers(cluster, nodes), console =>
             Write(console, nodes, wanted is null ? Shown : int.MaxValue)
         );
         return nodes.All(node => node.WrittenAt is not null) ? ExitCodes.Ok : ExitCodes.Failure;
@@ -65,22 +57,14 @@ internal sealed class XdpPeersCommand : SlipwayCommand
 
     private static void Write(IAnsiConsole console, IReadOnlyList<NodePeers> nodes, int most)
     {
-        var table = new Table().Border(TableBorder.None).AddColumns("NODE", "NETWORK", "CLASS", "WEIGHT", "STAKE (SOL)");
-        foreach (var node in nodes)
-        {
-            foreach (var peer in node.Peers.Take(most))
-            {
-                table.AddRow(
-                    new Text(node.Node),
-                    new Text(peer.Network),
-                    new Text(peer.Class.ToString().ToLowerInvariant()),
-                    new Text(peer.Class == PeerClass.Staked ? $"{peer.Weight}" : "-"),
-                    new Text(peer.Lamports > 0 ? $"{peer.Lamports / 1e9:N0}" : "-")
-                );
-            }
-        }
-
-        console.Write(table);
+        console.Table(
+            nodes.SelectMany(node => node.Peers.Take(most), (node, peer) => (node.Node, Peer: peer)),
+            new("NODE", row => row.Node),
+            new("NETWORK", row => row.Peer.Network),
+            new("CLASS", row => row.Peer.Class.ToString().ToLowerInvariant()),
+            new("WEIGHT", row => row.Peer.Class == PeerClass.Staked ? $"{row.Peer.Weight}" : null),
+            new("STAKE (SOL)", row => row.Peer.Lamports > 0 ? $"{row.Peer.Lamports / 1e9:N0}" : null)
+        );
         foreach (var node in nodes)
         {
             if (node.Peers.Count > most)

@@ -8,14 +8,9 @@ using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Filter;
 
-internal sealed class XdpStatusCommand : SlipwayCommand
+internal sealed class XdpStatusCommand()
+    : XdpCommand("status", "Show the state of the XDP filter on each node; exits with 1 when a filter is missing or has a problem")
 {
-    private readonly XdpNodes _nodes;
-
-    public XdpStatusCommand()
-        : base("status", "Show the state of the XDP filter on each node; exits with 1 when a filter is missing or has a problem") =>
-        _nodes = new XdpNodes(this);
-
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway xdp status -f cluster.yaml", "mode, interfaces, attachment and drop counters"),
@@ -24,22 +19,16 @@ internal sealed class XdpStatusCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var reports = await new FilterReader(session.Fleet, session.Time).ReadAsync(
-            _nodes.Select(context, session),
-            tables: false,
-            cancellationToken
-        );
-        context.Output.Write("XdpStatus", new Statuses(session.Spec.Name, reports), console => XdpStatusView.Write(console, reports));
+        var (cluster, reports) = await ReadAsync(context, tables: false, cancellationToken);
+        context.Output.Write("XdpStatus", new Statuses(cluster, reports), console => XdpStatusView.Write(console, reports));
         return reports.All(report => report.Healthy) ? ExitCodes.Ok : ExitCodes.Failure;
     }
 
     private sealed record Statuses(string Cluster, IReadOnlyList<NodeFilterReport> Nodes);
 }
 
-internal sealed class XdpTopCommand : SlipwayCommand
+internal sealed class XdpTopCommand : XdpCommand
 {
-    private readonly XdpNodes _nodes;
     private readonly Option<int> _every = new("--every")
     {
         Description = "seconds between updates",
@@ -49,21 +38,7 @@ internal sealed class XdpTopCommand : SlipwayCommand
     private readonly Option<int?> _count = new("--count") { Description = "number of updates (default: until Ctrl-C)", HelpName = "n" };
 
     public XdpTopCommand()
-        : base("top", "Show packet rates and drops of each node's filter live")
-    {
-        _nodes = new XdpNodes(this);
-        foreach (var option in (Option[])[_every, _count])
-        {
-            option.Validators.Add(result =>
-            {
-                if (result.Tokens is [var token] && int.TryParse(token.Value, out var number) && number is < 1 or > 86400)
-                {
-                    result.AddError($"{option.Name}: expected a number from 1 to 86400");
-                }
-            });
-            Options.Add(option);
-        }
-    }
+        : base("top", "Show packet rates and drops of each node's filter live") => AddOptions(_every.UpTo(86400), _count.UpTo(86400));
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
@@ -74,7 +49,7 @@ internal sealed class XdpTopCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var (nodes, reader) = (_nodes.Select(context, session), new FilterReader(session.Fleet, session.Time));
+        var (nodes, reader) = (Nodes(context, session), new FilterReader(session.Fleet, session.Time));
         var before = new Dictionary<string, AgentStatus>(StringComparer.Ordinal);
         var live = context.Environment.OutIsTerminal && context.Settings.Format == OutputFormat.Table;
         for (var sample = 1; ; sample++)

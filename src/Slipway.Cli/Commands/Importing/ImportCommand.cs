@@ -115,13 +115,8 @@ internal sealed class ImportCommand : SlipwayCommand
             }
         }
 
-        context.Output.Write("Import", new Result(folder, [.. files.Keys.Order(StringComparer.Ordinal)], imported.Notes), console =>
-        {
-            foreach (var path in paths.Keys.Order(StringComparer.Ordinal))
-            {
-                console.WriteLine(path);
-            }
-        });
+        var result = new Result(folder, [.. files.Keys.Order(StringComparer.Ordinal)], imported.Notes);
+        context.Output.Write("Import", result, paths.Keys.Order(StringComparer.Ordinal));
         foreach (var note in imported.Notes)
         {
             context.Output.Warn(note);

@@ -4,6 +4,7 @@ using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
+using Slipway.Core.Preparing;
 using Slipway.Extension.Building;
 using Slipway.Extension.Checking;
 using Slipway.Extension.Oci;
@@ -16,6 +17,8 @@ namespace Slipway.Cli.Commands.Installers;
 
 internal sealed class ExtensionBuildCommand : SlipwayCommand
 {
+    private const string Shape = "[registry/]name[:tag]";
+
     private readonly Option<string> _agent = new("--agent")
     {
         Description = "node agent (static executable)",
@@ -39,9 +42,12 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
     };
 
     // Its version is slipway's own. Reading it from the manifest would cost every command the start of a YAML parser.
-    private readonly Option<ImageReference?> _tag = ExtensionOptions.Reference(
+    private readonly Option<ImageReference?> _tag = ValueOption.Parsed(
         "--tag",
-        $"image reference (default {ExtensionLayout.Name}:{BuildInfo.Version.Split('+')[0]})"
+        Shape,
+        $"image reference (default {ExtensionLayout.Name}:{BuildInfo.Version.Split('+')[0]})",
+        text => ImageReference.TryParse(text, out var reference) ? reference : null,
+        text => $"'{text}' is not an image reference; expected {Shape}, for example registry.example/slipway-xdp:0.1.0"
     );
 
     public ExtensionBuildCommand()
@@ -62,9 +68,9 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
         var content = new ExtensionContent
         {
             AgentFile = agent,
-            Agent = await PartAsync(context, agent, cancellationToken),
+            Agent = ReadPart(context, agent),
             XdpObjectFile = program,
-            XdpObject = await PartAsync(context, program, cancellationToken),
+            XdpObject = ReadPart(context, program),
         };
         var image = ExtensionBuilder.Build(content, context.Get(_tag) ?? ExtensionBuilder.DefaultReference);
         var path = context.FullPath(target);
@@ -72,11 +78,7 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
         // Check the written image like any other.
         var report = ExtensionChecker.Check(target, path, null, CheckLimits.Default);
         DiagnosticsView.Write(context.Output, [.. report.Findings.Where(finding => finding.Severity == Severity.Warning)]);
-        if (!report.Valid)
-        {
-            throw new BadInputException(report.Findings);
-        }
-
+        SpecFolder.ThrowIfErrors(report.Findings);
         var built = new BuiltImage(
             target,
             image.Reference.ToString(),
@@ -90,7 +92,7 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
-    private static async Task<byte[]> PartAsync(CommandContext context, string name, CancellationToken cancellationToken)
+    private static byte[] ReadPart(CommandContext context, string name)
     {
         var path = context.FullPath(name);
         try
@@ -108,33 +110,6 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
     }
 
     private sealed record BuiltImage(string File, string Reference, string Digest, string Platform, long Bytes);
-}
-
-/// <summary>Options and arguments shared by the 'extension' commands.</summary>
-internal static class ExtensionOptions
-{
-    public const string ReferenceShape = "[registry/]name[:tag]";
-
-    public static Option<ImageReference?> Reference(string name, string description) =>
-        new(name)
-        {
-            Description = description,
-            HelpName = ReferenceShape,
-            CustomParser = result =>
-            {
-                var text = result.Tokens[0].Value;
-                if (ImageReference.TryParse(text, out var reference))
-                {
-                    return reference;
-                }
-
-                result.AddError(NotAReference(text));
-                return null;
-            },
-        };
-
-    public static string NotAReference(string text) =>
-        $"'{text}' is not an image reference; expected {ReferenceShape}, for example registry.example/slipway-xdp:0.1.0";
 }
 
 internal sealed class ExtensionCheckCommand : SlipwayCommand
@@ -163,12 +138,7 @@ internal sealed class ExtensionCheckCommand : SlipwayCommand
     {
         var name = context.Get(_image)!;
         var report = ExtensionChecker.Check(name, context.FullPath(name), context.Get(_talos), CheckLimits.Default);
-        if (!report.Valid)
-        {
-            throw new BadInputException(report.Findings);
-        }
-
-        DiagnosticsView.Write(context.Output, report.Findings);
+        DiagnosticsView.WriteOrThrow(context.Output, report.Findings);
         context.Output.Write("ExtensionCheck", report, console =>
         {
             foreach (var image in report.Images)
@@ -221,12 +191,7 @@ internal sealed class ExtensionPushCommand : SlipwayCommand
 
         var path = context.FullPath(name);
         var report = ExtensionChecker.Check(name, path, null, CheckLimits.Default);
-        if (!report.Valid)
-        {
-            throw new BadInputException(report.Findings);
-        }
-
-        DiagnosticsView.Write(context.Output, report.Findings);
+        DiagnosticsView.WriteOrThrow(context.Output, report.Findings);
         using var http = RegistryPusher.Client();
         var pushed = await new RegistryPusher(http, registry => DockerConfig.Find(DockerFolder(context), registry)).PushAsync(
             path,

@@ -5,11 +5,10 @@ using Slipway.Cli.Input;
 using Slipway.Cli.Installers;
 using Slipway.Core.Failures;
 using Slipway.Core.Installers.Effects;
-using Slipway.Core.Layouts;
+using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
 using Slipway.Extension.Checking;
 using Slipway.Extension.Oci;
-using Slipway.MachineConfig.Diagnostics;
 using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Installers;
@@ -63,22 +62,13 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var spec = (await LoadedSpec.LoadAsync(context, SpecReader.ReadForInstallers, cancellationToken)).Spec;
-        var nodes = ChosenNodes.Select(
+        var nodes = _nodes.SelectFiltered(
+            context,
             spec,
-            [.. spec.Nodes.Where(node => AgentConfigJson.IsWanted(spec, node))],
-            context.Get(_nodes) ?? []
+            "xdp.mode observe or enforce",
+            "use --node to build the installer of a node without the filter"
         );
         var requests = InstallerRequest.Collect(spec, nodes);
-        if (requests.Count == 0)
-        {
-            throw TextFiles.Bad(
-                context.Settings.File ?? GlobalOptions.DefaultFile,
-                "no node in the spec has the filter enabled",
-                "xdp.mode observe or enforce",
-                "use --node to build the installer of a node without the filter"
-            );
-        }
-
         if (requests.GroupBy(request => request.Archive).FirstOrDefault(same => same.Key is not null && same.Count() > 1) is { } shared)
         {
             throw TextFiles.Bad(
@@ -119,40 +109,26 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
                 built.Add(await MakeAsync(context, imager, request, extensions, folders, draft, target, cancellationToken));
             }
 
-            context.Output.Write("Installers", new InstallerList(built), console =>
-            {
-                foreach (var one in built)
-                {
-                    console.WriteLine($"{one.File}: Talos {one.Talos} for {string.Join(", ", one.Nodes)}, {one.Bytes:N0} bytes");
-                }
-            });
-            foreach (var one in built)
-            {
-                if (one.Sent)
-                {
-                    context.Output.Note($"{Path.GetFileName(one.File)} is where the spec expects it; 'slipway up' sends it to the nodes");
-                }
-                else if (!one.Named)
-                {
-                    var path = Path.GetRelativePath(context.FullPath("."), one.File);
-                    context.Output.Note(
-                        $"set installerArchive: {path} in the profile of {string.Join(", ", one.Nodes)}; then run 'slipway up'"
-                    );
-                }
-                else
-                {
-                    context.Output.Note(
-                        $"push it to the registry that the spec names: skopeo copy docker-archive:{one.File} docker://{one.Reference}"
-                    );
-                }
-            }
-
+            var lines = built.Select(one => $"{one.File}: Talos {one.Talos} for {string.Join(", ", one.Nodes)}, {one.Bytes:N0} bytes");
+            context.Output.Write("Installers", new InstallerList(built), lines);
+            built.ForEach(one => context.Output.Note(NextStep(context, one)));
             return ExitCodes.Ok;
         }
         finally
         {
             Clear(draft);
         }
+    }
+
+    private static FormattableString NextStep(CommandContext context, BuiltInstaller built)
+    {
+        var path = Path.GetRelativePath(context.FullPath("."), built.File);
+        return built switch
+        {
+            { Sent: true } => $"{Path.GetFileName(built.File)} is where the spec expects it; 'slipway up' sends it to the nodes",
+            { Named: false } => $"set installerArchive: {path} in the profile of {string.Join(", ", built.Nodes)}; then run 'slipway up'",
+            _ => $"push it to the registry that the spec names: skopeo copy docker-archive:{built.File} docker://{built.Reference}",
+        };
     }
 
     private static async Task<BuiltInstaller> MakeAsync(
@@ -217,11 +193,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
 
         foreach (var talos in requests.Select(request => request.Talos).Distinct())
         {
-            var report = ExtensionChecker.Check(extension, path, talos, CheckLimits.Default);
-            if (!report.Valid)
-            {
-                throw new BadInputException(report.Findings);
-            }
+            SpecFolder.ThrowIfErrors(ExtensionChecker.Check(extension, path, talos, CheckLimits.Default).Findings);
         }
 
         if (!Directory.Exists(path))

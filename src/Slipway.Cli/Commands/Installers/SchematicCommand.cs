@@ -1,5 +1,4 @@
 using Slipway.Cli.Input;
-using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Identity;
 using Slipway.Core.Installers;
@@ -13,7 +12,7 @@ namespace Slipway.Cli.Commands.Installers;
 /// <summary>Prints the installer image and the schematic of each node. Computed locally; contacts no image factory.</summary>
 internal sealed class SchematicCommand : SlipwayCommand
 {
-    private readonly NodesOption _nodes = new("only this node; repeatable (default: all)");
+    private readonly NodesOption _nodes = new();
 
     public SchematicCommand()
         : base("schematic", "Print the image factory schematic, its id and the installer image of each group of nodes") =>
@@ -32,16 +31,9 @@ internal sealed class SchematicCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var spec = WithBaseInstallers(context, await LoadedSpec.LoadAsync(context, cancellationToken));
-        var images = ChosenNodes.Select(spec, spec.Nodes, context.Get(_nodes) ?? []).Select(node => SelectInstaller(spec, node)).ToList();
-        if (context.Settings.Format == OutputFormat.Table)
-        {
-            context.Output.Text(string.Join("---\n", images.GroupBy(image => (image.Image, image.Schematic)).Select(Text)));
-        }
-        else
-        {
-            context.Output.Document(Json.Document("Schematics", new InstallerList(images)));
-        }
-
+        var images = _nodes.Select(context, spec).Select(node => SelectInstaller(spec, node)).ToList();
+        var groups = images.GroupBy(image => (image.Image, image.Schematic));
+        context.Output.Text("Schematics", new InstallerList(images), () => string.Join("---\n", groups.Select(Text)));
         return ExitCodes.Ok;
     }
 
@@ -50,8 +42,7 @@ internal sealed class SchematicCommand : SlipwayCommand
     {
         var (folder, findings) = (new SpecFolder(loaded.File, loaded.Folder), new List<Diagnostic>());
         var spec = BaseInstallers.Keep(loaded.Spec, folder.ReadBaseConfigs(loaded.Spec, findings), findings);
-        SpecFolder.ThrowIfErrors(findings);
-        DiagnosticsView.Write(context.Output, findings);
+        DiagnosticsView.WriteOrThrow(context.Output, findings);
         return spec;
     }
 

@@ -7,7 +7,6 @@ using Slipway.Cli.Output.Views;
 using Slipway.Core.Cilium;
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Ports;
-using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
@@ -34,10 +33,9 @@ internal sealed class CiliumValuesCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var (spec, file, _, _) = await LoadedSpec.LoadAsync(context, cancellationToken);
+        var (spec, file, _) = await LoadedSpec.LoadAsync(context, cancellationToken);
         var findings = CiliumValues.Check(spec, file);
-        SpecFolder.ThrowIfErrors(findings);
-        DiagnosticsView.Write(context.Output, findings);
+        DiagnosticsView.WriteOrThrow(context.Output, findings);
         var reveal = context.Get(_reveal);
         var explained = CiliumValues.Explain(spec, reveal);
         RevealOption.Print(context, reveal, "CiliumValues", new ChartValues(spec.Cilium.Version, explained.All), explained.ToYaml);

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Slipway.Cli.Composition;
-using Slipway.Cli.Input;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Flows;
@@ -39,7 +38,7 @@ internal sealed class FlowsCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var nodes = ChosenNodes.Select(session.Spec, session.Spec.Nodes, context.Get(_nodes) ?? []);
+        var nodes = _nodes.Select(context, session.Spec);
         var names = session.Spec.Nodes.DistinctBy(node => node.Address).ToDictionary(node => $"{node.Address}", node => node.Name);
         var since = context.Get(_since) ?? TimeSpan.FromMinutes(10);
         using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);

@@ -25,17 +25,7 @@ internal sealed class HubbleUiCommand : SlipwayCommand
     };
 
     public HubbleUiCommand()
-        : base("ui", "Open Hubble's UI on 127.0.0.1 until Ctrl-C; needs kubectl")
-    {
-        _port.Validators.Add(result =>
-        {
-            if (result.Tokens is [var token] && int.TryParse(token.Value, out var port) && port is < 1 or > 65535)
-            {
-                result.AddError("--port: expected a number from 1 to 65535");
-            }
-        });
-        Options.Add(_port);
-    }
+        : base("ui", "Open Hubble's UI on 127.0.0.1 until Ctrl-C; needs kubectl") => Options.Add(_port.UpTo(65535));
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

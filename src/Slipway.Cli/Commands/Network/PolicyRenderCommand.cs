@@ -3,7 +3,6 @@ using Slipway.Cli.Input;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Policies;
-using Slipway.Core.Preparing;
 
 namespace Slipway.Cli.Commands.Network;
 
@@ -19,25 +18,18 @@ internal sealed class PolicyRenderCommand()
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var (spec, file, _, _) = await LoadedSpec.LoadAsync(context, cancellationToken);
+        var (spec, file, _) = await LoadedSpec.LoadAsync(context, cancellationToken);
         var findings = PolicySet.Check(spec, file);
-        SpecFolder.ThrowIfErrors(findings);
-        DiagnosticsView.Write(context.Output, findings);
+        DiagnosticsView.WriteOrThrow(context.Output, findings);
         var policies = PolicySet.For(spec).Select(policy => new Policy(Reason(policy), policy.Content)).ToList();
         if (policies.Count == 0)
         {
             context.Output.Hint("there are none: policies.enabled is false");
         }
 
-        if (context.Settings.Format == OutputFormat.Table)
-        {
-            context.Output.Text(ManifestText.Write(policies.Select(policy => (policy.Reason, policy.Manifest))));
-        }
-        else
-        {
-            context.Output.Document(Json.Document("Policies", new Rendering(spec.Policies.Audit, policies)));
-        }
-
+        context.Output.Text("Policies", new Rendering(spec.Policies.Audit, policies), () =>
+            ManifestText.Write(policies.Select(policy => (policy.Reason, policy.Manifest)))
+        );
         return ExitCodes.Ok;
     }
 

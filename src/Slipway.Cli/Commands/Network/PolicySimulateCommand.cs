@@ -116,12 +116,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
             added.AddRange(PolicyFile.Read(file, text, spec.Cilium.Version, findings));
         }
 
-        if (findings.Exists(finding => finding.Severity == Severity.Error))
-        {
-            throw new BadInputException(findings);
-        }
-
-        DiagnosticsView.Write(context.Output, findings);
+        DiagnosticsView.WriteOrThrow(context.Output, findings);
         return added;
     }
 

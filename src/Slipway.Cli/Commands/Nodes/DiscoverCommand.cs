@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Slipway.Cli.Input;
+using Slipway.Cli.Output;
 using Slipway.Core.Identity;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
@@ -52,23 +53,16 @@ internal sealed class DiscoverCommand : SlipwayCommand
         }
         else
         {
-            var table = new Table()
-                .Border(TableBorder.None)
-                .AddColumns("ADDRESS", "NODE", "TALOS", "SERIAL", "DISKS", "NICS", "FINGERPRINT");
-            foreach (var machine in found.Machines)
-            {
-                table.AddRow(
-                    new Text(machine.Address),
-                    new Text(machine.Node ?? "unknown"),
-                    new Text(machine.Talos ?? "-"),
-                    new Text(machine.Serial ?? "-"),
-                    new Text(string.Join('\n', machine.Disks.Select(disk => $"{disk.Device} {disk.Gigabytes} GB {disk.Serial}"))),
-                    new Text(string.Join('\n', machine.Nics.Select(nic => $"{nic.Name} {nic.Mac}"))),
-                    new Text(machine.Fingerprint ?? "-")
-                );
-            }
-
-            console.Write(table);
+            console.Table(
+                found.Machines,
+                new("ADDRESS", row => row.Address),
+                new("NODE", row => row.Node ?? "unknown"),
+                new("TALOS", row => row.Talos),
+                new("SERIAL", row => row.Serial),
+                new("DISKS", row => string.Join('\n', row.Disks.Select(disk => $"{disk.Device} {disk.Gigabytes} GB {disk.Serial}"))),
+                new("NICS", row => string.Join('\n', row.Nics.Select(nic => $"{nic.Name} {nic.Mac}"))),
+                new("FINGERPRINT", row => row.Fingerprint)
+            );
         }
 
         if (found.Others.Except(found.Problems.Keys).ToList() is { Count: > 0 } configured)

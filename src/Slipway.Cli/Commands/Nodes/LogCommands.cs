@@ -2,25 +2,74 @@ using System.CommandLine;
 using System.Runtime.CompilerServices;
 using Slipway.Cli.Composition;
 using Slipway.Core.Ports;
-using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Commands.Nodes;
 
-internal sealed class LogsCommand : SlipwayCommand
+/// <summary>Base of the commands that print what nodes have written, and go on with what they write.</summary>
+internal abstract class LogCommand : SlipwayCommand
 {
-    private readonly Argument<string> _service = new("service") { Description = "a service of Talos, such as kubelet, etcd or apid" };
+    private const int Default = 100;
+
+    private const int Most = 100_000;
 
     private readonly NodeChoice _nodes;
 
-    private readonly PastOption _past;
+    private readonly Option<int> _tail = new("--tail") { HelpName = "number", DefaultValueFactory = _ => Default };
+
+    private readonly Option<bool> _follow = new("--follow") { Description = "go on with new lines, until Ctrl-C" };
+
+    /// <param name="what">Such as <c>lines</c>.</param>
+    protected LogCommand(string name, string description, string what)
+        : base(name, description)
+    {
+        _nodes = NodeChoice.Reading(this);
+        _tail.Description = $"the last {what} of each node, at most";
+        _tail.Validators.Add(result =>
+        {
+            if (result.Tokens is [var given] && (!int.TryParse(given.Value, out var number) || number is < 0 or > Most))
+            {
+                result.AddError($"--tail: '{given.Value}' is not a number from 0 to {Most}");
+            }
+        });
+        AddOptions(_tail, _follow);
+    }
+
+    /// <param name="service">Null for the kernel.</param>
+    protected Task<int> PrintLogAsync(CommandContext context, string? service, CancellationToken cancellationToken) =>
+        PrintAsync(
+            context,
+            new NodeLines<string>(context, "LogLine", line => line),
+            (node, past, follow, token) => node.LogAsync(service, past, follow, token),
+            cancellationToken
+        );
+
+    /// <param name="read">Gets the number of past lines, and whether new ones follow them.</param>
+    protected async Task<int> PrintAsync<T>(
+        CommandContext context,
+        NodeLines<T> lines,
+        Func<ITalosNode, int, bool, CancellationToken, IAsyncEnumerable<T>> read,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        var (nodes, fleet, past) = (_nodes.Select(context, session), session.Fleet, context.Get(_tail));
+        if (!context.Get(_follow))
+        {
+            return await lines.PrintAsync(nodes, (node, token) => read(fleet.Node(node), past, false, token), cancellationToken);
+        }
+
+        await lines.FollowAsync(nodes, (node, first, token) => read(fleet.Node(node), first ? past : 0, true, token), cancellationToken);
+        return ExitCodes.Ok;
+    }
+}
+
+internal sealed class LogsCommand : LogCommand
+{
+    private readonly Argument<string> _service = new("service") { Description = "a service of Talos, such as kubelet, etcd or apid" };
 
     public LogsCommand()
-        : base("logs", "Show the log of a Talos service on several nodes at once; 'slipway service' lists them")
-    {
-        Arguments.Add(_service);
-        _nodes = NodeChoice.Reading(this);
-        _past = new PastOption(this, "lines");
-    }
+        : base("logs", "Show the log of a Talos service on several nodes at once; 'slipway service' lists them", "lines") =>
+        Arguments.Insert(0, _service);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
@@ -29,117 +78,51 @@ internal sealed class LogsCommand : SlipwayCommand
         new("slipway logs ext-slipway-xdp -o json", "one JSON object a line, with the node's name"),
     ];
 
-    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
-    {
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        return await PrintAsync(context, session, _nodes, _past, context.Get(_service), cancellationToken);
-    }
-
-    /// <param name="service">Null for the kernel.</param>
-    internal static async Task<int> PrintAsync(
-        CommandContext context,
-        ClusterSession session,
-        NodeChoice choice,
-        PastOption past,
-        string? service,
-        CancellationToken cancellationToken
-    )
-    {
-        var nodes = choice.Select(context, session);
-        var lines = new NodeLines<string>(context, "LogLine", line => line);
-        if (!past.Follows(context))
-        {
-            return await lines.PrintAsync(
-                nodes,
-                (node, token) => session.Fleet.Node(node).LogAsync(service, past.Count(context), follow: false, token),
-                cancellationToken
-            );
-        }
-
-        await lines.FollowAsync(
-            nodes,
-            (node, first, token) => session.Fleet.Node(node).LogAsync(service, first ? past.Count(context) : 0, follow: true, token),
-            cancellationToken
-        );
-        return ExitCodes.Ok;
-    }
+    public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken) =>
+        PrintLogAsync(context, context.Get(_service), cancellationToken);
 }
 
-internal sealed class DmesgCommand : SlipwayCommand
+internal sealed class DmesgCommand() : LogCommand("dmesg", "Show the kernel's log of several nodes at once", "lines")
 {
-    private readonly NodeChoice _nodes;
-
-    private readonly PastOption _past;
-
-    public DmesgCommand()
-        : base("dmesg", "Show the kernel's log of several nodes at once")
-    {
-        _nodes = NodeChoice.Reading(this);
-        _past = new PastOption(this, "lines");
-    }
-
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway dmesg w1 --tail 500", "the last 500 lines since its boot"),
         new("slipway dmesg --follow --tail 0", "new messages of all nodes"),
     ];
 
-    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
-    {
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        return await LogsCommand.PrintAsync(context, session, _nodes, _past, service: null, cancellationToken);
-    }
+    public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken) =>
+        PrintLogAsync(context, service: null, cancellationToken);
 }
 
-internal sealed class EventsCommand : SlipwayCommand
+internal sealed class EventsCommand()
+    : LogCommand("events", "Show what Talos did on several nodes since their boot: stages, sequences, services and errors", "events")
 {
     /// <summary>A node sends its past at once, and does not say where that ends.</summary>
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(1);
 
-    private readonly NodeChoice _nodes;
-
-    private readonly PastOption _past;
-
-    public EventsCommand()
-        : base("events", "Show what Talos did on several nodes since their boot: stages, sequences, services and errors")
-    {
-        _nodes = NodeChoice.Reading(this);
-        _past = new PastOption(this, "events");
-    }
-
     public override IReadOnlyList<Example> Examples { get; } =
     [new("slipway events w1", "the last 100 events"), new("slipway events --follow --tail 0", "while another command changes nodes")];
 
-    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
-    {
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var nodes = _nodes.Select(context, session);
-        var lines = new NodeLines<NodeEvent>(context, "NodeEvent", happened =>
-            $"{happened.At:HH:mm:ss}{(happened.At is null ? "" : "Z ")}{happened.Kind}: {happened.Text}"
-        );
-        if (!_past.Follows(context))
-        {
-            return await lines.PrintAsync(nodes, (node, token) => PastAsync(context, session, node, token), cancellationToken);
-        }
-
-        await lines.FollowAsync(
-            nodes,
-            (node, first, token) => session.Fleet.Node(node).EventsAsync(first ? _past.Count(context) : 0, token),
+    public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken) =>
+        PrintAsync(
+            context,
+            new NodeLines<NodeEvent>(context, "NodeEvent", Describe),
+            (node, past, follow, token) => follow ? node.EventsAsync(past, token) : PastAsync(node, past, token),
             cancellationToken
         );
-        return ExitCodes.Ok;
-    }
 
-    private async IAsyncEnumerable<NodeEvent> PastAsync(
-        CommandContext context,
-        ClusterSession session,
-        NodeSpec node,
+    private static string Describe(NodeEvent happened) =>
+        $"{happened.At:HH:mm:ss}{(happened.At is null ? "" : "Z ")}{happened.Kind}: {happened.Text}";
+
+    private static async IAsyncEnumerable<NodeEvent> PastAsync(
+        ITalosNode node,
+        int most,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await using var events = session.Fleet.Node(node).EventsAsync(_past.Count(context), enough.Token).GetAsyncEnumerator(enough.Token);
-        for (var count = 0; count < _past.Count(context); count++)
+        await using var events = node.EventsAsync(most, enough.Token).GetAsyncEnumerator(enough.Token);
+        for (var count = 0; count < most; count++)
         {
             var next = events.MoveNextAsync().AsTask();
             // The first one takes a connection.
@@ -158,40 +141,4 @@ internal sealed class EventsCommand : SlipwayCommand
             yield return events.Current;
         }
     }
-}
-
-/// <summary>Options of commands that print what nodes have written, and go on with what they write.</summary>
-internal sealed class PastOption
-{
-    private const int Default = 100;
-
-    private const int Most = 100_000;
-
-    private readonly Option<int> _tail;
-
-    private readonly Option<bool> _follow = new("--follow") { Description = "go on with new lines, until Ctrl-C" };
-
-    /// <param name="what">Such as <c>lines</c>.</param>
-    public PastOption(Command command, string what)
-    {
-        _tail = new Option<int>("--tail")
-        {
-            Description = $"the last {what} of each node, at most",
-            HelpName = "number",
-            DefaultValueFactory = _ => Default,
-        };
-        _tail.Validators.Add(result =>
-        {
-            if (result.Tokens is [var given] && (!int.TryParse(given.Value, out var number) || number is < 0 or > Most))
-            {
-                result.AddError($"--tail: '{given.Value}' is not a number from 0 to {Most}");
-            }
-        });
-        command.Options.Add(_tail);
-        command.Options.Add(_follow);
-    }
-
-    public int Count(CommandContext context) => context.Get(_tail);
-
-    public bool Follows(CommandContext context) => context.Get(_follow);
 }

@@ -1,4 +1,5 @@
 using Slipway.Cli.Composition;
+using Slipway.Cli.Output;
 using Slipway.Core.Observing.Effects;
 using Spectre.Console;
 
@@ -43,15 +44,10 @@ internal sealed class NodesCommand : SlipwayCommand
             ("BOOT", node => node.Schematic is { } id ? $"{node.Boot} {id[..Math.Min(8, id.Length)]}" : node.Boot),
         ];
         // A column that says nothing of any node takes room.
-        var told = columns.Where(column => nodes.Any(node => column.Text(node) is not null)).ToList();
-        var table = new Table().Border(TableBorder.None).AddColumns([.. told.Select(column => column.Title)]);
-        foreach (var node in nodes)
-        {
-            var style = new Style(node.Ready ? Color.Default : Color.Yellow);
-            table.AddRow([.. told.Select(column => new Text(column.Text(node) ?? "-", style))]);
-        }
+        var told = columns.Where(column => nodes.Any(node => column.Text(node) is not null));
+        console.Table(nodes, [.. told.Select(column => new Column<NodeOverview>(column.Title, column.Text, Tint))]);
 
-        console.Write(table);
+        static Color Tint(NodeOverview node) => node.Ready ? Color.Default : Color.Yellow;
     }
 
     private static System.Globalization.CultureInfo Invariant => System.Globalization.CultureInfo.InvariantCulture;

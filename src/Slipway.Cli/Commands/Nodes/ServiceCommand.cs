@@ -83,33 +83,7 @@ internal sealed class ServiceCommand : SlipwayCommand
     )
     {
         var answers = await InParallel.SelectAsync(nodes, AskAsync, cancellationToken);
-        context.Output.Write("Services", new ServiceList(answers), console =>
-        {
-            var table = new Table().Border(TableBorder.None).AddColumns("NODE", "SERVICE", "STATE", "HEALTH", "MESSAGE");
-            foreach (
-                var (node, service) in answers.SelectMany(node => node.Services.OrderBy(IsWell).Select(service => (node.Node, service)))
-            )
-            {
-                var style = new Style(IsWell(service) ? Color.Default : Color.Yellow);
-                table.AddRow(
-                    new Text(node),
-                    new Text(service.Id, style),
-                    new Text(service.State, style),
-                    new Text(
-                        service.Healthy switch
-                        {
-                            true => "ok",
-                            false => "failing",
-                            null => "-",
-                        },
-                        style
-                    ),
-                    new Text(service.Message.ReplaceLineEndings(" "))
-                );
-            }
-
-            console.Write(table);
-        });
+        context.Output.Write("Services", new ServiceList(answers), console => Write(console, answers));
         foreach (var silent in answers.Where(answer => answer.Problem is not null))
         {
             context.Output.Warn($"{silent.Node}: {silent.Problem}");
@@ -129,6 +103,18 @@ internal sealed class ServiceCommand : SlipwayCommand
             }
         }
     }
+
+    private static void Write(IAnsiConsole console, IReadOnlyList<NodeServices> nodes) =>
+        console.Table(
+            nodes.SelectMany(node => node.Services.OrderBy(IsWell), (node, service) => (node.Node, Service: service)),
+            new("NODE", row => row.Node),
+            new("SERVICE", row => row.Service.Id, row => Tint(row.Service)),
+            new("STATE", row => row.Service.State, row => Tint(row.Service)),
+            new("HEALTH", row => row.Service.Healthy is { } healthy ? (healthy ? "ok" : "failing") : null, row => Tint(row.Service)),
+            new("MESSAGE", row => row.Service.Message.ReplaceLineEndings(" "))
+        );
+
+    private static Color Tint(ServiceObservation service) => IsWell(service) ? Color.Default : Color.Yellow;
 
     private static bool IsWell(ServiceObservation service) =>
         service.Healthy != false && service.State is "Running" or "Finished" or "Skipped";

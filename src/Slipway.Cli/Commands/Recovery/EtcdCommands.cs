@@ -42,26 +42,16 @@ internal sealed class EtcdStatusCommand()
 
     private static void Write(IAnsiConsole console, EtcdHealth health, IReadOnlyList<string> problems)
     {
-        var table = new Table().Border(TableBorder.None).AddColumns("NODE", "MEMBER", "ROLE", "DATA", "IN USE", "RAFT INDEX", "APPLIED");
-        foreach (var node in health.Nodes)
-        {
-            table.AddRow([
-                .. (
-                    (string[])
-                        [
-                            node.Node,
-                            node.Status?.MemberId ?? "-",
-                            node.Role,
-                            Size(node.Status?.DatabaseBytes),
-                            Size(node.Status?.DatabaseBytesInUse),
-                            $"{node.Status?.RaftIndex}",
-                            $"{node.Status?.RaftAppliedIndex}",
-                        ]
-                ).Select(text => new Text(text)),
-            ]);
-        }
-
-        console.Write(table);
+        console.Table(
+            health.Nodes,
+            new("NODE", node => node.Node),
+            new("MEMBER", node => node.Status?.MemberId),
+            new("ROLE", node => node.Role),
+            new("DATA", node => Size(node.Status?.DatabaseBytes)),
+            new("IN USE", node => Size(node.Status?.DatabaseBytesInUse)),
+            new("RAFT INDEX", node => $"{node.Status?.RaftIndex}"),
+            new("APPLIED", node => $"{node.Status?.RaftAppliedIndex}")
+        );
         console.WriteLine();
         if (health.HasQuorum)
         {

@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
-using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 
@@ -69,7 +68,7 @@ internal sealed partial class ValidatorManifestCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var (spec, file, _, _) = await LoadedSpec.LoadAsync(context, cancellationToken);
+        var (spec, file, _) = await LoadedSpec.LoadAsync(context, cancellationToken);
         var node = ChosenNodes.Select(spec, [], [context.Get(_node)!])[0];
         var request = new ValidatorRequest
         {
@@ -79,28 +78,19 @@ internal sealed partial class ValidatorManifestCommand : SlipwayCommand
             Arguments = context.Get(_arguments)!,
         };
         var findings = ValidatorFindings.Check(spec, node, file).ToList();
-        SpecFolder.ThrowIfErrors(findings);
-        DiagnosticsView.Write(context.Output, findings);
+        DiagnosticsView.WriteOrThrow(context.Output, findings);
 
         var (validators, keys) = (request.Namespace, ValidatorManifest.KeysOf(node));
         var command = $"kubectl create secret generic {keys} -n {validators} --from-file=identity.json";
         var objects = ValidatorManifest.Create(spec, node, request).Select(manifest => manifest.Content).ToList();
-        if (context.Settings.Format == OutputFormat.Table)
-        {
-            string[] comments =
-            [
-                "Allows the host's network and io_uring. Whoever may create pods here is root on the nodes.",
-                $"Starts when the Secret {keys} is there. Make it from the validator's identity; no other key belongs on the node:\n"
-                    + $"#   {command}\n"
-                    + "# After a change, delete the pod when the validator has no leader slots; nothing restarts it by itself.",
-            ];
-            context.Output.Text(ManifestText.Write(comments.Zip(objects)));
-        }
-        else
-        {
-            context.Output.Document(Json.Document("ValidatorManifest", new Rendering(node.Name, keys, objects)));
-        }
-
+        string[] comments =
+        [
+            "Allows the host's network and io_uring. Whoever may create pods here is root on the nodes.",
+            $"Starts when the Secret {keys} is there. Make it from the validator's identity; no other key belongs on the node:\n"
+                + $"#   {command}\n"
+                + "# After a change, delete the pod when the validator has no leader slots; nothing restarts it by itself.",
+        ];
+        context.Output.Text("ValidatorManifest", new Rendering(node.Name, keys, objects), () => ManifestText.Write(comments.Zip(objects)));
         if (request.Version is null && node.Client != ValidatorClient.AgaveXdp)
         {
             context.Output.Warn(

@@ -1,4 +1,5 @@
 using Slipway.Cli.Commands;
+using Slipway.Core.Preparing;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Output.Views;
@@ -21,6 +22,14 @@ internal static class DiagnosticsView
             "'slipway validate -o json'"
         );
 
+    /// <summary>Prints the findings if they are only warnings.</summary>
+    /// <exception cref="BadInputException">With all findings, if one is an error.</exception>
+    public static void WriteOrThrow(CliOutput output, IReadOnlyList<Diagnostic> findings)
+    {
+        SpecFolder.ThrowIfErrors(findings);
+        Write(output, findings);
+    }
+
     /// <param name="complete">Command or option that prints all findings.</param>
     public static void Write(CliOutput output, IReadOnlyCollection<Diagnostic> findings, string complete = "-o json")
     {
@@ -31,15 +40,7 @@ internal static class DiagnosticsView
                 : findings
         )
         {
-            var line = finding.ToString();
-            if (finding.Severity == Severity.Error)
-            {
-                output.Note($"[red]{line}[/]");
-            }
-            else
-            {
-                output.Note($"[yellow]{line}[/]");
-            }
+            output.Note($"[{(finding.Severity == Severity.Error ? "red" : "yellow")}]{finding.ToString()}[/]");
         }
 
         if (findings.Count > Most)

@@ -15,21 +15,16 @@ public static class ReportView
             return;
         }
 
-        var table = new Table().Border(TableBorder.None).AddColumns("NODE", "ADDRESS", "ROLE", "TALOS", "STATE");
-        foreach (var node in report.Nodes)
-        {
-            table.AddRow(
-                new Text(node.Name),
-                new Text(node.Address),
-                new Text(node.Role),
-                new Text(node.Talos ?? "-"),
-                new Text(node.State)
-            );
-        }
-
         if (report.Nodes.Count > 0)
         {
-            console.Write(table);
+            console.Table(
+                report.Nodes,
+                new("NODE", node => node.Name),
+                new("ADDRESS", node => node.Address),
+                new("ROLE", node => node.Role),
+                new("TALOS", node => node.Talos),
+                new("STATE", node => node.State)
+            );
             console.WriteLine();
         }
 

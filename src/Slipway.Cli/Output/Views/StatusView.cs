@@ -25,23 +25,15 @@ internal static class StatusView
         );
         console.WriteLine();
 
-        var table = new Table().Border(TableBorder.None).AddColumns("NODE", "ADDRESS", "ROLE", "TALOS", "STATE", "KUBERNETES");
-        foreach (var node in status.Nodes)
-        {
-            var kubernetes = node.KubernetesReady is { } ready
-                ? $"{(ready ? "Ready" : "NotReady")}{(node.IsCordoned ? ", cordoned" : "")}, {node.Kubelet}"
-                : "-";
-            table.AddRow(
-                new Text(node.Name),
-                new Text(node.Address),
-                new Text(node.Role),
-                new Text(node.Talos ?? "-"),
-                new Text(node.State.ReplaceLineEndings(" "), new Style(node.Ready ? Color.Green : Color.Yellow)),
-                new Text(kubernetes)
-            );
-        }
-
-        console.Write(table);
+        console.Table(
+            status.Nodes,
+            new("NODE", node => node.Name),
+            new("ADDRESS", node => node.Address),
+            new("ROLE", node => node.Role),
+            new("TALOS", node => node.Talos),
+            new("STATE", node => node.State.ReplaceLineEndings(" "), node => node.Ready ? Color.Green : Color.Yellow),
+            new("KUBERNETES", Kubernetes)
+        );
         console.WriteLine();
         FindingsView.Write(console, status.Pending);
         console.WriteLine(
@@ -57,4 +49,9 @@ internal static class StatusView
             console.Line($"  {label, -11} [{(good is null ? "yellow" : "green")}]{text}[/]");
         }
     }
+
+    private static string? Kubernetes(NodeStatus node) =>
+        node.KubernetesReady is { } ready
+            ? $"{(ready ? "Ready" : "NotReady")}{(node.IsCordoned ? ", cordoned" : "")}, {node.Kubelet}"
+            : null;
 }

@@ -1,0 +1,33 @@
+using Slipway.Cli.Composition;
+using Slipway.Cli.Filter;
+using Slipway.Core.Spec;
+
+namespace Slipway.Cli.Commands.Filter;
+
+/// <summary>Base of the commands that read the filters of nodes.</summary>
+internal abstract class XdpCommand : SlipwayCommand
+{
+    private readonly NodesOption _nodes = new("only this node (name in the spec); repeatable (default: all nodes with the filter)");
+
+    protected XdpCommand(string name, string description)
+        : base(name, description) => Options.Add(_nodes);
+
+    protected IReadOnlyList<NodeSpec> Nodes(CommandContext context, ClusterSession session) =>
+        _nodes.SelectFiltered(
+            context,
+            session.Spec,
+            "xdp.mode observe or enforce, and a node with a validator's profile",
+            "use --node to check a node anyway"
+        );
+
+    protected async Task<(string Cluster, IReadOnlyList<NodeFilterReport> Reports)> ReadAsync(
+        CommandContext context,
+        bool tables,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        var reader = new FilterReader(session.Fleet, session.Time);
+        return (session.Spec.Name, await reader.ReadAsync(Nodes(context, session), tables, cancellationToken));
+    }
+}
