@@ -91,6 +91,7 @@ internal sealed partial class RehearsedNode
             {
                 Talos = previous.Talos,
                 Image = previous.Image,
+                Entry = previous.Entry,
                 Arguments = previous.Arguments,
                 Extensions = previous.Extensions,
                 // The entries change places, so the next rollback goes back.

@@ -24,6 +24,26 @@ public sealed class RebootTests : RunTests
     }
 
     [Fact]
+    public async Task A_control_plane_whose_etcd_runs_and_tells_no_member_id_is_saved_and_guarded()
+    {
+        await UpAsync();
+        Fake.Nodes["cp1"].HidesMemberId = true;
+        Fake.Nodes["cp1"].Services = [new("etcd", "Running", false, "context deadline exceeded")];
+        Fake.Nodes["cp2"].RaftIndex = 100;
+
+        var error = await RefusedAsync(await NodeReboots.PrepareAsync(Look, [Find("cp1")], Cancel));
+
+        Assert.Contains("could lose quorum", error.Message, StringComparison.Ordinal);
+        Assert.Single(Directory.GetFiles(Fake.Folder.Runs, "etcd-reboot.db", SearchOption.AllDirectories));
+        Assert.Empty(Fake.Work.Log);
+
+        Fake.Nodes["cp2"].RaftIndex = Fake.Nodes["cp1"].RaftIndex;
+        var late = await RefusedAsync(await NodeReboots.PrepareAsync(Look, [Find("cp1")], Cancel));
+        Assert.Equal(FailureReason.TimedOut, late.Reason);
+        Assert.Equal(["cp1 cordoned", "cp1 reboots"], Fake.Work.Log);
+    }
+
+    [Fact]
     public async Task A_node_that_stays_up_after_its_drain_takes_pods_again()
     {
         await UpAsync();

@@ -141,6 +141,7 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
                     (
                         node.Spec.Address,
                         node.IsDead,
+                        node.Labels,
                         Kubelet: node.KubeletVersion,
                         Name: RegisteredAs.GetValueOrDefault(node.Spec.Name, node.Spec.Name)
                     )
@@ -154,6 +155,7 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
                     [node.Address]
                 )
                 {
+                    Labels = node.Labels,
                     IsCordoned = Work.Cordons.ContainsKey(node.Name!),
                     IsCordonedByUs = Work.IsOurs(node.Name!),
                 }),

@@ -43,6 +43,12 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 
     public bool EtcdMember { get; set; }
 
+    /// <summary>As Talos does while its etcd is slow or has no quorum.</summary>
+    public bool HidesMemberId { get; set; }
+
+    /// <summary>Of its Node in Kubernetes.</summary>
+    public Dictionary<string, string> Labels { get; } = [];
+
     /// <summary>The others' list of members still has it, whatever it says itself.</summary>
     public bool StillListed { get; set; }
 
@@ -473,7 +479,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
             Talos = Talos ?? seen.Talos,
             Boot = Config is null ? null : Boot,
             BootId = $"boot-{_boots}",
-            EtcdMemberId = EtcdMember ? "1" : null,
+            EtcdMemberId = EtcdMember && !HidesMemberId ? "1" : null,
         };
     }
 

@@ -16,7 +16,7 @@ using Slipway.Tests.Running;
 namespace Slipway.Tests.Upgrades;
 
 /// <summary>Upgrades of four workers, of which w1 and w2 may be validators: when the next node goes down, and when it does not.</summary>
-public sealed class RolloutTests : IAsyncLifetime
+public sealed partial class RolloutTests : IAsyncLifetime
 {
     private static readonly ReleaseVersion Next = new(1, 14, 0);
 
@@ -70,9 +70,11 @@ public sealed class RolloutTests : IAsyncLifetime
         File.Delete(_world.Folder.UpgradeRecord);
         var elsewhere = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
 
+        Assert.Equal((FailureReason.Rejected, "upgrade"), (first.Reason, first.Phase));
+        Assert.All([second, elsewhere], error => Assert.Equal((FailureReason.Unsafe, "preflight"), (error.Reason, error.Phase)));
         Assert.All([first, second, elsewhere], error =>
         {
-            Assert.Equal((FailureReason.Rejected, "w1", "upgrade"), (error.Reason, error.Node, error.Phase));
+            Assert.Equal("w1", error.Node);
             Assert.StartsWith("w1 lacks the kernel argument nowatchdog", error.Found, StringComparison.Ordinal);
         });
         Assert.Equal(["w1"], Upgraded);

@@ -16,7 +16,7 @@ public static class EtcdBootstrap
     /// </summary>
     public static bool? HasHappened(ClusterSpec spec, ObservedState observed)
     {
-        // A control plane may know that it is a member while no quorum is there to list the members.
+        // Each is proof, and none is needed: Talos withdraws a member id while that etcd is slow or has no quorum (etcd/member.go).
         if (
             observed.Cluster.ApiReady
             || observed.Cluster.Etcd is { Count: > 0 }

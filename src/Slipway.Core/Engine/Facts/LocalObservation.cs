@@ -54,6 +54,11 @@ public sealed record UpgradeRecord(string Image, string? WrittenIn)
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? LostExtensions { get; init; }
+
+    /// <summary>The node came back from that upgrade without kernel arguments that it was to have.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool LacksArguments { get; init; }
 }
 
 /// <summary>

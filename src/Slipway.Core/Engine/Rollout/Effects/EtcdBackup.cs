@@ -1,5 +1,6 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
+using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
@@ -33,7 +34,10 @@ internal sealed class EtcdBackup(
         }
 
         SlipwayException? first = null;
-        foreach (var node in desired.Spec.ControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.EtcdMemberId is not null))
+
+        // An etcd that is slow or has no quorum tells no member id, and may still give a snapshot.
+        var up = desired.Spec.ControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured);
+        foreach (var node in up.OrderBy(node => latest.Nodes[node.Name].EtcdMemberId is null))
         {
             try
             {

@@ -30,6 +30,9 @@ internal sealed record NodeChange
     /// <summary>The node after its reboot, as it reads in an error.</summary>
     public required string Expected { get; init; }
 
+    /// <summary>True where <see cref="Check"/> alone judges the boot. Otherwise the node must come back with all that it had.</summary>
+    public bool BootsAnotherSystem { get; init; }
+
     /// <summary>Throws when the node has booted without something that was wanted.</summary>
     public Action<NodeObservation>? Check { get; init; }
 

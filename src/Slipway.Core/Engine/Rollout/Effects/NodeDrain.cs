@@ -76,7 +76,11 @@ internal sealed class NodeDrain(
                 await AwaitReadyAsync(node, cancellationToken);
             }
 
-            if (latest.Cluster.NodeFor(node) is { Ready: true } && approved?.Actions.Any(action => action.Target == node.Name) != false)
+            if (
+                latest.Cluster.NodeFor(node) is { Ready: true }
+                && approved?.Actions.Any(action => action.Target == node.Name) != false
+                && BootLosses.FindHeld(node, latest.Snapshot()) is null
+            )
             {
                 await UncordonAsync(node, cancellationToken);
             }

@@ -12,9 +12,20 @@ namespace Slipway.Core.Etcd.Effects;
 /// No control plane goes down while another is away: since 1.13 Talos does not look after that itself. A cluster without
 /// etcd members has nothing to lose, and one with a single member has no other way.
 /// </summary>
-internal sealed class QuorumGuard(NodeFacts nodeFacts, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
+internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
-    public static QuorumGuard For(RunContext run) => new(NodeFacts.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
+    public static QuorumGuard For(RunContext run) => new(NodeFacts.For(run), run.Ports.Fleet, run.Wanted, run.Facts, run.Log, run.Clock);
+
+    /// <summary>
+    /// Whether etcd runs on the node, well or not. Talos withdraws the member id while etcd is slow or has no quorum
+    /// (controllers/etcd/member.go), so without one the service is asked.
+    /// </summary>
+    public async Task<bool> RunsEtcdAsync(NodeSpec node, CancellationToken cancellationToken) =>
+        node.Role == NodeRole.ControlPlane
+        && (
+            latest.Nodes.GetValueOrDefault(node.Name)?.EtcdMemberId is not null
+            || (await fleet.Node(node).ServicesAsync(cancellationToken)).Any(service => service is { Id: "etcd", State: "Running" })
+        );
 
     /// <summary>Returns when every other member is up; refuses when that does not come true in time.</summary>
     /// <exception cref="SlipwayException">Unsafe.</exception>
@@ -77,7 +88,9 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, DesiredState desired, IFa
         await nodeFacts.ObserveEtcdHealthAsync(desired.Spec.ControlPlanes, cancellationToken);
         var seen = latest.Snapshot();
         return seen.Cluster.Etcd is { Count: > 0 } ? QuorumRule.FindForReboot(desired.Spec.ControlPlanes, seen, node)
-            : seen.Nodes.Values.Any(other => other.EtcdMemberId is not null) || seen.Local.Bootstrap is { Confirmed: true }
+            : seen.Nodes.Values.Any(other => other.EtcdMemberId is not null)
+            || seen.Local.Bootstrap is { Confirmed: true }
+            || await RunsEtcdAsync(node, cancellationToken)
                 ? "no control plane lists etcd's members"
             : null;
     }

@@ -69,7 +69,7 @@ internal sealed class Rollout(
         await drain.ResumeAsync([.. down.Select(turn => turn.Node)], cancellationToken);
 
         var controlPlanes = all.FindAll(turn => turn.Node.Role == NodeRole.ControlPlane);
-        if (controlPlanes.Exists(NeedsSnapshot))
+        if (await controlPlanes.ToAsyncEnumerable().AnyAsync(NeedsSnapshotAsync, cancellationToken))
         {
             await backup.SaveAsync(cancellationToken);
         }
@@ -134,7 +134,9 @@ internal sealed class Rollout(
         }
 
         // A control plane whose etcd does not run may need a reboot to mend it, whatever the others do.
-        guardsEtcd &= node.Role == NodeRole.ControlPlane && (before.EtcdMemberId is not null || turn.IsUpgrade);
+        var ranEtcd = await quorum.RunsEtcdAsync(node, anyFailed);
+        guardsEtcd &= node.Role == NodeRole.ControlPlane && (ranEtcd || turn.IsUpgrade);
+        var held = BootLosses.FindHeld(node, latest.Snapshot());
         await AwaitQuorumAsync(anyFailed);
         await effects.EffectAsync(action, async () =>
         {
@@ -149,7 +151,7 @@ internal sealed class Rollout(
 
             try
             {
-                await AwaitBackAsync(node, before, change, cancellationToken);
+                await AwaitBackAsync(node, before, change, ranEtcd, held, cancellationToken);
             }
             catch (SlipwayException) when (takedown == Takedown.Drain)
             {
@@ -180,7 +182,7 @@ internal sealed class Rollout(
                     await step(cancellationToken);
                 }
             }
-            catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
+            catch (SlipwayException) when (held is null && !cancellationToken.IsCancellationRequested)
             {
                 await GiveBackAsync(node, before, cancellationToken);
                 throw;
@@ -188,18 +190,29 @@ internal sealed class Rollout(
         }
     }
 
-    private async Task AwaitBackAsync(NodeSpec node, NodeObservation before, NodeChange change, CancellationToken cancellationToken)
+    private async Task AwaitBackAsync(
+        NodeSpec node,
+        NodeObservation before,
+        NodeChange change,
+        bool ranEtcd,
+        UpgradeRecord? held,
+        CancellationToken cancellationToken
+    )
     {
         var booted = await WaitAsync(node, change.Expected, HasRebooted, cancellationToken);
         NodeConnector.Identify(node, booted);
         change.Check?.Invoke(booted);
+        if (!change.BootsAnotherSystem && BootLosses.Find(desired.Spec, node, before, booted, held) is { } lost)
+        {
+            throw BootLosses.Refuse(node, lost);
+        }
 
         // Before etcd's bootstrap no node gets ready, whatever it said while it was installed.
         var wasReady = before.Ready && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) != false;
         await WaitAsync(
             node,
             wasReady ? "ready after the reboot" : "running after the reboot",
-            seen => HasRebooted(seen) && (seen.Ready || !wasReady) && (before.EtcdMemberId is null || seen.EtcdMemberId is not null),
+            seen => HasRebooted(seen) && (seen.Ready || !wasReady) && (!ranEtcd || seen.EtcdMemberId is not null),
             cancellationToken
         );
         await (change.AwaitServing?.Invoke(cancellationToken) ?? Task.CompletedTask);
@@ -262,9 +275,9 @@ internal sealed class Rollout(
         && desired.Spec.ControlPlanes.All(node => latest.Blank.Contains(node.Name));
 
     /// <summary>A plain reboot must stay possible where etcd does not run and so cannot be saved.</summary>
-    private bool NeedsSnapshot(Turn turn) =>
+    private async ValueTask<bool> NeedsSnapshotAsync(Turn turn, CancellationToken cancellationToken) =>
         turn.Action.Kind == ActionKind.Execute
-            ? latest.Nodes[turn.Node.Name].EtcdMemberId is not null
+            ? await quorum.RunsEtcdAsync(turn.Node, cancellationToken)
             : turn.Action.Cost != ActionCost.Install;
 
     private bool DrainsItself(Turn turn) => turn.IsUpgrade && latest.Nodes[turn.Node.Name].Talos?.IsAtLeast(1, 13) == false;

@@ -4,9 +4,11 @@ using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
 using Slipway.Core.Rollouts;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Upgrades;
 using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Reboots.Effects;
@@ -24,6 +26,7 @@ internal sealed class RebootPhase(
     ITalosFleet fleet,
     DesiredState desired,
     IFacts latest,
+    RunLog log,
     RunOptions options
 ) : Phase, INodeChanger
 {
@@ -39,6 +42,7 @@ internal sealed class RebootPhase(
             run.Ports.Fleet,
             run.Wanted,
             run.Facts,
+            run.Log,
             run.Options
         );
 
@@ -72,8 +76,10 @@ internal sealed class RebootPhase(
         PlannedAction action,
         NodeObservation before,
         CancellationToken cancellationToken
-    ) =>
-        new()
+    )
+    {
+        var wasCordoned = latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true };
+        return new()
         {
             Act = token =>
                 otherEntry
@@ -86,20 +92,50 @@ internal sealed class RebootPhase(
                     )
                     : request.StepAsync(node, before, "reboot", () => fleet.Node(node).RebootAsync(CancellationToken.None), token),
             Expected = "the node is running again",
+            BootsAnotherSystem = otherEntry,
             Check = seen =>
             {
-                if (otherEntry && IsSameSystem(before, seen))
+                if (otherEntry)
                 {
-                    throw new SlipwayException(FailureReason.Rejected, $"{node.Name} ({node.Address}): booted the same system again")
-                    {
-                        Node = node.Name,
-                        Expected = "the system of the other boot entry",
-                        Found = $"Talos {seen.Talos}, as before",
-                        Hint = "the other system may not start on this machine: watch the console during the next attempt",
-                    };
+                    CheckOtherSystem(node, before, seen);
+                }
+                else if (wasCordoned && UpgradeResult.FindLacks(desired.Spec, node, seen, latest.Local) is { } lacks)
+                {
+                    // The upgrade may have run on another machine, and left no record here.
+                    throw BootLosses.Refuse(node, lacks);
                 }
             },
         };
+    }
+
+    private void CheckOtherSystem(NodeSpec node, NodeObservation before, NodeObservation seen)
+    {
+        if (BootLosses.Find(desired.Spec, node, before, seen, held: null) is { } lost)
+        {
+            log.Notice($"with its other system, {lost}", warning: true);
+        }
+
+        if (!IsSameSystem(before, seen))
+        {
+            return;
+        }
+
+        // Up to Talos 1.11 the entries of one version have one name.
+        if (before.Boot?.Entry is null || seen.Boot?.Entry is null || seen.Talos?.IsAtLeast(1, 12) != true)
+        {
+            log.Notice($"{node.Name}: whether it booted its other system is unknown: it tells nothing in which they differ", warning: true);
+        }
+        else if (before.Boot.Entry == seen.Boot.Entry)
+        {
+            throw new SlipwayException(FailureReason.Rejected, $"{node.Name} ({node.Address}): booted the same system again")
+            {
+                Node = node.Name,
+                Expected = "the system of the other boot entry",
+                Found = $"Talos {seen.Talos} from the boot entry {seen.Boot.Entry}, as before",
+                Hint = "the other system may not start on this machine: watch the console during the next attempt",
+            };
+        }
+    }
 
     private static bool IsSameSystem(NodeObservation before, NodeObservation after) =>
         before.Talos == after.Talos

@@ -7,7 +7,7 @@ namespace Slipway.Core.Draining;
 
 /// <summary>
 /// Nodes that an earlier run cordoned and, cut off, did not give back. One that is still to go down is not among them: it is
-/// uncordoned when it is back.
+/// uncordoned when it is back. Nor is one that lacks kernel arguments or extensions: its cordon keeps pods off it.
 /// </summary>
 public static class UncordonPlanner
 {
@@ -18,7 +18,10 @@ public static class UncordonPlanner
             return [];
         }
 
-        var marked = desired.Spec.Nodes.Where(node => observed.Cluster.NodeFor(node) is { IsCordonedByUs: true }).Select(node => node.Name);
+        var marked = desired
+            .Spec.Nodes.Where(node => observed.Cluster.NodeFor(node) is { IsCordonedByUs: true })
+            .Where(node => UpgradeResult.FindLacks(desired.Spec, node, observed.Nodes.GetValueOrDefault(node.Name), observed.Local) is null)
+            .Select(node => node.Name);
         return [.. marked.Except(GoingDown(desired, observed)).Select(Uncordon)];
     }
 

@@ -12,13 +12,16 @@ public static class UpgradeRefusals
 {
     /// <summary>One for each node that a run would upgrade, and must not.</summary>
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        UpgradePlanner
-            .BeforeConfig(desired, observed)
-            .Concat(UpgradePlanner.AfterConfig(desired, observed))
-            .Select(upgrade => upgrade.Target)
-            .Distinct()
-            .Select(name => Find(desired.Spec, desired.Spec.Nodes.First(node => node.Name == name), observed.Nodes[name]))
-            .OfType<ChangeRefusal>();
+        Find(UpgradePlanner.BeforeConfig(desired, observed).Concat(UpgradePlanner.AfterConfig(desired, observed)), desired, observed);
+
+    internal static IEnumerable<ChangeRefusal> Find(IEnumerable<PlannedAction> upgrades, DesiredState desired, ObservedState observed)
+    {
+        var nodes = upgrades.Select(upgrade => desired.Spec.Nodes.First(node => node.Name == upgrade.Target)).Distinct().ToList();
+        return nodes
+            .Select(node => Find(desired.Spec, node, observed.Nodes[node.Name]))
+            .OfType<ChangeRefusal>()
+            .Concat(UpgradeResult.FindEarlierFailures(nodes.FindAll(node => desired.Concerns(node.Name)), desired, observed));
+    }
 
     /// <summary>Why a node must not be upgraded as the spec wants; null when it may.</summary>
     public static ChangeRefusal? Find(ClusterSpec spec, NodeSpec node, NodeObservation seen)

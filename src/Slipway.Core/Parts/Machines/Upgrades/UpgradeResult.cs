@@ -2,6 +2,8 @@ using Slipway.Core.Failures;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
+using Slipway.Core.Refusals;
+using Slipway.Core.Rollouts;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Comparing;
 
@@ -68,13 +70,7 @@ internal static class UpgradeResult
             };
         }
 
-        // Arguments that the config carries are not looked for before the node has its config. A new cluster has nothing to protect:
-        // it is brought up, and its verification names the arguments.
-        var isDue =
-            stage == UpgradeStage.AfterConfig
-                ? !local.IsDayZero
-                : image.SchematicId is not null || ArgumentPlaces.Find(spec, node) == ArgumentPlace.Image;
-        if (isDue && missing is not null)
+        if (LacksArguments(stage, spec, node, seen, local))
         {
             throw new SlipwayException(
                 FailureReason.Rejected,
@@ -84,51 +80,62 @@ internal static class UpgradeResult
                 Node = node.Name,
                 Expected = string.Join(' ', image.KernelArguments.Select(KernelArgumentText.Mask)),
                 Found = missing,
-                Hint = $"no other node was upgraded; {Remedy(node)}",
+                Hint = $"no other node was upgraded; {BootLosses.Remedy(node)}",
             };
         }
     }
 
     /// <summary>
-    /// A node that a bad image left without arguments or extensions needs no upgrade by the plan: it runs the image of the spec. A run
-    /// that is started again must stop at it all the same.
+    /// Arguments that the config carries are not looked for before the node has its config. A new cluster has nothing to protect: it is
+    /// brought up, and its verification names the arguments.
     /// </summary>
-    /// <param name="next">The nodes that are to be upgraded.</param>
-    /// <exception cref="SlipwayException">Rejected.</exception>
-    public static void ThrowIfFailedEarlier(IReadOnlyList<NodeSpec> next, DesiredState desired, ObservedState observed)
-    {
-        var (spec, local) = (desired.Spec, observed.Local);
-        var images = next.Select(node => NodeImage.Select(spec, node).Name).ToHashSet();
-        foreach (var node in desired.NodesInScope.Where(_ => next.Count > 0 && !local.IsDayZero))
-        {
-            if (
-                observed.Nodes.GetValueOrDefault(node.Name) is not { Mode: NodeMode.Configured, Boot: { Installing: false } boot } seen
-                || Enum.GetValues<UpgradeStage>().Any(stage => UpgradePlanner.ForNode(stage, spec, node, seen, local) is not null)
-            )
-            {
-                continue;
-            }
+    public static bool LacksArguments(UpgradeStage stage, ClusterSpec spec, NodeSpec node, NodeObservation seen, LocalObservation local) =>
+        KernelArgumentCheck.Missing(spec, node, seen).Count > 0
+        && (
+            stage == UpgradeStage.AfterConfig
+                ? !local.IsDayZero
+                : NodeImage.Select(spec, node).SchematicId is not null || ArgumentPlaces.Find(spec, node) == ArgumentPlace.Image
+        );
 
-            // The image's name tells of a run from another machine, of which there is no record here.
-            var (image, record) = (NodeImage.Select(spec, node).Name, local.Upgraded.GetValueOrDefault(node.Name));
-            var lost = (record?.LostExtensions ?? []).Except(spec.DropExtensions).Except(boot.Extensions.Select(has => has.Name)).ToList();
-            var lacks = lost.Count > 0 ? $"{node.Name} lacks {string.Join(", ", lost)}" : KernelArgumentCheck.Describe(spec, node, seen);
-            if (lacks is not null && (record is not null || images.Contains(image)))
-            {
-                throw new SlipwayException(FailureReason.Rejected, $"no node was upgraded, because {image} failed on {node.Name}")
-                {
-                    Node = node.Name,
-                    Expected = $"{node.Name} with its kernel arguments and extensions",
-                    Found = lacks,
-                    Hint = Remedy(node),
-                };
-            }
+    /// <summary>
+    /// What a bad image left the node without; null for nothing. Such a node needs no upgrade by the plan: it runs the image of the spec.
+    /// </summary>
+    public static string? FindLacks(ClusterSpec spec, NodeSpec node, NodeObservation? seen, LocalObservation local)
+    {
+        if (
+            seen is not { Mode: NodeMode.Configured, Boot: { Installing: false } boot }
+            || Enum.GetValues<UpgradeStage>().Any(stage => UpgradePlanner.ForNode(stage, spec, node, seen, local) is not null)
+        )
+        {
+            return null;
         }
+
+        var noted = local.Upgraded.GetValueOrDefault(node.Name)?.LostExtensions ?? [];
+        var lost = noted.Except(spec.DropExtensions).Except(boot.Extensions.Select(has => has.Name)).ToList();
+        return lost.Count > 0 ? $"{node.Name} lacks {string.Join(", ", lost)}" : KernelArgumentCheck.Describe(spec, node, seen);
     }
 
-    private static string Remedy(NodeSpec node) =>
-        $"correct the installer or the profile in the spec, then run 'slipway up'; 'slipway rollback --boot {node.Name}' boots the former "
-        + "system";
+    /// <summary>A run that is started again must stop at a node on which the image has failed.</summary>
+    /// <param name="next">The nodes that are to be upgraded.</param>
+    public static IEnumerable<ChangeRefusal> FindEarlierFailures(
+        IReadOnlyList<NodeSpec> next,
+        DesiredState desired,
+        ObservedState observed
+    ) =>
+        from node in desired.NodesInScope
+        where next.Count > 0 && !observed.Local.IsDayZero
+        let image = NodeImage.Select(desired.Spec, node).Name
+        // The image's name tells of a run from another machine, of which there is no record here.
+        where observed.Local.Upgraded.ContainsKey(node.Name) || next.Any(other => NodeImage.Select(desired.Spec, other).Name == image)
+        let lacks = FindLacks(desired.Spec, node, observed.Nodes.GetValueOrDefault(node.Name), observed.Local)
+        where lacks is not null
+        select new ChangeRefusal(
+            [node.Name],
+            $"no other node is upgraded, because {image} failed on {node.Name}",
+            $"{node.Name} with its kernel arguments and extensions",
+            lacks,
+            BootLosses.Remedy(node)
+        );
 
     private static string Describe(PlannedAction? upgrade, NodeObservation seen, bool hasFallenBack)
     {

@@ -4,6 +4,7 @@ using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollouts;
@@ -34,6 +35,8 @@ internal sealed class ValidatorGate(
     /// <summary>Nodes that were let through and are not back, and whether their validator is expected to catch up.</summary>
     private readonly Dictionary<string, bool> _away = [];
 
+    private readonly HashSet<string> _warned = [];
+
     private readonly Lock _lock = new();
 
     public static ValidatorGate For(RunContext run) =>
@@ -60,8 +63,8 @@ internal sealed class ValidatorGate(
             var own = await AskAsync(node, token);
             var runs = own.State is not (ValidatorState.Absent or ValidatorState.Stopped);
             var down = runs && !Options.SkipCatchUp ? await FindDownAsync(node, token) : [];
-            var busy =
-                runs && !Options.Skip && node.Client.Votes() ? await (await RpcAsync(node, token)).FindBusyAsync(Options, token) : null;
+            var mayVote = node.Client.Votes() || node.Client == ValidatorClient.None;
+            var busy = runs && !Options.Skip && mayVote ? await (await RpcAsync(node, token)).FindBusyAsync(Options, token) : null;
             answered = busy?.State == ValidatorState.Silent ? answered : clock.Time.GetTimestamp();
             if (clock.Time.GetElapsedTime(answered) >= Options.SilenceTimeout)
             {
@@ -161,7 +164,15 @@ internal sealed class ValidatorGate(
     private async Task<Dictionary<string, string>> FindDownAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         var down = new Dictionary<string, string>();
-        foreach (var other in spec.Workers.Where(other => other.Name != node.Name && other.Client != ValidatorClient.None))
+        NodeSpec[] named = [.. spec.Nodes, node];
+
+        // A spec may be older than the cluster. Its name is all that it takes to ask a node.
+        var unnamed = (latest.Cluster.Nodes ?? [])
+            .Where(seen => !named.Any(known => known.Name == seen.Name || seen.InternalAddresses.Contains(known.Address)))
+            .Select(seen => node with { Name = seen.Name, Address = "", Profile = null, Layout = null });
+        foreach (
+            var other in await FindValidatorsAsync(spec.Workers.Where(other => other.Name != node.Name).Concat(unnamed), cancellationToken)
+        )
         {
             if (await AskAsync(other, cancellationToken) is { IsDown: true } status)
             {
@@ -172,6 +183,40 @@ internal sealed class ValidatorGate(
         return down;
     }
 
+    /// <summary>Those of the nodes that have a validator by the spec, by their label in Kubernetes or by a StatefulSet.</summary>
+    private async Task<List<NodeSpec>> FindValidatorsAsync(IEnumerable<NodeSpec> nodes, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<Manifest> sets = [];
+        try
+        {
+            sets = latest.Cluster.ApiReady ? await ValidatorFacts.StatefulSetsAsync(kubernetes, cancellationToken) : [];
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            WarnOnce($"validators are known by the spec and by the labels of nodes alone: {error.Message}");
+        }
+
+        return
+        [
+            .. nodes.Where(node =>
+                node.Client != ValidatorClient.None
+                || latest.Cluster.NodeFor(node)?.Labels.GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue
+                || DeployedValidator.IsWanted(node, sets)
+            ),
+        ];
+    }
+
+    private void WarnOnce(string warning)
+    {
+        lock (_lock)
+        {
+            if (_warned.Add(warning))
+            {
+                log.Notice(warning, warning: true);
+            }
+        }
+    }
+
     private async Task<ValidatorStatus> AskAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         // No pod runs on a machine that has not joined, and nobody could tell.
@@ -179,6 +224,11 @@ internal sealed class ValidatorGate(
             latest.Cluster.Nodes is not null && latest.Cluster.NodeFor(node) is null
                 ? ValidatorStatus.Absent
                 : await (await RpcAsync(node, cancellationToken)).AskStatusAsync(cancellationToken);
+        if (status == ValidatorStatus.Healthy)
+        {
+            WarnOnce($"{node.Name}: its validator {status.Reason}");
+        }
+
         bool isDeployed;
         try
         {
@@ -218,9 +268,9 @@ internal sealed class ValidatorGate(
     private async Task<bool> MayRunAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         if (
-            node.Client == ValidatorClient.None
-            || latest.Blank.Contains(node.Name)
+            latest.Blank.Contains(node.Name)
             || EtcdBootstrap.HasHappened(spec, latest.Snapshot()) == false
+            || await FindValidatorsAsync([node], cancellationToken) is []
         )
         {
             return false;

@@ -23,8 +23,8 @@ internal sealed class ValidatorRpc(AgentQueries agent, PolicySpec policies)
         + """Content-Length: %s\r\n\r\n%s' "$1" "${#2}" "$2" >&3 && head -c "$3" <&3""";
 
     /// <summary>
-    /// Whether the validator has caught up: it is healthy, has replayed the newest slots that it received, and, if it has a vote account,
-    /// its last vote is as new as those of the others.
+    /// Whether the validator has caught up: it is healthy, and its last vote is as new as those of the others or, without a vote account,
+    /// it has replayed the newest slots that it received. Those tell less: a single shred that comes early raises their count for good.
     /// </summary>
     public async Task<ValidatorStatus> AskStatusAsync(CancellationToken cancellationToken)
     {
@@ -48,9 +48,8 @@ internal sealed class ValidatorRpc(AgentQueries agent, PolicySpec policies)
         var received = await AskAsync("getMaxShredInsertSlot", "[]", ValidatorAnswers.Slot, cancellationToken);
         var epoch = await AskEpochAsync(cancellationToken);
         var votes = await AskAsync("getVoteAccounts", "[]", body => ValidatorAnswers.VoteLag(body, key), cancellationToken);
-        var behind = new[] { received.Value?.Slots - epoch.Value?.First - epoch.Value?.Slot, votes.Value?.Slots }.Max();
-        return votes.Value is null ? NoAnswer(votes.Problem)
-            : behind is null ? NoAnswer(received.Problem ?? epoch.Problem)
+        var behind = votes.Value?.Slots ?? (received.Value?.Slots - epoch.Value?.First - epoch.Value?.Slot);
+        return behind is null ? (epoch.Value is null ? NoAnswer(epoch.Problem) : ValidatorStatus.Healthy)
             : behind > MostSlotsBehind ? new(ValidatorState.Behind, $"is {behind} slots behind")
             : new(ValidatorState.CaughtUp, "has caught up");
 
@@ -154,6 +153,9 @@ internal enum ValidatorState
 internal sealed record ValidatorStatus(ValidatorState State, string Reason)
 {
     public static ValidatorStatus Absent { get; } = new(ValidatorState.Absent, "does not exist");
+
+    public static ValidatorStatus Healthy { get; } =
+        new(ValidatorState.CaughtUp, "tells neither votes nor shreds, so it counts as caught up by getHealth, up to 128 slots early");
 
     /// <summary>A StatefulSet of <c>slipway validator manifest</c> runs it.</summary>
     public bool IsDeployed { get; init; }

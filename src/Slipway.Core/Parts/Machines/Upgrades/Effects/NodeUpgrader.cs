@@ -63,6 +63,7 @@ internal sealed class NodeUpgrader(
                     token
                 ),
             Expected = $"the node is running {image.Name}",
+            BootsAnotherSystem = true,
             Check = seen => Check(node, image, before, seen),
         };
 
@@ -77,6 +78,7 @@ internal sealed class NodeUpgrader(
             : new UpgradeRecord(Identity(image), WrittenIn: null)
             {
                 LostExtensions = UpgradeResult.FindLostExtensions(desired.Spec, image, before, seen) is { Count: > 0 } lost ? lost : null,
+                LacksArguments = UpgradeResult.LacksArguments(stage, desired.Spec, node, seen, latest.Local),
             };
         file.Note(node.Name, record);
         latest.Local = latest.Local with { Upgraded = file.Read() };

@@ -35,22 +35,18 @@ internal sealed class UpgradePhase(
 
     public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
-        var nodes = desired.Spec.Nodes.Where(node => actions.Any(action => action.Target == node.Name)).ToList();
-        foreach (var node in nodes)
+        if (UpgradeRefusals.Find(actions, desired, latest.Snapshot()).FirstOrDefault() is { } refusal)
         {
-            if (UpgradeRefusals.Find(desired.Spec, node, latest.Nodes[node.Name]) is { } refusal)
+            var node = desired.Spec.Nodes.First(node => node.Name == refusal.Nodes[0]);
+            throw new SlipwayException(FailureReason.Unsafe, $"{node.Name} ({node.Address}): {refusal.Message}")
             {
-                throw new SlipwayException(FailureReason.Unsafe, $"{node.Name} ({node.Address}): {refusal.Message}")
-                {
-                    Node = node.Name,
-                    Expected = refusal.Expected,
-                    Found = refusal.Found,
-                    Hint = $"{refusal.Hint}; no node was upgraded",
-                };
-            }
+                Node = node.Name,
+                Expected = refusal.Expected,
+                Found = refusal.Found,
+                Hint = $"{refusal.Hint}; no node was upgraded",
+            };
         }
 
-        UpgradeResult.ThrowIfFailedEarlier(nodes, desired, latest.Snapshot());
         return rollout.RunAsync(actions, upgrader, cancellationToken);
     }
 }
