@@ -14,7 +14,9 @@ public static class DrainRules
     {
         var labels = spec.Policies.ValidatorPods;
         List<NodePod> labelled = [.. pods.Where(pod => labels.Count > 0 && !labels.Except(pod.Labels).Any())];
-        return labelled.Count > 0 || node.Client == ValidatorClient.None ? labelled : [.. pods.Where(pod => pod.HasHostNetwork)];
+        return labelled.Count > 0 || node.Client == ValidatorClient.None
+            ? labelled
+            : [.. pods.Where(pod => pod is { HasHostNetwork: true, IsOfCilium: false })];
     }
 
     /// <summary>
