@@ -100,6 +100,9 @@ public sealed class DataGuardTests : RunTests
     [Theory]
     [InlineData("u-ledger", "holds u-ledger, which the install would destroy")]
     [InlineData("EFI, r-osd", "holds r-osd")]
+    [InlineData("xfs", "holds a single file system (xfs), possibly a data volume")]
+    [InlineData("ext4", "holds a single file system (ext4)")]
+    [InlineData("luks", "holds a single file system (luks)")]
     [InlineData(null, "so it may hold data")]
     public async Task Talos_is_not_installed_over_a_volume_or_a_disk_that_it_has_not_examined(string? content, string message)
     {
@@ -112,8 +115,8 @@ public sealed class DataGuardTests : RunTests
     }
 
     [Theory]
-    [InlineData("", "ext4", false)]
-    [InlineData("ext4", "ext4", true)]
+    [InlineData("", "vfat, ext4", false)]
+    [InlineData("vfat, ext4", "vfat, ext4", true)]
     public async Task An_install_overwrites_only_what_its_plan_showed(string planned, string found, bool installs)
     {
         Fake.Nodes["w1"].Disks = [Disk("Sw1", planned)];
@@ -144,12 +147,12 @@ public sealed class DataGuardTests : RunTests
         {
             Configs = new Dictionary<string, Sensitive> { ["w1"] = new(Sample.Config(node) + string.Concat(volumes)) },
         };
-        const string Formatted = "formatted as xfs for the volume accounts; it is empty";
+        const string Formatted = "formatted as xfs for the volume accounts; Talos recognises nothing on it";
 
         Assert.Equal(["overwritten with Talos; it holds ext4", null, Formatted], Losses(Sample.Maintenance(node)));
         Assert.Equal([null, null, Formatted], Losses(running));
         disks.Remove("accounts");
-        Assert.Equal([null, null, "may be formatted for the volume accounts of a patch; it is empty"], Losses(running));
+        Assert.Equal([null, null, "may be formatted for the volume accounts of a patch; Talos recognises nothing on it"], Losses(running));
 
         IEnumerable<string?> Losses(NodeObservation seen)
         {

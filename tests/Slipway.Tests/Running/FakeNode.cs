@@ -475,7 +475,8 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
             Uuid = Uuid,
             Hostname = Hostname ?? seen.Hostname,
             Fingerprint = Config is null ? Fingerprint : null,
-            Disks = Disks ?? seen.Disks,
+            // A reset leaves Talos on its disk.
+            Disks = Disks ?? [.. seen.Disks.Select(disk => Resets > 0 ? disk with { IsSystemDisk = true } : disk)],
             Talos = Talos ?? seen.Talos,
             Boot = Config is null ? null : Boot,
             BootId = $"boot-{_boots}",

@@ -53,9 +53,13 @@ internal static class PlanView
         var live = plan.Actions.Where(action => action.Cost == ActionCost.Live && !IsOnNode(action)).ToLookup(action => action.Kind);
         var restarted = plan.Actions.Where(action => action.Cost != ActionCost.Live).Select(action => action.Target);
         var installs = Machines(ActionCost.Install);
+        // No installer runs on a machine that has Talos already.
+        var overwrites = plan.Actions.Any(action =>
+            action.Cost == ActionCost.Install && (action.Disks is null or [] || action.Disks.Any(disk => disk.Lost is not null))
+        );
         (int Number, string Noun, string Done)[] parts =
         [
-            (installs, "machine", $"installed ({(installs == 1 ? "its disk" : "their disks")} overwritten)"),
+            (installs, "machine", overwrites ? $"installed ({(installs == 1 ? "its disk" : "their disks")} overwritten)" : "installed"),
             (Machines(ActionCost.Upgrade), "node", "upgraded"),
             (Machines(ActionCost.Reboot), "node", "rebooted"),
             (

@@ -122,7 +122,7 @@ internal static class DataLossRules
             : null;
     }
 
-    /// <summary>Installs of a plan that would overwrite a volume, or a disk whose content is not known yet.</summary>
+    /// <summary>Installs of a plan that Talos would skip, or that would overwrite a volume or a disk of unknown content.</summary>
     public static IEnumerable<ChangeRefusal> FindForInstalls(ClusterSpec spec, ObservedState observed) =>
         spec
             .Nodes.Select(node => observed.Nodes.GetValueOrDefault(node.Name) is { } seen ? FindForInstall(node, seen) : null)
@@ -137,16 +137,31 @@ internal static class DataLossRules
         }
 
         var name = $"the install disk {disk.Device} ({InstallDisk.Describe(node.Install)})";
-        // Talos labels user volumes u-NAME and raw ones r-NAME.
-        if (PlannedDisk.Labels(disk.Content).Where(label => label is ['u' or 'r', '-', ..]).ToList() is [_, ..] volumes)
+        // Talos labels user volumes u-NAME and raw ones r-NAME. One with volumeType: disk is a bare file system.
+        var held = disk.Content is "xfs" or "ext4" or "luks"
+            ? $"a single file system ({disk.Content}), possibly a data volume"
+            : Excerpt.Clean(string.Join(", ", PlannedDisk.Labels(disk.Content).Where(label => label is ['u' or 'r', '-', ..])), 200);
+        if (held.Length > 0)
         {
-            var held = Excerpt.Clean(string.Join(", ", volumes), 200);
             return new ChangeRefusal(
                 [node.Name],
                 $"{name} holds {held}, which the install would destroy",
                 "an install disk without data volumes",
                 held,
                 $"set install of {node.Name} in the spec to another disk. Slipway overwrites no data volume"
+            );
+        }
+
+        // Talos skips the install when any disk has META, and never reads the config's install disk (v1alpha1_state.go, Installed).
+        if (seen.Disks.FirstOrDefault(other => other.IsSystemDisk) is { } system)
+        {
+            var old = $"{system.Device} (serial {system.Serial ?? "unknown"})";
+            return new ChangeRefusal(
+                [node.Name],
+                $"Talos is installed on {old} already, so it would stay there and ignore {name}",
+                "Talos on the install disk, or on no disk",
+                old,
+                $"set install of {node.Name} in the spec to {old}. To move Talos, take that disk out of the machine and boot Talos' ISO"
             );
         }
 

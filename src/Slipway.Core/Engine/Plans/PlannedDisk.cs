@@ -22,51 +22,87 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
 
     /// <summary>Every disk of a node. Talos' own disk loses its config and data; ledgers, accounts and snapshots lie on others.</summary>
     public static IReadOnlyList<PlannedDisk> Find(NodeSpec node, NodeObservation seen) =>
-        ForWipe(node, seen, "machine config (STATE), and data of pods and etcd (EPHEMERAL)");
+        ForWipe(node, seen, "machine config (STATE), and data of pods and etcd (EPHEMERAL)", wipesState: true);
 
     /// <param name="lost">The loss on Talos' own disk.</param>
-    internal static IReadOnlyList<PlannedDisk> ForWipe(NodeSpec node, NodeObservation seen, string lost)
+    internal static IReadOnlyList<PlannedDisk> ForWipe(NodeSpec node, NodeObservation seen, string lost, bool wipesState = false)
     {
         var system = seen.Disks.FirstOrDefault(disk => disk.IsSystemDisk) ?? InstallDisk.Find(node.Install, seen.Disks);
-        return Create(node, seen, (disk, _) => disk == system ? lost
-            : s_data.Intersect(Labels(disk.Content)).ToList() is { Count: > 0 } labels
-                ? $"data of pods and etcd ({string.Join(", ", labels)})"
-            : null);
+        var volumes = ConfigVolume.Read(seen.ActiveConfig).Union(ConfigVolume.Read(seen.Config)).ToList();
+        return Create(node, seen, (disk, _) => string.Join("; ", Losses(disk).Distinct()) is { Length: > 0 } all ? all : null);
+
+        IEnumerable<string> Losses(DiskObservation disk)
+        {
+            var data = s_data.Intersect(Labels(disk.Content)).ToList();
+            if (disk == system || data.Count > 0)
+            {
+                yield return disk == system ? lost : $"data of pods and etcd ({string.Join(", ", data)})";
+            }
+
+            foreach (var volume in volumes)
+            {
+                var name = ConfigVolume.Describe(volume.Label);
+                if (volume.Type == "directory" && disk == (FindHolder(seen, "EPHEMERAL") ?? system))
+                {
+                    yield return $"{name}, a directory on EPHEMERAL";
+                }
+                else if (wipesState && volume.IsLockedToState && MayHold(disk, volume))
+                {
+                    var doubt = Labels(disk.Content).Contains(volume.Label) ? "" : ", if it is on this disk,";
+                    yield return $"{name}{doubt} can never be read again: all its encryption keys have lockToState";
+                }
+            }
+        }
+
+        // A volume that takes a whole disk has no label.
+        bool MayHold(DiskObservation disk, ConfigVolume volume) =>
+            FindHolder(seen, volume.Label) is not null
+                ? Labels(disk.Content).Contains(volume.Label)
+                : disk.Content is null || (volume.Type == "disk" && disk.Content == "luks");
     }
 
     /// <summary>
-    /// The installer overwrites its disk whatever it holds (Talos: cmd/installer/pkg/install/install.go, always called with force). A data
-    /// disk is formatted only where no partition has the label of its volume (controllers/block/internal/volumes).
+    /// The installer overwrites its disk whatever it holds (Talos: cmd/installer/pkg/install/install.go, always called with force), and
+    /// does not run where Talos is installed. A data disk is formatted only where no partition has the label of its volume
+    /// (controllers/block/internal/volumes).
     /// </summary>
-    /// <param name="volumes">The user volumes that the config brings to the machine.</param>
+    /// <param name="volumes">Labels of the volumes that the config brings to the machine.</param>
     internal static IReadOnlyList<PlannedDisk> ForConfig(NodeSpec node, NodeObservation seen, IReadOnlyList<string> volumes)
     {
         var install = seen.Mode == NodeMode.Configured ? null : InstallDisk.Find(node.Install, seen.Disks);
-        // A patch chooses the disk of its volume by a selector of its own, so it may be any that is free.
-        var patched = volumes.Except(node.Disks.Keys).FirstOrDefault(volume => !seen.Disks.Any(disk => HasVolume(disk, volume)));
-        return Create(node, seen, (disk, volume) => disk == install ? $"overwritten with Talos; {Describe(disk)}"
-            : volume is not null && volumes.Contains(volume) && !HasVolume(disk, volume)
+        var patched = string.Join(" or ", FindPatched(node, seen, volumes));
+        return Create(node, seen, (disk, volume) => disk == install && !disk.IsSystemDisk ? $"overwritten with Talos; {Describe(disk)}"
+            : volume is not null && volumes.Contains($"u-{volume}") && !Labels(disk.Content).Contains($"u-{volume}")
                 ? $"formatted as {node.Disks[volume].Filesystem} for the volume {volume}; {Describe(disk)}"
-            : volume is null && patched is not null && disk is { IsSystemDisk: false, Content: null or "" }
-                ? $"may be formatted for the volume {patched} of a patch; {Describe(disk)}"
+            : volume is null && patched.Length > 0 && disk is { IsSystemDisk: false, Content: null or "" }
+                ? $"may be formatted for {patched} of a patch; {Describe(disk)}"
             : null);
-
-        static bool HasVolume(DiskObservation disk, string volume) => Labels(disk.Content).Contains($"u-{volume}");
 
         static string Describe(DiskObservation disk) =>
             disk.Content switch
             {
                 null => "its content is unknown",
-                "" => "it is empty",
+                // Not "empty": Talos has no prober for MBR tables or NTFS.
+                "" => "Talos recognises nothing on it",
                 var content => $"it holds {Excerpt.Clean(content, 200)}",
             };
     }
+
+    /// <summary>New volumes of patches. A patch chooses the disk by a selector of its own, so it may be any that has room.</summary>
+    internal static IEnumerable<string> FindPatched(NodeSpec node, NodeObservation seen, IEnumerable<string> volumes) =>
+        volumes
+            .Except(node.Disks.Keys.Select(name => $"u-{name}"))
+            .Where(label => FindHolder(seen, label) is null)
+            .Select(ConfigVolume.Describe);
 
     internal static string[] Labels(string? content) => content?.Split(", ", StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     /// <summary>Device names can change at a boot, so they count only for disks without a serial number.</summary>
     internal bool IsSame(PlannedDisk other) =>
         Serial == other.Serial && Size == other.Size && (Serial is not null || Device == other.Device);
+
+    private static DiskObservation? FindHolder(NodeObservation seen, string label) =>
+        seen.Disks.FirstOrDefault(disk => Labels(disk.Content).Contains(label));
 
     /// <param name="lose">Tells the loss of a disk with the volume that the spec puts on it.</param>
     private static IReadOnlyList<PlannedDisk> Create(NodeSpec node, NodeObservation seen, Func<DiskObservation, string?, string?> lose)

@@ -80,14 +80,14 @@ public static class DepartureRefusals
                 + $"{node.Name} -o wide', switch that one off, and run the same command again"
         );
 
-    /// <summary>The install overwrites the disk that the spec names, which may hold a ledger by now.</summary>
+    /// <summary>A wipe leaves Talos on its disk, so the install that follows would be refused.</summary>
     private static ChangeRefusal? OtherDisk(NodeSpec node, NodeObservation? seen) =>
         seen?.Disks.FirstOrDefault(disk => disk.IsSystemDisk) is { } system
         && InstallDisk.Find(node.Install, seen.Disks) is { } wanted
         && wanted != system
             ? new ChangeRefusal(
                 [node.Name],
-                $"Talos runs from {system.Device}, and the spec would install it on {wanted.Device}: all data there would be lost",
+                $"Talos runs from {system.Device}, and the spec would install it on {wanted.Device}: Talos would stay where it is",
                 $"install names {system.Device}{(system.Serial is { Length: > 0 } serial ? $", serial {serial}" : "")}",
                 $"{wanted.Device} ({InstallDisk.Describe(node.Install)})",
                 "correct install of the node in the spec"

@@ -46,7 +46,7 @@ internal static class NodeKeys
                 "disks",
                 Map(MiscFormats.Volume, DataDisk()),
                 "Data disks. Each key is the name of a volume: ledger, accounts and snapshots are a validator's, others are "
-                    + "yours. Talos formats a disk if it is empty, and mounts it at /var/mnt/NAME.",
+                    + "yours. Talos formats a disk if it recognises nothing on it, and mounts it at /var/mnt/NAME.",
                 node => node.Disks,
                 (node, disks) => node with { Disks = disks }
             )

@@ -58,7 +58,7 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
                 : action.Disks.Where(disk => disk.Lost is not null).Select(disk => disk.Volume).OfType<string>();
         // After an interruption a plan may not have seen a machine that was rebooting. Its disks may then hold nothing but Talos.
         var disks = PlannedDisk
-            .ForConfig(node, seen, [.. volumes])
+            .ForConfig(node, seen, [.. volumes.Select(name => $"u-{name}")])
             .Where(disk => planned.Machine is not null || disk.Holds is { Length: > 0 });
         ThrowIfRefused(
             DataLossRules.FindOtherMachine(spec, node, seen)

@@ -94,21 +94,27 @@ public static class ConfigPlanner
             ? active.Reveal()
             : seen.Config?.Reveal();
 
-    private static PlannedAction Install(DesiredState desired, NodeSpec node, NodeObservation seen) =>
-        new()
+    private static PlannedAction Install(DesiredState desired, NodeSpec node, NodeObservation seen)
+    {
+        var config = desired.Configs.GetValueOrDefault(node.Name);
+        var volumes = node.Disks.Keys.Select(name => $"u-{name}").Union(ConfigVolume.OnDisks(config)).ToList();
+        var effect = InstallDisk.Find(node.Install, seen.Disks) is { IsSystemDisk: true }
+            ? "has Talos already, so no installer runs; it gets the config, and keeps its other partitions"
+            : "all data is overwritten";
+        return new()
         {
             Target = node.Name,
             Kind = ActionKind.Create,
             Cost = ActionCost.Install,
             Summary = $"install Talos {desired.Spec.TalosOf(node)} as {NodeIdentityCheck.TalosName(node.Role)} on {DiskName(node, seen)}",
-            Consequences = [$"{DiskInFull(node, seen)}: all data is overwritten"],
-            Disks = PlannedDisk.ForConfig(
-                node,
-                seen,
-                [.. node.Disks.Keys.Union(UserVolumes.Read(desired.Configs.GetValueOrDefault(node.Name)).Keys)]
-            ),
+            Consequences = [$"{DiskInFull(node, seen)}: {effect}", .. TakenSpace(node, seen, volumes)],
+            Disks = PlannedDisk.ForConfig(node, seen, volumes),
             Machine = PlannedMachine.From(seen),
         };
+    }
+
+    private static IEnumerable<string> TakenSpace(NodeSpec node, NodeObservation seen, IEnumerable<string> volumes) =>
+        PlannedDisk.FindPatched(node, seen, volumes).Select(volume => $"{volume} takes space on a disk that its diskSelector matches");
 
     private static PlannedAction? Change(DesiredState desired, NodeSpec node, NodeObservation seen, string live)
     {
@@ -130,7 +136,10 @@ public static class ConfigPlanner
         var talos = seen.Boot is null ? seen.Talos : desired.Spec.TalosOf(node);
         var cost = ApplyCost.Estimate(changes, talos);
         var trial = NetworkTrial.For(changes, cost, talos, () => NetworkFirst.Select(live, wanted, talos) is not null);
-        var added = UserVolumes.Read(desired.Configs[node.Name]).Keys.Except(UserVolumes.Names(seen)).ToList();
+        var added = ConfigVolume
+            .OnDisks(desired.Configs[node.Name])
+            .Except(ConfigVolume.OnDisks(seen.ActiveConfig ?? seen.Config))
+            .ToList();
         return new PlannedAction
         {
             Disks = added.Count == 0 ? null : PlannedDisk.ForConfig(node, seen, added),
@@ -139,7 +148,7 @@ public static class ConfigPlanner
             Kind = ActionKind.Update,
             Cost = cost,
             Summary = $"change {changes.Count} {(changes.Count == 1 ? "setting" : "settings")} of the machine config",
-            Consequences = [.. RebootCause(changes, talos), .. Unsaved(seen, desired.Configs[node.Name])],
+            Consequences = [.. RebootCause(changes, talos), .. Unsaved(seen, desired.Configs[node.Name]), .. TakenSpace(node, seen, added)],
             Changes = trial is null
                 ? changes
                 : [.. changes.Select(change => NetworkChanges.Touches(change) ? change with { Note = trial.Note } : change)],

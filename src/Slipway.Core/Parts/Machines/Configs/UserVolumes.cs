@@ -1,31 +1,19 @@
 using Slipway.Core.Observing;
 using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Schema;
 using Slipway.MachineConfig.Yaml;
-using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs;
 
 /// <summary>The user volumes that a machine config asks for, and what keeps one from being mounted.</summary>
 internal static class UserVolumes
 {
-    private const string Kind = "UserVolumeConfig";
-
     /// <returns>The <c>minSize</c> of each in bytes, by its name; 0 where it has none.</returns>
     public static IReadOnlyDictionary<string, decimal> Read(Sensitive? config)
     {
         var volumes = new SortedDictionary<string, decimal>(StringComparer.Ordinal);
-        if (config?.Reveal() is { } text && text.Contains(Kind, StringComparison.Ordinal))
+        foreach (var volume in ConfigVolume.Read(config).Where(volume => volume.Label[0] == 'u'))
         {
-            foreach (
-                var document in MachineConfigText.Parse("config", text, new List<Diagnostic>()).Where(document => document.Kind == Kind)
-            )
-            {
-                var size = (document.Root.Find("provisioning") as YamlMappingNode)?.Find("minSize").Text();
-                volumes[document.Name ?? ""] = ByteSize.TryParse(size ?? "", out var bytes) ? bytes : 0;
-            }
+            volumes[volume.Label[2..]] = volume.MinSize;
         }
 
         return volumes;
