@@ -15,12 +15,19 @@ internal sealed partial class KubernetesCluster
 
     public async Task<CordonOutcome> CordonAsync(string node, CancellationToken cancellationToken)
     {
-        var outcome = CordonOutcome.NoNode;
+        var (outcome, wasOfTalos) = (CordonOutcome.NoNode, false);
         await ChangeNodeAsync(
             node,
             "cordoning",
             live =>
             {
+                // Talos would lift its cordon under the drain. It is lifted first, since only a change makes us the field's manager.
+                wasOfTalos = KubernetesObjects.IsCordonedByTalos(live);
+                if (wasOfTalos)
+                {
+                    return NodePatch(mark: null, unschedulable: null);
+                }
+
                 outcome =
                     KubernetesObjects.IsCordoned(live) && !KubernetesObjects.IsCordonedByUs(live)
                         ? CordonOutcome.Foreign
@@ -32,7 +39,7 @@ internal sealed partial class KubernetesCluster
             },
             cancellationToken
         );
-        return outcome;
+        return wasOfTalos ? await CordonAsync(node, cancellationToken) : outcome;
     }
 
     public Task UncordonAsync(string node, CancellationToken cancellationToken) =>
@@ -76,7 +83,10 @@ internal sealed partial class KubernetesCluster
     private static JsonObject NodePatch(string? mark, bool? unschedulable) =>
         new()
         {
-            ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [CordonMark.Annotation] = mark } },
+            ["metadata"] = new JsonObject
+            {
+                ["annotations"] = new JsonObject { [CordonMark.Annotation] = mark, [KubernetesObjects.TalosCordon] = null },
+            },
             ["spec"] = new JsonObject { ["unschedulable"] = unschedulable },
         };
 

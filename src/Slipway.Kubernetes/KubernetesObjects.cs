@@ -12,6 +12,9 @@ namespace Slipway.Kubernetes;
 /// <summary>Parses the Kubernetes objects that Slipway reads.</summary>
 internal static class KubernetesObjects
 {
+    /// <summary>Talos lifts any cordon of a running node that has this annotation (Talos: node_apply.go, ApplyCordoned).</summary>
+    public const string TalosCordon = "talos.dev/cordoned";
+
     /// <summary>Two days, the most that --drain-timeout takes: no pod may hold a run for ever.</summary>
     private const long LongestGraceSeconds = 2 * 24 * 60 * 60;
 
@@ -36,10 +39,13 @@ internal static class KubernetesObjects
             Labels = Labels(node),
             IsCordoned = IsCordoned(node),
             IsCordonedByUs = IsCordonedByUs(node),
+            IsCordonedByTalos = IsCordonedByTalos(node),
         };
     }
 
     public static bool IsCordoned(JsonObject node) => (bool?)node["spec"]?["unschedulable"] ?? false;
+
+    public static bool IsCordonedByTalos(JsonObject node) => IsCordoned(node) && node["metadata"]?["annotations"]?[TalosCordon] is not null;
 
     /// <summary>
     /// Our mark outlives a 'kubectl uncordon'. A cordon after that is the operator's, and only the field's manager tells.

@@ -116,6 +116,11 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
             new NodeResources(new ResourceState(connection)).DiscoveredControlPlanesAsync(cancellationToken)
         );
 
+    public Task<IReadOnlyList<string>> DiscoveredAddressesAsync(string hostname, CancellationToken cancellationToken) =>
+        QueryAsync(maintenance: false, connection =>
+            new NodeResources(new ResourceState(connection)).DiscoveredAddressesAsync(hostname, cancellationToken)
+        );
+
     public Task RebootAsync(CancellationToken cancellationToken) =>
         CallAsync(maintenance: false, connection => new LifecycleApi(connection).RebootAsync(powerCycle: false, cancellationToken));
 

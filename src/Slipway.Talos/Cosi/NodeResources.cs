@@ -87,8 +87,17 @@ public sealed class NodeResources(ResourceState state)
         [
             .. (await state.ListAsync(CosiKinds.ClusterMember, cancellationToken))
                 .Where(member => member.Text("machineType") is "controlplane" or "init")
-                .Select(member => (member.Text("hostname") ?? member.Id).Split('.')[0]),
+                .Select(MemberName),
         ];
+
+    internal async Task<IReadOnlyList<string>> DiscoveredAddressesAsync(string hostname, CancellationToken cancellationToken) =>
+        [
+            .. (await state.ListAsync(CosiKinds.ClusterMember, cancellationToken))
+                .Where(member => MemberName(member) == hostname)
+                .SelectMany(member => member.Texts("addresses")),
+        ];
+
+    private static string MemberName(CosiResource member) => (member.Text("hostname") ?? member.Id).Split('.')[0];
 
     /// <summary>Volumes of UserVolumeConfig documents (Talos: constants.UserVolumePrefix).</summary>
     public async Task<IReadOnlyList<VolumeObservation>> UserVolumesAsync(CancellationToken cancellationToken)

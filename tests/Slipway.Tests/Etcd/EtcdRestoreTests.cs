@@ -3,12 +3,46 @@ using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
+using Slipway.MachineConfig.Diagnostics;
 using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Etcd;
 
 public sealed class EtcdRestoreTests : RunTests
 {
+    [Fact]
+    public async Task Dead_control_planes_that_only_discovery_knows_can_be_named_but_not_living_ones()
+    {
+        await UpAsync();
+        var snapshot = await SnapshotFile.CheckAsync(await SaveAsync(), Cancel);
+        var spec = Fake.Desired.Spec;
+        Fake.Desired = Fake.Desired with { Spec = spec with { Nodes = [.. spec.Nodes.Where(node => node.Name is not ("cp2" or "cp3"))] } };
+        Fake.Nodes["cp1"].Discovered = ["cp1", "cp2", "cp3"];
+        Fake.Nodes["cp2"].IsDead = true;
+        Assert.Contains("etcd has members that the spec lacks: cp2, cp3", await RefusalAsync("cp2", "cp3"), StringComparison.Ordinal);
+
+        Fake.EtcdLeaderFrom = DateTimeOffset.MaxValue;
+        Assert.StartsWith("cp3 is not dead", await RefusalAsync("cp2", "cp3"), StringComparison.Ordinal);
+
+        Fake.Nodes["cp3"].IsDead = true;
+        Assert.EndsWith("that the spec lacks: cp3", await RefusalAsync("cp2"), StringComparison.Ordinal);
+        await Assert.ThrowsAsync<BadInputException>(() => WithoutAsync("cp2", "cp33"));
+
+        var restore = await WithoutAsync("cp2", "cp3");
+        Fake.OnReboot = _ => Fake.EtcdLeaderFrom = DateTimeOffset.MinValue;
+        Fake.Nodes["cp2"].EtcdMember = Fake.Nodes["cp3"].EtcdMember = false;
+        await RunAsync(restore);
+
+        Assert.Contains(restore.Plan.Warnings, warning => warning.StartsWith("keep cp3 switched off", StringComparison.Ordinal));
+        Assert.Contains("cp1 reboots", Fake.Work.Log);
+
+        Task<EtcdRestore> WithoutAsync(params string[] dead) =>
+            EtcdRestore.PrepareAsync(Fake.Context(new ReadOnlyJournal("")), snapshot, dead, Cancel);
+
+        async Task<string> RefusalAsync(params string[] dead) =>
+            (await Assert.ThrowsAsync<SlipwayException>(() => WithoutAsync(dead))).Message;
+    }
+
     [Fact]
     public async Task Blank_nodes_do_not_keep_etcd_from_its_snapshot()
     {

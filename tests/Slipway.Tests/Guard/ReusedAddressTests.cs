@@ -2,6 +2,7 @@ using Slipway.Core.Guard;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
+using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
 using Slipway.Tests.Planning;
 
@@ -77,6 +78,60 @@ public sealed class ReusedAddressTests
         var seen = Sample.Configured(s_desired, node) with { Uuid = "another" };
 
         Assert.DoesNotContain("node remove", DataLossRules.FindOtherMachine(s_desired.Spec, node, seen)!.Hint, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("w2", true, true, false, "w2 is Ready at 192.0.2.5")]
+    [InlineData("cp3", true, true, false, "cp3 is Ready at 192.0.2.5")]
+    [InlineData("cp3", true, false, false, "cp3 is a member of etcd at https://192.0.2.5:2380")]
+    [InlineData("w2", true, false, false, null)]
+    [InlineData("w2", false, true, false, null)]
+    [InlineData("cp3", false, true, false, null)]
+    [InlineData("cp3", true, false, true, null)]
+    public void A_blank_machine_at_an_old_address_is_not_the_wiped_node(string name, bool moved, bool ready, bool isDead, string? found)
+    {
+        var node = s_desired.Spec.Nodes.First(node => node.Name == name) with { Identity = new NodeIdentity() };
+        var (seen, address) = (Sample.Converged(s_desired), moved ? "192.0.2.5" : node.Address);
+        var nodes = seen.Nodes.ToDictionary(pair => pair.Key, pair => pair.Value with { EtcdMemberId = pair.Key });
+        nodes[name] = Sample.Maintenance(node);
+        var cluster = seen.Cluster with
+        {
+            Nodes = [new KubernetesNode(name, ready, null, "v1.34.1", [address])],
+            Etcd =
+            [
+                .. seen.Cluster.Etcd!.Select(member =>
+                    member.Hostname == name ? member with { PeerUrls = [$"https://{address}:2380"] } : member
+                ),
+            ],
+        };
+        var departure = new Departure(node) { IsDead = isDead, Returns = true };
+
+        var refusal = DepartureRefusals.Find(departure, s_desired.Spec, s_desired.Spec, seen with { Nodes = nodes, Cluster = cluster });
+
+        Assert.Equal(found, refusal?.Found);
+    }
+
+    [Theory]
+    [InlineData(true, "correct the address of w1 in the spec: 'kubectl get nodes -o wide' shows it")]
+    [InlineData(false, "'slipway node remove w3', which wipes the machine")]
+    public void A_wrong_address_is_not_taken_for_a_new_name(bool runsElsewhere, string hint)
+    {
+        var (node, seen) = (s_desired.Spec.Workers.First(), Sample.Converged(s_desired));
+        var nodes = seen.Nodes.ToDictionary();
+        nodes["w1"] = nodes["w1"] with { Config = new("version: v1alpha1\nmachine: {type: worker, network: {hostname: w3}}\n") };
+        var cluster = seen.Cluster with
+        {
+            Nodes =
+            [
+                .. seen.Cluster.Nodes!.Where(other => runsElsewhere || other.Name != "w1"),
+                new("w3", true, null, "v1.34.1", [node.Address]),
+            ],
+        };
+
+        var refusals = ChangeRefusals.Find(s_desired, seen with { Nodes = nodes, Cluster = cluster });
+
+        Assert.Contains(refusals, refusal => refusal.Hint.Contains(hint, StringComparison.Ordinal));
+        Assert.Empty(Leftovers.Find(s_desired.Spec, cluster));
     }
 
     /// <param name="owner">The node of the spec that has the address of the Node 'old'.</param>

@@ -1,4 +1,6 @@
+using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Kubernetes;
@@ -22,6 +24,36 @@ public sealed class KubernetesClusterTests
         var error = await Assert.ThrowsAsync<SlipwayException>(() => cluster.NodesAsync(Token));
         Assert.Equal(FailureReason.Unreachable, error.Reason);
         Assert.Contains(rehearsed.Api.EndPoint.ToString(), error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("talos.dev/cordoned", CordonOutcome.Ours)]
+    [InlineData("example.org/reason", CordonOutcome.Foreign)]
+    public async Task The_cordon_of_Talos_is_not_an_operators(string annotation, CordonOutcome outcome)
+    {
+        await using var rehearsed = await RehearsedCluster.StartAsync();
+        using var cluster = Connect(rehearsed);
+        var (id, isForeign) = (new ManifestId("v1", "Node", "", "w9"), outcome == CordonOutcome.Foreign);
+        var node = new JsonObject
+        {
+            ["apiVersion"] = "v1",
+            ["kind"] = "Node",
+            ["metadata"] = new JsonObject
+            {
+                ["name"] = "w9",
+                ["annotations"] = new JsonObject { [annotation] = "true" },
+            },
+            ["spec"] = new JsonObject { ["unschedulable"] = true },
+        };
+        await cluster.ApplyAsync(new Manifest(id, node), Token);
+
+        Assert.Equal(isForeign, (await ReadAsync()).HasForeignCordon);
+        Assert.Equal(outcome, await cluster.CordonAsync("w9", Token));
+        Assert.True(await ReadAsync() is { IsCordoned: true, IsCordonedByTalos: false });
+        await cluster.UncordonAsync("w9", Token);
+        Assert.Equal(isForeign, (await ReadAsync()).IsCordoned);
+
+        async Task<KubernetesNode> ReadAsync() => (await cluster.NodesAsync(Token)).Single(seen => seen.Name == "w9");
     }
 
     [Fact]

@@ -96,9 +96,9 @@ public sealed class RebootTests : RunTests
         await UpAsync();
         var spec = Fake.Desired.Spec;
         Fake.Desired = Fake.Desired with { Spec = spec with { Nodes = [.. spec.Nodes.Select(node => node with { Identity = new() })] } };
+        var reboots = await NodeReboots.PrepareAsync(Look, [Find("w1")], Cancel);
         Fake.Nodes["w1"].Hostname = hostname;
         Fake.Nodes["w1"].Disks = [new("/dev/sda", disk, null, "disk", 500_000_000_000, IsSystemDisk: true, ReadOnly: false)];
-        var reboots = await NodeReboots.PrepareAsync(Look, [Find("w1")], Cancel);
 
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
         var error = await Record.ExceptionAsync(() => new Runner(Fake.Context(journal), reboots.Phases).RunAsync(Cancel));

@@ -204,6 +204,9 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 
     public Task<IReadOnlyList<string>> DiscoveredControlPlanesAsync(CancellationToken cancellationToken) => Task.FromResult(Discovered);
 
+    public Task<IReadOnlyList<string>> DiscoveredAddressesAsync(string hostname, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([world.Nodes[hostname].Spec.Address]);
+
     /// <summary>False for an etcd that tells its status and then fails.</summary>
     public bool ListsMembers { get; set; } = true;
 
@@ -347,8 +350,11 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 
     public Task<IReadOnlyList<ServiceObservation>> ServicesAsync(CancellationToken cancellationToken) => Task.FromResult(Services);
 
-    public Task<string> ControlServiceAsync(string service, ServiceCommand command, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+    public Task<string> ControlServiceAsync(string service, ServiceCommand command, CancellationToken cancellationToken)
+    {
+        world.Work.Log.Add($"{Spec.Name}: {command} {service}");
+        return Task.FromResult("done");
+    }
 
     public IAsyncEnumerable<string> LogAsync(string? service, int past, bool follow, CancellationToken cancellationToken) =>
         KernelLog.ToAsyncEnumerable();

@@ -1,10 +1,56 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Journal;
+using Slipway.Core.Operating;
 using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reboots.Effects;
+using Slipway.Core.Running;
 
 namespace Slipway.Tests.Running;
 
 public sealed class SwappedNodeRunTests : RunTests
 {
+    [Fact]
+    public async Task A_node_of_the_cluster_that_the_spec_lacks_is_not_rebooted_in_the_place_of_another()
+    {
+        await UpAsync();
+        var spec = Fake.Desired.Spec;
+        var node = spec.Workers.First() with { Identity = new() };
+        Fake.Desired = Fake.Desired with { Spec = spec with { Nodes = [.. spec.ControlPlanes, node] } };
+        Fake.Nodes["w1"].Hostname = "w2";
+
+        var reboot = await Assert.ThrowsAsync<SlipwayException>(() => NodeReboots.PrepareAsync(Look(), [node], Cancel));
+        var rollback = await Assert.ThrowsAsync<SlipwayException>(() => NodeReboots.PrepareOtherEntryAsync(Look(), node, Cancel));
+
+        Assert.All([reboot, rollback], error => Assert.Equal((FailureReason.WrongNode, "w2"), (error.Reason, error.Found)));
+
+        // The machine has joined by a name of its own.
+        Fake.RegisteredAs["w1"] = null;
+        Assert.Single((await NodeReboots.PrepareAsync(Look(), [node], Cancel)).Plan.Actions);
+
+        RunContext Look() => Fake.Context(new ReadOnlyJournal(Fake.Folder.Path));
+    }
+
+    [Fact]
+    public async Task No_service_is_restarted_on_a_machine_that_is_another_or_does_not_say_who_it_is()
+    {
+        await UpAsync();
+        Fake.Work.Log.Clear();
+        Fake.Nodes["w2"].Uuid = "swapped";
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(RestartAsync);
+
+        Assert.Equal((FailureReason.WrongNode, "w2"), (error.Reason, error.Node));
+        Assert.Empty(Fake.Work.Log);
+
+        Fake.Nodes["w2"].IsSlow = true;
+        Assert.NotNull((await RestartAsync())[1].Problem);
+        Assert.Equal(["w1: Restart kubelet"], Fake.Work.Log);
+
+        Task<IReadOnlyList<ServiceAnswer>> RestartAsync() =>
+            ServiceOrder.RunAsync(Fake.Operations(), [.. Fake.Desired.Spec.Workers], ServiceCommand.Restart, "kubelet", Cancel);
+    }
+
     [Fact]
     public async Task Nothing_is_sent_to_a_machine_with_another_UUID()
     {

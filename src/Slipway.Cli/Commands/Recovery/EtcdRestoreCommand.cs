@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
-using Slipway.Cli.Input;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Operating;
 
@@ -41,8 +40,9 @@ internal sealed class EtcdRestoreCommand : OperationCommand
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
         session.Options = _windows.Into(session.Options, context);
         var snapshot = await SnapshotFile.CheckAsync(context.FullPath(context.Get(_path)!), cancellationToken);
-        var dead = ChosenNodes.Select(session.Spec, [], context.Get(_dead) ?? []);
-        if (!await RunAsync(context, session, RestoreOperation.Create(snapshot, [.. dead.Select(node => node.Name)]), cancellationToken))
+        var names = context.Get(_dead) ?? [];
+        var dead = session.Spec.Nodes.Where(node => names.Contains(node.Name)).ToList();
+        if (!await RunAsync(context, session, RestoreOperation.Create(snapshot, names), cancellationToken))
         {
             return ExitCodes.Ok;
         }

@@ -96,9 +96,10 @@ public sealed record ClusterGaps
 public sealed record EtcdMember(string Id, string Hostname, IReadOnlyList<string> PeerUrls, bool IsLearner)
 {
     /// <summary>Whether the member runs on a node of the spec, by its name or its address.</summary>
-    public bool IsOn(NodeSpec node) =>
-        Hostname == node.Name
-        || PeerUrls.Any(url => Uri.TryCreate(url, UriKind.Absolute, out var peer) && peer.Host.Trim('[', ']') == node.Address);
+    public bool IsOn(NodeSpec node) => Hostname == node.Name || IsAt(node.Address);
+
+    internal bool IsAt(string address) =>
+        PeerUrls.Any(url => Uri.TryCreate(url, UriKind.Absolute, out var peer) && peer.Host.Trim('[', ']') == address);
 }
 
 /// <param name="InternalAddresses">InternalIP entries of the node's status.</param>
@@ -117,6 +118,12 @@ public sealed record KubernetesNode(
 
     /// <summary>Carries our mark (see <see cref="Draining.CordonMark"/>), whether it is still cordoned or not.</summary>
     public bool IsCordonedByUs { get; init; }
+
+    /// <summary>Talos cordons a node at shutdown, upgrade and reset, and lifts that cordon at the next boot.</summary>
+    public bool IsCordonedByTalos { get; init; }
+
+    /// <summary>Somebody wants the node to stay cordoned.</summary>
+    internal bool HasForeignCordon => IsCordoned && !IsCordonedByUs && !IsCordonedByTalos;
 }
 
 /// <summary>One revision of a helm release, as helm recorded it.</summary>

@@ -118,7 +118,10 @@ internal static class DataLossRules
         return unknown.Count > 0 ? OldSpec($"Talos knows control planes that the spec lacks: {string.Join(", ", unknown)}", Dead)
             // A single member elects itself.
             : spec.ControlPlanes.Count() == 1 && health.Nodes is [{ Status.LeaderId: null } only]
-                ? OldSpec($"the etcd of {only.Node} runs and has no leader, so it has members that the spec lacks", Dead)
+                ? OldSpec(
+                    $"the etcd of {only.Node} runs and has no leader, so it has members that the spec lacks",
+                    $"{Dead}, once the spec has them"
+                )
             : null;
     }
 

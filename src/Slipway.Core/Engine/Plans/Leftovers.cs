@@ -12,7 +12,8 @@ public static class Leftovers
     {
         var members = Members(spec, seen).ToList();
         var nodes = (seen.Nodes ?? []).Except(spec.Nodes.Select(seen.NodeFor)).OfType<KubernetesNode>().ToList();
-        foreach (var node in nodes)
+        // A Node whose name the spec has is no leftover: its address there is wrong.
+        foreach (var node in nodes.ExceptBy(spec.Nodes.Select(node => node.Name), node => node.Name))
         {
             var address = node.InternalAddresses is [var first, ..] ? first : null;
             var isMember = members.RemoveAll(member => member.Hostname == node.Name) > 0;

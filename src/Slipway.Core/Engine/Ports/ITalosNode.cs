@@ -41,6 +41,10 @@ public interface ITalosNode : INodeServices
     Task<IReadOnlyList<string>> DiscoveredControlPlanesAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<string>>([]);
 
+    /// <summary>The addresses at which cluster discovery last saw one of those.</summary>
+    Task<IReadOnlyList<string>> DiscoveredAddressesAsync(string hostname, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([]);
+
     /// <summary>The node's own etcd, with or without a leader.</summary>
     Task<EtcdStatus> EtcdStatusAsync(CancellationToken cancellationToken);
 

@@ -133,7 +133,7 @@ public static class DeparturePlanner
     public static bool IsBlank(NodeObservation? seen) => seen is { IsBlank: true };
 
     internal static bool HasForeignCordon(Departure departure, ObservedState observed) =>
-        FindNode(departure, observed) is { IsCordoned: true, IsCordonedByUs: false };
+        FindNode(departure, observed) is { HasForeignCordon: true };
 
     /// <summary>
     /// The Node of a machine that returns at once is kept for its cordon. A cordon that was set again afterwards would come too late for a

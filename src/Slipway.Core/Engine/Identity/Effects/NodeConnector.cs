@@ -14,6 +14,7 @@ namespace Slipway.Core.Identity.Effects;
 internal sealed class NodeConnector(
     NodeWaiter waiter,
     FingerprintGate gate,
+    KubernetesFacts kubernetes,
     DesiredState desired,
     IFacts latest,
     RunLog log,
@@ -24,7 +25,7 @@ internal sealed class NodeConnector(
     private static readonly TimeSpan LeastTime = TimeSpan.FromSeconds(30);
 
     public static NodeConnector For(RunContext run) =>
-        new(NodeWaiter.For(run), FingerprintGate.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
+        new(NodeWaiter.For(run), FingerprintGate.For(run), KubernetesFacts.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
 
     /// <summary>
     /// Observes nodes, waiting for those that do not answer: what a silent node needs is not known, which is not the same as nothing.
@@ -42,28 +43,41 @@ internal sealed class NodeConnector(
     {
         await ReachAsync([node], cancellationToken);
         var seen = latest.Nodes[node.Name];
-        return IsOtherNode(node, seen)
-            ? throw new SlipwayException(FailureReason.WrongNode, $"{node.Name} ({node.Address}): the machine there is {seen.Hostname}")
+        await ThrowIfOtherAsync(node, seen, cancellationToken);
+        return seen;
+    }
+
+    /// <summary>As <see cref="Identify"/>, and also for a node without an identity in the spec.</summary>
+    public async Task ThrowIfOtherAsync(NodeSpec node, NodeObservation seen, CancellationToken cancellationToken)
+    {
+        Identify(node, seen);
+        if (!node.Identity.IsEmpty || seen.Hostname is not { } name || name.Equals(node.Name, StringComparison.OrdinalIgnoreCase))
+        {
+            return;
+        }
+
+        if (latest.Cluster.Nodes is null && seen.Mode == NodeMode.Configured)
+        {
+            await kubernetes.ObserveAsync(cancellationToken);
+        }
+
+        // Another hostname alone proves nothing: a machine may have joined by a name of its own.
+        var registered = (latest.Cluster.Nodes ?? []).Select(other => other.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        if (
+            desired.Spec.Nodes.Concat(desired.LeftOut).Any(other => other.Name == name)
+            || (registered.Contains(name) && registered.Contains(node.Name))
+            || (node.Install.Disk is null && seen.Disks.Count > 0 && InstallDisk.Find(node.Install, seen.Disks) is null)
+        )
+        {
+            throw new SlipwayException(FailureReason.WrongNode, $"{node.Name} ({node.Address}): the machine there is {name}")
             {
                 Node = node.Name,
                 Expected = $"hostname {node.Name}",
-                Found = seen.Hostname,
+                Found = name,
                 Hint = "nothing was sent to the machine; compare the addresses in the spec with 'kubectl get nodes -o wide'",
-            }
-            : seen;
+            };
+        }
     }
-
-    /// <summary>
-    /// For a node without an identity in the spec. Another hostname alone proves nothing: a machine may have joined by a name of its own.
-    /// </summary>
-    private bool IsOtherNode(NodeSpec node, NodeObservation seen) =>
-        node.Identity.IsEmpty
-        && seen.Hostname is { } name
-        && !name.Equals(node.Name, StringComparison.OrdinalIgnoreCase)
-        && (
-            desired.Spec.Nodes.Concat(desired.LeftOut).Any(other => other.Name == name)
-            || (node.Install.Disk is null && seen.Disks.Count > 0 && InstallDisk.Find(node.Install, seen.Disks) is null)
-        );
 
     /// <summary>Observes all nodes as <see cref="ReachAsync(IEnumerable{NodeSpec}, CancellationToken)"/> does.</summary>
     /// <returns>Workers that stayed silent.</returns>

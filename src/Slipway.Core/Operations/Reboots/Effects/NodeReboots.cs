@@ -1,4 +1,5 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Identity.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
@@ -87,6 +88,11 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
                 Expected = "nodes that answer and have their config",
                 Found = silent[0].Failure?.Message ?? "in maintenance mode",
             };
+        }
+
+        foreach (var node in nodes)
+        {
+            await NodeConnector.For(run).ThrowIfOtherAsync(node, run.Facts.Nodes[node.Name], cancellationToken);
         }
     }
 

@@ -10,6 +10,7 @@ using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Etcd.Effects;
 
@@ -59,8 +60,21 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         }
 
         var health = await EtcdSurvey.AskAsync(run.Ports.Fleet, [.. run.Wanted.Spec.ControlPlanes], cancellationToken);
-        await DataGuard.For(run).CheckMembersAsync(health, cancellationToken);
         var whole = run.Desired.Spec;
+        foreach (
+            var name in dead.Except(whole.Nodes.Select(node => node.Name)).Except(health.Members?.Select(member => member.Hostname) ?? [])
+        )
+        {
+            gone.Add(await FindDiscoveredAsync(run, name, cancellationToken));
+        }
+
+        // Only where no etcd has a leader: with one, the members that the spec lacks may be what keeps it running.
+        if (health.Members is null && health.Up == 0)
+        {
+            whole = whole with { Nodes = [.. whole.Nodes.UnionBy(gone, node => node.Name)] };
+        }
+
+        await DataGuard.For(run, whole).CheckMembersAsync(health, cancellationToken);
         Plan? shown = null;
         var phases = new RunPhases(
             new PhaseDefinition(
@@ -102,6 +116,44 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         return new EtcdRestore(phases, shown, run.Wanted);
     }
 
+    /// <summary>
+    /// A dead control plane that the spec lacks. Talos' discovery keeps one for 30 minutes, also after it was removed from the cluster.
+    /// </summary>
+    private static async Task<NodeSpec> FindDiscoveredAsync(RunContext run, string name, CancellationToken cancellationToken)
+    {
+        var known = run.Desired.Spec.Nodes.Select(node => node.Name).ToList();
+        foreach (var witness in run.Wanted.Spec.ControlPlanes.Where(node => run.Facts.Nodes[node.Name].Mode == NodeMode.Configured))
+        {
+            var machine = run.Ports.Fleet.Node(witness);
+            known.InsertRange(0, await machine.DiscoveredControlPlanesAsync(cancellationToken));
+            if (known.Contains(name))
+            {
+                var node = witness with { Name = name, Identity = new NodeIdentity(), MaintenanceFingerprint = null };
+                foreach (var address in await machine.DiscoveredAddressesAsync(name, cancellationToken))
+                {
+                    node = node with { Address = address };
+                    var seen = await run.Ports.Fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
+                    if (seen.Mode == NodeMode.Configured && !DataLossRules.IsCalledOtherwise(node, seen))
+                    {
+                        throw NotDead(node);
+                    }
+                }
+
+                return node;
+            }
+        }
+
+        var expected = $"one of {string.Join(", ", known.Distinct().Take(20))}";
+        throw new BadInputException([Diagnostic.ForFile("--dead", $"neither the spec nor Talos knows a node '{name}'", expected, null)]);
+    }
+
+    private static SlipwayException NotDead(NodeSpec alive) =>
+        new(FailureReason.Unsafe, $"{alive.Name} is not dead: it answers at {alive.Address}")
+        {
+            Node = alive.Name,
+            Hint = $"etcd may be well with it: check 'slipway etcd status' before you run the command without --dead {alive.Name}",
+        };
+
     private static void ThrowIfOfOther(DesiredState desired, EtcdSnapshot snapshot)
     {
         if (snapshot.IsOf(desired.Kubernetes.Ca) == false)
@@ -119,11 +171,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
     {
         if (gone.FirstOrDefault(Answers) is { } alive)
         {
-            throw new SlipwayException(FailureReason.Unsafe, $"{alive.Name} is not dead: it answers at {alive.Address}")
-            {
-                Node = alive.Name,
-                Hint = $"etcd may be well with it: check 'slipway etcd status' before you run the command without --dead {alive.Name}",
-            };
+            throw NotDead(alive);
         }
 
         // A worker that has got the address of a dead node has no part in etcd.

@@ -1,4 +1,7 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Identity.Effects;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
@@ -11,7 +14,8 @@ namespace Slipway.Core.Operating;
 public static class ServiceOrder
 {
     /// <summary>Asks one node after the other, and stops at the first that fails.</summary>
-    public static Task<IReadOnlyList<ServiceAnswer>> RunAsync(
+    /// <exception cref="SlipwayException">WrongNode: another machine answers for one of them, and none was asked.</exception>
+    public static async Task<IReadOnlyList<ServiceAnswer>> RunAsync(
         OperationRunner runner,
         IReadOnlyList<NodeSpec> nodes,
         ServiceCommand command,
@@ -19,9 +23,16 @@ public static class ServiceOrder
         CancellationToken cancellationToken
     )
     {
+        var readOnly = runner.ReadOnlyContext();
+        await NodeFacts.For(readOnly).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
+        foreach (var node in nodes)
+        {
+            await NodeConnector.For(readOnly).ThrowIfOtherAsync(node, readOnly.Facts.Nodes[node.Name], cancellationToken);
+        }
+
         var summary = $"{command.ToString().ToLowerInvariant()} {service}";
         var plan = new Plan([.. nodes.Select(node => PlannedAction.Execute(node.Name, summary) with { Phase = "service" })], []);
-        return runner.RunUnlockedAsync(new Proposal(plan, new RunPhases()), AskAsync, cancellationToken);
+        return await runner.RunUnlockedAsync(new Proposal(plan, new RunPhases()), AskAsync, cancellationToken);
 
         async Task<IReadOnlyList<ServiceAnswer>> AskAsync(RunContext run)
         {
@@ -30,6 +41,12 @@ public static class ServiceOrder
             {
                 try
                 {
+                    // A machine that has not said who it is gets no order, even if it answers by now.
+                    if (readOnly.Facts.Nodes[node.Name] is { Mode: NodeMode.Unreachable, Failure: { } failure })
+                    {
+                        throw new SlipwayException(failure.Reason, failure.Message);
+                    }
+
                     await run.Effects.EffectAsync(action, async () =>
                         answers.Add(
                             new(node.Name, await run.Ports.Fleet.Node(node).ControlServiceAsync(service, command, cancellationToken), null)

@@ -262,7 +262,7 @@ internal sealed class ValidatorGate(
     private async Task<ValidatorRpc> RpcAsync(NodeSpec node, CancellationToken cancellationToken) =>
         new((await agents.FindAsync([node], cancellationToken))[0].Agent, spec.Policies);
 
-    private bool HasForeignCordon(NodeSpec node) => latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: false };
+    private bool HasForeignCordon(NodeSpec node) => latest.Cluster.NodeFor(node) is { HasForeignCordon: true };
 
     /// <summary>False where no validator can run: on a machine that this run installed, and before there is Cilium.</summary>
     private async Task<bool> MayRunAsync(NodeSpec node, CancellationToken cancellationToken)
