@@ -23,6 +23,27 @@ public sealed class DataDiskRefusalsTests
         Assert.Equal("/dev/nvme0n1 (serial D1, WWID eui.1, 3840 GB)", refusal.Found);
     }
 
+    [Theory]
+    [InlineData("Sw1", "NEW", 0)]
+    [InlineData("NEW", "Sw1", 0)]
+    [InlineData("NEW", "NEW", 1)]
+    public void A_running_node_gets_no_config_that_newly_names_an_install_disk_which_it_lacks(string has, string configured, int refusals)
+    {
+        var desired = Sample.Desired();
+        var running = Sample.Converged(desired);
+        var nodes = running.Nodes.ToDictionary();
+        nodes["w1"] = nodes["w1"] with
+        {
+            Disks = [System with { Serial = has, IsSystemDisk = true }],
+            Config = new($"machine: {{install: {{diskSelector: {{serial: {configured}}}}}}}"),
+        };
+
+        var found = DataDiskRefusals.Find(desired, running with { Nodes = nodes }).ToList();
+
+        Assert.Equal(refusals, found.Count);
+        Assert.All(found, refusal => Assert.StartsWith("the machine has no install disk with serial Sw1", refusal.Message));
+    }
+
     [Fact]
     public void A_disk_that_is_there_is_fine_and_two_with_one_serial_are_none()
     {

@@ -22,9 +22,29 @@ internal static class DataDiskRefusals
         desired.Spec.Nodes.SelectMany(node =>
             observed.Nodes.GetValueOrDefault(node.Name) is { Disks.Count: > 0 } seen
             && seen.Config?.Reveal() != desired.Configs[node.Name].Reveal()
-                ? Check(node, seen.Disks).Concat(CheckSizes(node, seen.Disks, UserVolumes.Read(desired.Configs[node.Name])))
+                ? CheckInstallDisk(node, seen).Concat(Check(node, seen.Disks)).Concat(CheckSizes(node, seen.Disks, UserVolumes.Read(desired.Configs[node.Name])))
                 : []
         );
+
+    /// <summary>A spec from before 'node replace' names the former machine's disk, and without an identity nothing else tells.</summary>
+    private static IEnumerable<ChangeRefusal> CheckInstallDisk(NodeSpec node, NodeObservation seen)
+    {
+        if (
+            (node.Install.Serial ?? node.Install.Wwid) is { } mark
+            && seen is { Mode: NodeMode.Configured, Config: { } live }
+            && !live.Reveal().Contains(mark, StringComparison.Ordinal)
+            && !seen.Disks.Any(disk => mark == disk.Serial || mark == disk.Wwid)
+        )
+        {
+            yield return new ChangeRefusal(
+                [node.Name],
+                $"the machine has no install disk with {InstallDisk.Describe(node.Install)}: the spec may describe another machine",
+                "the disk that Talos runs from",
+                string.Join(", ", seen.Disks.Where(disk => disk.IsSystemDisk).Select(Show)),
+                $"if the machine of {node.Name} was replaced, use the current spec; else correct nodes.install of {node.Name}"
+            );
+        }
+    }
 
     private static IEnumerable<ChangeRefusal> Check(NodeSpec node, IReadOnlyList<DiskObservation> disks)
     {
