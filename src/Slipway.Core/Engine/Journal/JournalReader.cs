@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Journal;
 
@@ -101,9 +102,18 @@ public static class JournalReader
     public static bool HasEffect(string runFolder, string phase) => Effects(runFolder).Any(effect => effect.Phase == phase);
 
     /// <summary>All effects that the run had or was about to have.</summary>
-    public static IReadOnlyList<JournalLine> Effects(string runFolder) =>
+    public static IReadOnlyList<JournalLine> Effects(string runFolder) => [.. Lines(runFolder).Where(line => line.Kind == JournalLineKind.Intend)];
+
+    /// <summary>Nodes whose installation the run began. Its events carry the action in every format.</summary>
+    internal static IEnumerable<string> Installed(string runFolder) =>
+        from line in Lines(runFolder)
+        let action = line.Payload is JsonElement { ValueKind: JsonValueKind.Object } payload ? JsonObject.Create(payload)!["action"] as JsonObject : null
+        where $"{action?["cost"]}" == "install"
+        select $"{action["target"]}";
+
+    private static IEnumerable<JournalLine> Lines(string runFolder) =>
         Path.Combine(runFolder, FileJournal.FileName) is var path && File.Exists(path)
-            ? [.. File.ReadLines(path).Select(TryRead).OfType<JournalLine>().Where(line => line.Kind == JournalLineKind.Intend)]
+            ? File.ReadLines(path).Select(TryRead).OfType<JournalLine>()
             : [];
 
     private static JournalLine? TryRead(string text)

@@ -49,7 +49,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
         var since = JournalReader.Runs(run.Folder).SkipWhile(other => other != runFolder).ToList();
         var effects = since.SelectMany(JournalReader.Effects).ToList();
         var left = Targets(effects.Where(effect => effect.Phase is DeparturePlanner.ResetId or DeparturePlanner.DeleteId));
-        var reinstalled = RollbackTarget.FindReinstalled(now, seen, former, [.. left, .. Targets(effects.Where(IsInstall))]);
+        var reinstalled = RollbackTarget.FindReinstalled(now, seen, former, [.. left, .. since.SelectMany(JournalReader.Installed)]);
         former = former with
         {
             Configs = former.Configs.ExceptBy(reinstalled, pair => pair.Key).ToDictionary(),
@@ -92,11 +92,6 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
     }
 
     private static List<string> Targets(IEnumerable<JournalLine> effects) => [.. effects.Select(effect => effect.Target).OfType<string>()];
-
-    /// <summary>Journals of released versions tell an install from another config by its summary alone.</summary>
-    private static bool IsInstall(JournalLine effect) =>
-        effect.Phase is PhaseIds.ControlPlanes or PhaseIds.Workers
-        && effect.Text?.StartsWith("install Talos ", StringComparison.Ordinal) == true;
 
     /// <summary>
     /// The run that is undone when an operator wants to undo this one. A rollback that did not come to its end is continued: to undo it
