@@ -70,8 +70,9 @@ public sealed partial record ClusterSession
     /// Opens the cluster for an emergency switch. Errors in the spec and its files are printed as warnings, and the session then knows
     /// only how to reach the cluster.
     /// </summary>
-    /// <exception cref="BadInputException">Name, endpoint, nodes or secrets cannot be read.</exception>
-    internal static ClusterSession OpenInEmergency(CommandContext context, SpecInput request, out bool isWhole)
+    /// <param name="unread">Gets the errors of nodes that the session lacks.</param>
+    /// <exception cref="BadInputException">Name, endpoint or secrets cannot be read.</exception>
+    internal static ClusterSession OpenInEmergency(CommandContext context, SpecInput request, List<Diagnostic> unread, out bool isWhole)
     {
         isWhole = false;
         IReadOnlyList<Diagnostic> ignored;
@@ -90,7 +91,7 @@ public sealed partial record ClusterSession
             ignored = [Diagnostic.ForFile(request.File, error.Message, null)];
         }
 
-        var (spec, files) = (SpecAccess.Read(request.File, request.Text), new SpecFolder(request.File, request.Folder));
+        var (spec, files) = (SpecAccess.Read(request.File, request.Text, unread), new SpecFolder(request.File, request.Folder));
         var findings = new List<Diagnostic>();
         var secrets = ReadSecrets(spec.SecretsFile, files, findings)
             ?? throw new BadInputException([

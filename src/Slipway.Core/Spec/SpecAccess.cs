@@ -11,60 +11,63 @@ namespace Slipway.Core.Spec;
 /// <summary>Reads from cluster.yaml only how to reach the cluster, for the emergency switches: no mistake in the rest stops it.</summary>
 public static partial class SpecAccess
 {
-    private static readonly string[] s_keys = ["name", "endpoint", "secrets", "nodes"];
+    private static readonly string[] s_keys = ["name", "endpoint", "secrets"];
 
     private static readonly string[] s_nodeKeys = ["name", "address", "port", "role"];
 
+    /// <param name="unread">Gets the errors of nodes that are left out. One mistyped node must not keep a switch from the others.</param>
     /// <returns>
     /// A spec with name, endpoint, secrets file, and each node's name, address, port and role. Its versions and install disks are null.
     /// </returns>
-    /// <exception cref="BadInputException">One of these is missing or wrong.</exception>
-    public static ClusterSpec Read(string file, string text)
+    /// <exception cref="BadInputException">Name, endpoint or the secrets file's name is missing or wrong.</exception>
+    public static ClusterSpec Read(string file, string text, List<Diagnostic> unread)
     {
         var findings = new SpecFindings(file);
-        var root = new YamlMappingNode();
-        foreach (var (key, value) in Sections(file, text, findings).Where(entry => s_keys.Contains($"{entry.Key}")))
+        var (entries, items) = YamlText.LoadLeniently(file, text, [], SpecReader.Limits) is [YamlMappingNode whole, ..]
+            ? (whole.Children.AsEnumerable(), whole.Children.Where(IsNodes).Select(entry => entry.Value))
+            : (Load(Section(), text, findings.Sink).OfType<YamlMappingNode>().SelectMany(root => root.Children), Load(Node(), text, unread));
+        var needed = entries.Where(entry => s_keys.Contains($"{entry.Key}")).DistinctBy(entry => entry.Key).ToList();
+        var spec = ReadAs(needed, findings) ?? throw new BadInputException(findings.Sorted);
+        List<NodeSpec> nodes = [];
+        foreach (var item in items.OfType<YamlSequenceNode>().SelectMany(list => list.Children))
         {
-            root.Children.TryAdd(key, value is YamlSequenceNode nodes ? new YamlSequenceNode(nodes.Select(WithNodeKeys)) : value);
-        }
-
-        var shape = Requiring(ClusterKeys.Root.Shape, s_keys);
-        if (new ShapeReader(findings, new KeyPlaces(shape)).Read("", root, shape) is not { } read || findings.HasErrors)
-        {
-            throw new BadInputException(findings.Sorted);
+            var own = new SpecFindings(file);
+            nodes.AddRange(ReadAs([.. needed, new(new YamlScalarNode("nodes"), new YamlSequenceNode(WithNodeKeys(item)))], own)?.Nodes ?? []);
+            unread.AddRange(own.Sorted);
         }
 
         // Facts are kept by name: one machine would be sent the config of the other.
-        var spec = ClusterKeys.Root.Read(read);
-        return spec.Nodes.GroupBy(node => node.Name).FirstOrDefault(same => same.Count() > 1) is { } twice
-            ? throw new BadInputException([Diagnostic.ForFile(file, $"two nodes are named {twice.Key}", "another name for each node")])
-            : spec;
-    }
-
-    /// <summary>The top-level entries. Where the whole text is no YAML, each needed one is read by itself.</summary>
-    private static IEnumerable<KeyValuePair<YamlNode, YamlNode>> Sections(string file, string text, SpecFindings findings)
-    {
-        if (YamlText.LoadLeniently(file, text, [], SpecReader.Limits) is [YamlMappingNode whole, ..])
+        var named = nodes.GroupBy(node => node.Name).ToLookup(same => same.Count() == 1);
+        unread.AddRange(named[false].Select(same => Diagnostic.ForFile(file, $"two nodes are named {same.Key}", "a name for each node")));
+        if (nodes.Count == 0)
         {
-            return whole.Children;
+            unread.Add(Diagnostic.ForFile(file, "no node can be read", "a list under 'nodes'"));
         }
 
-        return Section()
-            .Matches(text)
-            .Where(section => s_keys.Contains(section.Groups["key"].Value))
-            .SelectMany(section =>
-            {
-                var problems = new List<Diagnostic>();
-                // Empty lines in front keep the line numbers of findings.
-                var alone = new string('\n', text.AsSpan(0, section.Index).Count('\n')) + section.Value;
-                var roots = YamlText.LoadLeniently(file, alone, problems, SpecReader.Limits);
-                if (roots.Count == 0)
-                {
-                    problems.ForEach(findings.Sink.Add);
-                }
+        return spec with
+        {
+            Nodes = [.. named[true].Select(same => same.Single())],
+        };
 
-                return roots.OfType<YamlMappingNode>().SelectMany(root => root.Children);
-            });
+        static bool IsNodes(KeyValuePair<YamlNode, YamlNode> entry) => $"{entry.Key}" == "nodes";
+
+        // Where the whole text is no YAML, each needed part is read by itself. Empty lines in front keep the line numbers of findings.
+        List<YamlNode> Load(Regex pattern, string all, ICollection<Diagnostic> errors) =>
+            [
+                .. pattern
+                    .Matches(all)
+                    .SelectMany(match => match.Groups["part"].Captures)
+                    .Select(part => new string('\n', all.AsSpan(0, part.Index).Count('\n')) + part.Value)
+                    .SelectMany(alone => YamlText.LoadLeniently(file, alone, errors, SpecReader.Limits)),
+            ];
+    }
+
+    private static ClusterSpec? ReadAs(List<KeyValuePair<YamlNode, YamlNode>> entries, SpecFindings findings)
+    {
+        var shape = Requiring(ClusterKeys.Root.Shape, s_keys);
+        return new ShapeReader(findings, new KeyPlaces(shape)).Read("", new YamlMappingNode(entries), shape) is { } read && !findings.HasErrors
+            ? ClusterKeys.Root.Read(read)
+            : null;
     }
 
     private static YamlNode WithNodeKeys(YamlNode node) =>
@@ -79,7 +82,7 @@ public static partial class SpecAccess
                 Keys =
                 [
                     .. mapping.Keys.Select(key =>
-                        names.Contains(key.Name) ? key with { Shape = Requiring(key.Shape, s_nodeKeys) } : key with { Required = false }
+                        key with { Shape = key.Name == "nodes" ? Requiring(key.Shape, s_nodeKeys) : key.Shape, Required = key.Required && names.Contains(key.Name) }
                     ),
                 ],
             },
@@ -87,7 +90,14 @@ public static partial class SpecAccess
             _ => shape,
         };
 
-    /// <summary>A key at the start of a line, with the lines after it that are indented, empty, comments or items of a list.</summary>
-    [GeneratedRegex(@"^\uFEFF?(?<key>\w+) *:.*(\n([ \t#\r].*|- .*)?$)*", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
+    /// <summary>A needed key at the start of a line, with the lines after it that are indented, empty or comments.</summary>
+    [GeneratedRegex(@"^\uFEFF?(?<part>(name|endpoint|secrets) *:.*(\n([ \t#\r].*)?$)*)", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
     private static partial Regex Section();
+
+    /// <summary>Each item under 'nodes', up to the next item of the same depth or the next top-level key.</summary>
+    [GeneratedRegex(
+        @"^nodes *:.*(\n[ \t]*(#.*|\r)?$)*\n(?=(?<depth> *)- )(?<part>\k<depth>- .*(\n(?!\k<depth>- )([ \t#\r].*)?$)*\n?)+",
+        RegexOptions.Multiline | RegexOptions.ExplicitCapture
+    )]
+    private static partial Regex Node();
 }

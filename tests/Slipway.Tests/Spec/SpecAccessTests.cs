@@ -45,8 +45,10 @@ public sealed class SpecAccessTests
         {
             Assert.Null(SpecReader.Read("cluster.yaml", text).Spec);
 
-            var spec = SpecAccess.Read("cluster.yaml", text);
+            List<Diagnostic> unread = [];
+            var spec = SpecAccess.Read("cluster.yaml", text, unread);
 
+            Assert.Empty(unread);
             Assert.Equal(("prod", "10.0.0.10:6443", "keys.yaml"), (spec.Name, spec.Endpoint.Authority, spec.SecretsFile));
             Assert.Equal(
                 [("cp1", "10.0.0.11", 50000, NodeRole.ControlPlane), ("w1", "10.0.0.21", 50001, NodeRole.Worker)],
@@ -56,16 +58,30 @@ public sealed class SpecAccessTests
     }
 
     [Theory]
-    [InlineData("endpoint:", "endpiont:", "endpoint")]
-    [InlineData("address: 10.0.0.21", "adress: 10.0.0.21", "address")]
-    [InlineData("role: worker", "role: [worker", "not valid YAML")]
-    [InlineData("name: w1", "name: cp1", "two nodes are named cp1")]
-    public void A_mistake_in_how_to_reach_it_is_an_error(string old, string mistake, string named)
+    [InlineData("address: 10.0.0.21", "adress: 10.0.0.21", "address", "cp1")]
+    [InlineData("role: worker", "role: wroker", "wroker", "cp1")]
+    [InlineData("role: worker", "role: [worker", "not valid YAML", "cp1")]
+    [InlineData("  port: 50001", "\tport: 50001", "cluster.yaml:", "cp1")]
+    [InlineData("{serial: A}}", "{serial: A}", "not valid YAML", "w1")]
+    [InlineData("name: w1", "name: cp1", "two nodes are named cp1", "")]
+    [InlineData("nodes:", "ndoes:", "no node can be read", "")]
+    public void A_mistake_in_a_node_leaves_out_that_node_alone(string old, string mistake, string named, string left)
+    {
+        List<Diagnostic> unread = [];
+
+        var spec = SpecAccess.Read("cluster.yaml", Good.Replace(old, mistake, StringComparison.Ordinal), unread);
+
+        Assert.Equal(left, string.Join(' ', spec.Nodes.Select(node => node.Name)));
+        Assert.Contains(named, string.Join('\n', unread), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_mistake_in_the_endpoint_is_an_error()
     {
         var error = Assert.Throws<BadInputException>(() =>
-            SpecAccess.Read("cluster.yaml", Good.Replace(old, mistake, StringComparison.Ordinal))
+            SpecAccess.Read("cluster.yaml", Good.Replace("endpoint:", "endpiont:", StringComparison.Ordinal), [])
         );
 
-        Assert.Contains(named, string.Join('\n', error.Diagnostics), StringComparison.Ordinal);
+        Assert.Contains("endpoint", string.Join('\n', error.Diagnostics), StringComparison.Ordinal);
     }
 }

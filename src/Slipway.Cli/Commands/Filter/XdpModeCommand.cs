@@ -3,6 +3,7 @@ using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
 using Slipway.Core.Operating;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
 using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Filter;
@@ -50,7 +51,8 @@ internal sealed class XdpModeCommand : OperationCommand
         CancellationToken cancellationToken
     )
     {
-        await using var session = ClusterSession.OpenInEmergency(context, input, out var isWhole);
+        List<Diagnostic> unread = [];
+        await using var session = ClusterSession.OpenInEmergency(context, input, unread, out var isWhole);
         var change = await ObserveSwitch.PrepareAsync(session.Operations(context), source, cancellationToken);
         if (!change.MayHaveFilters && isWhole)
         {
@@ -64,6 +66,7 @@ internal sealed class XdpModeCommand : OperationCommand
         }
 
         var filters = await change.RunAsync(cancellationToken);
+        filters = filters with { Problems = [.. filters.Problems, .. unread.Select(error => $"a node was left out: {error}")] };
         context.Output.Write("XdpMode", filters, console => Write(console, filters));
         return filters.Problems.Count == 0 ? ExitCodes.Ok : ExitCodes.Failure;
     }

@@ -16,7 +16,7 @@ internal sealed class PolicyAuditCommand()
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var session = ClusterSession.OpenInEmergency(context, await SpecInput.ReadAsync(context, cancellationToken), out _);
+        await using var session = ClusterSession.OpenInEmergency(context, await SpecInput.ReadAsync(context, cancellationToken), [], out _);
         var stopped = await AuditSwitch.RunAsync(session.Operations(context), cancellationToken);
         context.Output.Write("PolicyAudit", stopped, console =>
         {
