@@ -25,14 +25,19 @@ public static partial class SpecAccess
         var findings = new SpecFindings(file);
         var (entries, items) = YamlText.LoadLeniently(file, text, [], SpecReader.Limits) is [YamlMappingNode whole, ..]
             ? (whole.Children.AsEnumerable(), whole.Children.Where(IsNodes).Select(entry => entry.Value))
-            : (Load(Section(), text, findings.Sink).OfType<YamlMappingNode>().SelectMany(root => root.Children), Load(Node(), text, unread));
+            : (
+                Load(Section(), text, findings.Sink).OfType<YamlMappingNode>().SelectMany(root => root.Children),
+                Load(Node(), text, unread)
+            );
         var needed = entries.Where(entry => s_keys.Contains($"{entry.Key}")).DistinctBy(entry => entry.Key).ToList();
         var spec = ReadAs(needed, findings) ?? throw new BadInputException(findings.Sorted);
         List<NodeSpec> nodes = [];
         foreach (var item in items.OfType<YamlSequenceNode>().SelectMany(list => list.Children))
         {
             var own = new SpecFindings(file);
-            nodes.AddRange(ReadAs([.. needed, new(new YamlScalarNode("nodes"), new YamlSequenceNode(WithNodeKeys(item)))], own)?.Nodes ?? []);
+            nodes.AddRange(
+                ReadAs([.. needed, new(new YamlScalarNode("nodes"), new YamlSequenceNode(WithNodeKeys(item)))], own)?.Nodes ?? []
+            );
             unread.AddRange(own.Sorted);
         }
 
@@ -65,7 +70,8 @@ public static partial class SpecAccess
     private static ClusterSpec? ReadAs(List<KeyValuePair<YamlNode, YamlNode>> entries, SpecFindings findings)
     {
         var shape = Requiring(ClusterKeys.Root.Shape, s_keys);
-        return new ShapeReader(findings, new KeyPlaces(shape)).Read("", new YamlMappingNode(entries), shape) is { } read && !findings.HasErrors
+        return
+            new ShapeReader(findings, new KeyPlaces(shape)).Read("", new YamlMappingNode(entries), shape) is { } read && !findings.HasErrors
             ? ClusterKeys.Root.Read(read)
             : null;
     }
@@ -82,7 +88,11 @@ public static partial class SpecAccess
                 Keys =
                 [
                     .. mapping.Keys.Select(key =>
-                        key with { Shape = key.Name == "nodes" ? Requiring(key.Shape, s_nodeKeys) : key.Shape, Required = key.Required && names.Contains(key.Name) }
+                        key with
+                        {
+                            Shape = key.Name == "nodes" ? Requiring(key.Shape, s_nodeKeys) : key.Shape,
+                            Required = key.Required && names.Contains(key.Name),
+                        }
                     ),
                 ],
             },
@@ -91,7 +101,10 @@ public static partial class SpecAccess
         };
 
     /// <summary>A needed key at the start of a line, with the lines after it that are indented, empty or comments.</summary>
-    [GeneratedRegex(@"^\uFEFF?(?<part>(name|endpoint|secrets) *:.*(\n([ \t#\r].*)?$)*)", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"^\uFEFF?(?<part>(name|endpoint|secrets) *:.*(\n([ \t#\r].*)?$)*)",
+        RegexOptions.Multiline | RegexOptions.ExplicitCapture
+    )]
     private static partial Regex Section();
 
     /// <summary>Each item under 'nodes', up to the next item of the same depth or the next top-level key.</summary>

@@ -60,7 +60,7 @@ public sealed class KernelArgumentCheckTests
     [Fact]
     public void An_own_installer_has_to_be_built_anew() =>
         Assert.Contains(
-            "the installer registry.local/installer:v1.13.9 was built without: rebuild it with another tag",
+            "the installer registry.local/installer:v1.13.9 was built without: rebuild it under another repository name",
             Missing("pti=on", profile: s_profile with { InstallerImage = "registry.local/installer:v1.13.9" })[0].Why,
             StringComparison.Ordinal
         );

@@ -87,6 +87,7 @@ public sealed class UpCommand : SlipwayCommand
             };
 
     /// <summary>Shows the plan of 'up', asks for approval and applies it. The caller holds the lock of the state folder.</summary>
+    [Obsolete("Use ClusterSession.Operations.")]
     public static Task<RunReport> ApproveAndRunAsync(CommandContext context, ClusterSession session, CancellationToken cancellationToken) =>
         (session.Operations(context) with { HoldsLock = true }).RunAsync(UpOperation.Create(), cancellationToken);
 
@@ -95,6 +96,7 @@ public sealed class UpCommand : SlipwayCommand
     /// <param name="approved">The run makes only the changes in this plan; null (no limit) only for rehearsed machines.</param>
     /// <param name="observer">Second reporter that gets the same events.</param>
     /// <param name="phases">Phases of another kind of run; null for those of day 0.</param>
+    [Obsolete("Use ClusterSession.Operations.")]
     public static Task<RunReport> RunAsync(
         CommandContext context,
         ClusterSession session,

@@ -54,6 +54,6 @@ internal sealed class NodeChoice
             );
         }
 
-        return ChosenNodes.Select(session.Spec, session.Spec.Nodes, names);
+        return ChosenNodes.Select(session.Spec, session.Spec.Nodes, names, "node");
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Slipway.Core.Planning;
 using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
 using Spectre.Console;
 
 namespace Slipway.Cli.Output.Views;
@@ -57,11 +58,16 @@ internal static class PlanView
         var overwrites = plan.Actions.Any(action =>
             action.Cost == ActionCost.Install && (action.Disks is null or [] || action.Disks.Any(disk => disk.Lost is not null))
         );
+        var wiped = plan
+            .Actions.Where(action => action is { Cost: ActionCost.Reboot, Kind: not ActionKind.Update, Disks: not null })
+            .Select(action => action.Target)
+            .ToList();
         (int Number, string Noun, string Done)[] parts =
         [
+            (wiped.Count, "machine", $"wiped ({ShortList.Names(wiped, 5)})"),
             (installs, "machine", overwrites ? $"installed ({(installs == 1 ? "its disk" : "their disks")} overwritten)" : "installed"),
             (Machines(ActionCost.Upgrade), "node", "upgraded"),
-            (Machines(ActionCost.Reboot), "node", "rebooted"),
+            (Machines(ActionCost.Reboot) - wiped.Count, "node", "rebooted"),
             (
                 plan.Actions.Where(IsOnNode).Select(action => action.Target).Except(restarted).Count(),
                 "node",

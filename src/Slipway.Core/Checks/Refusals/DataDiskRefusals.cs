@@ -22,7 +22,9 @@ internal static class DataDiskRefusals
         desired.Spec.Nodes.SelectMany(node =>
             observed.Nodes.GetValueOrDefault(node.Name) is { Disks.Count: > 0 } seen
             && seen.Config?.Reveal() != desired.Configs[node.Name].Reveal()
-                ? CheckInstallDisk(node, seen).Concat(Check(node, seen.Disks)).Concat(CheckSizes(node, seen.Disks, UserVolumes.Read(desired.Configs[node.Name])))
+                ? CheckInstallDisk(node, seen)
+                    .Concat(Check(node, seen.Disks))
+                    .Concat(CheckSizes(node, seen.Disks, UserVolumes.Read(desired.Configs[node.Name])))
                 : []
         );
 

@@ -102,12 +102,15 @@ public static class JournalReader
     public static bool HasEffect(string runFolder, string phase) => Effects(runFolder).Any(effect => effect.Phase == phase);
 
     /// <summary>All effects that the run had or was about to have.</summary>
-    public static IReadOnlyList<JournalLine> Effects(string runFolder) => [.. Lines(runFolder).Where(line => line.Kind == JournalLineKind.Intend)];
+    public static IReadOnlyList<JournalLine> Effects(string runFolder) =>
+        [.. Lines(runFolder).Where(line => line.Kind == JournalLineKind.Intend)];
 
     /// <summary>Nodes whose installation the run began. Its events carry the action in every format.</summary>
     internal static IEnumerable<string> Installed(string runFolder) =>
         from line in Lines(runFolder)
-        let action = line.Payload is JsonElement { ValueKind: JsonValueKind.Object } payload ? JsonObject.Create(payload)!["action"] as JsonObject : null
+        let action = line.Payload is JsonElement { ValueKind: JsonValueKind.Object } payload
+            ? JsonObject.Create(payload)!["action"] as JsonObject
+            : null
         where $"{action?["cost"]}" == "install"
         select $"{action["target"]}";
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Slipway.Core.Observing.Effects;
 
-/// <summary>The latest facts of a run, to read. Only gatherers get the <see cref="FactStore"/> behind them.</summary>
+/// <summary>The latest facts of a run, to read. Only classes that find facts get the <see cref="FactStore"/> behind them.</summary>
 internal interface IFacts
 {
     /// <summary>By name in the spec; a node that was not asked is missing.</summary>

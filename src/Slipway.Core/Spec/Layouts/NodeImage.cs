@@ -23,7 +23,7 @@ public sealed partial record NodeImage
     public string Name => Archive is null ? Reference : Path.GetFileName(Archive);
 
     /// <summary>How to make it anew, so that a node takes it for another one.</summary>
-    public string Anew => Archive is null ? "rebuild it with another tag" : "rebuild it";
+    public string Anew => Archive is null ? "rebuild it under another repository name" : "rebuild it";
 
     /// <summary>True for the installer that Siderolabs makes for each Talos up to 1.13, with nothing added.</summary>
     public bool IsStock { get; init; }

@@ -4,6 +4,7 @@ using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Output;
 using Slipway.Cli.Reporting;
+using Slipway.Core.Operating;
 using Slipway.MachineConfig;
 using Slipway.Tests.Running;
 
@@ -77,10 +78,8 @@ public sealed class PlanIsKeptTests : IDisposable
             Warnings = [],
             Secrets = [],
         };
-        await UpCommand.ApproveAndRunAsync(
-            new CommandContext(CommandTree.Build().Parse([]), settings, output, environment),
-            session,
-            cancellationToken
-        );
+        await session
+            .Operations(new CommandContext(CommandTree.Build().Parse([]), settings, output, environment))
+            .RunAsync(UpOperation.Create(), cancellationToken);
     }
 }

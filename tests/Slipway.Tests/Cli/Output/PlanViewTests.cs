@@ -8,6 +8,16 @@ namespace Slipway.Tests.Cli.Output;
 public sealed class PlanViewTests
 {
     [Fact]
+    public void The_totals_call_a_wipe_a_wipe()
+    {
+        var reboot = PlannedAction.Execute("w1", "reboot", ActionCost.Reboot);
+        var wipe = reboot with { Target = "w2", Disks = [] };
+        var newVolume = wipe with { Target = "w3", Kind = ActionKind.Update };
+
+        Assert.Equal("1 machine will be wiped (w2), 2 nodes rebooted", PlanView.Totals(new Plan([reboot, wipe, newVolume], [])));
+    }
+
+    [Fact]
     public void A_plan_reads_by_phase_and_node_with_what_it_costs()
     {
         var plan = new Plan(
