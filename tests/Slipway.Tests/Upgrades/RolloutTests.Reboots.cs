@@ -147,6 +147,25 @@ public sealed partial class RolloutTests
         static bool Asks(IReadOnlyList<string> words, string method) => words.Any(word => word.Contains(method, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(2, 1)]
+    public async Task A_node_that_left_the_installer_of_the_spec_is_upgraded_again(int rollbacks, int upgrades)
+    {
+        Want(node => node with { InstallerImage = "registry.example/own:v1.14.0" }, "w1");
+        await UpAsync();
+        for (var i = 0; i < rollbacks; i++)
+        {
+            await BootFormerAsync();
+        }
+
+        // Only the record tells the two systems apart.
+        _world.Nodes["w1"].Talos = Next;
+        await UpAsync();
+
+        Assert.Equal(upgrades, _world.Nodes["w1"].UpgradedTo.Count);
+    }
+
     private void WantArgument()
     {
         var layout = new ProfileSpec

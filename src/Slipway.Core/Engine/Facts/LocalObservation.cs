@@ -59,6 +59,14 @@ public sealed record UpgradeRecord(string Image, string? WrittenIn)
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool LacksArguments { get; init; }
+
+    /// <summary>The image that the node left for its former system, and that its other boot entry holds now.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Left { get; init; }
+
+    /// <summary>After a boot of the other entry: the two change places.</summary>
+    internal UpgradeRecord Swap() => this with { Image = Left ?? Former, Left = Left is null ? Image : null, WrittenIn = null };
 }
 
 /// <summary>

@@ -9,6 +9,7 @@ using Slipway.Core.Rollouts;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
+using Slipway.Core.Upgrades.Effects;
 using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Reboots.Effects;
@@ -23,6 +24,7 @@ internal sealed class RebootPhase(
     NodeConnector connector,
     Rollout rollout,
     DownRequest request,
+    UpgradeFile upgrades,
     ITalosFleet fleet,
     DesiredState desired,
     IFacts latest,
@@ -39,6 +41,7 @@ internal sealed class RebootPhase(
             NodeConnector.For(run),
             Rollout.For(run, ValidatorGate.For(run)),
             DownRequest.For(run),
+            new(run.Folder),
             run.Ports.Fleet,
             run.Wanted,
             run.Facts,
@@ -98,6 +101,10 @@ internal sealed class RebootPhase(
                 if (otherEntry)
                 {
                     CheckOtherSystem(node, before, seen);
+                    if (upgrades.Read().GetValueOrDefault(node.Name) is { } record)
+                    {
+                        upgrades.Note(node.Name, record.Swap());
+                    }
                 }
                 else if (wasCordoned && UpgradeResult.FindLacks(desired.Spec, node, seen, latest.Local) is { } lacks)
                 {

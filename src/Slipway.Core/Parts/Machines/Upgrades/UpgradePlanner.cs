@@ -209,6 +209,11 @@ public static class UpgradePlanner
     /// <returns>The image that the node runs; null when it is the wanted one, or not known.</returns>
     private static string? IsAnotherImage(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
+        if (local.Upgraded.GetValueOrDefault(node.Name)?.Left == image.Reference)
+        {
+            return UpgradeRecord.Former;
+        }
+
         var live = !image.IsStock && seen.Config is { } config ? InstallImages.In(config) : null;
         if (live is null || live == image.Reference)
         {
