@@ -3,8 +3,6 @@ using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
-using Slipway.Core.Policies.Effects;
-using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 

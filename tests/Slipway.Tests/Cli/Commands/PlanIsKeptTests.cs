@@ -1,6 +1,5 @@
 using Slipway.Cli;
 using Slipway.Cli.Commands;
-using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Output;
 using Slipway.Cli.Reporting;
