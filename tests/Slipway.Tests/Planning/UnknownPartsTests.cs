@@ -170,12 +170,13 @@ public sealed class UnknownPartsTests
         var address = _desired.Spec.Nodes.Single(node => node.Name == "w1").Address;
         var nodes = converged
             .Cluster.Nodes!.Where(node => node.Name != "w1" || beside is not null)
+            .Select(node => node.Name == beside ? node with { InternalAddresses = [address] } : node)
             .Append(new KubernetesNode(name, true, null, "v1.34.1", [address]));
 
-        Assert.Equal(
-            leftovers,
-            Planner.Plan(_desired, converged with { Cluster = converged.Cluster with { Nodes = [.. nodes] } }).Leftovers.Count
-        );
+        var plan = Planner.Plan(_desired, converged with { Cluster = converged.Cluster with { Nodes = [.. nodes] } });
+
+        Assert.Equal(leftovers, plan.Leftovers.Count);
+        Assert.All(plan.Leftovers, leftover => Assert.StartsWith(name, leftover, StringComparison.Ordinal));
     }
 
     [Fact]
