@@ -14,6 +14,7 @@ spec:
     metadata:
       labels:
         name: cilium-operator
+        app.kubernetes.io/part-of: cilium
     spec:
       hostNetwork: true
       # So that one lost node does not take all operators with it.
