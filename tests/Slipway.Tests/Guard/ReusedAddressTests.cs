@@ -46,6 +46,15 @@ public sealed class ReusedAddressTests
     }
 
     [Fact]
+    public void Of_a_leftover_whose_machine_is_blank_and_has_a_new_name_in_the_spec_only_the_Node_is_deleted()
+    {
+        var plan = RemoveLeftover("w2", hostname: null, mode: NodeMode.Maintenance);
+
+        Assert.Null(plan.Refusal);
+        Assert.Equal("delete the node old from Kubernetes", Assert.Single(plan.Plan.Actions).Summary);
+    }
+
+    [Fact]
     public void A_machine_that_does_not_tell_its_name_is_not_wiped_as_a_leftover() => Assert.NotNull(RemoveLeftover("w2", null).Refusal);
 
     /// <summary>Two nodes have swapped their addresses, or the machine was installed anew under a name that this spec lacks.</summary>
@@ -135,7 +144,13 @@ public sealed class ReusedAddressTests
     }
 
     /// <param name="owner">The node of the spec that has the address of the Node 'old'.</param>
-    private static LeavingPlan RemoveLeftover(string owner, string? hostname, bool isDead = false, bool member = false)
+    private static LeavingPlan RemoveLeftover(
+        string owner,
+        string? hostname,
+        bool isDead = false,
+        bool member = false,
+        NodeMode mode = NodeMode.Configured
+    )
     {
         var (seen, address) = (Sample.Converged(s_desired), s_desired.Spec.Nodes.First(node => node.Name == owner).Address);
         var cluster = seen.Cluster with
@@ -156,7 +171,7 @@ public sealed class ReusedAddressTests
             pair => pair.Key,
             pair => pair.Value with { EtcdMemberId = pair.Key[0] == 'c' ? pair.Key : null }
         );
-        nodes["old"] = nodes[owner] with { Hostname = hostname };
+        nodes["old"] = nodes[owner] with { Hostname = hostname, Mode = mode };
         var departure = new Departure(Leftovers.FindNode(cluster, "old")!) { IsDead = isDead, IsRemoved = true };
         return LeavingPlan.Create([departure], s_desired, s_desired, seen with { Nodes = nodes, Cluster = cluster }, goesOn: false);
     }

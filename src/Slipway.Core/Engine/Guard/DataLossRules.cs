@@ -34,8 +34,8 @@ internal static class DataLossRules
             return Refuse($"another machine answers at {node.Address}: its {mismatch.Mark} is {mismatch.Found}", mismatch);
         }
 
-        // A node that was renamed in the spec still goes by its old name, and leaves by that one.
-        if ((isKnown || seen.Hostname is null) && FindOwner(spec, node, seen) is { } owner)
+        // A node that was renamed in the spec still goes by its old name, and leaves by that one. A blank machine is not wiped.
+        if ((isKnown || seen is { Mode: NodeMode.Configured, Hostname: null }) && FindOwner(spec, node, seen) is { } owner)
         {
             return Refuse($"the machine at {node.Address} has the identity of {owner.Name}", new("identity of", node.Name, owner.Name));
         }

@@ -128,9 +128,10 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         catch (Exception error)
         {
             Note($"journal: {journal.Folder}");
-            // A run that stopped for a new plan has done nothing wrong, and a rollback that failed is continued, not undone.
+            // A run that changed nothing or stopped for a new plan has done nothing wrong. A failed rollback is continued, not undone.
             if (
                 error is not SlipwayException { Reason: FailureReason.NotApproved }
+                && JournalReader.Effects(journal.Folder).Count > 0
                 && FormerFiles.CanUndo(journal.Folder)
                 && FormerFiles.FindUndone(journal.Folder) is null
             )
