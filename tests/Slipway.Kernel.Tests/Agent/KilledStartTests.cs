@@ -22,7 +22,8 @@ public sealed class KilledStartTests : KilledStarts
                     Assert.Equal(AttachPlace.Driver, next.Guard(VethPair.NicHere()).Attach(SlotPolicy.Own).Place);
                 }
 
-                NodeFilter.DetachAll(Home.Pins);
+                // Only the reset between two rounds: veth frees the frames in its ring when its last program goes.
+                Traffic.HaltFor(() => NodeFilter.DetachAll(Home.Pins));
             });
             AssertNoPins();
         });

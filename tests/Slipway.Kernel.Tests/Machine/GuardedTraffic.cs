@@ -77,6 +77,16 @@ internal sealed class GuardedTraffic : IDisposable
         }
     }
 
+    /// <summary>Halts the streams, with nothing on its way, for the time of an action.</summary>
+    public void HaltFor(Action action)
+    {
+        lock (_pause)
+        {
+            Settle();
+            action();
+        }
+    }
+
     /// <summary>Waits until what is on its way has been judged, and then so long that a leak would show.</summary>
     public void MustNotLeak()
     {
