@@ -11,7 +11,8 @@ namespace Slipway.Talos.Connections;
 
 /// <summary>
 /// Opens the TCP and TLS connections of a gRPC channel. Uses .NET's TLS for ECDSA identities, and BouncyCastle for Ed25519 ones and for
-/// maintenance mode, where only BouncyCastle reports whether the server requests a client certificate.
+/// maintenance mode, where only BouncyCastle reports whether the server requests a client certificate. Outside Linux it always uses
+/// BouncyCastle, because the system's TLS cannot talk to a node with an Ed25519 certificate.
 /// </summary>
 internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials, ProxySettings proxy)
 {
@@ -56,9 +57,10 @@ internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials
         var tcp = await TcpDialer.ConnectAsync(target.Host, target.Port, proxy, cancellationToken);
         try
         {
-            Stream tls = credentials.Identity is null or { IsEd25519: true }
-                ? await WithBouncyCastleAsync(tcp, cancellationToken)
-                : await WithSslStreamAsync(tcp, credentials.Identity, cancellationToken);
+            Stream tls =
+                credentials.Identity is null or { IsEd25519: true } || !OperatingSystem.IsLinux()
+                    ? await WithBouncyCastleAsync(tcp, cancellationToken)
+                    : await WithSslStreamAsync(tcp, credentials.Identity, cancellationToken);
             Volatile.Write(ref _tcp, tcp);
             return new LateRefusalStream(tls, failure => Volatile.Write(ref _lateFailure, failure));
         }

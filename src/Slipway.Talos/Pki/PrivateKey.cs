@@ -23,7 +23,7 @@ internal abstract class PrivateKey : IDisposable
         {
             KeyAlgorithm.Ed25519 => Ed25519Key.Generate(),
             KeyAlgorithm.EcdsaP256 => new EcdsaKey(ECDsa.Create(ECCurve.NamedCurves.nistP256)),
-            KeyAlgorithm.Rsa4096 => new RsaKey(RsaGenerator.Generate()),
+            KeyAlgorithm.Rsa4096 => new RsaKey(RSA.Create(4096)),
             _ => throw new ArgumentOutOfRangeException(nameof(algorithm)),
         };
 

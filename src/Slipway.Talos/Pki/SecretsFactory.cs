@@ -95,6 +95,6 @@ public sealed record SecretsOptions
     /// <summary>EcdsaP256 gives certificates that every TLS library can use; needs Talos 1.11 or later on workers.</summary>
     public KeyAlgorithm TalosCa { get; init; } = KeyAlgorithm.Ed25519;
 
-    /// <summary>RSA takes about half a second to make; EcdsaP256 is what clusters older than Talos 1.7 have, and still works.</summary>
+    /// <summary>RSA can take seconds to make; EcdsaP256 is what clusters older than Talos 1.7 have, and still works.</summary>
     public KeyAlgorithm ServiceAccountKey { get; init; } = KeyAlgorithm.Rsa4096;
 }

@@ -31,36 +31,46 @@ internal static class CertificateChain
         return policy;
     }
 
-    internal static TlsFailedException? FindProblem(IReadOnlyList<X509Certificate2> chain, X509ChainPolicy policy, DateTimeOffset now)
+    /// <param name="usage">The extended key usage that the chain must allow; null for any.</param>
+    internal static TlsFailedException? FindProblem(
+        IReadOnlyList<X509Certificate2> chain,
+        X509Certificate2Collection roots,
+        string? usage,
+        DateTimeOffset now
+    )
     {
-        var leaf = chain[0];
-        foreach (var extra in chain.Skip(1))
-        {
-            policy.ExtraStore.Add(extra);
-        }
+        // Only on Linux does .NET leave chains to OpenSSL. The verifiers of other systems do not know Ed25519.
+        var faults = OperatingSystem.IsLinux() ? FindFaults(chain, roots, usage, now) : BcChain.FindFaults(chain, roots, usage, now);
+        return faults is { } status ? Explain(status, chain[0], now) : null;
+    }
 
-        using var builder = new X509Chain { ChainPolicy = policy };
-        if (builder.Build(leaf))
-        {
-            return null;
-        }
+    /// <returns>Null for a good chain.</returns>
+    internal static X509ChainStatusFlags? FindFaults(
+        IReadOnlyList<X509Certificate2> chain,
+        X509Certificate2Collection roots,
+        string? usage,
+        DateTimeOffset now
+    )
+    {
+        using var builder = new X509Chain { ChainPolicy = Policy(roots, usage, now) };
+        builder.ChainPolicy.ExtraStore.AddRange(chain.Skip(1).ToArray());
+        return builder.Build(chain[0]) ? null : builder.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
+    }
 
-        var status = builder.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
-        var told = string.Join(", ", builder.ChainStatus.Select(one => one.Status.ToString()).Distinct());
-        return status switch
+    internal static TlsFailedException Explain(X509ChainStatusFlags status, X509Certificate2 leaf, DateTimeOffset now) =>
+        status switch
         {
             _ when (status & Foreign) != 0 => new TlsFailedException(
                 TlsFailure.NotOurCa,
-                $"the certificate ({Describe(leaf)}) is not signed by the expected CA ({told})"
+                $"the certificate ({Describe(leaf)}) is not signed by the expected CA ({status})"
             ),
             _ when status.HasFlag(X509ChainStatusFlags.NotTimeValid) => new TlsFailedException(
                 TlsFailure.OutsideValidity,
                 $"the certificate is valid from {leaf.NotBefore.ToUniversalTime():u} to {leaf.NotAfter.ToUniversalTime():u}, "
                     + $"but the current time is {now.UtcDateTime:u}"
             ),
-            _ => new TlsFailedException(TlsFailure.WrongUsage, $"the certificate ({Describe(leaf)}) cannot be used here ({told})"),
+            _ => new TlsFailedException(TlsFailure.WrongUsage, $"the certificate ({Describe(leaf)}) cannot be used here ({status})"),
         };
-    }
 
     private static string Describe(X509Certificate2 certificate) => $"subject '{certificate.Subject}', issuer '{certificate.Issuer}'";
 }

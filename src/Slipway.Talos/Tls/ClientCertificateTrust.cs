@@ -22,8 +22,7 @@ public sealed class ClientCertificateTrust : IPeerTrust
 
     public TlsFailedException? FindProblem(IReadOnlyList<X509Certificate2> chain, string host)
     {
-        var now = _time.GetUtcNow();
-        if (CertificateChain.FindProblem(chain, CertificateChain.Policy(_roots, usage: null, now), now) is { } failure)
+        if (CertificateChain.FindProblem(chain, _roots, usage: null, _time.GetUtcNow()) is { } failure)
         {
             return failure;
         }

@@ -53,11 +53,7 @@ public sealed class ClusterCaTrust : IPeerTrust
 
     public TlsFailedException? FindProblem(IReadOnlyList<X509Certificate2> chain, string host)
     {
-        var now = _time.GetUtcNow();
-        if (
-            !_roots.Any(root => DirectIssuer.Vouches(root, chain[0], ServerAuth, now))
-            && CertificateChain.FindProblem(chain, CertificateChain.Policy(_roots, ServerAuth, now), now) is { } failure
-        )
+        if (CertificateChain.FindProblem(chain, _roots, ServerAuth, _time.GetUtcNow()) is { } failure)
         {
             return failure;
         }

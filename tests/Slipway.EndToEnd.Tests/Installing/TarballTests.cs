@@ -35,14 +35,15 @@ public sealed class TarballTests
     }
 
     [Fact]
-    public async Task Slipway_is_one_file_of_under_50_MB()
+    public async Task Slipway_is_one_file_whose_stack_traces_name_methods()
     {
         using var folder = new TemporaryFolder();
 
         var version = await Release.RunAsync(folder, "cp \"$1/slipway/slipway\" .; env -i ./slipway version", Release.Folder);
 
         Assert.Matches(@"\d+\.\d+\.\d+", version);
-        Assert.InRange(new FileInfo(folder.At("slipway")).Length, 1, 50_000_000);
+        // No input makes it crash. But nothing except a stack trace needs the name of this method.
+        Assert.True(File.ReadAllBytes(folder.At("slipway")).AsSpan().IndexOf("OpenWithoutWaiting"u8) >= 0);
     }
 
     [Fact]

@@ -108,7 +108,6 @@ public sealed class NetworkFitTests
     {
         var spec = Text(Lan, Vxlan, "values: {ipam: {mode: cluster-pool}}") + "\npolicies: {hostFirewall: true}";
         using var folder = new CommandFolder(spec);
-        await folder.Run("secrets", "generate");
 
         var rules = (await folder.Run("config", "render", "-n", "cp1")).Out.Split("\n---\n");
 
@@ -125,7 +124,6 @@ public sealed class NetworkFitTests
     {
         var patches = "all: [{machine: {network: {kubespan: {enabled: true" + own + "}}}}]";
         using var folder = new CommandFolder(Text(Routed, Vxlan, patches: patches) + "\npolicies: {hostFirewall: true}");
-        await folder.Run("secrets", "generate");
 
         Assert.Contains($"\nMTU: {mtu}\n", (await folder.Run("cilium", "values")).Out, StringComparison.Ordinal);
         Assert.Contains("51820", (await folder.Run("config", "render", "-n", "cp1")).Out, StringComparison.Ordinal);
