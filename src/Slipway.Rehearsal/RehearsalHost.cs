@@ -196,7 +196,13 @@ public sealed class RehearsalHost : IAsyncDisposable
     private static MachineInfo PlateOf(RehearsalOptions options, LoopbackBlock block, int index)
     {
         var name = NameOf(options, index);
-        var hardware = NodeHardware.Create(index) with { Bios = options.Bios.Contains(name), Hosted = options.Hosted?.Invoke(index) ?? [] };
+        var hardware = NodeHardware.Create(index) with
+        {
+            Bios = options.Bios.Contains(name),
+            Hosted = options.Hosted?.Invoke(index) ?? [],
+            Cores = options.Cores,
+            Threads = 2 * options.Cores,
+        };
         if (options.Faults.Any(fault => fault.Phase is null && fault.Strikes(FaultKind.WrongUuid, name)))
         {
             hardware = hardware.Swapped();

@@ -30,6 +30,9 @@ public sealed record RehearsalOptions
     /// <summary>The network that a hoster gives to each blank machine, by the machine's index.</summary>
     internal Func<int, IReadOnlyList<HostedLink>>? Hosted { get; init; }
 
+    /// <summary>Cores of each machine's one socket, with two threads each.</summary>
+    internal int Cores { get; init; } = 32;
+
     /// <summary>
     /// Looks up a schematic in the image factory by id; null for an id that it never heard of. Without this it knows the
     /// empty one alone. See <see cref="SpecSchematics"/>.

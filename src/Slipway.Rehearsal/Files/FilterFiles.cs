@@ -67,7 +67,6 @@ internal static class FilterFiles
     private static JsonObject Status(RehearsedNode node, DateTimeOffset now, string mode, JsonObject? config)
     {
         var seconds = (long)Math.Max((now - node.BootedAt).TotalSeconds, 0);
-        var isTaken = node.Has(Misconfiguration.XdpSlotTaken);
         return new JsonObject
         {
             ["schema"] = 1,
@@ -86,32 +85,7 @@ internal static class FilterFiles
                 ["missing"] = config is null,
                 ["loadedAt"] = node.BootedAt,
             },
-            ["interfaces"] = new JsonArray([
-                .. node.Info.Hardware.Links.Select(
-                    (link, index) =>
-                        new JsonObject
-                        {
-                            ["name"] = link.Name,
-                            ["index"] = index + 2,
-                            ["mac"] = link.Mac,
-                            ["driver"] = link.Driver,
-                            ["mtu"] = 1500,
-                            ["up"] = true,
-                            ["slot"] = "own",
-                            ["attach"] = isTaken ? "tcx" : "driver-frags",
-                            ["owner"] = isTaken ? "another program" : "slipway",
-                            ["why"] = isTaken ? "another program holds the XDP hook" : "a rehearsed NIC takes any program",
-                            ["rxPackets"] = seconds * 1000,
-                            ["rxBytes"] = seconds * 1_200_000,
-                            ["txPackets"] = seconds * 500,
-                            ["txBytes"] = seconds * 600_000,
-                            ["rxErrors"] = 0,
-                            ["txErrors"] = 0,
-                            ["rxBitsPerSecond"] = 9_600_000,
-                            ["txBitsPerSecond"] = 4_800_000,
-                        }
-                ),
-            ]),
+            ["interfaces"] = new JsonArray([.. Interfaces(node, config, seconds)]),
             ["counters"] = Counters(seconds, mode),
             ["stake"] = config?["stake"] is null ? null : Stake(seconds),
             ["tables"] = new JsonObject
@@ -124,6 +98,56 @@ internal static class FilterFiles
             },
         };
     }
+
+    /// <summary>Those that the configuration names, each with its slot; all NICs where it names none.</summary>
+    private static IEnumerable<JsonObject> Interfaces(RehearsedNode node, JsonObject? config, long seconds)
+    {
+        var named = (config?["interfaces"] as JsonArray ?? []).OfType<JsonObject>().ToList();
+        foreach (var (index, link) in node.Info.Hardware.Links.Index())
+        {
+            var entry = named.Find(one => (string?)one["name"] == link.Name || (string?)one["mac"] == link.Mac);
+            if (entry is null && named.Count > 0)
+            {
+                continue;
+            }
+
+            var slot = (string?)entry?["slot"] ?? "own";
+            var (attach, owner, why) = Attachment(slot, node.Has(Misconfiguration.XdpSlotTaken) ? "another program" : "");
+            yield return new JsonObject
+            {
+                ["name"] = link.Name,
+                ["index"] = index + 2,
+                ["mac"] = link.Mac,
+                ["driver"] = link.Driver,
+                ["mtu"] = 1500,
+                ["up"] = true,
+                ["slot"] = slot,
+                ["attach"] = attach,
+                ["owner"] = owner,
+                ["why"] = why,
+                ["rxPackets"] = seconds * 1000,
+                ["rxBytes"] = seconds * 1_200_000,
+                ["txPackets"] = seconds * 500,
+                ["txBytes"] = seconds * 600_000,
+                ["rxErrors"] = 0,
+                ["txErrors"] = 0,
+                ["rxBitsPerSecond"] = 9_600_000,
+                ["txBitsPerSecond"] = 4_800_000,
+            };
+        }
+    }
+
+    /// <summary>As the agent's AttachPlanner and LinkChainer decide. No rehearsed validator loads an XDP program.</summary>
+    private static (string Attach, string Owner, string Why) Attachment(string slot, string owner) =>
+        (slot, owner) switch
+        {
+            ("off", _) => ("none", owner, "the configuration says off"),
+            ("tcx", _) => ("tcx", owner, "the configuration leaves the XDP slot to others"),
+            ("follow", "") => ("tcx", owner, "the XDP slot is free, and is left for its later owner"),
+            ("follow", _) => ("follow", owner, ""),
+            (_, "") => ("driver-frags", "slipway", "a rehearsed NIC takes any program"),
+            _ => ("tcx", owner, "another program holds the XDP hook"),
+        };
 
     private static JsonArray Counters(long seconds, string mode) =>
         new(

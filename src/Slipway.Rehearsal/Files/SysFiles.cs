@@ -25,6 +25,27 @@ internal static class SysFiles
         {
             files[KernelPath.Combine("/sys", key)] = value + "\n";
         }
+
+        foreach (var link in node.Info.Hardware.Links)
+        {
+            OverwriteXps(node, link, files);
+        }
+    }
+
+    /// <summary>
+    /// mlx5 spreads its vectors' CPUs over the queues whenever their number changes (mlx5e_set_default_xps_cpumasks). Talos writes
+    /// channels and /sys in no order, so the driver may have the last word; here it always has. With a single queue in the hardware,
+    /// reading the mask fails, and Talos answers with no bytes and no error (pkg/chunker/stream).
+    /// </summary>
+    private static void OverwriteXps(RehearsedNode node, LinkHardware link, IDictionary<string, string> files)
+    {
+        var queues = NodeLinks.Queues(node, link.Name);
+        for (var queue = 0; queues != NodeLinks.DefaultQueues && queue < queues; queue++)
+        {
+            var cpus = new CpuSet(Enumerable.Range(0, NodeLinks.MostQueues).Where(cpu => cpu % queues == queue));
+            files[string.Create(CultureInfo.InvariantCulture, $"/sys/class/net/{link.Name}/queues/tx-{queue}/xps_cpus")] =
+                node.Has(Misconfiguration.SingleQueue) ? "" : cpus.ToMask() + "\n";
+        }
     }
 
     private static void Processors(RehearsedNode node, IDictionary<string, string> files)

@@ -105,7 +105,7 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    /// <summary>The upgrade that does everything by itself; refuses with exactly two etcd members unless forced.</summary>
+    /// <summary>The upgrade that does everything by itself; unless forced, a control plane needs an etcd, and not of two members.</summary>
     public string UpgradeLegacy(string image, bool stage, bool force)
     {
         lock (_simulation.Gate)
@@ -118,6 +118,11 @@ internal sealed partial class RehearsedNode
             if (VersionOf(image) is null || !CanBeHad(image))
             {
                 throw new Refusal(RefusalCode.InvalidArgument, $"error validating installer image \"{image}\"");
+            }
+
+            if (!force && IsControlPlane && _etcd is null && Cluster is not { KubernetesBorn: true })
+            {
+                throw Refusal.NotNow("failed to acquire upgrade mutex: context deadline exceeded");
             }
 
             if (!force && IsControlPlane && _etcd is { Members.Count: 2 })

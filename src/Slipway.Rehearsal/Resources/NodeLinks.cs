@@ -11,6 +11,11 @@ namespace Slipway.Rehearsal.Resources;
 /// <summary>Derives a link's settings from the node's config.</summary>
 internal static class NodeLinks
 {
+    public const int DefaultQueues = 32;
+
+    /// <summary>As many as the NIC has interrupt vectors.</summary>
+    public const int MostQueues = 63;
+
     private static readonly string[] KindsWithMtu = ["LinkConfig", "VLANConfig", "BondConfig"];
 
     /// <summary>As a document or the old interfaces list asks for it by the link's name; 1500 when nobody does.</summary>
@@ -52,9 +57,11 @@ internal static class NodeLinks
 
     public static int Queues(RehearsedNode node, string link) =>
         node.Has(Misconfiguration.SingleQueue) ? 1
-        : int.TryParse(Ethernet(node, link).TextAt("channels", "combined"), CultureInfo.InvariantCulture, out var combined)
-            ? Math.Clamp(combined, 1, 63)
-        : 32;
+        : Ethernet(node, link) is var config
+        && NicFeatures.AreKnown(config)
+        && int.TryParse(config.TextAt("channels", "combined"), CultureInfo.InvariantCulture, out var combined)
+            ? Math.Clamp(combined, 1, MostQueues)
+        : DefaultQueues;
 
     /// <summary>VLANs on top of the hardware. The kernel makes none whose name has more than 15 characters.</summary>
     public static IEnumerable<(string Name, string Parent, string? Id)> Vlans(RehearsedNode node)

@@ -24,6 +24,7 @@ internal static partial class ResourceRendering
         );
     }
 
+    /// <summary>Talos reads only the one-byte counts of SMBIOS (adapters/hardware/processor.go).</summary>
     private static IEnumerable<ResourceBody> Processors(RehearsedNode node)
     {
         var hardware = node.Info.Hardware;
@@ -36,9 +37,9 @@ internal static partial class ResourceRendering
             maxSpeedMhz: 4300
             bootSpeedMhz: 3850
             status: 65
-            coreCount: {hardware.Cores}
-            coreEnabled: {hardware.Cores}
-            threadCount: {hardware.Threads}
+            coreCount: {Math.Min(hardware.Cores, byte.MaxValue)}
+            coreEnabled: {Math.Min(hardware.Cores, byte.MaxValue)}
+            threadCount: {Math.Min(hardware.Threads, byte.MaxValue)}
 
             """
         );

@@ -154,7 +154,6 @@ internal static partial class ResourceRendering
                     link.Name,
                     $"""
                     linkState: {Bool(index == 0)}
-                    speedMbit: {(index == 0 ? link.SpeedMbit : 0)}
                     port: DirectAttach
                     duplex: Full
                     rings:
@@ -163,39 +162,15 @@ internal static partial class ResourceRendering
                         rx: {wanted.TextAt("rings", "rx") ?? "1024"}
                         tx: {wanted.TextAt("rings", "tx") ?? "1024"}
                     features:
-                    {string.Join('\n', Features.Select(feature => $"    - name: {feature.Key}\n      status: {Status(feature)}"))}
-                        - name: rx-vlan-filter
-                          status: on [fixed]
+                    {string.Join('\n', NicFeatures.List(wanted).Select(feature => $"    {feature.Name}: {Quote(feature.Status)}"))}
                     channels:
-                        combined-max: 63
+                        combined-max: {NodeLinks.MostQueues}
                         combined: {NodeLinks.Queues(node, link.Name)}
 
                     """
                 );
-
-                string Status(KeyValuePair<string, string> feature) =>
-                    (wanted.TextAt("features", feature.Key) ?? feature.Value) switch
-                    {
-                        "true" => "on",
-                        "false" => "off",
-                        var status => status,
-                    };
             }
         );
-
-    /// <summary>Of ethtool's many, those that a config may want to change, as the driver has them at first.</summary>
-    private static readonly Dictionary<string, string> Features = new()
-    {
-        ["rx-gro"] = "on",
-        ["rx-gro-hw"] = "off",
-        ["rx-gro-list"] = "off",
-        ["rx-udp-gro-forwarding"] = "off",
-        ["tx-generic-segmentation"] = "on",
-        ["tx-gre-csum-segmentation"] = "on",
-        ["tx-gre-segmentation"] = "on",
-        ["tx-tcp-segmentation"] = "on",
-        ["tx-udp-segmentation"] = "on",
-    };
 
     private static IEnumerable<ResourceBody> NetworkStatuses(RehearsedNode node) =>
         [

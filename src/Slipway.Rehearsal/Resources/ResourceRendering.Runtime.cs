@@ -135,7 +135,8 @@ internal static partial class ResourceRendering
         [
             new(
                 "latest",
-                $"cpuTotal:\n    user: {looks}\n    system: {looks}\n",
+                $"cpu:\n{string.Concat(Enumerable.Repeat("    - user: 0\n", node.Info.Hardware.Threads))}"
+                    + $"cpuTotal:\n    user: {looks}\n    system: {looks}\n",
                 Updated: node.BootedAt.AddSeconds(looks * 30) + node.ClockError
             ),
         ];

@@ -104,7 +104,6 @@ internal static class OmittedFields
         ],
         [ResourceTypes.UnattendedInstallStatus] = ["image", "phase", "error"],
         [ResourceTypes.LinkStatus] = ["altNames", "masterIndex", "busPath", "driver", "speedMbit"],
-        [ResourceTypes.EthernetStatus] = ["speedMbit"],
         [ResourceTypes.LoadedKernelModule] = ["dependencies"],
         [ResourceTypes.SystemInformation] = ["manufacturer", "productName", "version", "serialnumber", "uuid", "wakeUpType", "skuNumber"],
         [ResourceTypes.Processor] = ["manufacturer", "productName", "coreCount", "coreEnabled", "threadCount"],

@@ -39,7 +39,10 @@ internal sealed partial class MachineApi
 
     public override Task<UpgradeResponse> Upgrade(UpgradeRequest request, ServerCallContext context)
     {
-        var actor = Begin(context, node => node.UpgradeLegacy(request.Image, request.Stage, request.Force));
+        // From 1.12 on, preserve skips the check of etcd as force does.
+        var actor = Begin(context, node =>
+            node.UpgradeLegacy(request.Image, request.Stage, request.Force || (request.Preserve && node.Traits.Version.IsAtLeast(1, 12)))
+        );
         return Task.FromResult(
             new UpgradeResponse
             {

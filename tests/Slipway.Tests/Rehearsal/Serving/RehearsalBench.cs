@@ -28,21 +28,19 @@ internal sealed class RehearsalBench : IAsyncDisposable
 
     public RehearsalHost Host { get; }
 
-    public static async Task<RehearsalBench> StartAsync(string talos, int controlPlanes = 1, int workers = 0, params Fault[] faults)
+    public static Task<RehearsalBench> StartAsync(string talos, int controlPlanes = 1, int workers = 0, params Fault[] faults) =>
+        StartAsync(talos, options => options with { ControlPlanes = controlPlanes, Workers = workers, Faults = faults });
+
+    public static async Task<RehearsalBench> StartAsync(string talos, Func<RehearsalOptions, RehearsalOptions> change)
     {
         var clock = VirtualClock.Leaping();
-        var host = await RehearsalHost.StartAsync(
-            new RehearsalOptions
-            {
-                Talos = ReleaseVersion.Parse(talos),
-                Kubernetes = new ReleaseVersion(1, 33, 1),
-                ControlPlanes = controlPlanes,
-                Workers = workers,
-                Time = clock,
-                Faults = faults,
-            },
-            TestContext.Current.CancellationToken
-        );
+        var options = new RehearsalOptions
+        {
+            Talos = ReleaseVersion.Parse(talos),
+            Kubernetes = new ReleaseVersion(1, 33, 1),
+            Time = clock,
+        };
+        var host = await RehearsalHost.StartAsync(change(options), TestContext.Current.CancellationToken);
         return new RehearsalBench(clock, host);
     }
 
