@@ -133,7 +133,8 @@ internal sealed partial class TalosNode
     {
         try
         {
-            return FileContent.FromText(await files.ReadTextAsync(path, cancellationToken));
+            var text = await files.ReadTextAsync(path, cancellationToken);
+            return FilesApi.IsFailedRead(path, text) ? FileContent.Unreadable("the kernel gave no content") : FileContent.FromText(text);
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.NotFound)
         {
@@ -146,7 +147,7 @@ internal sealed partial class TalosNode
         catch (SlipwayException error)
             when (error.Reason is not (FailureReason.Unreachable or FailureReason.TimedOut or FailureReason.UntrustedPeer))
         {
-            // Some files in /sys exist but cannot be read, for example the speed of a link that is down.
+            // Such as a folder, or a file that may only be written.
             return FileContent.Unreadable(error.Found ?? error.Message);
         }
     }

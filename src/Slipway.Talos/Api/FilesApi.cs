@@ -54,12 +54,20 @@ public sealed class FilesApi(TalosConnection connection)
         return Encoding.UTF8.GetString(buffer.GetBuffer().AsSpan(0, (int)buffer.Length));
     }
 
+    /// <summary>
+    /// When a file opens but cannot be read, Talos ends the answer without an error (pkg/chunker/stream). The kernel's own files have at
+    /// least a line break, so there it shows; another file may really be empty.
+    /// </summary>
+    internal static bool IsFailedRead(string path, string text) =>
+        text.Length == 0 && (path.StartsWith("/sys/", StringComparison.Ordinal) || path.StartsWith("/proc/", StringComparison.Ordinal));
+
     /// <summary>The trimmed text of a file; null when the node does not have it or does not show it to us.</summary>
     internal async Task<string?> TryReadLineAsync(string path, CancellationToken cancellationToken)
     {
         try
         {
-            return (await ReadTextAsync(path, cancellationToken)).Trim();
+            var text = await ReadTextAsync(path, cancellationToken);
+            return IsFailedRead(path, text) ? null : text.Trim();
         }
         catch (SlipwayException error)
             when (error.Reason

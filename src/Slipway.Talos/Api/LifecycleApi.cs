@@ -62,10 +62,10 @@ public sealed class LifecycleApi(TalosConnection connection)
     /// <returns>The actor id of the events that follow.</returns>
     public async Task<string> LegacyUpgradeAsync(string image, bool stage, bool force, CancellationToken cancellationToken)
     {
+        // Not Preserve: an upgrade always keeps the data, and from 1.12 on that field skips the checks of etcd (v1alpha1_server.go).
         var request = new Wire.Machine.UpgradeRequest
         {
             Image = image,
-            Preserve = true,
             Stage = stage,
             Force = force,
         };

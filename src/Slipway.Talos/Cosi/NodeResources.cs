@@ -63,9 +63,16 @@ public sealed class NodeResources(ResourceState state)
     public async Task<(int? Threads, int? Cores)> ProcessorsAsync(CancellationToken cancellationToken)
     {
         var sockets = await state.ListAsync(CosiKinds.Processor, cancellationToken);
-        return (Sum("threadCount"), Sum("coreEnabled") ?? Sum("coreCount"));
+        var threads = IsCapped("threadCount")
+            ? (await state.FindAsync(CosiKinds.CpuStatistics, cancellationToken))?.Items("cpu").Count
+            : Sum("threadCount");
+        return (threads > 0 ? threads : null, Sum("coreEnabled") ?? Sum("coreCount"));
 
-        int? Sum(string field) => sockets.Sum(socket => (int)(socket.Number(field) ?? 0)) is > 0 and var number ? number : null;
+        // Talos reads only the one-byte counts of SMBIOS, where 255 means "more" (adapters/hardware/processor.go).
+        bool IsCapped(string field) => sockets.Any(socket => socket.Number(field) == byte.MaxValue);
+
+        int? Sum(string field) =>
+            !IsCapped(field) && sockets.Sum(socket => (int)(socket.Number(field) ?? 0)) is > 0 and var number ? number : null;
     }
 
     /// <summary>MiB of all modules; null when the firmware does not report them.</summary>
@@ -196,10 +203,7 @@ public sealed class NodeResources(ResourceState state)
                 found.Id,
                 found.Numbers("rings"),
                 found.Numbers("channels"),
-                found
-                    .Items("features")
-                    .Where(item => item.ContainsKey("name"))
-                    .ToDictionary(item => item["name"], item => item.GetValueOrDefault("status", ""), StringComparer.Ordinal)
+                found.Pairs("features")
             )),
         ];
 
