@@ -11,7 +11,8 @@
 # Where     Nodes whose profile has cpus, nic or two sizes of huge pages.
 # Since     machine.sysfs in every version; SysfsConfig from Talos 1.14. Talos merges the two and the document wins.
 # Source    Linux: Documentation/networking/scaling.rst, Documentation/core-api/workqueue.rst; Talos: pkg/machinery/kernel/kernel.go
-# Check     The files read back from /sys on the node: KernelParamStatus only repeats what Talos wrote.
+# Check     The files read back from /sys on the node: KernelParamStatus only repeats what Talos wrote. mlx5 and ice replace
+#           the XPS masks by their own when the queues change; those do the same job, and doctor accepts them.
 slipway:
   name: steering
   documents:

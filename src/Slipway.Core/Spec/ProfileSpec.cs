@@ -40,6 +40,26 @@ public sealed record ProfileSpec
 
     /// <summary>net.core.bpf_jit_harden; null leaves it to Talos, which sets 2.</summary>
     public int? BpfJitHarden { get; init; }
+
+    /// <summary>One of <see cref="XdpSlots"/>; null leaves it to the client.</summary>
+    internal string? XdpSlot { get; init; }
+}
+
+/// <summary>How the filter uses a NIC's XDP slot, in the words of its agent.</summary>
+internal static class XdpSlots
+{
+    public const string Own = "own";
+    public const string Follow = "follow";
+    public const string Tcx = "tcx";
+
+    /// <summary>
+    /// Firedancer always loads an XDP program, and Agave only for zero copy (xdp/src/transmitter.rs), which the spec does not show.
+    /// Neither starts while the filter holds the slot.
+    /// </summary>
+    public static string Choose(NodeSpec node) =>
+        node.Interface is not { Nics.Count: > 0 }
+            ? Own
+            : node.Layout?.XdpSlot ?? (node.Client == ValidatorClient.Firedancer ? Follow : Own);
 }
 
 /// <summary>How a machine starts Talos, which decides where kernel arguments have to stand.</summary>
@@ -76,7 +96,7 @@ public sealed record NicLayoutSpec
     /// <summary>Descriptors of each TX ring.</summary>
     public int? TxRing { get; init; }
 
-    /// <summary>Offloads by the kernel's names (ethtool -k), such as <c>rx-gro-hw</c>.</summary>
+    /// <summary>Offloads by the kernel's names, such as <c>rx-gro-hw</c>, or by those of ethtool, such as <c>tso</c>.</summary>
     public IReadOnlyDictionary<string, bool> Features { get; init; } = new Dictionary<string, bool>();
 
     /// <summary>Packets are processed by threads that can be pinned, instead of in interrupt context.</summary>

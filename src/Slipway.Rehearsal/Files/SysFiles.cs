@@ -43,8 +43,11 @@ internal static class SysFiles
         for (var queue = 0; queues != NodeLinks.DefaultQueues && queue < queues; queue++)
         {
             var cpus = new CpuSet(Enumerable.Range(0, NodeLinks.MostQueues).Where(cpu => cpu % queues == queue));
-            files[string.Create(CultureInfo.InvariantCulture, $"/sys/class/net/{link.Name}/queues/tx-{queue}/xps_cpus")] =
-                node.Has(Misconfiguration.SingleQueue) ? "" : cpus.ToMask() + "\n";
+            files[string.Create(CultureInfo.InvariantCulture, $"/sys/class/net/{link.Name}/queues/tx-{queue}/xps_cpus")] = node.Has(
+                Misconfiguration.SingleQueue
+            )
+                ? ""
+                : cpus.ToMask() + "\n";
         }
     }
 

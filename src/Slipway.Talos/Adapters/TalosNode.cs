@@ -229,7 +229,8 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
                     progress($"upgrade to {image.Reference}: the node installs, drains and reboots by itself");
                     // Talos' check needs a running etcd, which a new cluster lacks. A node that is no working member risks no quorum.
                     var facts = new NodeResources(new ResourceState(connection));
-                    var isOutsideEtcd = await facts.MachineTypeAsync(cancellationToken) == "controlplane"
+                    var isOutsideEtcd =
+                        await facts.MachineTypeAsync(cancellationToken) == "controlplane"
                         && await facts.EtcdMemberIdAsync(cancellationToken) is null;
                     await lifecycle.LegacyUpgradeAsync(image.Reference, stage: false, force: isOutsideEtcd, cancellationToken);
                 }

@@ -62,6 +62,19 @@ public sealed class KernelChecksTests
     }
 
     [Fact]
+    public void An_XPS_mask_of_a_patch_that_the_driver_replaced_is_a_warning_without_advice_to_reboot()
+    {
+        var line = Subjects
+            .Worker()
+            .Intending("machine: {sysfs: {class.net.eth0.queues.tx-0.xps_cpus: \"3\"}}")
+            .WithFile("/sys/class/net/eth0/queues/tx-0/xps_cpus", FileContent.FromText("55"))
+            .Line("kernel.sysfs", "class.net.eth0.queues.tx-0.xps_cpus");
+
+        Assert.Equal(CheckOutcome.Warn, line.Outcome);
+        Assert.DoesNotContain("reboot", line.Fix, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_feature_that_the_kernel_does_not_have_is_as_good_as_one_that_is_switched_off()
     {
         var subject = Subjects

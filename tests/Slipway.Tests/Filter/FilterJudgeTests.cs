@@ -67,7 +67,10 @@ public sealed class FilterJudgeTests
             Evaluate(s_well with { Interfaces = [Link("eth0", "own", "none")] })
         );
         Assert.Equal(
-            ["the filter is attached to eth0 by tcx, not by XDP: the slot is another's; to accept that, set its slot to tcx"],
+            [
+                "the filter is attached to eth0 by tcx, not by XDP: the slot is another's; "
+                    + "to accept that, write 'xdpSlot: tcx' in the node's profile",
+            ],
             Evaluate(s_well with { Interfaces = [Link("eth0", "own", "tcx")] })
         );
         Assert.Empty(Evaluate(s_well with { Interfaces = [Link("eth0", "tcx", "tcx")] }));
@@ -98,6 +101,12 @@ public sealed class FilterJudgeTests
             StringComparison.Ordinal
         );
     }
+
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("a program that cannot be joined", 1)]
+    public void A_filter_that_follows_may_be_at_tc_only_while_the_slot_is_free(string owner, int problems) =>
+        Assert.Equal(problems, Evaluate(s_well with { Interfaces = [Link("eth0", "follow", "tcx") with { Owner = owner }] }).Count);
 
     [Theory]
     [InlineData("[null]")]

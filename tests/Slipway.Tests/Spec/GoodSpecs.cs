@@ -166,6 +166,7 @@ public static class GoodSpecs
               napiThreads: true
             kernelArgs: [iommu.passthrough=1, nowatchdog]
             bpfJitHarden: 1
+            xdpSlot: follow
         allowSingleEndpoint: false
         daemon: {policy: manage, reinstallWorkers: automatic, inCluster: true}
         """;

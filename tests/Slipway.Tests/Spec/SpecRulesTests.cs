@@ -424,6 +424,15 @@ public sealed class SpecRulesTests
         "rx-gro-hw: off",
         "error: profiles.epyc.nic.features.rx-gro-hw: found 'off'; expected true or false; hint: write false"
     )]
+    [InlineData("rx-gro-hw: false", "ufo: false", "error: profiles.epyc.nic.features.ufo: Linux no longer has the offload ufo")]
+    [InlineData("rx-gro-hw: false", "gro: false, rx-gro: true", "error: profiles.epyc.nic.features.rx-gro: rx-gro and gro are the same")]
+    [InlineData("rx-gro-hw: false", "rx-gro-hv: false", "warning: profiles.epyc.nic.features.rx-gro-hv: Linux 6.18 has no offload")]
+    [InlineData("rx-gro-hw: false", "tx-udp_tnl-segmentaton: false", "hint: did you mean 'tx-udp_tnl-segmentation'?")]
+    [InlineData(
+        "    interface:\n      name: enp2s0f0\n      vlan: {id: 100, addresses: [10.0.0.21/24], gateway: 10.0.0.1}\n",
+        "",
+        "error: nodes[3].profile: the profile epyc sets xdpSlot, but the node does not name its NICs"
+    )]
     [InlineData(
         "client: agave-xdp",
         "client: solana",

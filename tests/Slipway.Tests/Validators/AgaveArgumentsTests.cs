@@ -118,6 +118,26 @@ public sealed class AgaveArgumentsTests
         }
     }
 
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("follow", false)]
+    [InlineData("tcx", false)]
+    public void Zero_copy_gets_a_warning_where_the_filter_holds_the_XDP_slot(string? slot, bool isWarned)
+    {
+        var (spec, node) = s_cluster;
+        spec = spec with { Xdp = new XdpSpec { Mode = FilterMode.Observe } };
+        node = node with
+        {
+            Interface = new InterfaceSpec { Name = "eth0" },
+            Layout = node.Layout! with { Client = ValidatorClient.AgaveXdp, XdpSlot = slot },
+        };
+        var request = new ValidatorRequest { Image = "agave:v4.2.1", Arguments = ["--xdp-zero-copy"] };
+
+        var findings = ValidatorFindings.Check(spec, node, request, "cluster.yaml");
+
+        Assert.Equal(isWarned, findings.Any(finding => finding.ToString().Contains("xdpSlot: follow", StringComparison.Ordinal)));
+    }
+
     private static (string[] All, List<string> Errors) Render(
         string arguments,
         string tag = "v4.2.1",

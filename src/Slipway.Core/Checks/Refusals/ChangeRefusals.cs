@@ -46,6 +46,7 @@ public static class ChangeRefusals
                     .Concat(WithoutCluster(desired, observed))
                     .Concat(PolicyRefusals.Find(desired, observed))
                     .Concat(ValidatorPortRefusals.Find(desired, observed))
+                    .Concat(XdpSlotRefusals.Find(desired, observed))
                     .Concat(TaintRefusals.Find(desired, observed))
             ),
             .. Removed(desired, observed),

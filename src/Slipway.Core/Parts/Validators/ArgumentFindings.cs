@@ -154,10 +154,11 @@ internal sealed class ArgumentFindings(ClusterSpec spec, NodeSpec node, Validato
             AgaveOption.RpcAddress => CheckRpcAddress(option),
             AgaveOption.PohCpu when !request.PinsPohByCpuId => CheckCpuIndex(option),
             AgaveOption.PohCpu or AgaveOption.XdpCpus => CheckCpus(option),
-            AgaveOption.XdpZeroCopy when spec.Xdp.Mode != FilterMode.Off && node.Interface is not { Nics.Count: > 0 } => Warning(
+            AgaveOption.XdpZeroCopy when spec.Xdp.Mode != FilterMode.Off && XdpSlots.Choose(node) == XdpSlots.Own => Warning(
                 option,
-                $"needs the XDP slot of the NIC, and the packet filter takes that of every NIC of {node.Name}",
-                "the NIC's name under 'interface' of the node; the filter then shares the slot"
+                $"needs the XDP slot of the NIC, and the packet filter takes it on {node.Name}: Agave would not start",
+                "'xdpSlot: follow' in the node's profile, and the NIC's name under 'interface'",
+                "set both and run 'slipway up'; the filter then shares the slot"
             ),
             _ => null,
         };

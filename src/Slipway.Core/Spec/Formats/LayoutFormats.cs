@@ -33,9 +33,9 @@ internal static class LayoutFormats
                 : null,
         };
 
-    /// <summary>Names of ethtool -k; the kernel's are lower case with dashes (net/ethtool/common.c, netdev_features_strings).</summary>
+    /// <summary>Any name of this form, as a newer kernel may have more than <see cref="Offloads"/> knows.</summary>
     public static TextFormat Feature { get; } =
-        new("an offload", "a name of 'ethtool -k' such as rx-gro-hw", "^[a-z][a-z0-9-]{1,63}$", "rx-gro-hw");
+        new("an offload", "a name of 'ethtool -k' such as rx-gro-hw", "^[a-z][a-z0-9_-]{1,63}$", "rx-gro-hw");
 
     /// <summary>A path in an image factory's catalogue of official extensions.</summary>
     public static TextFormat Extension { get; } =

@@ -69,6 +69,14 @@ internal static class ProfileKeys
                 "Sysctl net.core.bpf_jit_harden. Talos sets 2, which hardens all BPF programs and slows down XDP; 1 hardens "
                     + "only programs of unprivileged users, which Talos does not allow anyway.",
                 (profile, level) => profile with { BpfJitHarden = level }
+            )
+            .Key(
+                "xdpSlot",
+                Choice(XdpSlots.Own, XdpSlots.Follow, XdpSlots.Tcx),
+                "How the packet filter uses the NIC's one XDP slot: own (takes it), follow (leaves it to the validator and runs in front "
+                    + "of the validator's program; needed for Agave's --xdp-zero-copy) or tcx (runs at tc, for a driver without XDP). "
+                    + "The default is follow for firedancer, otherwise own.",
+                (profile, slot) => profile with { XdpSlot = slot }
             );
 
     private static Mapping<HugePagesSpec> HugePages() =>
@@ -89,7 +97,7 @@ internal static class ProfileKeys
             .Key(
                 "features",
                 Map(LayoutFormats.Feature, Flag),
-                "Offloads by their name in 'ethtool -k': true or false.",
+                "Offloads, true or false, by the kernel's name (rx-gro) or by one of ethtool's (generic-receive-offload, gro).",
                 nic => nic.Features,
                 (nic, features) => nic with { Features = features }
             )

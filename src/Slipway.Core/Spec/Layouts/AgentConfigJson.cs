@@ -66,11 +66,8 @@ public static class AgentConfigJson
 
         if (node.Interface is { Nics.Count: > 0 } link)
         {
-            // Clients that send and receive by AF_XDP hold the NIC's slot themselves: the filter runs in front of their program.
-            var shares = node.Client is ValidatorClient.AgaveXdp or ValidatorClient.Firedancer;
-            config["interfaces"] = new JsonArray([
-                .. link.Nics.Select(nic => new JsonObject { ["name"] = nic, ["slot"] = shares ? "follow" : "own" }),
-            ]);
+            var slot = XdpSlots.Choose(node);
+            config["interfaces"] = new JsonArray([.. link.Nics.Select(nic => new JsonObject { ["name"] = nic, ["slot"] = slot })]);
         }
 
         if (NodeLayout.Create(node).AgentCpus is { } cpus)

@@ -35,6 +35,8 @@ internal static class SpecRules
         ProfileRules.CheckCpuLayout,
         ProfileRules.CheckKernelArguments,
         ProfileRules.CheckNicLayout,
+        NicRules.CheckOffloads,
+        NicRules.CheckSlot,
         NetworkRules.CheckHostFirewall,
         OpeningRules.CheckComplete,
         VersionRules.CheckCiliumVersion,

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Layouts;
+using Slipway.Core.Planning;
+using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
@@ -68,6 +70,63 @@ public sealed class LayoutRenderingTests
             )
         );
         Assert.Contains("name=validator.json", config[Classic, "machine.seccompProfiles"], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("rx rx-checksumming", "rx-checksum")]
+    [InlineData("tx tx-checksumming", "tx-checksum-fcoe-crc tx-checksum-ip-generic tx-checksum-ipv4 tx-checksum-ipv6 tx-checksum-sctp")]
+    [InlineData("sg scatter-gather", "tx-scatter-gather tx-scatter-gather-fraglist")]
+    [InlineData(
+        "tso tcp-segmentation-offload",
+        "tx-tcp-ecn-segmentation tx-tcp-mangleid-segmentation tx-tcp-segmentation tx-tcp6-segmentation"
+    )]
+    [InlineData("gso generic-segmentation-offload", "tx-generic-segmentation")]
+    [InlineData("gro generic-receive-offload rx-gro", "rx-gro")]
+    [InlineData("lro large-receive-offload", "rx-lro")]
+    [InlineData("rxvlan rx-vlan-offload", "rx-vlan-hw-parse")]
+    [InlineData("txvlan tx-vlan-offload", "tx-vlan-hw-insert")]
+    [InlineData("ntuple ntuple-filters", "rx-ntuple-filter")]
+    [InlineData("rxhash receive-hashing", "rx-hashing")]
+    public void A_name_of_ethtool_becomes_the_kernels(string names, string features) =>
+        Assert.All(names.Split(' '), name =>
+            Assert.Equal(
+                string.Join(';', features.Split(' ').Select(feature => $"{feature}=false")),
+                RenderFeatures(new() { [name] = false })
+            )
+        );
+
+    [Fact]
+    public void An_offload_that_is_named_by_itself_wins_over_its_group() =>
+        Assert.Equal(
+            "tx-scatter-gather=true;tx-scatter-gather-fraglist=false",
+            RenderFeatures(new() { ["tx-scatter-gather-fraglist"] = false, ["sg"] = true })
+        );
+
+    [Theory]
+    [InlineData(null, "follow", true)]
+    [InlineData(null, "own", false)]
+    [InlineData("own", "follow", false)]
+    [InlineData("follow", "follow", false)]
+    public void A_slot_that_Agave_may_use_now_is_taken_only_when_the_profile_says_so(string? wanted, string live, bool isRefused)
+    {
+        var sample = Planning.Sample.Desired(1, 1);
+        var (before, after) = (WithSlot(live), WithSlot(wanted));
+
+        var refusals = ChangeRefusals.Find(after, Planning.Sample.Converged(before));
+
+        Assert.Equal(isRefused, refusals.Any(refusal => refusal.Hint.Contains("xdpSlot: follow", StringComparison.Ordinal)));
+        Assert.Contains($"\"slot\": \"{wanted ?? "own"}\"", after.Configs["w1"].Reveal(), StringComparison.Ordinal);
+
+        DesiredState WithSlot(string? slot)
+        {
+            var profile = new ProfileSpec { Name = "agave-xdp", XdpSlot = slot };
+            var request = Request("1.13.9", profile, spec => spec with { Xdp = new XdpSpec { Mode = FilterMode.Observe } });
+            return sample with
+            {
+                Spec = sample.Spec with { Xdp = request.Spec.Xdp, Nodes = [sample.Spec.Nodes[0], request.Node with { Name = "w1" }] },
+                Configs = new Dictionary<string, Sensitive>(sample.Configs) { ["w1"] = NodeRenderer.Render(request).Config! },
+            };
+        }
     }
 
     [Fact]
@@ -264,6 +323,9 @@ public sealed class LayoutRenderingTests
             finding.Message.StartsWith("kubelet's static CPU manager is on, but no CPUs are reserved", StringComparison.Ordinal)
         );
     }
+
+    private static string? RenderFeatures(Dictionary<string, bool> features) =>
+        Render("1.13.9", FullProfile.Firedancer with { Nic = new() { Features = features } })["EthernetConfig/enp1s0", "features"];
 
     private static Rendered Render(string talos, ProfileSpec? profile = null) =>
         new(NodeRenderer.Render(Request(talos, profile ?? FullProfile.Firedancer)));

@@ -76,7 +76,7 @@ internal static partial class DiskChecks
             disk.IsSystemDisk ? disk.Device
                 : system is null ? "no system disk"
                 : $"{system.Device} (serial {system.Serial ?? "none"})",
-            "Talos is installed on another disk: correct the spec, or reinstall the machine"
+            "Talos is installed on another disk: correct the spec. An ISO halts while a disk has Talos: to move it, erase that disk first"
         );
     }
 

@@ -40,7 +40,7 @@ internal static class FilterChecks
         var expected = string.Create(CultureInfo.InvariantCulture, $"native XDP at MTU {mtu}");
         if (XdpDriver.Find(nic.Driver ?? "") is not { } driver)
         {
-            const string fix = "the filter uses tc; for native XDP use a NIC with the driver mlx5, ice or bnxt";
+            const string fix = "use a NIC with the driver mlx5, ice or bnxt, or accept tc with 'xdpSlot: tcx' in the node's profile";
             return Warn(expected, $"driver {nic.Driver ?? "unknown"} without known native XDP support", fix, nic.Name);
         }
 
@@ -48,7 +48,7 @@ internal static class FilterChecks
         {
             var most = driver.MaxMtu > 0 ? driver.MaxMtu : 1500;
             var found = $"{driver.Name} supports native XDP only up to MTU {most}";
-            var fix = $"lower the MTU to {most} or less, or accept tc instead of XDP on this node";
+            var fix = $"lower the MTU to {most} or less, or accept tc with 'xdpSlot: tcx' in the node's profile";
             // The filter has a way round; Cilium's agent and a validator with AF_XDP have none.
             return subject.NeedsXdp ? Fail(expected, found, fix, nic.Name) : Warn(expected, found, fix, nic.Name);
         }

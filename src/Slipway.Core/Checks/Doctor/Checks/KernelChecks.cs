@@ -1,3 +1,4 @@
+using Slipway.Core.Layouts;
 using Slipway.Core.Running;
 using Slipway.Core.Upgrades;
 using Slipway.MachineConfig.Comparing;
@@ -255,8 +256,27 @@ internal static class KernelChecks
 
         // Masks come back with commas and leading zeros; choices show all with the chosen one in brackets.
         var isSame = HasSameWords(wanted, text) || Mask(wanted) == Mask(text) || text.Contains($"[{wanted}]", StringComparison.Ordinal);
+        if (!isSame && setting.Path.EndsWith("/xps_cpus", StringComparison.Ordinal))
+        {
+            return JudgeDriversMask(subject, setting, text);
+        }
+
         return PassIf(isSame, wanted, text, "the device may have appeared after Talos wrote it: reboot the node", key);
     }
+
+    /// <summary>
+    /// mlx5 and ice set XPS masks of their own when the queues change, and Talos writes channels and /sys in no order. The driver's masks
+    /// spread the CPUs over the queues as well, which is all that a profile wants; only a mask from a patch is missed.
+    /// </summary>
+    private static Verdict JudgeDriversMask(NodeSubject subject, KernelSetting setting, string found) =>
+        Mask(found).Length > 0 && NodeLayout.Create(subject.Node).Sysfs.GetValueOrDefault(setting.Key) == setting.Value
+            ? Pass(setting.Value, $"{found} (the driver's own mask)", setting.Key)
+            : Warn(
+                setting.Value,
+                found,
+                "the driver resets this mask when its queues change, also at boot; sending still works",
+                setting.Key
+            );
 
     /// <summary>The kernel parts numbers by tabs.</summary>
     private static bool HasSameWords(string expected, string found) =>

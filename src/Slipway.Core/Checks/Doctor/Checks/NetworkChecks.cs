@@ -232,20 +232,39 @@ internal static class NetworkChecks
                 yield return line;
             }
 
-            foreach (var (feature, on) in link.Features)
+            foreach (var feature in link.Features.Keys)
             {
-                var got = live.Features.GetValueOrDefault(feature);
-                yield return PassIf(
-                    got?.StartsWith(on ? "on" : "off", StringComparison.Ordinal) == true,
-                    on ? "on" : "off",
-                    got ?? "no such feature",
-                    got?.Contains("fixed", StringComparison.Ordinal) == true
-                        ? "the NIC does not support changing it: remove it from the config"
-                        : "check the spelling with 'ethtool -k'",
-                    $"{name} {feature}"
-                );
+                yield return JudgeFeature(name, feature, link.Features, live.Features);
             }
         }
+    }
+
+    private static Verdict JudgeFeature(
+        string nic,
+        string feature,
+        IReadOnlyDictionary<string, bool> wanted,
+        IReadOnlyDictionary<string, string> live
+    )
+    {
+        var (expected, of) = (wanted[feature] ? "on" : "off", $"{nic} {feature}");
+        if (!live.TryGetValue(feature, out var got))
+        {
+            return Fail(expected, "no such feature", Offloads.Correct(feature, live.Keys), of);
+        }
+
+        // No NIC has all features of a group such as tso; ethtool is content with those that it has.
+        var group = Offloads.FindGroup(feature);
+        if (got == "off [fixed]" && group.All(wanted.GetValueOrDefault) && group.Any(member => Is(member, "on")))
+        {
+            return NotApplicable("the NIC has only other offloads of this group", of);
+        }
+
+        var fix = got.Contains("fixed", StringComparison.Ordinal)
+            ? "the NIC does not support changing it: remove it from the config"
+            : "it may depend on another offload; search for 'EthernetSpec' in 'talosctl logs controller-runtime'";
+        return PassIf(Is(feature, expected), expected, got, fix, of);
+
+        bool Is(string name, string state) => live.GetValueOrDefault(name)?.Split(' ')[0] == state;
     }
 
     private static IEnumerable<Verdict> JudgeNumbers(

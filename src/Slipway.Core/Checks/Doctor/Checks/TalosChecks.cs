@@ -122,7 +122,8 @@ internal static class TalosChecks
 
         if (version.Major != 1 || version.Minor is < 10 or > 14)
         {
-            return Fail("1.10 to 1.14", version.ToString(), "boot the machine from an image of a supported version");
+            var way = blank ? BootFromImage(subject, "a supported version") : "bring it to a supported version with 'talosctl upgrade'";
+            return Fail("1.10 to 1.14", version.ToString(), way);
         }
 
         if (subject.WantedTalos is not { } wanted)
@@ -141,9 +142,9 @@ internal static class TalosChecks
             var fix =
                 !blank ? "'slipway up' upgrades it; or change talos.version"
                 : subject.Seen.Boot is not null
-                    ? $"the machine was wiped and keeps its Talos: boot it from an image of {wanted.Line}, "
-                        + $"or set this node's talos.version and installer to {version} until it has joined"
-                : "boot the machine from an image with the spec's version, or change talos.version";
+                    ? $"the machine was wiped and keeps its Talos: set this node's talos.version and installer to {version} "
+                        + $"until it has joined, or {BootFromImage(subject, wanted.Line)}"
+                : $"{BootFromImage(subject, "the spec's version")}, or change talos.version";
             return blank && version < wanted ? Fail(wanted.Line, version.ToString(), fix) : Warn(wanted.Line, version.ToString(), fix);
         }
 
@@ -156,6 +157,16 @@ internal static class TalosChecks
             otherwise: Outcome.Warning
         );
     }
+
+    /// <summary>
+    /// Every ISO has talos.halt_if_installed. The entry of its menu that wipes the system disk runs before that check (Talos:
+    /// pkg/imager/imager.go, v1alpha1_sequencer.go).
+    /// </summary>
+    private static string BootFromImage(NodeSubject subject, string version) =>
+        subject.Seen.Boot is null && !subject.Seen.Disks.Any(disk => disk.IsSystemDisk)
+            ? $"boot the machine from an image of {version}"
+            : $"erase its system disk with the entry 'Reset' in the boot menu of an ISO of {version}; "
+                + "any other entry halts while a disk has Talos";
 
     /// <summary>Talos' services run and are well.</summary>
     private static IEnumerable<Verdict> JudgeServices(NodeSubject subject) =>

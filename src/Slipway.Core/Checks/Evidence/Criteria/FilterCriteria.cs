@@ -59,7 +59,8 @@ internal static class FilterCriteria
             : wrong.Count > 0
                 ? Verdict.Fail(
                     string.Join("; ", wrong.Select(link => $"{link.Name}: {link.Attach} ({link.Why})")),
-                    "free the XDP hook: set cilium.acceleration to disabled, stop the program that holds it, or accept tc by the slot tcx"
+                    "free the XDP hook: set cilium.acceleration to disabled, or stop the program that holds it. In the node's profile, "
+                        + "'xdpSlot: follow' shares the hook with a validator, and 'xdpSlot: tcx' accepts tc"
                 )
             : Verdict.Pass(string.Join(", ", links.Select(link => $"{link.Name}: {link.Attach}")));
     }

@@ -65,7 +65,7 @@ internal static class UpgradeResult
                         ? missing
                         : Describe(left, seen, hasFallenBack),
                 Hint =
-                    "a node that cannot boot a new image reverts to the old one; no other node was upgraded. Watch the console during the "
+                    "when a new Talos fails to start, it reverts to the old one; no other node was upgraded. Watch the console during the "
                     + $"next attempt, and check 'talosctl -n {node.Address} dmesg'; to stay on the old image, restore it in the spec",
             };
         }

@@ -88,11 +88,17 @@ public sealed record FilterInterface(string Name, string Slot, string Attach, st
 {
     public bool IsWanted => Slot != "off";
 
+    /// <summary>Who holds the XDP slot; empty while it is free.</summary>
+    [JsonInclude]
+    internal string? Owner { get; init; }
+
     /// <summary>
     /// False for a filter at tc that was to be at XDP. It goes there when another program holds the hook or the driver has none, and works
-    /// with several times the CPU.
+    /// with several times the CPU. A filter that follows is meant to wait at tc until the validator has taken the slot.
     /// </summary>
-    public bool IsAsWanted => Attach is "driver-frags" or "driver" or "generic" or "follow" || (Slot == "tcx" && Attach == "tcx");
+    public bool IsAsWanted =>
+        Attach is "driver-frags" or "driver" or "generic" or "follow"
+        || (Attach == "tcx" && (Slot, Owner) is (XdpSlots.Tcx, _) or (XdpSlots.Follow, ""));
 }
 
 /// <param name="Group">Senders: <c>Staked</c>, <c>Unknown</c> …</param>

@@ -89,8 +89,7 @@ internal static class PatchVariables
             values["rings"] = Tree.Map(("rx", Number(nic.RxRing)), ("tx", Number(nic.TxRing)));
             values["channels"] = Tree.Map(("combined", Number(nic.Queues)));
             values["features"] = Tree.Map(
-                nic.Features.OrderBy(feature => feature.Key, StringComparer.Ordinal)
-                    .Select(feature => (feature.Key, (YamlNode?)(feature.Value ? Tree.True : Tree.False)))
+                Offloads.Translate(nic.Features).Select(feature => (feature.Key, (YamlNode?)(feature.Value ? Tree.True : Tree.False)))
             );
         }
 

@@ -1,0 +1,32 @@
+using System.Text.RegularExpressions;
+using Slipway.Core.Layouts;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Refusals;
+
+/// <summary>
+/// A validator with zero copy does not start while the filter holds the XDP slot, and that shows only at the node's next boot. So a slot
+/// that the filter leaves free now is taken only when the spec says so, and not by default.
+/// </summary>
+internal static partial class XdpSlotRefusals
+{
+    public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
+        from node in desired.Spec.Nodes
+        where
+            node is { Client: ValidatorClient.AgaveXdp, Layout: null or { XdpSlot: null } } && AgentConfigJson.IsWanted(desired.Spec, node)
+        let live = observed.Nodes.GetValueOrDefault(node.Name)?.Config
+        where live is not null && Follows().IsMatch(live.Reveal()) && !Follows().IsMatch(desired.Configs[node.Name].Reveal())
+        select new ChangeRefusal(
+            [node.Name],
+            "the packet filter would take the XDP slot, and Agave with --xdp-zero-copy would then not start",
+            $"profiles.{node.Profile}.xdpSlot",
+            "a filter that leaves the slot free, and no xdpSlot in the spec",
+            $"in profiles.{node.Profile}, write 'xdpSlot: follow' to change nothing, or 'xdpSlot: own' if Agave runs without zero copy"
+        );
+
+    // The agent's file is a block of YAML, or a quoted string.
+    [GeneratedRegex("""slot\\?"\s*:\s*\\?"follow""")]
+    private static partial Regex Follows();
+}

@@ -1,0 +1,64 @@
+using Slipway.Core.Spec.Reading;
+
+namespace Slipway.Core.Spec.Rules;
+
+/// <summary>Rules about a profile's offloads and its XDP slot.</summary>
+internal static class NicRules
+{
+    public static void CheckOffloads(SpecValue root, SpecFindings findings)
+    {
+        foreach (var features in (root.Find("profiles")?.Entries.Values ?? []).Select(profile => profile.Find("nic", "features")))
+        {
+            var earlier = new List<(string Name, SpecValue Value)>();
+            foreach (var (name, value) in features?.Entries ?? new Dictionary<string, SpecValue>())
+            {
+                CheckName(name, value, findings);
+                var (other, otherValue) = earlier.Find(pair => Offloads.Expand(pair.Name).SequenceEqual(Offloads.Expand(name)));
+                if (other is not null && otherValue.BooleanOf() != value.BooleanOf())
+                {
+                    findings.Error(value, $"{name} and {other} are the same offload, but have different values", "one of the two names");
+                }
+
+                earlier.Add((name, value));
+            }
+        }
+    }
+
+    /// <summary>The agent takes the slot of every NIC unless its configuration names one.</summary>
+    public static void CheckSlot(SpecValue root, SpecFindings findings)
+    {
+        foreach (var node in root.ItemsOf("nodes"))
+        {
+            if (
+                node.Find("profile") is { } profile
+                && ProfileRules.FindProfile(root, node)?.TextOf("xdpSlot") is not (null or XdpSlots.Own)
+                && (node.Find("interface") is null || node.ItemsOf("interface", "bond", "members").Any(nic => nic.Find("name") is null))
+            )
+            {
+                findings.Error(
+                    profile,
+                    $"the profile {profile.Text} sets xdpSlot, but the node does not name its NICs",
+                    "interface.name, and the members of a bond by name",
+                    "'slipway discover' shows each node's links"
+                );
+            }
+        }
+    }
+
+    private static void CheckName(string name, SpecValue value, SpecFindings findings)
+    {
+        if (Offloads.Expand(name).Count == 0)
+        {
+            findings.Error(value, $"Linux no longer has the offload {name}", "no such key", "remove it");
+        }
+        else if (!Offloads.Names.Contains(name))
+        {
+            findings.Warning(
+                value,
+                $"Linux 6.18 has no offload {name}; with an unknown name Talos sets neither offloads nor queues",
+                "a name of 'ethtool -k'",
+                Offloads.Correct(name, Offloads.Names)
+            );
+        }
+    }
+}

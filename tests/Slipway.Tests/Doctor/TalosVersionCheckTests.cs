@@ -1,0 +1,36 @@
+using Slipway.Core.Doctor;
+using Slipway.MachineConfig.Versions;
+using Slipway.Tests.Planning;
+
+namespace Slipway.Tests.Doctor;
+
+public sealed class TalosVersionCheckTests
+{
+    [Theory]
+    [InlineData("1.12.6", false, "boot the machine from an image")]
+    [InlineData("1.12.6", true, "the entry 'Reset' in the boot menu")]
+    [InlineData("1.9.5", true, "the entry 'Reset' in the boot menu")]
+    public void A_blank_machine_with_Talos_on_a_disk_is_not_sent_to_an_ISO_that_halts(string talos, bool isInstalled, string advice)
+    {
+        var subject = Subjects.Worker();
+        var seen = Sample.Maintenance(subject.Node) with
+        {
+            Talos = ReleaseVersion.Parse(talos),
+            Disks = isInstalled ? subject.Seen.Disks : [],
+        };
+
+        var line = (subject with { Stage = CheckStages.BlankMachine, Seen = seen }).Line("talos.version");
+
+        Assert.Contains(advice, line.Fix, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_running_node_of_an_unsupported_version_is_to_be_upgraded()
+    {
+        var subject = Subjects.Worker();
+
+        var line = (subject with { Seen = subject.Seen with { Talos = new ReleaseVersion(1, 9, 5) } }).Line("talos.version");
+
+        Assert.Contains("talosctl upgrade", line.Fix, StringComparison.Ordinal);
+    }
+}
