@@ -340,6 +340,21 @@ public sealed class LeavingPlanTests
         Assert.Equal(warning, plan.Warnings.SingleOrDefault()?.Split(':')[0]);
     }
 
+    [Theory]
+    [InlineData(3, "cp2", "etcd has 2 members, and loses its quorum if one of them fails")]
+    [InlineData(5, "cp2", "etcd has 4 members, of which 1 may fail")]
+    [InlineData(5, "w1", null)]
+    public void The_plan_to_reprovision_a_control_plane_first_asks_for_its_console(int members, string name, string? etcd)
+    {
+        var seen = s_running with { Cluster = s_running.Cluster with { Etcd = [.. s_running.Cluster.Etcd!.Take(members)] } };
+        var departure = new Departure(s_desired.Spec.Nodes.First(node => node.Name == name)) { Returns = true };
+
+        var warnings = LeavingPlan.Create([departure], s_desired, s_desired, seen, goesOn: true).Plan.Warnings;
+
+        Assert.Equal(etcd, warnings is [var first, ..] ? first.Split("Until then ")[^1] : null);
+        Assert.All(warnings, warning => Assert.StartsWith("you will need the console of cp2", warning, StringComparison.Ordinal));
+    }
+
     private static DesiredState With(DesiredState desired, params (NodeSpec Node, string Sysctl)[] changes)
     {
         var configs = desired.Configs.ToDictionary();

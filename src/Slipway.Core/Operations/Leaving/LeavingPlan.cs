@@ -54,6 +54,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                     .. follows[true],
                 ],
                 [
+                    .. departures.SelectMany(departure => ConsoleWarnings(departure, observed)),
                     .. mustBeOff.Select(SwitchOff),
                     .. departures.SelectMany(ValidatorWarnings),
                     .. departures
@@ -78,6 +79,26 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 
     /// <summary>Validators whose old machine an operator must have switched off; the plan warns of them.</summary>
     public IReadOnlyList<string> MustBeOff { get; init; } = [];
+
+    /// <summary>The run would say it only after the wipe, when etcd has lost a member.</summary>
+    private static IEnumerable<string> ConsoleWarnings(Departure departure, ObservedState observed)
+    {
+        if (departure is not { Node.Role: NodeRole.ControlPlane, IsRemoved: false } || !DeparturePlanner.Runs(departure, observed))
+        {
+            yield break;
+        }
+
+        var (name, member) = (departure.Node.Name, DeparturePlanner.FindMember(departure, observed));
+        var etcd = observed.Cluster.Etcd?.Count(other => other != member) switch
+        {
+            null => "etcd has one member less",
+            1 => "etcd has 1 member, which must not fail",
+            2 => "etcd has 2 members, and loses its quorum if one of them fails",
+            var left => $"etcd has {left} members, of which {(left - 1) / 2} may fail",
+        };
+        yield return $"you will need the console of {name}: the wiped machine has a new fingerprint, and is not installed before you "
+            + $"confirm it with --trust-fingerprint {name}=FINGERPRINT. Until then {etcd}";
+    }
 
     private static string SwitchOff(string node) =>
         $"first switch the old machine of {node} off: if its validator still runs, a second one would vote with the same identity";
