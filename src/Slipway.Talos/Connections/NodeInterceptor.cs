@@ -3,6 +3,7 @@ using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Slipway.Core.Failures;
 using Slipway.Talos.Tls;
+using Slipway.Talos.Wire.Machine;
 
 namespace Slipway.Talos.Connections;
 
@@ -23,7 +24,7 @@ internal sealed class NodeInterceptor(
         AsyncUnaryCallContinuation<TRequest, TResponse> continuation
     )
     {
-        var call = continuation(request, Prepare(context));
+        var call = continuation(request, Prepare(context, context.Method.FullName));
         return new AsyncUnaryCall<TResponse>(
             MappedAsync(call.ResponseAsync, context.Method.FullName, context.Options.CancellationToken),
             call.ResponseHeadersAsync,
@@ -39,8 +40,11 @@ internal sealed class NodeInterceptor(
         AsyncServerStreamingCallContinuation<TRequest, TResponse> continuation
     )
     {
-        var call = continuation(request, Prepare(context));
-        var reader = new MappedReader<TResponse>(this, call.ResponseStream, context.Method.FullName, context.Options.CancellationToken);
+        var method = context.Method.FullName;
+        // The limits of a log are made for following it. One that is only read has to end as a file does.
+        var limitsOf = request is LogsRequest { Follow: false } or DmesgRequest { Follow: false } ? StreamLimits.ReadFile : method;
+        var call = continuation(request, Prepare(context, limitsOf));
+        var reader = new MappedReader<TResponse>(this, call.ResponseStream, method, limitsOf, context.Options.CancellationToken);
         return new AsyncServerStreamingCall<TResponse>(reader, call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
     }
 
@@ -49,7 +53,7 @@ internal sealed class NodeInterceptor(
         AsyncClientStreamingCallContinuation<TRequest, TResponse> continuation
     )
     {
-        var call = continuation(Prepare(context));
+        var call = continuation(Prepare(context, context.Method.FullName));
         return new AsyncClientStreamingCall<TRequest, TResponse>(
             call.RequestStream,
             MappedAsync(call.ResponseAsync, context.Method.FullName, context.Options.CancellationToken),
@@ -60,8 +64,10 @@ internal sealed class NodeInterceptor(
         );
     }
 
+    /// <param name="limitsOf">The method whose deadline holds.</param>
     private ClientInterceptorContext<TRequest, TResponse> Prepare<TRequest, TResponse>(
-        ClientInterceptorContext<TRequest, TResponse> context
+        ClientInterceptorContext<TRequest, TResponse> context,
+        string limitsOf
     )
         where TRequest : class
         where TResponse : class
@@ -73,7 +79,7 @@ internal sealed class NodeInterceptor(
         }
 
         // Network deadlines use the system clock, also in a rehearsal.
-        var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + deadlines(context.Method.FullName);
+        var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + deadlines(limitsOf);
         return new ClientInterceptorContext<TRequest, TResponse>(
             context.Method,
             context.Host,
@@ -91,25 +97,25 @@ internal sealed class NodeInterceptor(
         {
             // gRPC reports our own cancellation as an ordinary status.
             cancellationToken.ThrowIfCancellationRequested();
-            throw Map(error, method);
+            throw Map(error, method, method);
         }
     }
 
-    private SlipwayException TooMuch(string method) =>
+    private SlipwayException TooMuch(string method, string limitsOf) =>
         new(
             FailureReason.UntrustedPeer,
             $"{target}: {method[(method.LastIndexOf('/') + 1)..]} was stopped: the response exceeded "
-                + $"{StreamLimits.ForMethod(method) / 1024 / 1024} MiB"
+                + $"{StreamLimits.ForMethod(limitsOf) / 1024 / 1024} MiB"
         )
         {
             Node = target.Name,
             Hint = "a healthy node never sends this much data; check the node",
         };
 
-    private SlipwayException Map(RpcException error, string method) =>
-        RpcFailures.Map(error, method, target, maintenance, lateFailure(), deadlines(method));
+    private SlipwayException Map(RpcException error, string method, string limitsOf) =>
+        RpcFailures.Map(error, method, target, maintenance, lateFailure(), deadlines(limitsOf));
 
-    private sealed class MappedReader<T>(NodeInterceptor owner, IAsyncStreamReader<T> inner, string method, CancellationToken callToken)
+    private sealed class MappedReader<T>(NodeInterceptor owner, IAsyncStreamReader<T> inner, string method, string limitsOf, CancellationToken callToken)
         : IAsyncStreamReader<T>
     {
         public T Current => inner.Current;
@@ -122,13 +128,13 @@ internal sealed class NodeInterceptor(
             {
                 var more = await inner.MoveNext(cancellationToken);
                 _read += more && inner.Current is IMessage message ? StreamLimits.Charge(method, message.CalculateSize()) : 0;
-                return _read <= StreamLimits.ForMethod(method) ? more : throw owner.TooMuch(method);
+                return _read <= StreamLimits.ForMethod(limitsOf) ? more : throw owner.TooMuch(method, limitsOf);
             }
             catch (RpcException error)
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 callToken.ThrowIfCancellationRequested();
-                throw owner.Map(error, method);
+                throw owner.Map(error, method, limitsOf);
             }
         }
     }
@@ -137,20 +143,16 @@ internal sealed class NodeInterceptor(
 /// <summary>Maximum bytes of a streamed response, so that an endless response cannot fill the memory.</summary>
 internal static class StreamLimits
 {
+    public const string ReadFile = "/machine.MachineService/Read";
+
     /// <summary>Folders, resources and installer output. The largest, a list of all resources of a type, has a few MiB.</summary>
     private const long Usual = 64 * 1024 * 1024;
 
     /// <summary>Logs, which are read line by line. Kubelet rotates them at 10 MB, or at the size that its config sets.</summary>
     private const long File = 1024 * 1024 * 1024;
 
-    /// <summary>Streamed in chunks, so no limit is needed.</summary>
-    private static readonly HashSet<string> Passing = new(StringComparer.Ordinal)
-    {
-        "/machine.MachineService/EtcdSnapshot",
-        "/machine.MachineService/Copy",
-        "/machine.MachineService/Logs",
-        "/machine.MachineService/Dmesg",
-    };
+    /// <summary>Archives, which go to a disk in chunks. etcd advises against a database of more than 8 GiB.</summary>
+    private const long Archive = 64L * 1024 * 1024 * 1024;
 
     /// <summary>Returns the bytes that a message counts for. At least 2 KiB in lists, whose entries stay in memory.</summary>
     public static long Charge(string method, int bytes) =>
@@ -158,7 +160,11 @@ internal static class StreamLimits
 
     /// <param name="method">Full gRPC name.</param>
     public static long ForMethod(string method) =>
-        Passing.Contains(method) ? long.MaxValue
-        : method == "/machine.MachineService/Read" ? File
-        : Usual;
+        method switch
+        {
+            "/machine.MachineService/Logs" or "/machine.MachineService/Dmesg" => long.MaxValue,
+            "/machine.MachineService/EtcdSnapshot" or "/machine.MachineService/Copy" => Archive,
+            ReadFile => File,
+            _ => Usual,
+        };
 }

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Text.RegularExpressions;
 using Grpc.Core;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity;
@@ -11,7 +12,7 @@ namespace Slipway.Talos.Connections;
 /// Converts gRPC and TLS errors to failure reasons. The same status has different meanings in maintenance mode, and for calls that only
 /// control planes support (Talos: internal/app/machined/internal/server/v1alpha1).
 /// </summary>
-internal static class RpcFailures
+internal static partial class RpcFailures
 {
     private const string UnreachableHint = "check that the machine is on, the address is correct, and no firewall blocks port 50000";
 
@@ -142,7 +143,7 @@ internal static class RpcFailures
         TimeSpan? deadline
     )
     {
-        var detail = string.IsNullOrWhiteSpace(error.Status.Detail) ? error.StatusCode.ToString() : error.Status.Detail;
+        var detail = string.IsNullOrWhiteSpace(error.Status.Detail) ? error.StatusCode.ToString() : Flatten(error.Status.Detail);
         var told = $"{error.StatusCode}: {detail}";
         return error.StatusCode switch
         {
@@ -229,6 +230,15 @@ internal static class RpcFailures
             _ => (FailureReason.Unknown, told, null),
         };
     }
+
+    /// <summary>Makes one line of Go's nested lists of errors (hashicorp/go-multierror).</summary>
+    private static string Flatten(string detail) => NextError().Replace(ErrorCount().Replace(detail, ""), "; ").TrimEnd();
+
+    [GeneratedRegex(@"\b\d+ errors? occurred:\n\t\* ", RegexOptions.CultureInvariant)]
+    private static partial Regex ErrorCount();
+
+    [GeneratedRegex(@"(?<!\n)\n+\t\* ", RegexOptions.CultureInvariant)]
+    private static partial Regex NextError();
 
     private static bool IsTransport(Exception cause) => cause is IOException or HttpRequestException or TimeoutException;
 

@@ -27,6 +27,16 @@ public sealed class ConfigDryRunTests : IDisposable
     }
 
     [Fact]
+    public async Task A_reason_that_several_nodes_give_is_told_once()
+    {
+        _world.Nodes["cp1"].ConfigProblem = _world.Nodes["cp3"].ConfigProblem = _world.Nodes["w2"].ConfigProblem = "no such module";
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => _world.UpAsync(Cancel));
+
+        Assert.Equal("3 nodes reject their machine config: cp1, cp3, w2: no such module", error.Message);
+    }
+
+    [Fact]
     public async Task A_machine_that_must_not_have_the_config_ends_the_run_before_any_node_is_changed()
     {
         _world.Nodes["cp3"].IsImpostor = true;

@@ -146,6 +146,23 @@ public sealed class ApiTests
         Assert.Equal("error reading from kmsg", error.Found);
     }
 
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 60)]
+    public async Task Only_a_log_that_is_followed_may_take_longer_than_a_file(bool follow, int minutes)
+    {
+        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        using var connection = Connect(server);
+        var services = new ServicesApi(connection);
+
+        foreach (var log in new[] { services.LogsAsync("etcd", null, follow, Cancel), services.DmesgAsync(follow, false, Cancel) })
+        {
+            await log.FirstAsync(Cancel);
+
+            Assert.InRange((server.Node.LastDeadline - DateTime.UtcNow).TotalMinutes, minutes - 1.5, minutes + 0.5);
+        }
+    }
+
     private static TalosConnection Connect(FakeTalosServer server, string? node = null) =>
         new TalosChannelFactory().Connect(
             new TalosTarget

@@ -45,6 +45,18 @@ public sealed class RpcFailuresTests
         );
     }
 
+    [Theory]
+    [InlineData("1 error occurred:\n\t* v1alpha1.Config: 1 error occurred:\n\t* no disk\n\n\n\n", "v1alpha1.Config: no disk")]
+    [InlineData("2 errors occurred:\n\t* A: 2 errors occurred:\n\t* one\n\t* two\n\n\n\t* B: three\n\n", "A: one; two; B: three")]
+    public void A_list_of_errors_from_Go_becomes_one_line(string detail, string found)
+    {
+        var refusal = new RpcException(new Status(StatusCode.InvalidArgument, detail));
+
+        var error = RpcFailures.Map(refusal, "/machine.MachineService/ApplyConfiguration", Target, maintenance: true);
+
+        Assert.Equal($"InvalidArgument: {found}", error.Found);
+    }
+
     [Fact]
     public void Every_TLS_reason_has_a_hint()
     {

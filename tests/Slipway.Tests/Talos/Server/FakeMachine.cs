@@ -108,6 +108,7 @@ internal sealed class FakeMachine(FakeNode node) : MachineService.MachineService
     /// <summary>As Talos ends when it cannot read on in /dev/kmsg.</summary>
     public override async Task Dmesg(DmesgRequest request, IServerStreamWriter<Data> responseStream, ServerCallContext context)
     {
+        node.Note(request, context);
         await SendAsync("line\n"u8.ToArray(), responseStream);
         await responseStream.WriteAsync(new Data { Metadata = new() { Error = "error reading from kmsg" } });
     }

@@ -7,6 +7,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Configs.Effects;
 
@@ -116,7 +117,10 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
     private static SlipwayException Refused(IReadOnlyList<(NodeSpec Node, SlipwayException Error)> refusals)
     {
         var (node, first) = refusals[0];
-        var told = string.Join("; ", refusals.Select(refusal => $"{refusal.Node.Name}: {refusal.Error.Found ?? refusal.Error.Message}"));
+        var reasons = refusals
+            .GroupBy(refusal => refusal.Error.Found ?? refusal.Error.Message, refusal => refusal.Node.Name)
+            .Select(same => $"{ShortList.Names([.. same], 5)}: {same.Key}");
+        var told = string.Join("; ", reasons);
         return new SlipwayException(
             FailureReason.Preflight,
             $"{refusals.Count} {(refusals.Count == 1 ? "node rejects its" : "nodes reject their")} machine config: {told}",
