@@ -5,6 +5,7 @@ using Slipway.Core.Draining;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Yaml;
 using static Slipway.Kubernetes.KubernetesObjects;
 
 namespace Slipway.Kubernetes;
@@ -121,6 +122,9 @@ internal static class KubernetesObjects
         )
         {
             IsRunning = (string?)pod["status"]?["phase"] == "Running",
+            Started = Items(pod["status"]?["containerStatuses"])
+                .Select(container => (string?)container["state"]?["running"]?["startedAt"])
+                .Min(StringComparer.Ordinal),
             Problem = PodProblems.Describe(pod),
             Images = Items(pod["spec"]?["containers"])
                 .ToDictionary(container => (string?)container["name"] ?? "", container => (string?)container["image"] ?? ""),
@@ -215,8 +219,7 @@ internal static class PodProblems
         Clean(Text(holder?["message"]) is { Length: > 0 } message ? $"{Text(holder?["reason"])}: {message}" : Text(holder?["reason"]));
 
     /// <summary>One short line without control characters: containers and their owners write these texts.</summary>
-    public static string Clean(string text) =>
-        PlainText.Escape((text.Length > MostCharacters ? $"{text[..MostCharacters]}…" : text).ReplaceLineEndings(" ").Trim());
+    public static string Clean(string text) => PlainText.Escape(Excerpt.KeepEnds(text, MostCharacters).ReplaceLineEndings(" ").Trim());
 
     private static string Text(JsonNode? node) => ApiErrors.Text(node);
 }

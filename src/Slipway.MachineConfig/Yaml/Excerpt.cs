@@ -22,6 +22,10 @@ internal static partial class Excerpt
     /// <summary>True for <c>$NAME</c>, and for text with a <c>${NAME}</c>: what envsubst or a shell should have replaced.</summary>
     public static bool HasVariable(string? text) => Variable().IsMatch(text ?? "");
 
+    /// <summary>Shortens a program's message in the middle: its start says what failed, and its end says why.</summary>
+    public static string KeepEnds(string text, int length) =>
+        text.Length <= length ? text : $"{text[..(length / 3)]}…{text[^(length - (length / 3) - 1)..]}";
+
     public static string Clean(string? text, int length)
     {
         text ??= "";

@@ -195,6 +195,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         var version = StaticPodSettings.VersionOf(config.KubeletImage);
         if (_kubelets.GetValueOrDefault(node.NodeName) != node || _registered[node.NodeName] != (version, ListMarks(config)))
         {
+            var isNew = _kubelets.GetValueOrDefault(node.NodeName) != node;
             _kubelets[node.NodeName] = node;
             _registered[node.NodeName] = (version, ListMarks(config));
             _kubernetes?.Register(
@@ -211,6 +212,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
                     OsImage = $"Talos ({node.Traits.Version})",
                     KernelVersion = "6.12.0-talos",
                     Version = version,
+                    IsNewMachine = isNew,
                     ContainerProblem = () => node.Active is { } active ? ContainerLimits.Problem(active) : null,
                     PodProblem = pod => node.Active is { } active ? PodRequirements.Problem(active, node.Info.Hardware, pod) : null,
                     Cpus = node.Info.Hardware.Threads,

@@ -110,4 +110,7 @@ public enum Misconfiguration
 
     /// <summary>All disks but the first have an MBR table with a partition.</summary>
     MbrDataDisks,
+
+    /// <summary>containerd makes no sandbox for the static pods, and only the kubelet's log says so.</summary>
+    SandboxFails,
 }

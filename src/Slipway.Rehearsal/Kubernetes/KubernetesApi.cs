@@ -58,9 +58,10 @@ public sealed class KubernetesApi : IAsyncDisposable
         var security = new PodSecurity(store, options.PodSecurity);
         var writer = new ObjectWriter(store, time, new ObjectAdmission(time, addresses, security));
         var deleter = new ObjectDeleter(store, time);
+        var controlPlane = new ControlPlane(options, writer, deleter, addresses, security);
         var router = new ApiRouter(
             store,
-            new ReadEndpoint(store, time),
+            new ReadEndpoint(store, time, controlPlane.Leases.Listed),
             new WriteEndpoint(store, writer, deleter),
             new WatchEndpoint(store, time, options.WireTime),
             new PodEndpoint(store, options.Containers),
@@ -69,7 +70,6 @@ public sealed class KubernetesApi : IAsyncDisposable
         {
             Served = options.Version,
         };
-        var controlPlane = new ControlPlane(options, writer, deleter, addresses, security);
         try
         {
             var listener = await ApiListener.StartAsync(
@@ -97,7 +97,7 @@ public sealed class KubernetesApi : IAsyncDisposable
     /// <summary>The machine is off or rebooting: after 40 s without heartbeats its Ready turns Unknown.</summary>
     public void SetNodeDown(string name) => _controlPlane.Nodes.SetDown(name);
 
-    /// <summary>The machine has booted: kubelet and pods start again, and the CNI has to come up anew.</summary>
+    /// <summary>The machine has booted: a Node that had a CNI is Ready at once, and its pods start again.</summary>
     public void SetNodeUp(string name) => _controlPlane.Nodes.SetUp(name);
 
     public async ValueTask DisposeAsync()

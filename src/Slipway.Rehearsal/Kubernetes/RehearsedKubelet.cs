@@ -30,6 +30,9 @@ public sealed record RehearsedKubelet
     /// <summary>True from Talos 1.14 on. Otherwise a worker has its <see cref="Taints"/> only when an administrator sets them.</summary>
     public bool RegistersWithTaints { get; init; } = true;
 
+    /// <summary>True for the first registration since the machine was installed.</summary>
+    internal bool IsNewMachine { get; init; }
+
     /// <summary>Why no container starts on the node now, in runc's words; null when they do.</summary>
     public Func<string?> ContainerProblem { get; init; } = () => null;
 

@@ -17,6 +17,13 @@ internal sealed partial class RehearsedNode
 
     public bool StaticPodsUp => _staticPods.Count > 0 && _staticPods.Values.All(pod => pod.Started is not null);
 
+    /// <summary>The lines of the kubelet's log on pods that get no sandbox, as JSON.</summary>
+    public IEnumerable<string> SandboxFailures =>
+        from pod in _staticPods.Keys
+        where Has(Misconfiguration.SandboxFails)
+        select $$"""{"msg":"Failed to create sandbox for pod","pod":{"name":"{{pod}}-{{NodeName}}","namespace":"kube-system"},"""
+            + "\"err\":\"rpc error: code = Unknown desc = failed to start sandbox: runc create failed\"}\n";
+
     /// <summary>etcd runs, so Talos gives kubelet the pods for the first time in this boot.</summary>
     private void BeginStaticPods()
     {
@@ -88,7 +95,7 @@ internal sealed partial class RehearsedNode
     private void StartPod(string name, int revision)
     {
         var pod = _staticPods[name];
-        if (pod.Revision != revision)
+        if (pod.Revision != revision || Has(Misconfiguration.SandboxFails))
         {
             return;
         }

@@ -115,8 +115,13 @@ internal sealed class NodeInterceptor(
     private SlipwayException Map(RpcException error, string method, string limitsOf) =>
         RpcFailures.Map(error, method, target, maintenance, lateFailure(), deadlines(limitsOf));
 
-    private sealed class MappedReader<T>(NodeInterceptor owner, IAsyncStreamReader<T> inner, string method, string limitsOf, CancellationToken callToken)
-        : IAsyncStreamReader<T>
+    private sealed class MappedReader<T>(
+        NodeInterceptor owner,
+        IAsyncStreamReader<T> inner,
+        string method,
+        string limitsOf,
+        CancellationToken callToken
+    ) : IAsyncStreamReader<T>
     {
         public T Current => inner.Current;
 

@@ -70,18 +70,12 @@ public sealed class VerifyFaultsTests
     }
 
     [Fact]
-    public async Task A_run_warns_of_what_evidence_without_probes_would_fail()
+    public async Task A_run_fails_for_what_evidence_without_probes_would_fail()
     {
         var run = await RehearsedRun.SmallAsync("--fault", "misconfig:no-fair-queue@w1", "--fault", "misconfig:kube-proxy-rules@cp1");
 
-        run.AssertConverged();
-        var warnings = run
-            .Events.Select(line => line.TryGetProperty("message", out var message) ? $"{message}" : "")
-            .Where(message => message.Contains("is not so", StringComparison.Ordinal))
-            .ToList();
-        Assert.Equal(2, warnings.Count);
-        Assert.Contains(warnings, warning => warning.StartsWith("w1: ", StringComparison.Ordinal));
-        Assert.Contains(warnings, warning => warning.StartsWith("cp1: ", StringComparison.Ordinal));
+        run.AssertFailed(4, "cp1", "verify", "criteria of 'slipway verify'", "cp1: 'No iptables rule");
+        run.AssertFailed(4, "cp1", "verify", "criteria of 'slipway verify'", "w1: 'The bandwidth manager");
     }
 
     private static IEnumerable<Proof> Failures(EvidenceReport report, string id) =>

@@ -119,7 +119,7 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
     ) => ListAsync(() => OfKind(kind).Select(manifest => (manifest.Id, manifest.Content)), cancellationToken);
 
     public Task<IReadOnlyList<Manifest>> ObjectsAsync(string apiVersion, string kind, CancellationToken cancellationToken) =>
-        ListAsync(() => OfKind(kind), cancellationToken);
+        ListAsync(() => kind == "Lease" ? Heartbeats() : OfKind(kind), cancellationToken);
 
     public Task<bool> DeleteAsync(ManifestId id, CancellationToken cancellationToken) =>
         AskAsync(
@@ -283,6 +283,14 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
 
         bool Asks(string method) => command.Any(word => word.Contains(method, StringComparison.Ordinal));
     }
+
+    private IEnumerable<Manifest> Heartbeats() =>
+        from node in Data.Nodes.Keys
+        where site.Behind(node) is not null
+        select new Manifest(
+            new("coordination.k8s.io/v1", "Lease", "kube-node-lease", node),
+            new JsonObject { ["spec"] = new JsonObject { ["renewTime"] = $"{site.Clock.Elapsed}" } }
+        );
 
     private bool IsReady(string node) => !Data.Releases.IsEmpty && site.Behind(node) is not null;
 

@@ -97,7 +97,10 @@ public sealed class EtcdRestoreTests : RunTests
         var report = await new Runner(Fake.Context(journal), restore.Phases).RunAsync(Cancel);
 
         Assert.Contains(restore.Plan.Warnings, warning => warning.StartsWith("w2 is in maintenance mode", StringComparison.Ordinal));
-        Assert.Equal(["cp1", "cp2", "etcd", "w1"], report.Done.Select(action => action.Target).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["cp1", "cp2", "etcd", "release/cilium", "w1"],
+            report.Done.Select(action => action.Target).Order(StringComparer.Ordinal)
+        );
     }
 
     [Fact]
@@ -184,6 +187,52 @@ public sealed class EtcdRestoreTests : RunTests
         );
         Assert.Equal(3, Fake.Work.Log.Count(line => line.EndsWith(" reboots", StringComparison.Ordinal)));
         Assert.Single(Directory.GetFiles(Fake.Folder.Path, "etcd-*.db", SearchOption.AllDirectories));
+    }
+
+    [Fact]
+    public async Task The_Ready_of_the_snapshot_does_not_stand_for_a_kubelet_that_stays_silent()
+    {
+        await UpAsync();
+        var restore = await PrepareAsync(await SaveAsync());
+        Fake.Nodes["w2"].SilentUntil = DateTimeOffset.MaxValue;
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => RunAsync(restore));
+
+        Assert.Equal((FailureReason.TimedOut, "w2", "none since the restore from w2"), (error.Reason, error.Node, error.Found));
+        Assert.EndsWith("do not restore again", error.Hint, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_restore_ends_only_when_the_control_planes_have_booted()
+    {
+        await UpAsync();
+        var restore = await PrepareAsync(await SaveAsync());
+        Fake.OnReboot = _ => Fake.Nodes["cp3"].BootsUntil = Fake.Time.GetUtcNow().AddMinutes(6);
+
+        await RunAsync(restore);
+
+        Assert.True(Fake.Time.GetUtcNow() >= Fake.Nodes["cp3"].BootsUntil);
+    }
+
+    [Fact]
+    public async Task Cilium_is_restarted_on_the_living_nodes_one_at_a_time()
+    {
+        await UpAsync();
+        var path = await SaveAsync();
+        Fake.Nodes["cp3"].IsDead = true;
+        var restore = await PrepareAsync(path, "cp3");
+        OrderedDictionary<string, DateTimeOffset> ready = [];
+        Fake.Agent = pod => pod with { Started = ready.TryGetValue(pod.Name, out var at) && Fake.Time.GetUtcNow() >= at ? "new" : "old" };
+        Fake.OnDeleted = pod =>
+        {
+            Assert.All(ready.Values, at => Assert.True(Fake.Time.GetUtcNow() >= at));
+            ready[pod.Name] = Fake.Time.GetUtcNow().AddSeconds(12);
+        };
+
+        await RunAsync(restore);
+
+        Assert.Equal(["cilium-cp1", "cilium-cp2", "cilium-w1", "cilium-w2"], ready.Keys);
+        Assert.StartsWith("restart Cilium", restore.Plan.Actions[^1].Summary, StringComparison.Ordinal);
     }
 
     private async Task<string> SaveAsync()

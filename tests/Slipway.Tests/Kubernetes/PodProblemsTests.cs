@@ -46,6 +46,32 @@ public sealed class PodProblemsTests
         Assert.Equal(expected, KubernetesObjects.Pod(pod).Problem);
     }
 
+    /// <summary>The kubelet quotes a hook's whole script before it says why the hook failed.</summary>
+    [Fact]
+    public void A_long_message_keeps_its_start_and_its_end()
+    {
+        var message = $"Exec lifecycle hook ([bash -c {new string('x', 900)}]) failed - exited with 127: iptables-save: not found";
+        var pod = new JsonObject
+        {
+            ["status"] = new JsonObject { ["reason"] = "PostStartHookError", ["message"] = message },
+        };
+
+        Assert.Matches("^PostStartHookError: Exec .{1,99}….{1,199} iptables-save: not found$", KubernetesObjects.ClusterPod(pod).Problem);
+    }
+
+    [Fact]
+    public void A_pod_tells_when_its_oldest_running_container_started()
+    {
+        var pod = JsonNode.Parse(
+            """
+            {"status": {"containerStatuses": [{"state": {"running": {"startedAt": "2026-12-26T10:00:09Z"}}}, {"state": {"waiting": {}}},
+              {"state": {"running": {"startedAt": "2026-12-26T10:00:01Z"}}}]}}
+            """
+        );
+
+        Assert.Equal("2026-12-26T10:00:01Z", KubernetesObjects.ClusterPod(pod!.AsObject()).Started);
+    }
+
     [Theory]
     [InlineData("""{"spec": {"terminationGracePeriodSeconds": 600}}""", 600)]
     [InlineData("""{"spec": {"terminationGracePeriodSeconds": 600}, "metadata": {"deletionGracePeriodSeconds": 5}}""", 5)]

@@ -107,6 +107,55 @@ public sealed class RebootTests : RunTests
         Assert.Equal(isOther ? [] : ["w1 cordoned", "w1 reboots", "w1 uncordoned"], Fake.Work.Log);
     }
 
+    [Fact]
+    public async Task The_next_node_is_drained_when_the_agent_is_ready_by_a_status_from_after_the_reboot()
+    {
+        await UpAsync();
+        var reboots = await NodeReboots.PrepareAsync(Look, [Find("w1"), Find("w2")], Cancel);
+        Dictionary<string, DateTimeOffset> rebooted = [];
+        Fake.OnReboot = node => rebooted[node.Spec.Name] = Fake.Time.GetUtcNow();
+        Fake.Agent = pod =>
+            (rebooted.TryGetValue(pod.Node, out var at) ? (Fake.Time.GetUtcNow() - at).TotalMinutes : 0) switch
+            {
+                < 3 => pod with { Started = "before" },
+                < 5 => pod with { Started = "after", Ready = false },
+                _ => pod with { Started = "after" },
+            };
+
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        await new Runner(Fake.Context(journal), reboots.Phases).RunAsync(Cancel);
+
+        Assert.InRange((rebooted.Values.Max() - rebooted.Values.Min()).TotalMinutes, 5, 6);
+        Assert.InRange((Fake.Time.GetUtcNow() - rebooted.Values.Max()).TotalMinutes, 5, 6);
+    }
+
+    [Fact]
+    public async Task An_agent_that_does_not_come_back_stops_this_run_and_the_next()
+    {
+        await UpAsync();
+        Fake.OnReboot = _ => Fake.Agent = pod => pod.Node == "w1" ? pod with { Ready = false, Problem = "CrashLoopBackOff" } : pod;
+
+        var first = await RefusedAsync(await NodeReboots.PrepareAsync(Look, [Find("w1"), Find("w2")], Cancel));
+        var again = await RefusedAsync(await NodeReboots.PrepareAsync(Look, [Find("w1"), Find("w2")], Cancel));
+        var other = await RefusedAsync(await NodeReboots.PrepareAsync(Look, [Find("w2")], Cancel));
+
+        Assert.All([first, again, other], error => Assert.Equal(("w1", "pod cilium-w1: CrashLoopBackOff"), (error.Node, error.Found)));
+        Assert.Equal(["w1 cordoned", "w1 reboots", "w1 reboots"], Fake.Work.Log);
+    }
+
+    [Fact]
+    public async Task An_agent_that_was_broken_before_is_not_waited_for()
+    {
+        await UpAsync();
+        Fake.Agent = pod => pod with { Ready = false };
+        var reboots = await NodeReboots.PrepareAsync(Look, [Find("w1")], Cancel);
+
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+        await new Runner(Fake.Context(journal), reboots.Phases).RunAsync(Cancel);
+
+        Assert.Equal(["w1 cordoned", "w1 reboots", "w1 uncordoned"], Fake.Work.Log);
+    }
+
     private NodeSpec Find(string name) => Fake.Desired.Spec.Nodes.First(node => node.Name == name);
 
     private async Task<SlipwayException> RefusedAsync(NodeReboots reboots)

@@ -204,19 +204,13 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
 
     public Task<string?> EvictAsync(NodePod pod, CancellationToken cancellationToken) => Task.FromResult(Work.Evict(pod));
 
+    /// <summary>Changes the status of an agent's pod, which otherwise follows its Node.</summary>
+    public Func<ClusterPod, ClusterPod> Agent { get; set; } = pod => pod;
+
     /// <summary>An agent on each node, as soon as Cilium is installed.</summary>
     public async Task<IReadOnlyList<ClusterPod>> FindPodsAsync(string ns, string labels, CancellationToken cancellationToken) =>
         CiliumRuns && labels == AgentQuestions.Labels
-            ?
-            [
-                .. (await NodesAsync(cancellationToken)).Select(node => new ClusterPod(
-                    ns,
-                    $"cilium-{node.Name}",
-                    node.Name,
-                    "",
-                    node.Ready
-                )),
-            ]
+            ? [.. (await NodesAsync(cancellationToken)).Select(node => Agent(new(ns, $"cilium-{node.Name}", node.Name, "", node.Ready)))]
         : labels.Length == 0 ? PodsBeside
         : [];
 
@@ -267,6 +261,7 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
             .. _objects
                 .Where(pair => pair.Key.ApiVersion == apiVersion && pair.Key.Kind == kind)
                 .Select(pair => new Manifest(pair.Key, pair.Value)),
+            .. kind == "Lease" ? Nodes.Values.Select(node => node.Lease) : [],
         ]);
 
     public Task<bool> DeleteAsync(ManifestId id, CancellationToken cancellationToken)
@@ -302,6 +297,11 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
                 [
                     new Workload("DaemonSet", "cilium", Nodes.Count, Nodes.Count, true),
                     new Workload("Deployment", "cilium-operator", 1, 1, true),
+                    .. from part in (string[])["relay", "ui"]
+                    where
+                        (bool?)Release!.Values["hubble"]?[part]?["enabled"] == true
+                        && Beside.TrueForAll(other => other.Name != $"hubble-{part}")
+                    select new Workload("Deployment", $"hubble-{part}", 1, 1, true),
                     .. Beside,
                 ]
                 : []

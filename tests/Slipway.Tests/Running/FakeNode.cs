@@ -1,9 +1,11 @@
 using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
 using Slipway.Core.ControlPlane;
 using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
+using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
@@ -356,8 +358,43 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         return Task.FromResult("done");
     }
 
-    public IAsyncEnumerable<string> LogAsync(string? service, int past, bool follow, CancellationToken cancellationToken) =>
-        KernelLog.ToAsyncEnumerable();
+    public async IAsyncEnumerable<string> LogAsync(
+        string? service,
+        int past,
+        bool follow,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        foreach (var line in service == "kubelet" ? KubeletLog : KernelLog)
+        {
+            yield return line;
+        }
+
+        await LogEnd(cancellationToken);
+    }
+
+    /// <summary>Awaited after the last line of a log.</summary>
+    public Func<CancellationToken, Task> LogEnd { get; set; } = _ => Task.CompletedTask;
+
+    public IReadOnlyList<string> KubeletLog { get; set; } = [];
+
+    /// <summary>Until then its kubelet renews no lease.</summary>
+    public DateTimeOffset SilentUntil { get; set; }
+
+    public Manifest Lease
+    {
+        get
+        {
+            var renewed = Away || world.Time.GetUtcNow() < SilentUntil ? default : world.Time.GetUtcNow();
+            return new(
+                new("coordination.k8s.io/v1", "Lease", "kube-node-lease", Spec.Name),
+                new JsonObject { ["spec"] = new JsonObject { ["renewTime"] = $"{renewed:O}" } }
+            );
+        }
+    }
+
+    /// <summary>Until then it answers, and says that it is booting.</summary>
+    public DateTimeOffset BootsUntil { get; set; }
 
     public IReadOnlyList<string> KernelLog { get; set; } = [];
 
@@ -470,6 +507,11 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
                 ActiveConfig = Staged is null ? null : Config,
                 Ready = world.CiliumRuns,
             };
+        if (world.Time.GetUtcNow() < BootsUntil)
+        {
+            seen = seen with { Stage = NodeStage.Booting };
+        }
+
         if (world.Time.GetUtcNow() < InstallsUntil)
         {
             seen = seen with { Stage = NodeStage.Installing, Ready = true };

@@ -1,6 +1,9 @@
 using Slipway.Core.ControlPlane;
+using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Journal;
 using Slipway.Core.Ports;
+using Slipway.Core.Running;
 
 namespace Slipway.Tests.Running;
 
@@ -39,5 +42,53 @@ public sealed class PodWaitTests : RunTests
         var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
 
         Assert.Equal("connection refused; cp2: kube-apiserver does not run: ImagePullBackOff: no such tag", error.Found);
+    }
+
+    [Theory]
+    [InlineData("""{"msg":"Failed to create sandbox for pod","pod":{"name":"kube-apiserver-cp2"},"err":"no runtime for \"runc\""}""")]
+    [InlineData("""E1226] "Failed to create sandbox for pod" err="no runtime for \"runc\"" pod="kube-system/kube-apiserver-cp2" """)]
+    public async Task An_API_server_without_a_sandbox_is_explained_by_the_kubelets_log(string line)
+    {
+        Fake.ApiProblem = "connection refused";
+        var node = Fake.Nodes["cp2"];
+        node.Pods = () => [new ControlPlanePod("kube-apiserver", "1", default, null, false, null)];
+        node.KubeletLog =
+        [
+            line,
+            """{"msg":"Error syncing pod, skipping","err":"failed to CreatePodSandbox for kube-apiserver-cp2_kube-system"}""",
+            """{"msg":"Failed to get status for pod","pod":{"name":"kube-apiserver-cp2"},"err":"connection refused"}""",
+            """{"msg":"Failed to create sandbox for pod","pod":{"name":"coredns-a"},"err":"no network"}""",
+        ];
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+        var checkup = await new NodeExaminer(Fake).ExamineAsync(Fake.Desired, node.Spec, Cancel);
+
+        const string Cause = "kube-apiserver does not run; kubelet: Failed to create sandbox for pod: no runtime for \"runc\"";
+        Assert.Equal($"connection refused; cp2: {Cause}", error.Found);
+        Assert.Equal(Cause, checkup.Checks.Single(check => check.Check == "node.ready").Got);
+    }
+
+    [Fact]
+    public async Task A_kernel_log_that_does_not_end_holds_up_no_wait()
+    {
+        await UpAsync();
+        var (node, end, reads) = (Fake.Nodes["cp1"], new TaskCompletionSource(), 0);
+        node.Services = [new("etcd", "Preparing", null, "")];
+        node.LogEnd = _ =>
+        {
+            reads++;
+            return end.Task;
+        };
+        var run = Fake.Context(new ReadOnlyJournal(""));
+        run.Facts.Nodes["cp1"] = await node.ObserveAsync(ObservationDepth.Full, Cancel);
+        var looks = 0;
+        var joined = new Condition("etcd has its members", "cp1", _ => Task.FromResult(Verdict.From(++looks > 60, "not yet")));
+
+        await new ConditionPoller(Fake.Reporter, Fake.Time, Fake.Options, run.Services)
+            .WaitAsync("etcd", [joined], TimeSpan.FromHours(1), Cancel)
+            .WaitAsync(TimeSpan.FromMinutes(1), Cancel);
+
+        Assert.Equal(1, reads);
+        end.SetResult();
     }
 }

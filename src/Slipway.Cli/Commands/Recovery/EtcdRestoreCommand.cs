@@ -48,10 +48,7 @@ internal sealed class EtcdRestoreCommand : OperationCommand
             return ExitCodes.Ok;
         }
 
-        context.Output.Hint(
-            "pods that watch Kubernetes may not notice that its data went back; restart Cilium's: "
-                + "kubectl -n kube-system rollout restart daemonset/cilium deployment/cilium-operator"
-        );
+        context.Output.Hint("restart your own pods that watch Kubernetes: they may not notice that its data went back");
         if (dead.Count > 0)
         {
             context.Output.Hint(

@@ -41,6 +41,9 @@ public sealed record NodeDetail
     /// <summary>Null when none runs on the node.</summary>
     public KubePrismObservation? KubePrism { get; init; }
 
+    /// <summary>Why the API server of a control plane that is not ready does not start; null when nothing says so.</summary>
+    internal string? ApiServerProblem { get; init; }
+
     /// <summary>Size of all memory modules, in MiB; null when the firmware does not tell.</summary>
     public long? MemoryMib { get; init; }
 

@@ -38,6 +38,9 @@ public sealed record ClusterPod(string Namespace, string Name, string Node, stri
     /// <summary>Its containers have started; it may still not be ready.</summary>
     public bool IsRunning { get; init; }
 
+    /// <summary>When its oldest running container started, as the kubelet wrote it; null while none runs. It tells runs apart.</summary>
+    internal string? Started { get; init; }
+
     /// <summary>
     /// Why it does not run or is not ready, by its own status: <c>init container config: CrashLoopBackOff, last exit code 1</c>. Null when
     /// the status names no reason.

@@ -113,14 +113,15 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
             Node = condition.Node ?? verdict.Node,
             Expected = condition.Description,
             Found = verdict.Reason,
-            Hint = reason switch
-            {
-                FailureReason.Unfit => "run 'slipway doctor' for details and fixes, then run the same command again",
-                FailureReason.UntrustedPeer or FailureReason.PermissionDenied or FailureReason.WrongNode =>
-                    "retrying will not help: check the node's address and the secrets file; 'slipway status' shows the current state",
-                FailureReason.TimedOut => "run the same command to continue; 'slipway status' shows the current state",
-                _ => "retrying will not help: fix the cause, then run the same command again",
-            },
+            Hint = verdict.Fix
+                ?? reason switch
+                {
+                    FailureReason.Unfit => "run 'slipway doctor' for details and fixes, then run the same command again",
+                    FailureReason.UntrustedPeer or FailureReason.PermissionDenied or FailureReason.WrongNode =>
+                        "retrying will not help: check the node's address and the secrets file; 'slipway status' shows the current state",
+                    FailureReason.TimedOut => "run the same command to continue; 'slipway status' shows the current state",
+                    _ => "retrying will not help: fix the cause, then run the same command again",
+                },
         };
 }
 

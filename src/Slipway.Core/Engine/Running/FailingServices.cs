@@ -18,25 +18,22 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
 {
     private const int MostNamed = 4;
 
-    private const int KernelLines = 5000;
-
-    /// <summary>Before the first look, since most waits are over by then, and between two looks.</summary>
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
-
-    private readonly ConcurrentDictionary<(string Phase, string Node), long> _asked = [];
+    private readonly ConcurrentDictionary<(string Phase, string Node), SideQuestion<IReadOnlyList<ServiceObservation>>> _questions = [];
     private readonly ConcurrentDictionary<(string Phase, string Node, string Service), bool> _told = [];
 
     /// <summary>To be called at each look of a wait. Warns once in a phase of each service that exits or cannot start.</summary>
     /// <param name="node">The node that is waited for; null for the control planes.</param>
     public async Task ReportAsync(string? node, CancellationToken cancellationToken)
     {
-        foreach (var due in Suspects(node).Where(IsDue))
+        var suspects = Suspects(node).ToList();
+        var answers = await Task.WhenAll(suspects.Select(suspect => QuestionFor(suspect).PollAsync(cancellationToken)));
+        foreach (var (suspect, services) in suspects.Zip(answers))
         {
-            foreach (var service in await FindAsync(due, cancellationToken))
+            foreach (var service in services ?? [])
             {
-                if (service.Failure is not null && _told.TryAdd((log.Phase, due.Name, service.Id), true))
+                if (service.Failure is not null && _told.TryAdd((log.Phase, suspect.Name, service.Id), true))
                 {
-                    log.Notice(Describe(due, service), warning: true);
+                    log.Notice(Describe(suspect, service), warning: true);
                 }
             }
         }
@@ -78,12 +75,11 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
     private IEnumerable<NodeSpec> Suspects(string? name) =>
         name is null ? desired.Spec.ControlPlanes : desired.Spec.Nodes.Where(node => node.Name == name);
 
-    private bool IsDue(NodeSpec node)
-    {
-        var (key, now) = ((log.Phase, node.Name), clock.Time.GetTimestamp());
-        var last = _asked.GetOrAdd(key, now);
-        return clock.Time.GetElapsedTime(last) >= Interval && _asked.TryUpdate(key, now, last);
-    }
+    /// <summary>Not asked at once, since most waits are over soon.</summary>
+    private SideQuestion<IReadOnlyList<ServiceObservation>> QuestionFor(NodeSpec node) =>
+        _questions.GetOrAdd((log.Phase, node.Name), _ =>
+            new(async token => await FindAsync(node, token), clock.Time, SideQuestion.Interval)
+        );
 
     private async Task<IReadOnlyList<ServiceObservation>> FindAsync(NodeSpec node, CancellationToken cancellationToken)
     {
@@ -95,7 +91,10 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
             }
 
             var unwell = (await fleet.Node(node).ServicesAsync(cancellationToken)).Where(service => service.Problem is not null).ToList();
-            var pulls = unwell.Exists(IsPreparing) ? await ReadPullFailuresAsync(node, cancellationToken) : [];
+            // A service whose image does not come stays in Preparing without an event.
+            var pulls = unwell.Exists(IsPreparing)
+                ? await LogSearch.FindAsync(fleet.Node(node), service: null, KernelLine.FindPullFailure, cancellationToken)
+                : [];
             return
             [
                 .. unwell.Select(service =>
@@ -117,18 +116,4 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
     }
 
     private static bool IsPreparing(ServiceObservation service) => service is { State: "Preparing", Failure: null };
-
-    /// <summary>A service whose image does not come stays in Preparing without an event.</summary>
-    private async Task<List<string>> ReadPullFailuresAsync(NodeSpec node, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var lines = fleet.Node(node).LogAsync(service: null, KernelLines, follow: false, cancellationToken);
-            return await lines.Select(KernelLine.FindPullFailure).OfType<string>().ToListAsync(cancellationToken);
-        }
-        catch (SlipwayException)
-        {
-            return [];
-        }
-    }
 }

@@ -1,3 +1,4 @@
+using Slipway.Core.Cilium;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -11,6 +12,9 @@ namespace Slipway.Core.Etcd;
 internal static class RestorePlanner
 {
     public const string Phase = PhaseIds.Restore;
+
+    /// <summary>For hints after etcd has started: other runs go on when they are repeated, and this one begins anew.</summary>
+    public const string NotAgain = "etcd runs with the data of the snapshot, so do not restore again";
 
     private const string Target = "etcd";
 
@@ -40,6 +44,17 @@ internal static class RestorePlanner
             .. desired.Spec.Workers.Select(node =>
                 Action(node.Name, ActionCost.Live, "restart kubelet, which does not notice by itself that the data went back")
             ),
+        ];
+
+    public static IReadOnlyList<PlannedAction> PlanCiliumRestart() =>
+        [
+            Action(
+                    CiliumPlanner.Target,
+                    ActionCost.Live,
+                    "restart Cilium's operator, then its agents one at a time: they do not notice by themselves that the data went back",
+                    "an agent that 'slipway policy audit' has switched enforces policies again"
+                )
+                .On(TargetKind.Release),
         ];
 
     private static PlannedAction Action(string target, ActionCost cost, string summary, params string[] consequences) =>

@@ -24,6 +24,7 @@ internal sealed class ControlPlane : IDisposable
         var pods = new PodIndex();
         var workloads = new WorkloadPods(objects, security, options.Time);
         Nodes = new NodeController(objects, Queue, options, pods);
+        Leases = new NodeLeases(objects, Queue, options.Time, Nodes);
         _controllers =
         [
             pods,
@@ -50,6 +51,8 @@ internal sealed class ControlPlane : IDisposable
     public WorkQueue Queue { get; }
 
     public NodeController Nodes { get; }
+
+    public NodeLeases Leases { get; }
 
     public void Dispose()
     {

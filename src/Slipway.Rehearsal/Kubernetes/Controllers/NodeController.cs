@@ -10,7 +10,7 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>
 /// Kubelets' registration and heartbeats, and what the node lifecycle controller makes of them: a Node is Ready while its machine is up and
-/// a CNI has come up since it booted (the pod labelled <c>k8s-app=cilium</c> or <c>flannel</c> runs there).
+/// a CNI has come up since it was installed (the pod labelled <c>k8s-app=cilium</c> or <c>flannel</c> has run there).
 /// </summary>
 internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, KubernetesApiOptions options, PodIndex pods) : IController
 {
@@ -42,6 +42,7 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
             if (_states.TryGetValue(kubelet.Name, out var state))
             {
                 state.Kubelet = kubelet;
+                state.HasNetwork &= !kubelet.IsNewMachine;
             }
             else
             {
@@ -68,7 +69,6 @@ internal sealed class NodeController(ObjectAccess objects, WorkQueue queue, Kube
     {
         if (Find(name) is { IsUp: false } state)
         {
-            state.HasNetwork = false;
             // A machine that is back within the grace period was never seen to be unready, yet has to hear that it is ready.
             state.WasReady = false;
             state.Boot++;

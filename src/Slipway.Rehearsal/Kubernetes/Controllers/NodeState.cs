@@ -18,7 +18,7 @@ internal sealed class NodeState(RehearsedKubelet kubelet, IPAddress podNetwork)
     /// <summary>Counts boots: pods that were started in an earlier one have to start again.</summary>
     public int Boot { get; set; } = 1;
 
-    /// <summary>A CNI configuration has been written since the boot. It outlives the agent's pod, not the machine.</summary>
+    /// <summary>A CNI configuration has been written. It outlives the agent's pod and a reboot, but not a wipe.</summary>
     public bool HasNetwork { get; set; }
 
     /// <summary>The API server has refused Talos' last update of the Node.</summary>

@@ -13,6 +13,9 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
     /// <summary>Pulling, creating and probing, all together.</summary>
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(3);
 
+    /// <summary>Measured on real Talos: Cilium's agent is ready this much later than its rebooted Node.</summary>
+    private static readonly TimeSpan AgentRestartTime = TimeSpan.FromSeconds(12);
+
     /// <summary>How long pods outlive their deleted node (Kubernetes: pkg/controller/podgc, quarantineTime).</summary>
     private static readonly TimeSpan OrphanTime = TimeSpan.FromSeconds(40);
 
@@ -114,9 +117,10 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
         }
         else if (run.Boot != node.Boot || run.StartAt is null)
         {
-            (run.Boot, run.IsStarted, run.StartAt) = (node.Boot, false, now + StartTime);
+            var takes = run.Boot == node.Boot ? StartTime : TimeAfterReboot(pod);
+            (run.Boot, run.IsStarted, run.StartAt) = (node.Boot, false, now + takes);
             objects.ChangeStatus(BuiltInResources.Pods, pod, status => PodStatus.Waiting(status, pod, now));
-            queue.Add(this, ObjectKey.Create(pod), StartTime);
+            queue.Add(this, ObjectKey.Create(pod), takes);
         }
         else if (now >= run.StartAt && Problem(pod, node) is var (reason, message))
         {
@@ -128,6 +132,12 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
             objects.ChangeStatus(BuiltInResources.Pods, pod, status => PodStatus.Running(status, pod, node, now));
         }
     }
+
+    /// <summary>A pod with an address of its own gets it from the agent.</summary>
+    private static TimeSpan TimeAfterReboot(StoredObject pod) =>
+        pod.Json.Text("metadata", "labels", "k8s-app") == "cilium" ? AgentRestartTime
+        : pod.Json.Flag("spec", "hostNetwork") ? StartTime
+        : AgentRestartTime + StartTime;
 
     /// <summary>For a volume that cannot be mounted, a pod's status tells nothing but that containers are being created.</summary>
     private (string Reason, string? Message)? Problem(StoredObject pod, NodeState node) =>

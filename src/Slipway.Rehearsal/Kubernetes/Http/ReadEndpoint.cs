@@ -1,11 +1,12 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using Slipway.Rehearsal.Kubernetes.Resources;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
 /// <summary>get and list.</summary>
-internal sealed class ReadEndpoint(KubernetesStore store, TimeProvider time)
+internal sealed class ReadEndpoint(KubernetesStore store, TimeProvider time, Action<ResourceType> listed)
 {
     public async Task GetAsync(ResourceRequest request)
     {
@@ -16,6 +17,7 @@ internal sealed class ReadEndpoint(KubernetesStore store, TimeProvider time)
 
     public async Task ListAsync(ResourceRequest request)
     {
+        listed(request.Type);
         var selector = request.Selector();
         var (items, revision) = store.List(request.Type, request.Namespace);
         var matching = items.Where(selector.Matches).ToList();

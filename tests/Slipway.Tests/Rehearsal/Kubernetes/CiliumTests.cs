@@ -34,9 +34,12 @@ public sealed class CiliumTests
 
         cluster.Api.SetNodeUp("worker-1");
         Pass(time, seconds: 1);
-        Assert.Equal("False", await ReadyAsync(cluster, "worker-1"));
+        Assert.Equal(("True", 2), (await ReadyAsync(cluster, "worker-1"), await AgentsAsync()));
         Pass(time, seconds: 20);
-        Assert.Equal("True", await ReadyAsync(cluster, "worker-1"));
+        Assert.Equal(3, await AgentsAsync());
+
+        async Task<long?> AgentsAsync() =>
+            (await cluster.GetAsync("/apis/apps/v1/namespaces/kube-system/daemonsets/cilium")).Body.Number("status", "numberReady");
     }
 
     [Fact]

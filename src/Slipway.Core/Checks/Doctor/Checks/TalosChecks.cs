@@ -24,7 +24,7 @@ internal static class TalosChecks
             subject => [JudgeIdentity(subject)],
             CheckStages.BlankMachine | CheckStages.Running
         ),
-        new("node.ready", "Talos reports here what it is waiting for", subject => [JudgeStage(subject)]),
+        new("node.ready", "Talos reports here what it is waiting for", subject => [JudgeApiServer(subject) ?? JudgeStage(subject)]),
         new("node.config", "the checks below compare the node with the spec; they can fail when the node has an old config", subject =>
             [JudgeConfig(subject)]
         ),
@@ -96,6 +96,16 @@ internal static class TalosChecks
                 : $"check 'talosctl -n {subject.Node.Address} dmesg' and the services below"
         );
     }
+
+    /// <summary>Without its API server a control plane only says that its Node is not ready.</summary>
+    private static Verdict? JudgeApiServer(NodeSubject subject) =>
+        subject.Detail.ApiServerProblem is { } problem
+            ? Fail(
+                "running, ready",
+                problem,
+                $"fix the cause in the spec or its patches; 'slipway logs kubelet {subject.Node.Name}' shows more"
+            )
+            : null;
 
     /// <summary>The saved machine config is the one that the spec gives.</summary>
     private static Verdict JudgeConfig(NodeSubject subject) =>

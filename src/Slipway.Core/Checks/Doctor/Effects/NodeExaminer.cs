@@ -1,4 +1,5 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Identity;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
@@ -61,7 +62,9 @@ public sealed class NodeExaminer(ITalosFleet fleet)
         var checks = NodeChecks.At(subject.Stage).ToList();
         if (subject.Runs)
         {
-            subject = subject with { Detail = await port.DetailAsync(cancellationToken) };
+            var detail = await port.DetailAsync(cancellationToken);
+            var apiServer = await FindApiServerProblemAsync(port, subject.Seen, cancellationToken);
+            subject = subject with { Detail = detail with { ApiServerProblem = apiServer } };
         }
 
         List<string> folders = [.. checks.SelectMany(check => check.Folders(subject)).Distinct()];
@@ -79,6 +82,23 @@ public sealed class NodeExaminer(ITalosFleet fleet)
             {
                 Detail = subject.Detail with { Files = await port.ReadFilesAsync(files, cancellationToken) },
             };
+    }
+
+    private static async Task<string?> FindApiServerProblemAsync(ITalosNode port, NodeObservation seen, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return
+                seen is { Mode: NodeMode.Configured, Ready: false }
+                && seen.MachineType == NodeIdentityCheck.TalosName(NodeRole.ControlPlane)
+                ? await ApiServerPod.FindProblemAsync(port, cancellationToken)
+                : null;
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            // A reader's role may not see the pods. The node's own reasons stand.
+            return null;
+        }
     }
 
     private static NodeCheckup Checkup(NodeSpec node, NodeObservation seen, IReadOnlyList<CheckLine> lines) =>

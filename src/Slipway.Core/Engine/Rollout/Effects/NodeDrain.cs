@@ -21,6 +21,7 @@ internal sealed class NodeDrain(
     IValidatorGate validators,
     ICluster kubernetes,
     KubernetesFacts facts,
+    AgentReturn agents,
     DesiredState desired,
     Plan? approved,
     IFacts latest,
@@ -33,7 +34,18 @@ internal sealed class NodeDrain(
     private static readonly TimeSpan s_killTime = TimeSpan.FromMinutes(1);
 
     public static NodeDrain For(RunContext run, IValidatorGate validators) =>
-        new(validators, run.Kubernetes, KubernetesFacts.For(run), run.Wanted, run.Approved, run.Facts, run.Effects, run.Log, run.Clock);
+        new(
+            validators,
+            run.Kubernetes,
+            KubernetesFacts.For(run),
+            AgentReturn.For(run),
+            run.Wanted,
+            run.Approved,
+            run.Facts,
+            run.Effects,
+            run.Log,
+            run.Clock
+        );
 
     private DrainOptions Options => clock.Options.Drain;
 
@@ -146,16 +158,22 @@ internal sealed class NodeDrain(
             clock.Options.ReadyTimeout,
             async token =>
             {
-                await AskAsync(_ => Task.CompletedTask, token);
+                IReadOnlyList<ClusterPod> pods = [];
+                await AskAsync(async asking => pods = await agents.ListAsync(asking), token);
 
-                // Without a CNI no node is ready, and that tells nothing about this one.
-                if (latest.Cluster.NodeFor(node) is not { Ready: false } seen || !latest.Cluster.Nodes!.Any(other => other.Ready))
+                // Without a CNI no node and no agent is ready, and that tells nothing about this one.
+                var reason = latest.Cluster.NodeFor(node) switch
                 {
-                    return null;
+                    { Ready: false } seen when latest.Cluster.Nodes!.Any(other => other.Ready) => seen.NotReadyReason ?? "not ready",
+                    { Ready: true } when pods.Any(pod => pod.Ready) => AgentReturn.Describe(agents.Select(node, pods)),
+                    _ => null,
+                };
+                if (reason is not null)
+                {
+                    log.Report(node, "waiting until it is back from an earlier run", reason);
                 }
 
-                log.Report(node, "waiting until it is back from an earlier run", seen.NotReadyReason);
-                return seen.NotReadyReason ?? "not ready";
+                return reason;
             },
             reason => new SlipwayException(FailureReason.Unsafe, $"no node was taken down: {node.Name} is not back from an earlier run")
             {

@@ -25,6 +25,7 @@ internal sealed class Rollout(
     NodeDrain drain,
     NodeConnector connector,
     NodeWaiter waiter,
+    AgentReturn agents,
     ITalosFleet fleet,
     DesiredState desired,
     IFacts latest,
@@ -45,6 +46,7 @@ internal sealed class Rollout(
             NodeDrain.For(run, validators),
             NodeConnector.For(run),
             NodeWaiter.For(run),
+            AgentReturn.For(run),
             run.Ports.Fleet,
             run.Wanted,
             run.Facts,
@@ -143,6 +145,8 @@ internal sealed class Rollout(
         var ranEtcd = await quorum.RunsEtcdAsync(node, anyFailed);
         guardsEtcd &= node.Role == NodeRole.ControlPlane && (ranEtcd || turn.IsUpgrade);
         var held = BootLosses.FindHeld(node, latest.Snapshot());
+        var agent = await agents.FindAsync(node, anyFailed);
+        var isResumed = latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true };
         await AwaitQuorumAsync(anyFailed);
         await effects.EffectAsync(action, async () =>
         {
@@ -153,12 +157,18 @@ internal sealed class Rollout(
                 await AwaitQuorumAsync(anyFailed);
                 await effects.ThrowIfStoppedAsync();
                 anyFailed.ThrowIfCancellationRequested();
-                await (takedown == Takedown.Drain ? DrainAndActAsync() : change.Act(cancellationToken));
+                await (takedown == Takedown.Drain ? DrainAndActAsync() : ActAsync(cancellationToken));
             }
 
             try
             {
                 await AwaitBackAsync(node, before, change, ranEtcd, held, cancellationToken);
+
+                // An agent that was broken before any run took its node down may need a later phase of this very run.
+                if (agent is not null && (agent.Ready || isResumed))
+                {
+                    await agents.WaitAsync(node, agent, "then run the same command to continue", cancellationToken);
+                }
             }
             catch (SlipwayException) when (takedown == Takedown.Drain)
             {
@@ -178,12 +188,19 @@ internal sealed class Rollout(
 
         Task AwaitQuorumAsync(CancellationToken token) => guardsEtcd ? quorum.AwaitAsync(node, token) : Task.CompletedTask;
 
+        async Task ActAsync(CancellationToken token)
+        {
+            // The agent may have restarted during the hours that a gate can take, and would then pass for one of the next boot.
+            agent = await agents.FindAsync(node, token) is { Ready: true } now ? now : agent;
+            await change.Act(token);
+        }
+
         async Task DrainAndActAsync()
         {
             await drain.EmptyAsync(node, cancellationToken);
             try
             {
-                foreach (var step in new[] { change.Stage, change.Act }.OfType<Func<CancellationToken, Task>>())
+                foreach (var step in new[] { change.Stage, ActAsync }.OfType<Func<CancellationToken, Task>>())
                 {
                     // The step before took minutes, in which another member may have gone away.
                     await AwaitQuorumAsync(cancellationToken);

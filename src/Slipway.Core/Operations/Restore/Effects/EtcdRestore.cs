@@ -85,7 +85,9 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
             ),
             new PhaseDefinition(PhaseIds.Etcd, "etcd members", null, EtcdPhase.For),
             new PhaseDefinition(PhaseIds.ControlPlane, "Kubernetes control plane", null, ControlPlanePhase.For),
-            new PhaseDefinition(PhaseIds.Nodes, "Nodes ready", null, NodesPhase.For)
+            new PhaseDefinition("heartbeats", "Kubelets report again", null, HeartbeatsPhase.For),
+            new PhaseDefinition("restart-cilium", "Restart Cilium", (_, _) => RestorePlanner.PlanCiliumRestart(), CiliumRestartPhase.For),
+            new PhaseDefinition(PhaseIds.Nodes, "Nodes ready", null, RestoredNodesPhase.For)
         )
         {
             Work = new("etcd restore") { LeavesSpec = true },

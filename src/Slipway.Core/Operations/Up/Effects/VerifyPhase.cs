@@ -1,8 +1,6 @@
-using Slipway.Core.Cilium;
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Etcd.Effects;
-using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Filter.Effects;
@@ -10,8 +8,6 @@ using Slipway.Core.Identity.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
-using Slipway.Core.Ports;
-using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Upgrades;
 
@@ -19,7 +15,7 @@ namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>
 /// Observes everything once more: the plan must be empty and every node must report that it is ready;
-/// then the doctor's list must find nothing that fails. Findings of 'slipway verify' that need no probe pods become warnings.
+/// then the doctor's list must find nothing that fails, nor the criteria of 'slipway verify' that need no probe pods.
 /// </summary>
 internal sealed class VerifyPhase(
     FactGatherer facts,
@@ -28,12 +24,11 @@ internal sealed class VerifyPhase(
     FilterConditions filter,
     CheckupConditions checkups,
     MountedVolumes volumes,
+    CriteriaHold criteria,
+    NodesConnected connected,
     BootstrapFile bootstrap,
-    ICluster kubernetes,
     DesiredState desired,
     IFacts latest,
-    EffectRecorder effects,
-    RunLog log,
     RunClock clock
 ) : Phase
 {
@@ -45,12 +40,11 @@ internal sealed class VerifyPhase(
             FilterConditions.For(run),
             CheckupConditions.For(run),
             MountedVolumes.For(run),
+            CriteriaHold.For(run),
+            NodesConnected.For(run),
             new(run.Folder),
-            run.Kubernetes,
             run.Wanted,
             run.Facts,
-            run.Effects,
-            run.Log,
             run.Clock
         );
 
@@ -66,7 +60,13 @@ internal sealed class VerifyPhase(
             // Last but for the checkup, so that one broken disk holds up neither etcd nor Cilium nor policies.
             Then = new Verification(volumes.Create(), clock.Options.VerifyTimeout)
             {
-                Then = new Verification([.. checkups.CreateForAll().Conditions, .. WarnOfEvidence()], clock.Options.VerifyTimeout),
+                Then = checkups.CreateForAll() with
+                {
+                    Then = new Verification(
+                        [.. criteria.Create(), .. connected.Create()],
+                        connected.Patience + clock.Options.VerifyTimeout
+                    ),
+                },
             },
         };
 
@@ -155,52 +155,5 @@ internal sealed class VerifyPhase(
                 waiting[0].Name,
                 waiting[0].Failure?.Reason
             );
-    }
-
-    /// <summary>
-    /// The criteria of 'slipway verify' that need no probe pods; none for a run that leaves Cilium alone. One that fails is a warning:
-    /// the cluster works, but not as it was asked for.
-    /// </summary>
-    private IEnumerable<Condition> WarnOfEvidence()
-    {
-        if (desired.Concerns(CiliumPlanner.Target))
-        {
-            long? started = null;
-            yield return new Condition("Cilium and Hubble are checked by the criteria of 'slipway verify'", null, CheckAsync);
-
-            async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
-            {
-                // From before the first check: after a slow one, the wait would outlast the phase and turn a warning into a timeout.
-                started ??= clock.Time.GetTimestamp();
-                var failed = await FindFailedAsync(cancellationToken);
-                // Components that this run just started may need a moment; in a cluster that it did not touch nothing gets better by
-                // waiting.
-                if (failed.Count > 0 && !effects.Done.IsEmpty && clock.Time.GetElapsedTime(started.Value) < clock.Options.CheckupTime)
-                {
-                    return Verdict.Waiting(string.Join("; ", failed));
-                }
-
-                foreach (var warning in failed)
-                {
-                    log.Notice(warning, warning: true);
-                }
-
-                return Verdict.Met;
-            }
-        }
-    }
-
-    private async Task<List<string>> FindFailedAsync(CancellationToken cancellationToken)
-    {
-        var agents = await new AgentPods(kubernetes, latest).FindAsync(desired.NodesInScope, cancellationToken);
-        var answers = await EvidenceGatherer.AskAsync(kubernetes, desired, latest, agents, cancellationToken);
-        return
-        [
-            .. from line in CriteriaList.Evaluate(answers)
-            from proof in line.Proofs
-            where proof.Outcome == EvidenceOutcome.Failed
-            let nodes = proof.Nodes.Count > 0 ? $"{string.Join(", ", proof.Nodes)}: " : ""
-            select $"{nodes}'{line.Asked}' is not so: {proof.Value}; {proof.Fix}",
-        ];
     }
 }

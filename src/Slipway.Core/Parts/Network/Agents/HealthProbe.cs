@@ -5,6 +5,8 @@ namespace Slipway.Core.Evidence.Answers;
 /// <param name="Problem">The error of the first path that fails; null when all work.</param>
 public sealed record HealthProbe(string Node, string? Problem)
 {
+    internal const string NotProbed = "not probed yet";
+
     /// <summary>Null for what is no answer of cilium-health.</summary>
     public static IReadOnlyList<HealthProbe>? Read(string text) =>
         JsonAnswer.Read<IReadOnlyList<HealthProbe>>(text, answer =>
@@ -28,7 +30,7 @@ public sealed record HealthProbe(string Node, string? Problem)
         return new HealthProbe(
             name[(name.LastIndexOf('/') + 1)..],
             paths.Count == 0 || paths.Exists(results => results.Length == 0)
-                ? "not probed yet"
+                ? NotProbed
                 : paths
                     .SelectMany(results => results)
                     .Select(path => path["status"].Text)

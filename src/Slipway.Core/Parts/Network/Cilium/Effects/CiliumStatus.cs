@@ -79,6 +79,6 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, D
     /// Relay and UI tolerate no taint, so in a cluster of control planes and tainted workers alone they wait for a node that is yet
     /// to come, and the run must not wait with them.
     /// </summary>
-    private static bool TakesOrdinaryPods(ClusterSpec spec) =>
+    public static bool TakesOrdinaryPods(ClusterSpec spec) =>
         spec.Nodes.Any(node => node.Role == NodeRole.Worker && node.Taints.Count == 0);
 }

@@ -1,0 +1,103 @@
+using Slipway.Core.Cilium;
+using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Evidence.Effects;
+
+/// <summary>
+/// Run condition: by Cilium's own probes, the run's nodes reach the other nodes. An agent reports what it found minutes ago, so a failure
+/// counts only when it has outlasted that.
+/// </summary>
+internal sealed class NodesConnected(ICluster kubernetes, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
+{
+    private const int Named = 3;
+
+    private const string Fix =
+        "check the routes to the other node's pods, and port 4240/TCP and ICMP between the nodes; 'slipway verify' shows more";
+
+    private long? _started;
+
+    public static NodesConnected For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Log, run.Clock);
+
+    /// <summary>
+    /// How old a result can be. An agent spreads a round of probes over one interval, and shows the results when the next round begins.
+    /// The interval is a minute up to Cilium 1.16. Since then it grows with the logarithm of the addresses, of which a node has two for
+    /// each family (Cilium: pkg/health/server/prober.go). A probe that gets no answer takes up to a minute more.
+    /// </summary>
+    public TimeSpan Patience
+    {
+        get
+        {
+            var families = new ValueReader(desired.CiliumValues).Flag("ipv6/enabled") ? 2 : 1;
+            var addresses = 2 * families * (desired.Spec.Nodes.Count + desired.LeftOut.Count);
+            return TimeSpan.FromMinutes((2 * Math.Log(1 + addresses)) + 1);
+        }
+    }
+
+    /// <summary>Empty for a repair of the daemon, which must not fail for a fault that it has no part in.</summary>
+    public IEnumerable<Condition> Create() =>
+        clock.Options.Supervisor is null
+        && desired.NodesInScope.Count > 0
+        && new ValueReader(desired.CiliumValues).Flag("healthChecking", true)
+            ? [new Condition("all nodes reach each other, by Cilium's probes", null, CheckAsync)]
+            : [];
+
+    private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
+    {
+        _started ??= clock.Time.GetTimestamp();
+        var isSettled = clock.Time.GetElapsedTime(_started.Value) >= Patience;
+        if (await kubernetes.NotReadyReasonAsync(cancellationToken) is { } away)
+        {
+            return Verdict.Waiting(away);
+        }
+
+        var answers = await InParallel.SelectAsync(
+            await new AgentPods(kubernetes, latest).FindAsync(desired.NodesInScope, cancellationToken),
+            async (pair, token) => (pair.Node.Name, Health: await pair.Agent.RunAsync(AgentQuestions.Health, HealthProbe.Read, token)),
+            cancellationToken
+        );
+        // A node that is down, or has left the spec, is no fault of the network.
+        var targets = desired.Spec.Nodes.Select(latest.Cluster.NodeFor).Where(node => node is { Ready: true }).ToList();
+        var paths = (
+            from answer in answers
+            where answer.Health.Value is not null
+            let probes = answer.Health.Value!.ToLookup(probe => probe.Node)
+            from target in targets
+            let probe = probes[target!.Name].FirstOrDefault() ?? new HealthProbe(target.Name, HealthProbe.NotProbed)
+            where probe.Problem is not null
+            select (From: answer.Name, To: probe.Node, probe.Problem)
+        ).ToList();
+
+        if (paths.FindAll(path => path.Problem != HealthProbe.NotProbed) is [var first, ..] broken)
+        {
+            var found = ShortList.Sentences([.. broken.Select(path => $"{path.From} does not reach {path.To}: {path.Problem}")], Named);
+            return isSettled
+                ? Verdict.Failed(found, first.From, FailureReason.Unfit) with
+                {
+                    Fix = Fix,
+                }
+                : Verdict.Waiting(found, first.From);
+        }
+
+        List<string> unknown = [.. paths.Select(path => $"{path.From} has not probed {path.To} yet")];
+        if (unknown.Count > 0 && !isSettled)
+        {
+            return Verdict.Waiting(ShortList.Sentences(unknown, Named));
+        }
+
+        unknown.AddRange(answers.Where(answer => answer.Health.Value is null).Select(answer => $"{answer.Name}: {answer.Health.Problem}"));
+        if (unknown.Count == 0)
+        {
+            return Verdict.Met;
+        }
+
+        log.Notice($"could not check whether all nodes reach each other: {ShortList.Sentences(unknown, Named)}", warning: true);
+        return Verdict.Skipped("unknown");
+    }
+}

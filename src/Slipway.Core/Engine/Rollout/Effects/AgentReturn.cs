@@ -1,0 +1,104 @@
+using Slipway.Core.Etcd;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Rollouts;
+
+/// <summary>
+/// Waits for Cilium's agent on a node. A rebooted Node is Ready at once, because the network plugin's file is still there, and the agent's
+/// pod has its status from before the reboot until the kubelet reports another.
+/// </summary>
+internal sealed class AgentReturn(ICluster kubernetes, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
+{
+    private const string Namespace = "kube-system";
+
+    private const string Labels = "k8s-app=cilium";
+
+    public static AgentReturn For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Log, run.Clock);
+
+    /// <summary>The agents of all nodes; none while Cilium is not installed.</summary>
+    public Task<IReadOnlyList<ClusterPod>> ListAsync(CancellationToken cancellationToken) =>
+        kubernetes.FindPodsAsync(Namespace, Labels, cancellationToken);
+
+    /// <summary>The agent of a node among <paramref name="agents"/>. Of two, as while it is replaced, the ready one.</summary>
+    public ClusterPod? Select(NodeSpec node, IEnumerable<ClusterPod> agents)
+    {
+        var name = latest.Cluster.NodeFor(node)?.Name ?? node.Name;
+        return agents.Where(pod => pod.Node == name).OrderByDescending(pod => pod.Ready).FirstOrDefault();
+    }
+
+    /// <summary>Looks at the agent of a node that is about to go down.</summary>
+    /// <returns>Null when the node has none, and when the API does not answer: a reboot may be what mends the API.</returns>
+    public async Task<ClusterPod?> FindAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false
+                ? null
+                : Select(node, await ListAsync(cancellationToken));
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            log.Report(node, "could not look at its Cilium agent", error.Message);
+            return null;
+        }
+    }
+
+    /// <summary>Returns when the node has a ready agent that has started since <paramref name="before"/> was seen.</summary>
+    /// <param name="next">What to do once the agent is mended.</param>
+    /// <exception cref="SlipwayException">TimedOut.</exception>
+    public Task WaitAsync(NodeSpec node, ClusterPod before, string next, CancellationToken cancellationToken)
+    {
+        string? told = null;
+        return clock.RetryUntilAsync(
+            clock.Options.CiliumTimeout,
+            async token =>
+            {
+                var reason = await FindProblemAsync(node, before, token);
+                if (reason is not null && reason != told)
+                {
+                    log.Report(node, "waiting for its Cilium agent", told = reason);
+                }
+
+                return reason;
+            },
+            reason => new SlipwayException(
+                FailureReason.TimedOut,
+                $"{node.Name} ({node.Address}): timed out after {clock.Options.CiliumTimeout.TotalMinutes:0.#} min waiting for its "
+                    + "Cilium agent"
+            )
+            {
+                Node = node.Name,
+                Expected = "a ready Cilium agent",
+                Found = reason,
+                Hint = $"'slipway doctor network' and 'kubectl -n {Namespace} describe pods -l {Labels}' show why; {next}",
+            },
+            cancellationToken
+        );
+    }
+
+    /// <returns>Why the agent is not ready; null when it is.</returns>
+    public static string? Describe(ClusterPod? agent) =>
+        agent is null ? "no Cilium agent runs on the node"
+        : agent.Ready ? null
+        : $"pod {agent.Name}: {agent.Problem ?? "not ready"}";
+
+    private async Task<string?> FindProblemAsync(NodeSpec node, ClusterPod before, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var agents = await ListAsync(cancellationToken);
+            var fresh = Select(node, agents.Where(pod => pod.Started is null || pod.Started != before.Started));
+            return fresh is null && Select(node, agents) is { } stale ? $"pod {stale.Name} has not started again yet" : Describe(fresh);
+        }
+        catch (SlipwayException error) when (error.Reason is not (FailureReason.Interrupted or FailureReason.PermissionDenied))
+        {
+            return error.Message;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using System.Text.RegularExpressions;
+using Slipway.Core.Ports;
+using Slipway.MachineConfig.Yaml;
+
+namespace Slipway.Core.Running;
+
+/// <summary>Finds out why the API server of a control plane does not start. Talos tells that while the Kubernetes API is away.</summary>
+internal static partial class ApiServerPod
+{
+    private const string Name = "kube-apiserver";
+
+    private const string NoSandbox = "Failed to create sandbox for pod";
+
+    /// <returns>Null while the pod runs or is on its way, and while Talos has not defined it.</returns>
+    public static async Task<string?> FindProblemAsync(ITalosNode node, CancellationToken cancellationToken)
+    {
+        var pods = await node.ControlPlanePodsAsync(cancellationToken);
+        if (pods.FirstOrDefault(pod => pod is { Name: Name, Started: null }) is not { } server)
+        {
+            return null;
+        }
+
+        // A pod without a sandbox has no status, or stays in ContainerCreating.
+        var problem = server.Problem(redefined: false);
+        return await LogSearch.FindAsync(node, "kubelet", FindCause, cancellationToken) is [.., var cause] ? $"{problem}; kubelet: {cause}"
+            : server.Fails ? problem
+            : null;
+    }
+
+    /// <summary>Reads a line of the kubelet's log, as JSON (Talos' default) or as text.</summary>
+    private static string? FindCause(string line)
+    {
+        if (!line.Contains($"{Name}-", StringComparison.Ordinal) || Error().Match(line) is not { Success: true } match)
+        {
+            return null;
+        }
+
+        var error = Escape().Replace(match.Groups[1].Value, escape => escape.Value is @"\n" or @"\t" ? " " : escape.Value[1..]);
+        var cause =
+            line.Contains(NoSandbox, StringComparison.Ordinal) ? $"{NoSandbox}: {error}"
+            : line.Contains("Error syncing pod", StringComparison.Ordinal) && !Repetition().IsMatch(error) ? error
+            : null;
+        return cause is null ? null : Excerpt.Clean(Excerpt.KeepEnds(cause, 600), 600);
+    }
+
+    [GeneratedRegex("""(?:"err":| err=)"((?:[^"\\]|\\.)*)["]""", RegexOptions.CultureInvariant)]
+    private static partial Regex Error();
+
+    [GeneratedRegex("""\\["\\nt]""", RegexOptions.CultureInvariant)]
+    private static partial Regex Escape();
+
+    /// <summary>Errors that only follow from an earlier line.</summary>
+    [GeneratedRegex("CreatePodSandbox|BackOff", RegexOptions.CultureInvariant)]
+    private static partial Regex Repetition();
+}

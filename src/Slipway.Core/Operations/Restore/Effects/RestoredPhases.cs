@@ -1,0 +1,138 @@
+using Slipway.Core.Cilium;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Rollouts;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Etcd.Effects;
+
+/// <summary>
+/// Waits until every kubelet has renewed its lease. Until then the state of a Node is that of the snapshot, whatever became of the node.
+/// </summary>
+internal sealed class HeartbeatsPhase(KubernetesFacts api, ICluster kubernetes, DesiredState desired, IFacts latest, RunOptions options)
+    : Phase
+{
+    private Dictionary<string, string?> _restored = [];
+
+    public static HeartbeatsPhase For(RunContext run) => new(KubernetesFacts.For(run), run.Kubernetes, run.Wanted, run.Facts, run.Options);
+
+    /// <summary>A renewal is known by a change, not by its time, so no two clocks are compared.</summary>
+    public override Task ObserveAsync(CancellationToken cancellationToken) =>
+        api.AwaitAsync(async token => _restored = await ReadRenewalsAsync(token), cancellationToken);
+
+    public override Verification Verify() =>
+        new([new Condition($"all {desired.Spec.Nodes.Count} kubelets have sent a new heartbeat", null, CheckAsync)], options.ReadyTimeout);
+
+    private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
+    {
+        await api.ObserveAsync(cancellationToken);
+        var renewals = await ReadRenewalsAsync(cancellationToken);
+        List<string> silent = [.. desired.Spec.Nodes.Where(node => !HasRenewed(node)).Select(node => node.Name)];
+        return silent.Count == 0
+            ? Verdict.Met
+            : Verdict.Waiting($"none since the restore from {ShortList.Names(silent, 5)}", silent[0]) with
+            {
+                Fix = $"check 'slipway logs kubelet {silent[0]}', then run '{CiliumRestartPhase.ByHand}'; {RestorePlanner.NotAgain}",
+            };
+
+        bool HasRenewed(NodeSpec node) =>
+            latest.Cluster.NodeFor(node) is { Name: var name }
+            && renewals.GetValueOrDefault(name) is { } renewed
+            && renewed != _restored.GetValueOrDefault(name);
+    }
+
+    private async Task<Dictionary<string, string?>> ReadRenewalsAsync(CancellationToken cancellationToken) =>
+        (await kubernetes.ObjectsAsync("coordination.k8s.io/v1", "Lease", cancellationToken))
+            .Where(lease => lease.Id.Namespace == "kube-node-lease")
+            .ToDictionary(lease => lease.Id.Name, lease => (string?)lease.Content["spec"]?["renewTime"]);
+}
+
+/// <summary>
+/// Restarts Cilium, whose watches do not notice that the data went back. It deletes the pods itself: a rolling restart of the DaemonSet
+/// would wait for ever for the agent of a dead node.
+/// </summary>
+internal sealed class CiliumRestartPhase(
+    AgentReturn agents,
+    KubernetesFacts api,
+    ICluster kubernetes,
+    DesiredState desired,
+    IFacts latest,
+    EffectRecorder effects,
+    RunLog log
+) : Phase
+{
+    public const string ByHand = "kubectl -n kube-system rollout restart daemonset/cilium deployment/cilium-operator";
+
+    public static CiliumRestartPhase For(RunContext run) =>
+        new(AgentReturn.For(run), KubernetesFacts.For(run), run.Kubernetes, run.Wanted, run.Facts, run.Effects, run.Log);
+
+    public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) =>
+        effects.EffectAsync(actions.Single(), () => RestartAsync(cancellationToken));
+
+    private async Task RestartAsync(CancellationToken cancellationToken)
+    {
+        // The operator goes first: an agent that starts may need it.
+        await api.AwaitAsync(DeleteOperatorsAsync, cancellationToken);
+        foreach (var node in desired.Spec.Nodes)
+        {
+            ClusterPod? agent = null;
+            await api.AwaitAsync(async token => agent = agents.Select(node, await agents.ListAsync(token)), cancellationToken);
+            if (agent is { } old)
+            {
+                log.Report(node, "restarting its Cilium agent");
+                await api.AwaitAsync(token => DeleteAsync(old, token), cancellationToken);
+                await agents.WaitAsync(node, old, $"then run '{ByHand}'; {RestorePlanner.NotAgain}", cancellationToken);
+            }
+        }
+    }
+
+    private async Task DeleteOperatorsAsync(CancellationToken cancellationToken)
+    {
+        var living = desired.Spec.Nodes.Select(node => latest.Cluster.NodeFor(node)?.Name).ToHashSet();
+        var operators = await kubernetes.FindPodsAsync(CiliumPlanner.ReleaseNamespace, "name=cilium-operator", cancellationToken);
+        foreach (var pod in operators.Where(pod => living.Contains(pod.Node)))
+        {
+            await DeleteAsync(pod, cancellationToken);
+        }
+    }
+
+    private Task<bool> DeleteAsync(ClusterPod pod, CancellationToken cancellationToken) =>
+        kubernetes.DeleteAsync(new ManifestId("v1", "Pod", pod.Namespace, pod.Name), cancellationToken);
+}
+
+/// <summary>Waits until the nodes are Ready in Kubernetes, and Talos says that the control planes have finished their boot.</summary>
+internal sealed class RestoredNodesPhase(NodesPhase nodes, NodeFacts facts, DesiredState desired, IFacts latest, RunOptions options) : Phase
+{
+    public static RestoredNodesPhase For(RunContext run) =>
+        new(NodesPhase.For(run), NodeFacts.For(run), run.Wanted, run.Facts, run.Options);
+
+    public override Verification Verify() =>
+        nodes.Verify() with
+        {
+            Then = new([new Condition("all control planes have booted and are ready", null, CheckBootedAsync)], options.ReadyTimeout),
+        };
+
+    private async Task<Verdict> CheckBootedAsync(CancellationToken cancellationToken)
+    {
+        await facts.ObserveAsync(desired.Spec.ControlPlanes, ObservationDepth.Full, cancellationToken);
+        var booting = desired
+            .Spec.ControlPlanes.Select(node => latest.Nodes[node.Name])
+            .Where(seen => seen is not { Mode: NodeMode.Configured, Stage: NodeStage.Running, Ready: true })
+            .ToList();
+        return booting.Count == 0
+            ? Verdict.Met
+            : Verdict.Waiting(
+                string.Join("; ", booting.Select(seen => $"{seen.Name} is {NodeDescription.Describe(seen)}")),
+                booting[0].Name
+            ) with
+            {
+                Fix = $"run 'slipway doctor'; {RestorePlanner.NotAgain}",
+            };
+    }
+}

@@ -1,0 +1,97 @@
+using Slipway.Core.Cilium;
+using Slipway.Core.Cilium.Effects;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Evidence.Effects;
+
+/// <summary>Run condition: no criterion of 'slipway verify' that needs no probe pods is seen to be false.</summary>
+internal sealed class CriteriaHold(
+    ICluster kubernetes,
+    DesiredState desired,
+    IFacts latest,
+    EffectRecorder effects,
+    RunLog log,
+    RunClock clock
+)
+{
+    private const int Named = 5;
+
+    /// <summary>For an agent's controllers and Hubble's relay to try again after a start or a reboot.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
+
+    private long? _started;
+
+    public static CriteriaHold For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Effects, run.Log, run.Clock);
+
+    /// <summary>Empty for a run that leaves Cilium alone: its values may be waiting for another run.</summary>
+    public IEnumerable<Condition> Create() =>
+        desired.Concerns(CiliumPlanner.Target)
+            ? [new Condition("Cilium and Hubble are checked by the criteria of 'slipway verify'", null, CheckAsync)]
+            : [];
+
+    private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
+    {
+        _started ??= clock.Time.GetTimestamp();
+        var waited = clock.Time.GetElapsedTime(_started.Value);
+        var failed = await FindFailedAsync(cancellationToken);
+        if (failed.FindAll(failure => !OnlyWarns(failure.Id)) is [var first, ..] binding)
+        {
+            var found = ShortList.Sentences([.. binding.Select(failure => failure.Text)], Named);
+            return waited < s_patience
+                ? Verdict.Waiting(found, first.Node)
+                : Verdict.Failed(found, first.Node, FailureReason.Unfit) with
+                {
+                    Fix = "'slipway verify' shows the details; fix the cause, then run the same command again",
+                };
+        }
+
+        // Components that this run just started may need a moment.
+        if (failed.Count > 0 && !effects.Done.IsEmpty && waited < clock.Options.CheckupTime)
+        {
+            return Verdict.Waiting(ShortList.Sentences([.. failed.Select(failure => failure.Text)], Named));
+        }
+
+        foreach (var failure in failed)
+        {
+            log.Notice(failure.Text, warning: true);
+        }
+
+        return Verdict.Met;
+    }
+
+    /// <summary>Whether a criterion can be false in a cluster that is as its spec asks.</summary>
+    private bool OnlyWarns(string id) =>
+        id switch
+        {
+            // The spec's values may choose other metrics.
+            "metrics.cilium" or "metrics.hubble" => true,
+            // PoliciesInForce has judged them, and knows when 'slipway policy audit' is to last.
+            "policies.in-force" or "policies.blocking" => true,
+            // They count the pods of nodes that the run left out, and pods that wait for a node without taints.
+            "cilium.installed" or "hubble.flows" or "hubble.ui" => latest.Cluster.Nodes?.Any(node => !node.Ready) == true
+                || !CiliumStatus.TakesOrdinaryPods(desired.Spec),
+            _ => false,
+        };
+
+    private async Task<List<(string Id, string? Node, string Text)>> FindFailedAsync(CancellationToken cancellationToken)
+    {
+        var agents = await new AgentPods(kubernetes, latest).FindAsync(desired.NodesInScope, cancellationToken);
+        var answers = await EvidenceGatherer.AskAsync(kubernetes, desired, latest, agents, cancellationToken);
+        return
+        [
+            .. from line in CriteriaList.Evaluate(answers)
+            // NodesConnected gives that one the time that it needs.
+            where line.Id != "cilium.connected"
+            from proof in line.Proofs
+            where proof.Outcome == EvidenceOutcome.Failed
+            let nodes = proof.Nodes.Count > 0 ? $"{string.Join(", ", proof.Nodes)}: " : ""
+            select (line.Id, proof.Nodes.Count > 0 ? proof.Nodes[0] : null, $"{nodes}'{line.Asked}' is not so: {proof.Value}; {proof.Fix}"),
+        ];
+    }
+}

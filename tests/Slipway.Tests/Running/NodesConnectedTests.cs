@@ -1,0 +1,98 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Evidence;
+using Slipway.Core.Failures;
+using Slipway.Core.Reporting;
+using Slipway.Rehearsal.Kubernetes.Containers;
+
+namespace Slipway.Tests.Running;
+
+/// <summary>A run ends well only if Cilium does not report that nodes are cut off from each other.</summary>
+public sealed class NodesConnectedTests : RunTests
+{
+    private const string TimedOut = """{"icmp":{"status":"Connection timed out"}}""";
+
+    private const string NotProbed = "{}";
+
+    private DateTimeOffset? _firstAsked;
+
+    private double Minutes => (Fake.Time.GetUtcNow() - (_firstAsked ??= Fake.Time.GetUtcNow())).TotalMinutes;
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task A_node_that_does_not_reach_another_fails_the_run(int firstProbe)
+    {
+        Probe(
+            (from, to) =>
+                Minutes < firstProbe ? NotProbed
+                : (from, to) == ("w1", "cp2") ? TimedOut
+                : null
+        );
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Equal((FailureReason.Unfit, "w1", "w1 does not reach cp2: Connection timed out"), (error.Reason, error.Node, error.Found));
+    }
+
+    [Fact]
+    public async Task It_fails_a_run_for_that_node_alone_too()
+    {
+        await UpAsync();
+        Fake.Desired = Fake.Desired with { Scope = new HashSet<string> { "w1" } };
+        Probe((_, to) => to == "cp2" ? TimedOut : null);
+
+        Assert.Equal("w1 does not reach cp2: Connection timed out", (await Assert.ThrowsAsync<SlipwayException>(UpAsync)).Found);
+    }
+
+    /// <summary>With five nodes Cilium probes every 144 seconds, and shows the result one round later.</summary>
+    [Fact]
+    public async Task A_failure_from_before_a_reboot_is_waited_out()
+    {
+        Probe((_, to) => to == "w2" && Minutes < 4.8 ? TimedOut : null);
+
+        await UpAsync();
+
+        Assert.InRange(Minutes, 4.8, 6);
+    }
+
+    [Fact]
+    public async Task A_node_that_has_left_the_spec_is_no_fault_of_the_network()
+    {
+        Probe((_, to) => to == "w2" ? TimedOut : null);
+        var spec = Fake.Desired.Spec;
+        Fake.Desired = Fake.Desired with { Spec = spec with { Nodes = [.. spec.Nodes.Where(node => node.Name != "w2")] } };
+
+        await UpAsync();
+
+        Assert.DoesNotContain(Fake.Reporter.Events.OfType<Notice>(), notice => notice.Message.Contains("reach", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_path_that_is_never_probed_is_called_unknown()
+    {
+        Probe((from, to) => (from, to) == ("w1", "w2") ? NotProbed : null);
+
+        await UpAsync();
+
+        Assert.Contains(Fake.Reporter.Events.OfType<Notice>(), notice =>
+            notice is { IsWarning: true, Message: "could not check whether all nodes reach each other: w1 has not probed w2 yet" }
+        );
+    }
+
+    /// <param name="path">The result from one node to another; null for an answer.</param>
+    private void Probe(Func<string, string, string?> path) =>
+        Fake.OnExec = (from, command) =>
+        {
+            if (!command.SequenceEqual(AgentQuestions.Health))
+            {
+                return null;
+            }
+
+            var nodes = Fake.Nodes.Keys.Select(to => new JsonObject
+            {
+                ["name"] = $"lab/{to}",
+                ["host"] = new JsonObject { ["primary-address"] = JsonNode.Parse(path(from, to) ?? """{"icmp":{"latency":1}}""") },
+            });
+            return new CommandAnswer(0, new JsonObject { ["nodes"] = new JsonArray([.. nodes]) }.ToJsonString());
+        };
+}
