@@ -16,9 +16,18 @@ internal sealed class Daemon(Desk desk, Site site, Referee referee, Story story)
 
     private Repairer _repairer = new(site.Clock);
 
-    public required Sheet Spec { get; set; }
+    private TaskCompletionSource _saved = new();
+
+    public Sheet Spec { get; private set; } = new([]);
 
     public RepairState State => _repairer.State;
+
+    /// <summary>As 'serve' watches its files, a check follows at once.</summary>
+    public void Save(Sheet spec)
+    {
+        referee.Specs.Save(Spec = spec);
+        _saved.TrySetResult();
+    }
 
     public void Start()
     {
@@ -45,19 +54,21 @@ internal sealed class Daemon(Desk desk, Site site, Referee referee, Story story)
     {
         while (true)
         {
+            _saved = new(TaskCreationOptions.RunContinuationsAsynchronously);
             var spec = Spec;
             var runner = desk.OpenDaemon(spec, site, referee, killed);
             if (await ReviewAsync(runner.ReadOnlyContext(), killed))
             {
                 var before = State.LastRuns;
                 referee.Begin(spec.Nodes);
-                referee.Spec = spec;
+                referee.Specs.Begin(referee.Spec = spec);
                 await _repairer.RepairAsync(runner, killed);
                 Record(State.LastRuns.Except(before).SingleOrDefault());
             }
 
             var untilNext = State.NextTry - site.Clock.GetUtcNow();
-            await Task.Delay(untilNext > TimeSpan.Zero && untilNext < s_interval ? untilNext.Value : s_interval, site.Clock, killed);
+            var wait = untilNext > TimeSpan.Zero && untilNext < s_interval ? untilNext.Value : s_interval;
+            await await Task.WhenAny(Task.Delay(wait, site.Clock, killed), _saved.Task);
         }
     }
 
@@ -90,6 +101,7 @@ internal sealed class Daemon(Desk desk, Site site, Referee referee, Story story)
         }
         else if (run.Result == RepairResult.Succeeded)
         {
+            referee.Specs.JudgeEnd(referee.Spec!);
             var upgrades = run.Actions.Any(action => action.Contains("upgrade", StringComparison.Ordinal));
             story.Successes.Add(upgrades ? "daemon: upgrade" : "daemon: repair");
         }

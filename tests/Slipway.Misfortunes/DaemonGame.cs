@@ -39,13 +39,16 @@ internal sealed partial class DaemonGame
         {
             Policy = _random.OneIn(3) ? "repair" : "manage",
             HasWindow = _random.OneIn(3),
+            Watches = 500_000,
         };
-        _daemon = new Daemon(desk, _site, _daemons, _story) { Spec = _spec };
+        _daemon = new Daemon(desk, _site, _daemons, _story);
+        _daemon.Save(_spec);
+        _delivered.Add(_spec);
     }
 
     /// <inheritdoc cref="Game.Operations"/>
     public static IReadOnlyList<string> Operations { get; } =
-    ["daemon: repair", "daemon: upgrade", "daemon: gave way", "daemon: kept out", "daemon: converged"];
+    ["daemon: repair", "daemon: upgrade", "daemon: whole spec", "daemon: gave way", "daemon: kept out", "daemon: converged"];
 
     private List<Machine> Machines => [.. _spec.Nodes.Select(node => _site.Owning(node.Install)!)];
 
@@ -85,6 +88,9 @@ internal sealed partial class DaemonGame
             (5, AtOnce(EditSysctl)),
             (2, AtOnce(DeletePolicy)),
             (8, AtOnce(() => Deliver(_spec = Change()))),
+            (3, AtOnce(() => Deliver(_spec = ChangeTwice()))),
+            (_daemon.State.Held.Count > 0 ? 8 : 1, HalfSaveAsync),
+            (3, AtOnce(DeliverOlder)),
             (3, ApplyNewerAsync),
             (_daemons.Bans.Contains("a newer spec") ? 4 : 0, AtOnce(() => Deliver(_spec))),
             (_canUndo ? 6 : 0, RollBackAsync),
@@ -110,7 +116,8 @@ internal sealed partial class DaemonGame
     private void Deliver(Sheet spec)
     {
         _story.Step($"the daemon gets the spec {spec.Describe()}");
-        _daemon.Spec = spec;
+        _daemon.Save(spec);
+        _delivered.Add(spec);
         EndBanIfDelivered();
     }
 
@@ -225,7 +232,7 @@ internal sealed partial class DaemonGame
         {
             var machine = _random.Pick(running);
             _story.Step($"somebody edits a sysctl of {machine}");
-            machine.Apply(new Config(new Sensitive(Swappiness().Replace(machine.Active!.Text.Reveal(), $"{100 + ++_edits}"))));
+            machine.Apply(new Config(new Sensitive(Swappiness().Replace(machine.Active!.Text.Reveal(), $"{HandEdits + ++_edits}"))));
         }
     }
 

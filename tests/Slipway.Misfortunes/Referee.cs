@@ -33,8 +33,10 @@ internal sealed class Referee(Site site, Story story)
     /// <summary>What an operator did that the daemon must keep out for.</summary>
     public SortedSet<string> Bans { get; } = [];
 
+    public SpecReferee Specs { get; private init; } = new(site, story);
+
     /// <summary>For runs beside this one's. Validators that either stops count for both.</summary>
-    public Referee ForDaemon() => new(site, story) { _stopped = _stopped };
+    public Referee ForDaemon() => new(site, story) { _stopped = _stopped, Specs = Specs };
 
     /// <summary>
     /// Fixes which machine the operator means by each name: the one whose disk the spec names. A name that the spec lacks means the
@@ -112,6 +114,7 @@ internal sealed class Referee(Site site, Story story)
     {
         story.Detail($"config of {config.Hostname}: {machine}");
         JudgeDaemon($"a config for {machine}", machine);
+        Specs.JudgeConfig(machine, config, isDaemons: Spec is not null);
         if (site.Owning(config.InstallSerial) is var owner && owner != machine)
         {
             story.Fault($"{machine} gets the config of {owner}");
@@ -163,6 +166,11 @@ internal sealed class Referee(Site site, Story story)
     /// <param name="machine">Null for an object of Kubernetes.</param>
     public void JudgeDaemon(string change, Machine? machine)
     {
+        if (Spec is not null)
+        {
+            Specs.JudgeRest(change);
+        }
+
         // A node that it has drained has to come back, also during a pause.
         var isDrained = site.Serving?.Data.Nodes.GetValueOrDefault(machine?.Saved?.Hostname ?? "")?.IsCordonedBySlipway == true;
         if (Bans.FirstOrDefault(ban => ban != "a pause" || !isDrained) is { } ban)

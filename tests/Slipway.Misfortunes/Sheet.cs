@@ -30,6 +30,8 @@ internal sealed record Entry(string Name, bool IsControlPlane, string Address, s
 /// <summary>cluster.yaml, as far as the operator edits it. Each number is another value of its setting.</summary>
 internal sealed record Sheet(ImmutableList<Entry> Nodes)
 {
+    public const string WatchesKey = "fs.inotify.max_user_watches";
+
     /// <summary>Time from the start of a seed.</summary>
     public static TimeSpan WindowOpens { get; } = TimeSpan.FromMinutes(20);
 
@@ -45,6 +47,12 @@ internal sealed record Sheet(ImmutableList<Entry> Nodes)
 
     /// <summary>A variable, which takes a reboot.</summary>
     public int AtBoot { get; init; }
+
+    /// <summary>A limit of the workers, which their validators need; 0 for a spec without it.</summary>
+    public int Watches { get; init; }
+
+    /// <summary>False for the spec from before the workers had a profile.</summary>
+    public bool HasValidators { get; init; } = true;
 
     /// <summary>Of the daemon; null for a spec without one.</summary>
     public string? Policy { get; init; }
@@ -70,14 +78,15 @@ internal sealed record Sheet(ImmutableList<Entry> Nodes)
               controlPlane:
               - machine: {sysctls: {vm.swappiness: "{{OfControlPlanes}}"} }
               worker:
-              - machine: {sysctls: {vm.swappiness: "{{OfWorkers}}"} }
+              - machine: {sysctls: {vm.swappiness: "{{OfWorkers}}"{{(Watches == 0 ? "" : $", {WatchesKey}: \"{Watches}\"")}} } }
             nodes:
-            {{string.Concat(Nodes)}}
+            {{string.Concat(Nodes).Replace("  profile: agave\n", HasValidators ? "  profile: agave\n" : "", StringComparison.Ordinal)}}
             """;
 
     /// <summary>All that the cluster gets from it.</summary>
     public string Describe() =>
-        $"{Talos}, Kubernetes .{KubernetesPatch}, sysctls {OfControlPlanes} and {OfWorkers}, variable {AtBoot}, {Nodes.Count} nodes";
+        $"{Talos}, Kubernetes .{KubernetesPatch}, sysctls {OfControlPlanes} and {OfWorkers}, variable {AtBoot}, {Nodes.Count} nodes"
+        + $"{(Watches == 0 ? "" : $", limit {Watches}")}{(HasValidators ? "" : ", no validators")}";
 
     /// <summary>With the nodes of a file that Slipway has edited.</summary>
     public Sheet WithNodesOf(string text) =>

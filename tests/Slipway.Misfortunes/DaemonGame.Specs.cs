@@ -1,0 +1,43 @@
+namespace Slipway.Misfortunes;
+
+/// <content>Specs that reach the daemon by mistake: a file that is half saved, and an older commit.</content>
+internal sealed partial class DaemonGame
+{
+    /// <summary>A sysctl above this value was edited by hand.</summary>
+    public const int HandEdits = 100;
+
+    /// <summary>All that the daemon was given, from the first.</summary>
+    private readonly List<Sheet> _delivered = [];
+
+    /// <summary>The daemon reads the file while a part is missing. Less than 10 seconds later it is whole again.</summary>
+    private async Task HalfSaveAsync()
+    {
+        var whole = _daemon.Spec;
+        var (what, half) = _random.Draw(
+            (whole.HasWindow ? 4 : 0, ("without its window", whole with { HasWindow = false })),
+            (whole.Policy == "repair" ? 4 : 0, ("with the policy manage", whole with { Policy = "manage" })),
+            (1, ("without a sysctl", whole with { Watches = 0 }))
+        );
+        _story.Step($"the daemon's spec is half saved, {what}");
+        _daemon.Save(half);
+        await PassAsync(0.15 * _random.NextDouble());
+        _story.Step("the daemon's spec is whole again");
+        _daemon.Save(whole);
+    }
+
+    /// <summary>It stays until the next spec is delivered. The operator keeps the newest.</summary>
+    private void DeliverOlder()
+    {
+        var older = _random.Pick(_delivered);
+        var (what, spec) = _random.Draw(
+            (2, ("an earlier commit", older)),
+            (1, ("before a limit was raised", _daemon.Spec with { Watches = _daemon.Spec.Watches / 2 })),
+            (1, ("before the workers were validators", older with { HasValidators = false }))
+        );
+        _story.Step($"somebody checks out an older spec: {what}");
+        Deliver(spec);
+    }
+
+    /// <summary>One part needs no reboot and the other does, so the daemon may often do only one of them.</summary>
+    private Sheet ChangeTwice() => _spec with { Watches = _spec.Watches + 1000, AtBoot = _spec.AtBoot + 1 };
+}

@@ -1,0 +1,113 @@
+using Slipway.Misfortunes.Simulation;
+
+namespace Slipway.Misfortunes;
+
+/// <summary>
+/// The law "the daemon restores freely, and changes only whole". A config that a machine was sent before is a repair, and any other is a
+/// change. That repairs do happen is for <see cref="DaemonGame"/> to check.
+/// </summary>
+internal sealed class SpecReferee(Site site, Story story)
+{
+    private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(10);
+
+    private readonly HashSet<string> _rested = [];
+
+    private readonly HashSet<(Machine, Settings)> _sent = [];
+
+    private (string Text, TimeSpan Since) _file = ("", default);
+
+    private bool _hasRested;
+
+    private bool _hasChanged;
+
+    /// <summary>The daemon's file has this spec from now on.</summary>
+    public void Save(Sheet spec)
+    {
+        NoteRest();
+        _file = _file.Text == spec.Text ? _file : (spec.Text, site.Clock.Elapsed);
+    }
+
+    /// <summary>The daemon begins a run.</summary>
+    public void Begin(Sheet spec)
+    {
+        NoteRest();
+        (_hasRested, _hasChanged) = (_rested.Contains(spec.Text), false);
+    }
+
+    /// <summary>For all that the daemon does to the cluster.</summary>
+    public void JudgeRest(string change)
+    {
+        if (!_hasRested)
+        {
+            story.Fault($"the daemon acts on a spec that has not rested: {change}");
+        }
+    }
+
+    public void JudgeConfig(Machine machine, Config config, bool isDaemons)
+    {
+        var (had, gets) = (machine.Saved is { } saved ? Settings.Read(saved) : null, Settings.Read(config));
+        var isNew = _sent.Add((machine, gets));
+        if (!isDaemons)
+        {
+            return;
+        }
+
+        _hasChanged |= isNew;
+        if (had is { IsValidator: true } && (!gets.IsValidator || gets.Watches < had.Watches))
+        {
+            story.Fault($"the daemon takes from the validator's node {machine}: it had {had}, and gets {gets}");
+        }
+    }
+
+    /// <summary>The run has succeeded. One that failed or gave way had no chance to finish.</summary>
+    public void JudgeEnd(Sheet spec)
+    {
+        var machines = spec.Nodes.Select(node => site.Owning(node.Install)!);
+        if (_hasChanged && machines.FirstOrDefault(machine => machine.Runs && !Has(machine, spec)) is { } behind)
+        {
+            story.Fault($"the daemon applies a spec in part: {behind} still has {Settings.Read(behind.Saved!)}");
+        }
+        else if (_hasChanged)
+        {
+            story.Successes.Add("daemon: whole spec");
+        }
+    }
+
+    /// <summary>A sysctl that somebody edited during the run does not count.</summary>
+    private static bool Has(Machine machine, Sheet spec) =>
+        Settings.Read(machine.Saved!) is var has
+        && machine.Saved!.IsControlPlane is var isControlPlane
+        && (has.Swappiness > DaemonGame.HandEdits || has.Swappiness == (isControlPlane ? spec.OfControlPlanes : spec.OfWorkers))
+        && (has.Variable, has.Kubelet) == ($"v{spec.AtBoot}", $"v1.33.{spec.KubernetesPatch}")
+        && (isControlPlane || has.Watches == spec.Watches)
+        && machine.Image.EndsWith(spec.Talos, StringComparison.Ordinal);
+
+    private void NoteRest()
+    {
+        if (site.Clock.Elapsed - _file.Since >= s_rest)
+        {
+            _rested.Add(_file.Text);
+        }
+    }
+
+    /// <summary>All in a config that a <see cref="Sheet"/> can vary.</summary>
+    private sealed record Settings(string Installer, string Kubelet, string Variable, int Swappiness, int Watches, bool IsValidator)
+    {
+        public static Settings Read(Config config) =>
+            new(
+                config.Installer,
+                config.Kubelet,
+                config.Variable,
+                ReadSysctl(config, "vm.swappiness"),
+                ReadSysctl(config, Sheet.WatchesKey),
+                config.IsValidator
+            );
+
+        /// <returns>0 when the config does not set it.</returns>
+        private static int ReadSysctl(Config config, string key) =>
+            config.Text.Reveal().Split($"{key}: ") is [_, var rest]
+            && int.TryParse(string.Concat(rest.Skip(1).TakeWhile(char.IsAsciiDigit)), out var value)
+                ? value
+                : 0;
+    }
+}
