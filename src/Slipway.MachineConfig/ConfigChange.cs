@@ -24,6 +24,9 @@ public sealed record ConfigChange
     /// <summary>One line, redacted; null when removed.</summary>
     public string? After { get; init; }
 
+    /// <summary>Among chart values and in Kubernetes objects: the text that <see cref="After"/> may cut or mask; else null.</summary>
+    internal Sensitive? Text { get; init; }
+
     /// <summary>True when the same values are elsewhere in the other config: only the format differs.</summary>
     public bool IsMoved { get; init; }
 

@@ -16,7 +16,10 @@ public static class ConfigDiff
     /// ones; inside a document in the order of its fields. Secrets are <c>***</c>, also where they differ.
     /// </summary>
     /// <exception cref="BadInputException">The texts differ, and one of them is no machine config.</exception>
-    public static IReadOnlyList<ConfigChange> Between(string before, string after)
+    public static IReadOnlyList<ConfigChange> Between(string before, string after) => [.. Compare(before, after).Select(one => one.Change)];
+
+    /// <summary>The changes of <see cref="Between"/>, each with its values in full.</summary>
+    internal static IReadOnlyList<ChangedNode> Compare(string before, string after)
     {
         // Most nodes report the text that they were sent, which needs no parsing.
         if (before == after)
@@ -62,7 +65,8 @@ public static class ConfigDiff
                 Before = kind == ChangeKind.Removed ? text : null,
                 After = kind == ChangeKind.Added ? text : null,
             },
-            content
+            kind == ChangeKind.Removed ? content : null,
+            kind == ChangeKind.Added ? content : null
         );
     }
 }

@@ -169,14 +169,12 @@ internal sealed class DocumentComparer(string document, List<ChangedNode> change
                     Before = left,
                     After = right,
                 },
-                kind == ChangeKind.Changed ? null : before ?? after
+                before,
+                after
             )
         );
     }
 }
-
-/// <param name="Node">The value that was added or removed, with its secrets; null when it was changed.</param>
-internal sealed record ChangedNode(ConfigChange Change, YamlNode? Node);
 
 /// <summary>The key by which a diff knows the elements of a list again.</summary>
 internal sealed class ListKey(string name)

@@ -13,25 +13,19 @@ internal static class MovedSettings
     /// <summary>Shorter texts are the same by chance.</summary>
     private const int Distinct = 8;
 
-    public static IReadOnlyList<ConfigChange> Mark(IReadOnlyList<ChangedNode> changes)
+    public static IReadOnlyList<ChangedNode> Mark(IReadOnlyList<ChangedNode> changes)
     {
         var values = changes
             .Where(CanMove)
             .GroupBy(changed => (IsLegacy(changed.Change), changed.Change.Kind))
             .ToDictionary(side => side.Key, side => side.SelectMany(Values).ToHashSet(StringComparer.Ordinal));
-        return
-        [
-            .. changes.Select(changed =>
-                changed.Change with
-                {
-                    IsMoved =
-                        CanMove(changed)
-                        && values.TryGetValue(Opposite(changed.Change), out var others)
-                        && Values(changed).ToList() is { Count: > 0 } own
-                        && own.TrueForAll(others.Contains),
-                }
-            ),
-        ];
+        return [.. changes.Select(changed => IsMoved(changed) ? changed with { Change = changed.Change with { IsMoved = true } } : changed)];
+
+        bool IsMoved(ChangedNode changed) =>
+            CanMove(changed)
+            && values.TryGetValue(Opposite(changed.Change), out var others)
+            && Values(changed).ToList() is { Count: > 0 } own
+            && own.TrueForAll(others.Contains);
     }
 
     /// <summary>A mistake in the network cuts the node off: all of its changes are shown.</summary>

@@ -10,7 +10,7 @@ internal static class Disruptions
     public static bool IsDisruptive(PlannedAction action) =>
         action.Cost is ActionCost.Reboot or ActionCost.Upgrade
         || action.Phase is PhaseIds.Kubernetes or PhaseIds.ValidatorRestart
-        || (action.Phase == PhaseIds.Cilium && action.Changes.Any(change => change is { Document: "release", Path: "chart" }));
+        || action.Risks.HasFlag(Risks.Upgrade);
 
     /// <returns>Null while a window is open, and where the spec has none; else when the next one opens.</returns>
     public static DateTimeOffset? ClosedUntil(IReadOnlyList<MaintenanceWindow> windows, DateTimeOffset now) =>

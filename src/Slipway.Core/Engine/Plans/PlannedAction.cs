@@ -74,6 +74,12 @@ public sealed record PlannedAction
 
     public IReadOnlyList<ConfigChange> Changes { get; init; } = [];
 
+    /// <summary>For rules to read: <see cref="Changes"/> are cut and masked for display.</summary>
+    internal IReadOnlyList<PlannedChange> Settings { get; private init; } = [];
+
+    /// <summary>Those of its <see cref="Settings"/>, and those of the action as a whole.</summary>
+    internal Risks Risks { get; init; }
+
     /// <summary>Losses, irreversible changes and new restrictions; a sentence each.</summary>
     public IReadOnlyList<string> Consequences { get; init; } = [];
 
@@ -92,6 +98,16 @@ public sealed record PlannedAction
         || Disks is not null
         || Phase is PhaseIds.Bootstrap or PhaseIds.Reset or PhaseIds.Restore
         || (Kind == ActionKind.Delete && Phase != PhaseIds.Policies);
+
+    /// <summary>The same action with these changes, which give it its risks and its text.</summary>
+    internal PlannedAction With(IReadOnlyList<PlannedChange> settings) =>
+        this with
+        {
+            Settings = settings,
+            Risks = settings.Aggregate(Risks, (risks, setting) => risks | setting.Risks),
+            // By reference: two changes may look alike behind their masks.
+            Changes = [.. settings.Select(setting => setting.Shown).Distinct<ConfigChange>(ReferenceEqualityComparer.Instance)],
+        };
 
     /// <summary>The same action for a target that is no node.</summary>
     internal PlannedAction On(TargetKind kind) => this with { TargetKind = kind };

@@ -8,7 +8,6 @@ using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Configs;
 
@@ -119,28 +118,30 @@ public static class ConfigPlanner
     private static PlannedAction? Change(DesiredState desired, NodeSpec node, NodeObservation seen, string live)
     {
         var wanted = desired.Configs[node.Name].Reveal();
-        var changes = ConfigDiff.Between(live, wanted);
-        if (changes.Count > 0 && KubernetesImages.Compare(live, wanted) is { Count: > 0 } images)
+        var differences = ConfigDiff.Compare(live, wanted);
+        if (differences.Count > 0 && KubernetesImages.Compare(live, wanted) is { Count: > 0 } images)
         {
             // They have a phase of their own before this one.
             live = KubernetesImages.Replace(live, images);
-            changes = ConfigDiff.Between(live, wanted);
+            differences = ConfigDiff.Compare(live, wanted);
         }
 
-        if (changes.Count == 0 || Hostnames.IsOnlyFixed(seen, live, wanted))
+        if (differences.Count == 0 || Hostnames.IsOnlyFixed(seen, live, wanted))
         {
             return null;
         }
 
         // The config is sent after the upgrade, so what it costs is up to the Talos that the node has then.
         var talos = seen.Boot is null ? seen.Talos : desired.Spec.TalosOf(node);
-        var cost = ApplyCost.Estimate(changes, talos);
+        var (settings, changes) = (SettingRisks.Assess(differences, talos), differences.Select(one => one.Change).ToList());
+        var rebooting = settings.Where(setting => setting.Risks.HasFlag(Risks.Reboot)).ToList();
+        var cost = rebooting.Count > 0 ? ActionCost.Reboot : ActionCost.Live;
         var trial = NetworkTrial.For(changes, cost, talos, () => NetworkFirst.Select(live, wanted, talos) is not null);
         var added = ConfigVolume
             .OnDisks(desired.Configs[node.Name])
             .Except(ConfigVolume.OnDisks(seen.ActiveConfig ?? seen.Config))
             .ToList();
-        return new PlannedAction
+        var action = new PlannedAction
         {
             Disks = added.Count == 0 ? null : PlannedDisk.ForConfig(node, seen, added),
             Machine = added.Count == 0 ? null : PlannedMachine.From(seen),
@@ -148,18 +149,21 @@ public static class ConfigPlanner
             Kind = ActionKind.Update,
             Cost = cost,
             Summary = $"change {changes.Count} {(changes.Count == 1 ? "setting" : "settings")} of the machine config",
-            Consequences = [.. RebootCause(changes, talos), .. Unsaved(seen, desired.Configs[node.Name]), .. TakenSpace(node, seen, added)],
-            Changes = trial is null
-                ? changes
-                : [.. changes.Select(change => NetworkChanges.Touches(change) ? change with { Note = trial.Note } : change)],
+            Consequences = [.. RebootCause(rebooting), .. Unsaved(seen, desired.Configs[node.Name]), .. TakenSpace(node, seen, added)],
             Trial = trial,
-        };
+        }.With(settings);
+        return trial is null
+            ? action
+            : action with
+            {
+                Changes = [.. action.Changes.Select(change => NetworkChanges.Touches(change) ? change with { Note = trial.Note } : change)],
+            };
     }
 
-    private static IEnumerable<string> RebootCause(IEnumerable<ConfigChange> changes, ReleaseVersion? talos)
+    private static IEnumerable<string> RebootCause(IEnumerable<PlannedChange> rebooting)
     {
-        var settings = changes
-            .Where(change => ApplyCost.NeedsReboot(change, talos))
+        var settings = rebooting
+            .Select(setting => setting.Shown)
             .Select(change => change.Document == "v1alpha1" ? change.Path : $"{change.Document} {change.Path}".TrimEnd())
             .Distinct()
             .ToList();

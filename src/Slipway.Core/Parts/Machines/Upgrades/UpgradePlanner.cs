@@ -103,11 +103,13 @@ public static class UpgradePlanner
         LocalObservation local,
         IReadOnlyList<ConfigChange> changes
     ) =>
-        PlannedAction.Update(node.Name, $"upgrade to {image.Name}{Size(image, local)}", ActionCost.Upgrade) with
+        PlannedAction.Update(node.Name, $"upgrade to {image.Name}{Size(image, local)}", ActionCost.Upgrade).With([.. changes.Select(Assess)]) with
         {
-            Changes = changes,
             Consequences = [$"reboots for {string.Join(", ", changes.Select(Cause).Distinct())}"],
         };
+
+    private static PlannedChange Assess(ConfigChange change) =>
+        PlannedChange.From(change, change.Kind == ChangeKind.Removed ? Risks.Reboot | Risks.Validator : Risks.Reboot);
 
     private static string Cause(ConfigChange change) =>
         change.Path.Split('.')[0] switch

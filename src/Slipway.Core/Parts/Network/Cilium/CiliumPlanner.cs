@@ -59,10 +59,9 @@ public static class CiliumPlanner
             : HubbleCertificates.DescribeRenewal(due);
         return
         [
-            PlannedAction.Update(Target, summary) with
+            PlannedAction.Update(Target, summary).With(ReleaseRisks.Assess(changes, ListDeleted(drift), isEnforced: !IsAudit(live.Values))) with
             {
                 TargetKind = TargetKind.Release,
-                Changes = [.. changes, .. ListDeleted(drift)],
                 Consequences =
                 [
                     .. outages.Select(outage => $"outage: {outage}"),

@@ -55,9 +55,9 @@ internal sealed record PodNetworkChange(string Subject, string Before, string Af
         var copy = values.DeepClone().AsObject();
         foreach (var edit in drift.Edits.Where(edit => edit.Document.EndsWith("/cilium-config", StringComparison.Ordinal)))
         {
-            if (edit is { After: { } text } && edit.Path.Split('.', 2) is ["data", var setting])
+            if (edit is { Text: { } text } && edit.Path.Split('.', 2) is ["data", var setting])
             {
-                copy.SetPath($"extraConfig/{setting}", text.Trim('"'));
+                copy.SetPath($"extraConfig/{setting}", text.Reveal());
             }
         }
 

@@ -43,6 +43,7 @@ public static class ValueDiff
                     Path = below,
                     Before = shownLeft ?? (left is null ? null : OneLine.Write(left, child)),
                     After = shownRight ?? (right is null ? null : OneLine.Write(right, child)),
+                    Text = now is JsonValue value ? new Sensitive(value.ToString()) : null,
                 };
             }
         }

@@ -72,7 +72,8 @@ public static class PolicyPlanner
                 .. before.Where(policy => policy.Id.ToString() != action.Target),
                 .. action.Kind == ActionKind.Delete ? [] : desired.Policies.Where(policy => policy.Id.ToString() == action.Target),
             ];
-            return action with { Consequences = [.. action.Consequences, .. TrafficChanges.Find(desired.Spec, before, live, audit)] };
+            string[] felt = [.. action.Consequences, .. TrafficChanges.Find(desired.Spec, before, live, audit)];
+            return action with { Consequences = felt, Risks = felt.Length > 0 ? Risks.Network : Risks.None };
         });
     }
 
