@@ -165,9 +165,12 @@ internal sealed partial class DaemonGame
 
     private async Task ResumeAsync(params string[] flags)
     {
-        if ((await RunAsync(["resume", .. flags])).ExitCode == 0)
+        // Before the command: the daemon may see its write before it ends.
+        var lifted = _daemons.Bans.Where(ban => ban == "a pause" || flags.Length > 0).ToList();
+        _daemons.Bans.ExceptWith(lifted);
+        if ((await RunAsync(["resume", .. flags])).ExitCode != 0)
         {
-            _daemons.Bans.RemoveWhere(ban => ban == "a pause" || flags.Length > 0);
+            _daemons.Bans.UnionWith(lifted);
         }
     }
 
@@ -198,7 +201,8 @@ internal sealed partial class DaemonGame
         Machines.FindAll(machine => machine.Power == Power.Off).ForEach(machine => machine.Reboot());
         await PassAsync(1);
         Deliver(_spec = _spec with { Policy = "manage", HasWindow = false });
-        await WaitAsync(() => _daemon.State.Running is null);
+        // A run waits for hours at the gate for the validator of a wiped machine.
+        await WaitAsync(() => _daemon.State.Running is null, minutes: 360);
         if (_spec.Nodes.Zip(Machines).Where(pair => pair.Second.IsBlank).Select(pair => pair.First.Name).ToList() is [_, ..] blank)
         {
             // Only these: an upgrade of the others would wait for their validators.

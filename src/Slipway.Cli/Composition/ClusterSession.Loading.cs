@@ -62,7 +62,7 @@ public sealed partial record ClusterSession
             IsCheck = request.IsCheck,
         };
         var desired = builder.Build(secrets, talosconfig, KubernetesAdmin(secrets, now), warnings);
-        return Connect(request, desired, secrets, warnings, [.. builder.Texts]);
+        return Connect(request, desired with { Text = new(request.Text) }, secrets, warnings, [.. builder.Texts]);
     }
 
     /// <summary>

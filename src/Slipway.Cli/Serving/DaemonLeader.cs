@@ -46,8 +46,10 @@ internal sealed partial class DaemonLeader(
 
         _wasOnUnknownNode = isOnUnknownNode;
         repairs.Repairer.Hold = action => leadership.FindHold(spec, action);
+        var wouldHelp = leadership.CanHandOverHelp(spec, seen.Pending);
+        repairs.Repairer.CanHandOver = wouldHelp && State.Standby is not null;
         await repairs.ReviewAsync(check, seen, cancellationToken);
-        _handover = term is not null && repairs.State.NeedsHandOver && leadership.CanHandOverHelp(spec, seen.Pending) ? new(term) : null;
+        _handover = term is not null && repairs.State.NeedsHandOver && wouldHelp ? new(term) : null;
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

@@ -19,7 +19,10 @@ internal static class MovedSettings
             .Where(CanMove)
             .GroupBy(changed => (IsLegacy(changed.Change), changed.Change.Kind))
             .ToDictionary(side => side.Key, side => side.SelectMany(Values).ToHashSet(StringComparer.Ordinal));
-        return [.. changes.Select(changed => IsMoved(changed) ? changed with { Change = changed.Change with { IsMoved = true } } : changed)];
+        return
+        [
+            .. changes.Select(changed => IsMoved(changed) ? changed with { Change = changed.Change with { IsMoved = true } } : changed),
+        ];
 
         bool IsMoved(ChangedNode changed) =>
             CanMove(changed)

@@ -44,10 +44,16 @@ public sealed class WipedNodeTests
             AssertRefused(wrong, "has another fingerprint");
             AssertRefused(await lab.SlipwayAsync("approve", "w1", "--fingerprint", console), "not in maintenance mode");
             Assert.Contains($"serial {lab.Host.Nodes[2].DataDiskSerials[0]}: kept", waiting.Out, StringComparison.Ordinal);
+            AssertRefused(
+                await lab.SlipwayAsync("approve", "w2", "--fingerprint", console, "--plan", "0123456789ab"),
+                "another plan waits"
+            );
             Assert.Empty(Changed(lab, before));
 
-            var approved = await lab.SlipwayAsync("approve", "w2", "--fingerprint", console, "--wait", "5m");
+            var plan = waiting.Out.Split("--plan ")[1].Trim();
+            var approved = await lab.SlipwayAsync("approve", "w2", "--fingerprint", console, "--plan", plan, "--wait", "5m");
             Assert.True(approved.ExitCode == 0, approved.Error);
+            Assert.Contains($"Approved: plan {plan}.", approved.Out, StringComparison.Ordinal);
             await AwaitLineAsync(daemon, log, " succeeded: ");
 
             await kubectl.KubectlAsync("wait", "--for=condition=Ready", "node/w2", "--timeout=5m");

@@ -158,14 +158,14 @@ public sealed class ServeTests(StandingCluster cluster)
         {
             await MetricAsync("slipway_repairs_paused 1");
             await MetricAsync("slipway_repairs_held{reason=\"operator\"} [1-9]");
-            await RunAsync("resume");
+            Assert.Contains("the pause: a [test] (", await RunAsync("resume"), StringComparison.Ordinal);
             await MetricAsync("slipway_repair_runs_total{result=\"succeeded\"} [1-9]");
             await MetricAsync("slipway_drift{kind=\"pending\"} 0");
 
             await RunAsync("rollback", "--yes");
             await MetricAsync("slipway_repairs_held{reason=\"operator\"} [1-9]");
             Assert.Contains("an operator ran 'slipway rollback'", await RunAsync("status", "-o", "json"), StringComparison.Ordinal);
-            await RunAsync("resume", "--all");
+            Assert.Contains("the hold: an operator ran", await RunAsync("resume", "--all", "-o", "json"), StringComparison.Ordinal);
             await MetricAsync("slipway_repair_runs_total{result=\"succeeded\"} [2-9]");
         }
         finally

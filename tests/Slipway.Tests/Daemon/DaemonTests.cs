@@ -3,6 +3,7 @@ using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
+using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.Tests.Running;
@@ -62,6 +63,13 @@ public abstract class DaemonTests : RunTests
 
     /// <summary>Changes the daemon's spec.</summary>
     private protected void Want(string setting, params string[] nodes) => Spec = With(Spec, setting, nodes);
+
+    private protected void MarkAsValidator(string name)
+    {
+        var labels = new Dictionary<string, string> { [ValidatorNodes.LabelKey] = ValidatorNodes.LabelValue };
+        var nodes = Spec.Spec.Nodes.Select(node => node.Name == name ? node with { Labels = labels } : node);
+        Spec = Spec with { Spec = Spec.Spec with { Nodes = [.. nodes] } };
+    }
 
     /// <summary>Changes a node behind the daemon's back.</summary>
     private protected void Edit(string node, string setting = Sysctl) => Fake.Nodes[node].Config = With(Fake.Nodes[node].Config!, setting);

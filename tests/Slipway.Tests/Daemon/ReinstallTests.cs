@@ -55,6 +55,16 @@ public sealed class ReinstallTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_lost_worker_gets_only_the_last_applied_spec_unasked(bool isApplied)
+    {
+        var parts = SpecParts.Hash(_desired).ToDictionary(part => part.Key, part => isApplied ? part.Value : "another");
+
+        Assert.Equal(isApplied, Review(new DaemonRecord().WithApplied(parts)).Due is not null);
+    }
+
+    [Theory]
     [InlineData("default", "any machine can claim")]
     [InlineData("control plane", "all keys of the cluster")]
     [InlineData("reset or removed", "on purpose")]

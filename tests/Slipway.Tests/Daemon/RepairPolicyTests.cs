@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Slipway.Core.Daemon;
 using Slipway.Core.Journal;
-using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
@@ -46,34 +45,19 @@ public sealed class RepairPolicyTests : DaemonTests
         Assert.False(await SettleAsync());
     }
 
-    [Fact]
-    public async Task Repair_makes_the_live_part_of_a_plan_and_of_a_config_and_names_the_reboot_that_it_holds_back()
-    {
-        await StartAsync(DaemonPolicy.Repair);
-        Want(Variable, "w1");
-        Want(Sysctl, "w1", "w2");
-
-        await SettleAsync();
-
-        Assert.Equal((true, true, false), (Has("w1", "swappiness"), Has("w2", "swappiness"), Has("w1", "SETTING")));
-        Assert.Empty(Reboots());
-        Assert.Equal(("w1", HeldKind.Policy), Daemon.State.Held.Select(held => (held.Target, held.Kind)).Single());
-        Assert.False(await SettleAsync());
-    }
-
     [Theory]
     [InlineData("network: {nameservers: [192.0.2.53]}", "network")]
     [InlineData("sysctls: {net.ipv4.conf.all.rp_filter: \"1\"}", "network")]
     [InlineData("sysctls: {" + Padding + "net.ipv4.ip_forward: \"0\"}", "network")]
     [InlineData("features: {kubePrism: {enabled: true, port: 7446}}", "network")]
-    [InlineData("nodeTaints: {maintenance: \"yes:NoExecute\"}", "evict the validator")]
-    [InlineData("kubelet: {extraConfig: {cpuManagerPolicy: static}}", "restart the validator")]
+    [InlineData("nodeTaints: {maintenance: \"yes:NoExecute\"}", "machine.nodeTaints.maintenance is not known")]
+    [InlineData("kubelet: {extraConfig: {cpuManagerPolicy: static}}", "cpuManagerPolicy is not known")]
     [InlineData("features: {hostDNS: {enabled: false}}", "machine.features.hostDNS.enabled is not known")]
     [InlineData("sysfs: {class.net.eth0.mtu: \"576\"}", "class.net.eth0.mtu is not known")]
     [InlineData("sysfs: {devices.system.cpu.cpu3.online: \"0\"}", "cpu3.online is not known")]
     [InlineData("sysctls: {" + Padding + "vm.nr_hugepages: \"200000\"}", "vm.nr_hugepages is not known")]
     [InlineData("sysctls: {net.ipv4.ip_local_port_range: \"8000 8001\"}", "ip_local_port_range is not known")]
-    [InlineData("nodeLabels: {slipway/role: validator}", "which policies drop")]
+    [InlineData("nodeLabels: {slipway/role: validator}", "slipway/role can cut off network traffic")]
     public async Task A_live_change_that_can_hurt_a_validator_is_left_to_an_operator_also_under_manage(string setting, string reason)
     {
         await StartAsync(DaemonPolicy.Manage);
@@ -85,22 +69,6 @@ public sealed class RepairPolicyTests : DaemonTests
         Assert.All(Daemon.State.Held, one => Assert.Equal(HeldKind.Operator, one.Kind));
         var held = Assert.Single(Daemon.State.Held, one => !one.Summary.StartsWith("taints of its Node", StringComparison.Ordinal));
         Assert.Contains(reason, held.Reason, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("SysctlConfig", "params: {vm.swappiness: '1'}", null)]
-    [InlineData("SysctlConfig", "params: {vm.swappiness: '1', vm.nr_hugepages: '9'}", "SysctlConfig.params.vm.nr_hugepages")]
-    [InlineData("SysfsConfig", "params: {class.net.eth0.queues.rx-0.rps_cpus: f}", null)]
-    [InlineData("OOMConfig", "triggerExpression: 'true'", "OOMConfig.triggerExpression")]
-    [InlineData("WatchdogTimerConfig", "device: /dev/watchdog0", "WatchdogTimerConfig.device")]
-    public void A_document_is_allowed_only_when_all_of_its_settings_are(string kind, string content, string? other)
-    {
-        const string Main = "version: v1alpha1\nmachine: {type: worker}\n";
-        var with = $"{Main}---\napiVersion: v1alpha1\nkind: {kind}\n{content}\n";
-        var allowed = new AllowedSettings(new Sensitive(Main), new Sensitive(with));
-
-        Assert.Equal(other, allowed.FindOther(Assert.Single(ConfigDiff.Between(Main, with)), isGated: true));
-        Assert.Equal(other, allowed.FindOther(Assert.Single(ConfigDiff.Between(with, Main)), isGated: true));
     }
 
     [Fact]
@@ -133,18 +101,29 @@ public sealed class RepairPolicyTests : DaemonTests
     [InlineData("observe", "guard", false)]
     [InlineData("guard", "enforce", false)]
     [InlineData("enforce", "observe", true)]
-    public async Task The_filter_is_never_switched_towards_dropping_whatever_else_is_repaired(string live, string wanted, bool switches)
+    public async Task The_filter_is_never_switched_towards_dropping(string live, string wanted, bool switches)
     {
         await StartAsync(DaemonPolicy.Manage);
         Spec = Spec with { Spec = Spec.Spec with { InstallerImage = "registry.example/with-filter:v1.13.9" } };
         var config = Spec.Configs["w1"];
-        Fake.Nodes["w1"].Config = With(WithFilter(config, live), Sysctl);
-        Spec = Spec with { Configs = new Dictionary<string, Sensitive>(Spec.Configs) { ["w1"] = WithFilter(config, wanted) } };
+        // First as a new spec, then as the last applied one.
+        foreach (var applied in new[] { live, wanted })
+        {
+            Fake.Nodes["w1"].Config = WantFilter(applied);
+            await SettleAsync();
+            Fake.Nodes["w1"].Config = WithFilter(config, live);
+            WantFilter(wanted);
 
-        await SettleAsync();
+            await SettleAsync();
 
-        Assert.False(Has("w1", "swappiness"));
-        Assert.True(Has("w1", $"\"{(switches ? wanted : live)}\""));
+            Assert.True(Has("w1", $"\"{(switches ? wanted : live)}\""));
+        }
+
+        Sensitive WantFilter(string mode)
+        {
+            Spec = Spec with { Configs = new Dictionary<string, Sensitive>(Spec.Configs) { ["w1"] = WithFilter(config, mode) } };
+            return Spec.Configs["w1"];
+        }
 
         static Sensitive WithFilter(Sensitive config, string mode) =>
             new(
@@ -234,10 +213,14 @@ public sealed class RepairPolicyTests : DaemonTests
         Assert.True(Daemon.State.NeedsHandOver);
     }
 
-    private void MarkAsValidator(string name)
+    [Fact]
+    public async Task Without_another_daemon_for_its_own_node_it_begins_no_new_spec()
     {
-        var labels = new Dictionary<string, string> { [ValidatorNodes.LabelKey] = ValidatorNodes.LabelValue };
-        var nodes = Spec.Spec.Nodes.Select(node => node.Name == name ? node with { Labels = labels } : node);
-        Spec = Spec with { Spec = Spec.Spec with { Nodes = [.. nodes] } };
+        await StartAsync(DaemonPolicy.Manage);
+        Daemon.Hold = action => action.Node == "w1" ? "this daemon runs on it" : null;
+        Daemon.CanHandOver = false;
+        Want(Variable, "w1", "w2");
+
+        Assert.False(await SettleAsync());
     }
 }

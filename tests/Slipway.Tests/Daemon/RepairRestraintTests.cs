@@ -200,7 +200,7 @@ public sealed class RepairRestraintTests : DaemonTests
 
         Spec = newer;
         Edit("w2");
-        Assert.True(await RoundAsync());
+        Assert.True(await SettleAsync());
     }
 
     [Fact]
@@ -234,7 +234,7 @@ public sealed class RepairRestraintTests : DaemonTests
         Assert.False(await SettleAsync());
         Assert.True(Has("w1", "swappiness"));
         Spec = newer;
-        await ReviewAsync();
+        await SettleAsync();
         Assert.Null(Daemon.State.Blocked);
     }
 

@@ -49,7 +49,7 @@ public sealed class TaintPlannerTests
 
         Assert.Equal("taints of its Node: remove dedicated=solana:NoSchedule, add dedicated:NoExecute", action.Summary);
         Assert.Equal(["pods on w1 that do not tolerate dedicated:NoExecute are evicted at once"], action.Consequences);
-        Assert.NotNull(new RepairRules(desired, observed, arePoliciesNew: false).FindOperatorReason(action));
+        Assert.NotNull(new RepairRules(desired, observed, new DaemonRecord()).FindOperatorReason(action));
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class TaintPlannerTests
         Assert.Equal(
             [null, null, "Kubernetes has no such Node"],
             new[] { observed, deleted, booting }.Select(seen =>
-                new RepairRules(desired, seen, arePoliciesNew: false).FindOperatorReason(
+                new RepairRules(desired, seen, new DaemonRecord()).FindOperatorReason(
                     Planner.Plan(desired, seen).Actions.Single(action => action.Phase == PhaseIds.Taints)
                 )
             )

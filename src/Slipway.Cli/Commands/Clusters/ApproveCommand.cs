@@ -21,6 +21,12 @@ internal sealed class ApproveCommand : SlipwayCommand
         HelpName = "fingerprint",
     };
 
+    private readonly Option<string?> _plan = new("--plan")
+    {
+        Description = "the plan that you have read, as 'slipway approve' names it; no other is approved (default: the one that waits now)",
+        HelpName = "id",
+    };
+
     private readonly Option<TimeSpan?> _wait = DurationOption.Named(
         "--wait",
         "how long to wait for the daemon to begin (default 2m); 0s only records the approval",
@@ -32,21 +38,21 @@ internal sealed class ApproveCommand : SlipwayCommand
         : base("approve", "Let the daemon install a wiped node again, by the fingerprint on the machine's console")
     {
         Arguments.Add(_node);
-        AddOptions(_fingerprint, _wait);
+        AddOptions(_fingerprint, _plan, _wait);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway approve", "show the plans that wait for approval, with the disks that are kept or overwritten"),
         new(
-            "slipway approve worker2 --fingerprint 8Hwfuh3T0qSr5kWBEcjzEYDsvrRoFSQTSCjSCoJgw2A=",
+            "slipway approve worker2 --fingerprint 8Hwfuh3T0qSr5kWBEcjzEYDsvrRoFSQTSCjSCoJgw2A= --plan 3f9a1c07be52",
             "holds for this machine and this plan, once, and for an hour"
         ),
     ];
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var (name, fingerprint) = (context.Get(_node), context.Get(_fingerprint));
+        var (name, fingerprint, plan) = (context.Get(_node), context.Get(_fingerprint), context.Get(_plan));
         if (fingerprint is not null)
         {
             TrustedFingerprints.ThrowIfMalformed("--fingerprint", fingerprint);
@@ -54,7 +60,7 @@ internal sealed class ApproveCommand : SlipwayCommand
 
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
         var approvals = ReinstallApprovals.For(session.ReadOnlyContext());
-        if (name is null && fingerprint is null)
+        if (name is null && fingerprint is null && plan is null)
         {
             Print(context, await approvals.ListAsync(cancellationToken), isApproved: false);
             return ExitCodes.Ok;
@@ -62,6 +68,18 @@ internal sealed class ApproveCommand : SlipwayCommand
 
         var node = ChosenNodes.SelectOne(session.Spec, name is null ? [] : [name], "node");
         var request = await approvals.FindAsync(node, cancellationToken);
+        if (plan is not null && !plan.Equals(request.PlanId, StringComparison.OrdinalIgnoreCase))
+        {
+            Print(context, [request], isApproved: false);
+            throw new SlipwayException(FailureReason.Unsafe, $"nothing was approved: another plan waits for {node.Name}")
+            {
+                Node = node.Name,
+                Expected = $"plan {plan}",
+                Found = $"plan {request.PlanId}",
+                Hint = "the spec, the disks or the machine's key have changed since; read the new plan, and approve that",
+            };
+        }
+
         if (fingerprint is null)
         {
             Print(context, [request], isApproved: false);
@@ -90,15 +108,22 @@ internal sealed class ApproveCommand : SlipwayCommand
                 [
                     $"{request.Node} ({request.Address}) is in maintenance mode, and claims {request.Machine}",
                     .. request.Plan.Select(line => $"  {line}"),
-                    isApproved ? "Approved." : $"It needs an approval, because {request.Reason}:",
+                    isApproved ? $"Approved: plan {request.PlanId}." : $"It needs an approval, because {request.Reason}:",
                     .. isApproved ? (string[])[] : [$"  {request.ToCommand()}"],
                 ]
         );
-        var rows = requests.Select(request => new ReinstallRow(request.Node, request.Address, request.Machine, request.Plan, isApproved));
+        var rows = requests.Select(request => new ReinstallRow(
+            request.Node,
+            request.Address,
+            request.Machine,
+            request.Plan,
+            isApproved,
+            request.PlanId
+        ));
         context.Output.Write("Reinstalls", new ReinstallList([.. rows]), lines.DefaultIfEmpty("No plan waits for approval."));
     }
 }
 
 internal sealed record ReinstallList(IReadOnlyList<ReinstallRow> Reinstalls);
 
-internal sealed record ReinstallRow(string Node, string Address, string Machine, IReadOnlyList<string> Plan, bool Approved);
+internal sealed record ReinstallRow(string Node, string Address, string Machine, IReadOnlyList<string> Plan, bool Approved, string PlanId);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Slipway.Cli.Composition;
+using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Daemon;
 
@@ -72,11 +73,22 @@ internal sealed class ResumeCommand : SlipwayCommand
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
         var records = new DaemonRecords(session.Clusters.Connect(session.Desired.Kubernetes));
-        var record = await records.FindAsync(cancellationToken) is null
-            ? new DaemonRecord()
-            : await records.UpdateAsync(found => found.Resume(endsHolds: context.Get(_all)), cancellationToken);
-        var status = DaemonStatus.From(record);
-        context.Output.Write("DaemonStatus", status, console => StatusView.WriteDaemon(console, status));
+        var (before, after) = (new DaemonRecord(), new DaemonRecord());
+        if (await records.FindAsync(cancellationToken) is not null)
+        {
+            after = await records.UpdateAsync(found => (before = found).Resume(endsHolds: context.Get(_all)), cancellationToken);
+        }
+
+        var status = DaemonStatus.AfterResume(before, after);
+        context.Output.Write("DaemonStatus", status, console =>
+        {
+            foreach (var (index, line) in status.Cleared!.DefaultIfEmpty("nothing").Index())
+            {
+                console.Line($"  {(index == 0 ? "cleared" : ""), -11} {line}");
+            }
+
+            StatusView.WriteDaemon(console, status);
+        });
         if (status.Holds.Count > 0)
         {
             context.Output.Hint(

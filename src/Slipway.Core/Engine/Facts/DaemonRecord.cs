@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Slipway.Core.Daemon;
 
 /// <summary>What the daemon and the commands of operators tell each other. It outlives the daemon's process and its machine.</summary>
@@ -29,8 +31,16 @@ public sealed record DaemonRecord
         init;
     }
 
-    /// <summary>Checksum of the network policies that the daemon last saw in force.</summary>
+    /// <summary>Checksum of the network policies that were applied last.</summary>
     public string? Policies { get; init; }
+
+    /// <summary>The same for the other <see cref="SpecParts"/>.</summary>
+    [JsonInclude]
+    internal IReadOnlyDictionary<string, string>? Parts { get; init; }
+
+    /// <summary>Checksum of the whole spec that has rested last.</summary>
+    [JsonInclude]
+    internal string? Rested { get; init; }
 
     public IReadOnlyList<RepairFailure> Failures
     {
@@ -65,6 +75,21 @@ public sealed record DaemonRecord
         get => field ?? new Dictionary<string, string>();
         init;
     }
+
+    /// <returns>The checksum of this part in the last applied spec; null when it was never seen in force.</returns>
+    internal string? FindApplied(string part) => part == SpecParts.Policies ? Policies : Parts?.GetValueOrDefault(part);
+
+    /// <param name="parts">Replace all that were known.</param>
+    internal DaemonRecord WithApplied(IReadOnlyDictionary<string, string> parts) =>
+        this with
+        {
+            Policies = parts.GetValueOrDefault(SpecParts.Policies),
+            Parts = parts.Where(part => part.Key != SpecParts.Policies).OrderBy(part => part.Key, StringComparer.Ordinal).ToDictionary(),
+        };
+
+    /// <summary>A run begins to apply these parts. Until a new one is seen in force, neither it nor the former counts as applied.</summary>
+    internal DaemonRecord BeginToApply(IReadOnlyDictionary<string, string> parts) =>
+        WithApplied(parts.ToDictionary(part => part.Key, part => FindApplied(part.Key) == part.Value ? part.Value : "changing"));
 
     internal DaemonRecord With(ReinstallApproval approval) =>
         this with

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Slipway.Core.Daemon;
 
 /// <summary>What keeps the daemon from repairing, as far as the cluster knows.</summary>
@@ -10,6 +12,26 @@ public sealed record DaemonStatus(DaemonHold? Pause, IReadOnlyList<DaemonHold> H
 
     /// <summary>The commands that approve the installs which wait.</summary>
     public IReadOnlyList<string> Approvals { get; init; } = [];
+
+    /// <summary>Set by 'slipway resume': each pause, hold and failure that it has cleared.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Cleared { get; init; }
+
+    /// <summary>The status after a resume, with all that the record had before and lacks now.</summary>
+    internal static DaemonStatus AfterResume(DaemonRecord before, DaemonRecord after) =>
+        From(after) with
+        {
+            Cleared =
+            [
+                .. before.Pause is { } pause ? [$"the pause: {pause}"] : (string[])[],
+                .. From(before).Holds.Except(From(after).Holds).Select(hold => $"the hold: {hold}"),
+                .. before.Failures.Select(one => $"the {(one.IsStopped ? "stop" : "backoff")}: {one.Target}: {one.Summary}: {one.Message}"),
+                .. before.Repairs.Count > 0 ? [$"the count of recent repairs: {before.Repairs.Count}"] : (string[])[],
+                .. before.FormerSpecs.Count > after.FormerSpecs.Count
+                    ? ["the list of replaced specs: a daemon may now start with one of them"]
+                    : (string[])[],
+            ],
+        };
 
     public static DaemonStatus From(DaemonRecord record) =>
         new(

@@ -27,8 +27,12 @@ public sealed record ReinstallRequest
 
     public required DateTimeOffset Since { get; init; }
 
+    /// <summary>The name by which an operator approves this plan and no later one.</summary>
+    internal string PlanId => Digest[..Math.Min(Digest.Length, 12)];
+
     /// <summary>The command that approves it, with a placeholder for the fingerprint.</summary>
-    public string ToCommand() => $"slipway approve {Node} --fingerprint FINGERPRINT_FROM_THE_CONSOLE";
+    public string ToCommand() =>
+        $"slipway approve {Node} --fingerprint FINGERPRINT_FROM_THE_CONSOLE{(PlanId.Length > 0 ? $" --plan {PlanId}" : "")}";
 
     internal static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 }

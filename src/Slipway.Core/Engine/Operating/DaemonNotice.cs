@@ -70,7 +70,10 @@ internal sealed class DaemonNotice(
     {
         lock (_once)
         {
-            return _begun ??= TryUpdateAsync(record => WithSpec(record).With(Hold(Unfinished)), cancellationToken);
+            return _begun ??= TryUpdateAsync(
+                record => WithSpec(work.AppliesSpec ? record.BeginToApply(SpecParts.Hash(desired)) : record).With(Hold(Unfinished)),
+                cancellationToken
+            );
         }
     }
 
@@ -78,7 +81,7 @@ internal sealed class DaemonNotice(
     public Task EndAsync(bool hasChanged, CancellationToken cancellationToken) =>
         TryUpdateAsync(
             record =>
-                isWholeUp ? WithSpec(record) with { Holds = [], Failures = [], Repairs = [] }
+                isWholeUp ? WithSpec(record).WithApplied(SpecParts.Hash(desired)) with { Holds = [], Failures = [], Repairs = [] }
                 : work.LeavesSpec && (hasChanged || record.Holds.Any(hold => hold.Reason == Unfinished))
                     ? record.Without(Unfinished).With(Hold(Ran))
                 : WithSpec(record).Without(Unfinished),

@@ -11,6 +11,9 @@ public sealed record DesiredState
 {
     public required ClusterSpec Spec { get; init; }
 
+    /// <summary>cluster.yaml as it was read; null for a spec that came from no file.</summary>
+    internal Sensitive? Text { get; init; }
+
     /// <summary>
     /// Targets that a run may change: a command that brings back one node changes no other. Null for a run that may change everything.
     /// </summary>

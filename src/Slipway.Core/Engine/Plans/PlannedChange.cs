@@ -41,7 +41,10 @@ internal sealed record PlannedChange(string Path, Sensitive? Before, Sensitive? 
 
     /// <summary>For a change outside machine configs, whose risks follow from its kind and path.</summary>
     public static PlannedChange From(ConfigChange change, Risks risks) =>
-        new($"{change.Document}.{change.Path}".TrimEnd('.'), Wrap(change.Before), change.Text ?? Wrap(change.After), change) { Risks = risks };
+        new($"{change.Document}.{change.Path}".TrimEnd('.'), Wrap(change.Before), change.Text ?? Wrap(change.After), change)
+        {
+            Risks = risks,
+        };
 
     private static Sensitive? Wrap(string? value) => value is null ? null : new(value);
 }

@@ -2,7 +2,7 @@ namespace Slipway.Core.Daemon;
 
 /// <summary>The spec of this process, which may be older than that of the daemon that led before.</summary>
 /// <param name="isEdited">True when it replaced another in this process: then it is wanted, even if it is an old one.</param>
-internal sealed class OwnSpec(string checksum, DateTimeOffset since, bool isEdited)
+internal sealed class OwnSpec(string checksum, bool isEdited)
 {
     private bool _isEdited = isEdited;
 
@@ -10,8 +10,6 @@ internal sealed class OwnSpec(string checksum, DateTimeOffset since, bool isEdit
     private DaemonRecord? _known;
 
     public string Checksum => checksum;
-
-    public DateTimeOffset Since => since;
 
     /// <summary>Holds this daemon as after an operator's 'up' with the other daemon's spec.</summary>
     public DaemonRecord HoldIfOutdated(DaemonRecord record, DateTimeOffset now)

@@ -57,7 +57,9 @@ internal static class ReinstallPlanner
             return new Reinstall.Refused(node.Name, $"{refusal}; {refusal.Hint}");
         }
 
-        var doubt = FindDoubt(desired.Spec.Daemon, node, seen, registered, plan);
+        var isChanged = record.FindApplied(node.Name) is { } applied && applied != SpecChecksum.ForNode(desired, node);
+        var doubt = FindDoubt(desired.Spec.Daemon, node, seen, registered, plan)
+            ?? (isChanged ? "it would get a new spec, which was not applied to it before" : null);
         var request = new ReinstallRequest
         {
             Node = node.Name,

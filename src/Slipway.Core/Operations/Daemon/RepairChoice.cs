@@ -1,5 +1,7 @@
 using System.Globalization;
+using Slipway.Core.Configs;
 using Slipway.Core.Draining;
+using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Maintenance;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -8,7 +10,15 @@ using Slipway.MachineConfig;
 
 namespace Slipway.Core.Daemon;
 
-/// <summary>Splits the plan of 'up' into what the daemon does now, and what it holds back.</summary>
+/// <summary>What only the process of a daemon knows.</summary>
+/// <param name="Hold">Asked last, for actions that could run now: why this process must leave one to another.</param>
+/// <param name="CanHandOver">False when no other process would carry those out.</param>
+internal sealed record DaemonProcess(PartsInForce InForce, Func<PlannedAction, string?> Hold, bool CanHandOver);
+
+/// <summary>
+/// Splits the plan of 'up' into what the daemon does now, and what it holds back. The daemon restores freely, and changes only whole:
+/// a repair puts back what the last applied spec says, and needs no other action. Changes come from a new spec, and go all or none.
+/// </summary>
 internal sealed class RepairChoice
 {
     private readonly DesiredState _spec;
@@ -20,21 +30,17 @@ internal sealed class RepairChoice
     private readonly List<(PlannedAction Action, HeldKind Kind, string Reason)> _held = [];
 
     /// <param name="pending">The plan of 'up' for a cluster that was seen as a whole.</param>
-    /// <param name="hold">Asked last, for actions that could run now: why this process must leave one to another.</param>
     public RepairChoice(
         DesiredState spec,
         ObservedState observed,
         Plan pending,
         DaemonRecord record,
         DateTimeOffset now,
-        Func<PlannedAction, string?> hold
+        DaemonProcess process
     )
     {
         (_spec, _observed, _record, _now, _allowed) = (spec, observed, record, now, [.. pending.Actions]);
-        var arePoliciesNew = record.Policies is { } known
-            ? known != SpecChecksum.ForPolicies(spec)
-            : observed.Cluster.OwnedPolicies.Count == 0;
-        _rules = new RepairRules(spec, observed, arePoliciesNew);
+        _rules = new RepairRules(spec, observed, record);
 
         Hold(HeldKind.Operator, action => _rules.FindOperatorReason(action) is { } why ? $"needs 'slipway up': {why}" : null);
         Hold(HeldKind.Policy, action => RepairRules.Disturbs(action) && !Manages ? "needs 'slipway up', or daemon.policy: manage" : null);
@@ -45,16 +51,19 @@ internal sealed class RepairChoice
         );
         var unfit = FindUnfit();
         Hold(HeldKind.Waiting, action => RepairRules.Disturbs(action) ? unfit : null);
-        HoldForOthers(hold);
+        HoldConfigsBehind();
+        HoldRestOfSpec();
 
-        // A config is sent whole, with the images and settings of the node's other actions.
-        var behind = _held.Where(held => held.Action.Node is not null).ToLookup(held => held.Action.Target);
-        Hold(HeldKind.Waiting, action =>
-            RepairRules.IsConfig(action) && behind[action.Target].Any() ? $"follows: {behind[action.Target].First().Action.Summary}" : null
-        );
+        var isLeftToOthers = HoldForOthers(process.Hold);
+        HoldConfigsBehind();
+        if (!process.CanHandOver)
+        {
+            HoldRestOfSpec();
+        }
 
+        (NeedsHandOver, AppliesSpec) = (isLeftToOthers && !Disturbs, _allowed.Exists(_rules.IsChange));
         GiveBackNodes();
-        Desired = _held.Count == 0 && Disturbs ? spec : Narrow();
+        Desired = _held.Count == 0 && Disturbs ? spec : Narrow(process.InForce);
         Plan = new Plan(ReferenceEquals(Desired, spec) || !IsDue ? _allowed : Planner.Plan(Desired, observed).Actions, []);
     }
 
@@ -73,7 +82,9 @@ internal sealed class RepairChoice
     public IReadOnlyList<HeldRepair> Held =>
         [.. _held.Select(held => new HeldRepair(held.Action.Target, held.Action.Summary, held.Kind, held.Reason))];
 
-    public bool NeedsHandOver { get; private set; }
+    public bool NeedsHandOver { get; }
+
+    public bool AppliesSpec { get; }
 
     public DateTimeOffset? NextTry =>
         _record
@@ -109,13 +120,34 @@ internal sealed class RepairChoice
         }
     }
 
+    /// <summary>A config is sent whole, with the images and settings of the node's other actions.</summary>
+    private void HoldConfigsBehind()
+    {
+        var behind = _held.Where(held => held.Action.Node is not null).ToLookup(held => held.Action.Target);
+        Hold(HeldKind.Waiting, action =>
+            RepairRules.IsConfig(action) && behind[action.Target].Any() ? $"follows: {behind[action.Target].First().Action.Summary}" : null
+        );
+    }
+
+    /// <summary>While one change waits, all do, and for the same thing.</summary>
+    private void HoldRestOfSpec()
+    {
+        if (_held.Find(held => _rules.IsChange(held.Action)) is ({ } first, var kind, _))
+        {
+            Hold(kind == HeldKind.Stopped ? HeldKind.Waiting : kind, action =>
+                _rules.IsChange(action) ? $"a new spec is applied whole, so it waits with {first.Target}: {first.Summary}" : null
+            );
+        }
+    }
+
     /// <summary>The other nodes of that phase go on, but no later phase: Kubernetes follows Talos, and has a fixed order.</summary>
-    private void HoldForOthers(Func<PlannedAction, string?> hold)
+    /// <returns>True when there is such an action.</returns>
+    private bool HoldForOthers(Func<PlannedAction, string?> hold)
     {
         var order = _allowed.ConvertAll(action => action.Phase);
         if (_allowed.Find(action => action.Phase != PhaseIds.Access && hold(action) is not null) is not { } first)
         {
-            return;
+            return false;
         }
 
         Hold(HeldKind.Waiting, hold);
@@ -124,7 +156,7 @@ internal sealed class RepairChoice
                 ? $"follows {first.Target}: {first.Summary}"
                 : null
         );
-        NeedsHandOver = !Disturbs;
+        return true;
 
         bool IsBeside(PlannedAction action) => action.Phase == first.Phase && action.Phase != PhaseIds.Kubernetes;
     }
@@ -167,27 +199,21 @@ internal sealed class RepairChoice
         _observed.Nodes[node.Name] is { Mode: NodeMode.Configured, Stage: NodeStage.Running, Ready: true }
         && _observed.Cluster.NodeFor(node) is { Ready: true };
 
-    private DesiredState Narrow()
+    private DesiredState Narrow(PartsInForce inForce)
     {
         var configs = _spec.Configs.ToDictionary();
         foreach (var node in _spec.Spec.Nodes.Where(node => _held.Exists(held => held.Action.Node == node.Name)))
         {
-            if (_observed.Nodes[node.Name] is not { Mode: NodeMode.Configured, Config: { } live, Talos: { } talos } seen)
+            if (_observed.Nodes[node.Name] is not { Mode: NodeMode.Configured, Config: { } live })
             {
                 continue;
             }
 
-            var action = _held.Select(held => held.Action).FirstOrDefault(held => held.Node == node.Name && RepairRules.IsConfig(held));
-            var text =
-                action is null
-                || seen.ActiveConfig is not null
-                || FindFailure(action with { Cost = ActionCost.Live, Changes = [] }) is not null
-                    ? live.Reveal()
-                    : PartialConfig.Create(live.Reveal(), configs[node.Name].Reveal(), talos, change => _rules.IsHarmless(node, change));
-            configs[node.Name] = new Sensitive(text);
-            if (ConfigDiff.Between(live.Reveal(), text) is { Count: > 0 } part)
+            configs[node.Name] = live;
+            if (inForce.FindConfig(_record, node.Name) is { } applied && PlanRepair(node, live, applied) is { } repair)
             {
-                _allowed.Add(action! with { Cost = ActionCost.Live, Changes = part });
+                configs[node.Name] = applied;
+                _allowed.Add(repair);
             }
         }
 
@@ -201,6 +227,31 @@ internal sealed class RepairChoice
             Scope = _allowed.Select(action => action.TargetKey).Concat(witnesses).ToHashSet(),
             Steps = _allowed.Select(action => (action.Phase, action.TargetKey)).ToHashSet(),
         };
+    }
+
+    /// <summary>While a new spec waits, a node still gets the config of the last applied one back, if that disturbs nobody.</summary>
+    private PlannedAction? PlanRepair(NodeSpec node, Sensitive live, Sensitive applied)
+    {
+        if (!_held.Exists(held => held.Action.Node == node.Name && _rules.IsChange(held.Action)))
+        {
+            return null;
+        }
+
+        var former = _spec with
+        {
+            Configs = new Dictionary<string, Sensitive> { [node.Name] = applied },
+            Scope = new HashSet<string> { node.Name },
+        };
+        var phase = node.Role == NodeRole.ControlPlane ? PhaseIds.ControlPlanes : PhaseIds.Workers;
+        return ConfigPlanner
+            .Plan(node.Role, former, _observed)
+            .Select(action => action with { Phase = phase })
+            .FirstOrDefault(action =>
+                !RepairRules.Disturbs(action)
+                && KubernetesImages.Compare(live.Reveal(), applied.Reveal()).Count == 0
+                && FindFailure(action) is null
+                && new RepairRules(former, _observed, _record).FindObstacle(action) is null
+            );
     }
 
     private static string Describe(RepairFailure failure, PlannedAction action)

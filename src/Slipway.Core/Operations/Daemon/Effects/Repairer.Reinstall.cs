@@ -98,7 +98,8 @@ public sealed partial class Repairer
     }
 
     /// <param name="Reinstall">Null for a repair.</param>
-    private sealed record DueRun(Proposal Proposal, Reinstall.Prepared? Reinstall);
+    /// <param name="AppliesSpec">True when it begins or continues a new spec.</param>
+    private sealed record DueRun(Proposal Proposal, Reinstall.Prepared? Reinstall, bool AppliesSpec = false);
 
     /// <summary>Approves the install that the daemon found due, and uses its approval up. The policy decides on every other plan.</summary>
     private sealed class ReinstallApprover(IApprover policy, DaemonRecords records, TimeProvider time) : IApprover

@@ -17,9 +17,6 @@ public sealed partial class Repairer(TimeProvider time)
 {
     private const int MostRuns = 10;
 
-    /// <summary>A spec is acted on when it has been the same for this long: a file that is cut short may well be valid.</summary>
-    private static readonly TimeSpan s_settleTime = TimeSpan.FromSeconds(10);
-
     /// <summary>After a run that gave way or whose result could not be recorded, so that no error turns into a busy loop.</summary>
     private static readonly TimeSpan s_restTime = TimeSpan.FromSeconds(15);
 
@@ -27,7 +24,11 @@ public sealed partial class Repairer(TimeProvider time)
 
     private readonly Lock _gate = new();
 
+    private readonly PartsInForce _inForce = new();
+
     private OwnSpec? _spec;
+
+    private SpecRest? _specRest;
 
     private DateTimeOffset _restsUntil;
 
@@ -40,6 +41,9 @@ public sealed partial class Repairer(TimeProvider time)
 
     /// <summary>Asked last, for actions that could run now: why this process must leave one to another; null when it need not.</summary>
     public Func<PlannedAction, string?> Hold { get; set; } = _ => null;
+
+    /// <summary>False when no other daemon would carry out what <see cref="Hold"/> leaves to it.</summary>
+    internal bool CanHandOver { get; set; } = true;
 
     /// <summary>Removes secrets from an error's message before it is kept in the cluster.</summary>
     public Func<string, string> Redact { get; init; } = text => text;
@@ -54,7 +58,7 @@ public sealed partial class Repairer(TimeProvider time)
         {
             if (_supervisor is { } running)
             {
-                if (!IsSame(running.Spec.Spec, check.Desired.Spec) || running.Checksum != SpecChecksum.ForAll(check.Desired))
+                if (running.Checksum != SpecChecksum.ForWhole(check.Desired))
                 {
                     running.Stop("the spec has changed");
                 }
@@ -83,6 +87,11 @@ public sealed partial class Repairer(TimeProvider time)
         {
             var due = await DecideAsync(readOnly, await ClusterStatus.GatherAsync(readOnly, token), leads: true, token);
             approver.Due = due?.Reinstall;
+            if (due is { AppliesSpec: true })
+            {
+                await DaemonRecords.For(readOnly).UpdateAsync(record => record.BeginToApply(SpecParts.Hash(readOnly.Desired)), token);
+            }
+
             return due?.Proposal ?? new Proposal(new Plan([], []), new RunPhases());
         }
     }
@@ -101,9 +110,6 @@ public sealed partial class Repairer(TimeProvider time)
         Change(state => state with { LastRuns = [run, .. state.LastRuns.Take(MostRuns - 1)] });
     }
 
-    private static bool IsSame(ClusterSpec one, ClusterSpec other) =>
-        one.Daemon == other.Daemon && string.Join(';', one.MaintenanceWindows) == string.Join(';', other.MaintenanceWindows);
-
     private static Proposal Propose(RepairChoice choice) =>
         new(choice.Plan, new([.. DayZero.Phases.Where(phase => choice.Needs(phase.Id))]) { IsUp = true }) { Desired = choice.Desired };
 
@@ -111,16 +117,19 @@ public sealed partial class Repairer(TimeProvider time)
     private async Task<DueRun?> DecideAsync(RunContext check, ClusterStatus seen, bool leads, CancellationToken cancellationToken)
     {
         var (desired, observed, now) = (check.Desired, check.Facts.Snapshot(), time.GetUtcNow());
+        var rest = _specRest = SpecRest.Follow(_specRest, SpecChecksum.ForWhole(desired), now);
         if (desired.Spec.Daemon.Policy == DaemonPolicy.Observe)
         {
+            // Without a record, nobody tells this daemon of another spec that is applied.
+            _inForce.Forget();
             _spec = null;
             Publish(new RepairState());
             return null;
         }
 
         var checksum = SpecChecksum.ForAll(desired);
-        var own = _spec = _spec?.Checksum == checksum ? _spec : new OwnSpec(checksum, now, isEdited: _spec is not null);
-        var (settles, gap) = (own.Since + s_settleTime, RepairBlocks.FindGap(seen.Pending, observed));
+        var own = _spec = _spec?.Checksum == checksum ? _spec : new OwnSpec(checksum, isEdited: _spec is not null);
+        var gap = RepairBlocks.FindGap(seen.Pending, observed);
         var record = new DaemonRecord { Pause = State.Pause, Failures = State.Failures };
         try
         {
@@ -142,7 +151,7 @@ public sealed partial class Repairer(TimeProvider time)
             Failures = record.Failures,
         };
         var hold = RepairBlocks.FindHold(record, checksum);
-        var unsettled = record.Spec != checksum ? "the spec is new, and may still be being written" : null;
+        var unsettled = record.Spec == checksum && rest.IsOver(record, now) ? null : "the spec is new, and may still be being written";
         var blank = await ReviewBlankAsync(check, seen.Pending, record, hold ?? unsettled, leads, cancellationToken);
         if (blank.Due is { } reinstall)
         {
@@ -160,18 +169,18 @@ public sealed partial class Repairer(TimeProvider time)
                     {
                         Blocked = blocked,
                         Held = [.. held.Select(action => new HeldRepair(action.Target, action.Summary, kind, blocked))],
-                        NextTry = unsettled is not null && now < settles ? settles : null,
+                        NextTry = unsettled is not null && now < rest.Ends ? rest.Ends : null,
                     }
                 )
             );
             return null;
         }
 
-        var choice = new RepairChoice(desired, observed, seen.Pending, record, now, Hold);
+        var choice = new RepairChoice(desired, observed, seen.Pending, record, now, new(_inForce, Hold, CanHandOver));
         var rests = choice.IsDue && now < _restsUntil;
         state = state with { Held = choice.Held, NeedsHandOver = choice.NeedsHandOver, NextTry = rests ? _restsUntil : choice.NextTry };
         Publish(blank.Into(state));
-        return choice.IsDue && !rests ? new DueRun(Propose(choice), Reinstall: null) : null;
+        return choice.IsDue && !rests ? new DueRun(Propose(choice), Reinstall: null, choice.AppliesSpec) : null;
 
         DaemonRecord Reconcile(DaemonRecord found)
         {
@@ -181,17 +190,19 @@ public sealed partial class Repairer(TimeProvider time)
                 found = RepairHistory.Adopt(found with { Applied = null }, checksum, check.Folder.Location);
             }
 
-            found = now >= settles ? RepairHistory.Adopt(found, checksum, check.Folder.Location) : found;
-            if (gap is not null || found.Spec != checksum || RepairBlocks.FindHold(found, checksum) is not null)
+            if (rest.IsOver(found, now))
+            {
+                found = RepairHistory.Adopt(found with { Rested = rest.Checksum }, checksum, check.Folder.Location);
+            }
+
+            if (gap is not null || RepairBlocks.FindHold(found with { Pause = null }, checksum) is not null)
             {
                 return found;
             }
 
-            var areInForce = seen.Pending.Actions.All(action => action.Phase != PhaseIds.Policies);
-            return RepairHistory.Review(found, seen.Pending, now) with
-            {
-                Policies = areInForce ? SpecChecksum.ForPolicies(desired) : found.Policies,
-            };
+            // Also in a pause and before the spec has rested: edits by hand may follow at once.
+            found = _inForce.Learn(found, desired, seen.Pending);
+            return found.Spec == checksum && found.Pause is null ? RepairHistory.Review(found, seen.Pending, now) : found;
         }
     }
 

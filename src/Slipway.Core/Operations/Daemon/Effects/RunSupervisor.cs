@@ -16,15 +16,15 @@ internal sealed class RunSupervisor(DaemonRecords records, DesiredState spec, Ti
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
 
+    private readonly string _rendered = SpecChecksum.ForAll(spec);
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
     private readonly List<PlannedAction> _begun = [];
     private readonly List<PlannedAction> _done = [];
     private IReadOnlyList<PlannedAction> _planned = [];
 
-    public string Checksum { get; } = SpecChecksum.ForAll(spec);
-
-    public DesiredState Spec => spec;
+    /// <summary>Of the whole spec that the run began with.</summary>
+    public string Checksum { get; } = SpecChecksum.ForWhole(spec);
 
     public CancellationToken Stopping => _stop.Token;
 
@@ -128,7 +128,7 @@ internal sealed class RunSupervisor(DaemonRecords records, DesiredState spec, Ti
         {
             Stop("the maintenance window has closed");
         }
-        else if (RepairBlocks.FindHold(await records.FindAsync(cancellationToken) ?? new(), Checksum) is { } hold)
+        else if (RepairBlocks.FindHold(await records.FindAsync(cancellationToken) ?? new(), _rendered) is { } hold)
         {
             Stop(hold);
         }

@@ -64,7 +64,8 @@ internal static partial class SettingRisks
         change switch
         {
             { After: null } => true,
-            { Before: null } => change.Path.Split('.') is [.., "fs", "nr_open" or "file-max"] && ReadNumbers(change.After).Any(n => n < OpenFiles),
+            { Before: null } => change.Path.Split('.') is [.., "fs", "nr_open" or "file-max"]
+                && ReadNumbers(change.After).Any(n => n < OpenFiles),
             { Shown.Document: Filter } => change.Path.EndsWith(".mode", StringComparison.Ordinal) || IsLowered(change),
             _ => Limit().IsMatch(change.Path) && IsLowered(change),
         };
@@ -80,7 +81,8 @@ internal static partial class SettingRisks
 
     [GeneratedRegex(
         """
-            ^( \w*Volume\w*Config | (RAIDArray|PCIDriverRebind|Hostname|DiscoveryIdentity)Config | Kube(\w+CA|EtcdEncryption|ServiceAccount)Config
+            ^( \w*Volume\w*Config | (RAIDArray|PCIDriverRebind|Hostname|DiscoveryIdentity)Config
+             | Kube(\w+CA|EtcdEncryption|ServiceAccount)Config
              | machine\.(type|token|ca|acceptedCAs|disks|systemDiskEncryption|network\.hostname|install\.(disk|diskSelector|wipe))
              | cluster\.(id|secret|token|ca|acceptedCAs|aggregatorCA|serviceAccount|\w+EncryptionSecret|etcd\.ca)
             )($|[.\[])
@@ -92,7 +94,8 @@ internal static partial class SettingRisks
     /// <summary>Beyond <see cref="NetworkChanges"/>. Policies find a validator's node by its label.</summary>
     [GeneratedRegex(
         $$"""
-            ^( Kube(Prism|Network)Config | machine\.features\.kubePrism | (machine\.kubelet|KubeNodeConfig)\.nodeIP | cluster\.(network|controlPlane)
+            ^( Kube(Prism|Network)Config | machine\.features\.kubePrism | (machine\.kubelet|KubeNodeConfig)\.nodeIP
+             | cluster\.(network|controlPlane)
              | (machine\.sysctls|SysctlConfig\.params)\.net[./]ipv[46][./](conf|ip_forward)
              | (machine\.nodeLabels|KubeNodeConfig\.labels)\.{{ValidatorNodes.LabelKey}}
             )($|[./\[])

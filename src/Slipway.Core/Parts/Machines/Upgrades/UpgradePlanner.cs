@@ -103,7 +103,9 @@ public static class UpgradePlanner
         LocalObservation local,
         IReadOnlyList<ConfigChange> changes
     ) =>
-        PlannedAction.Update(node.Name, $"upgrade to {image.Name}{Size(image, local)}", ActionCost.Upgrade).With([.. changes.Select(Assess)]) with
+        PlannedAction
+            .Update(node.Name, $"upgrade to {image.Name}{Size(image, local)}", ActionCost.Upgrade)
+            .With([.. changes.Select(Assess)]) with
         {
             Consequences = [$"reboots for {string.Join(", ", changes.Select(Cause).Distinct())}"],
         };

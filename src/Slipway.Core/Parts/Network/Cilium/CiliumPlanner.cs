@@ -59,7 +59,9 @@ public static class CiliumPlanner
             : HubbleCertificates.DescribeRenewal(due);
         return
         [
-            PlannedAction.Update(Target, summary).With(ReleaseRisks.Assess(changes, ListDeleted(drift), isEnforced: !IsAudit(live.Values))) with
+            PlannedAction
+                .Update(Target, summary)
+                .With(ReleaseRisks.Assess(changes, ListDeleted(drift), isEnforced: !IsAudit(live.Values))) with
             {
                 TargetKind = TargetKind.Release,
                 Consequences =

@@ -11,7 +11,11 @@ internal static class ReleaseRisks
 
     /// <param name="changes">Of the chart's version and its values. Each restarts every agent.</param>
     /// <param name="deleted">Objects that helm only creates again.</param>
-    public static IReadOnlyList<PlannedChange> Assess(IEnumerable<ConfigChange> changes, IEnumerable<ConfigChange> deleted, bool isEnforced) =>
+    public static IReadOnlyList<PlannedChange> Assess(
+        IEnumerable<ConfigChange> changes,
+        IEnumerable<ConfigChange> deleted,
+        bool isEnforced
+    ) =>
         [
             .. changes.Select(change => PlannedChange.From(change, Risks.Restart | Assess(change, isEnforced))),
             .. deleted.Select(change => PlannedChange.From(change, Risks.None)),

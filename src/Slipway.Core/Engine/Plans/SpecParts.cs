@@ -1,0 +1,32 @@
+using Slipway.Core.Planning;
+
+namespace Slipway.Core.Daemon;
+
+/// <summary>A spec reaches a cluster in parts: one for each node, under its name, and one each for Cilium and the policies.</summary>
+internal static class SpecParts
+{
+    /// <summary>With a slash, which no node's name has.</summary>
+    public const string Cilium = "release/cilium";
+
+    /// <inheritdoc cref="Cilium"/>
+    public const string Policies = "all/policies";
+
+    /// <returns>The checksum of each part.</returns>
+    public static IReadOnlyDictionary<string, string> Hash(DesiredState desired) =>
+        new Dictionary<string, string>(desired.Spec.Nodes.ToDictionary(node => node.Name, node => SpecChecksum.ForNode(desired, node)))
+        {
+            [Cilium] = SpecChecksum.ForCilium(desired),
+            [Policies] = SpecChecksum.ForPolicies(desired),
+        };
+
+    /// <returns>The part that the action applies; null when it brings nothing from the spec, as with an uncordon.</returns>
+    public static string? Find(PlannedAction action) =>
+        action.Phase switch
+        {
+            PhaseIds.Upgrade or PhaseIds.Kubernetes or PhaseIds.ControlPlanes or PhaseIds.Workers or PhaseIds.UpgradeInstalled =>
+                action.Node,
+            PhaseIds.Cilium when action.Risks.HasFlag(Risks.Restart) => Cilium,
+            PhaseIds.Policies => Policies,
+            _ => null,
+        };
+}
