@@ -55,6 +55,9 @@ internal sealed partial class Game
         "node replace",
         "reprovision",
         "rollback",
+        "rollback --boot",
+        "up: Talos upgrade over a cut",
+        "up: network change",
         "etcd snapshot",
         "etcd restore",
     ];
@@ -134,6 +137,7 @@ internal sealed partial class Game
                 : 2 * usual,
                 RollBackAsync
             ),
+            (WeighWayBack(usual), TryWayBackAsync),
             (1, SnapshotAsync),
             (_site.Serving is null ? (_hasSnapshot ? 24 : 0) : usual, RestoreAsync),
             (6 * usual, AtOnce(() => _mishaps.Draw()())),

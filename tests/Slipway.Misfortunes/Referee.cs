@@ -18,7 +18,7 @@ internal enum Hit
 /// Judges each call at the moment when it hits a machine. It knows the machines as they are and the plan as the operator read it, and
 /// nothing of what Slipway believes.
 /// </summary>
-internal sealed class Referee(Site site, Story story)
+internal sealed partial class Referee(Site site, Story story)
 {
     /// <summary>Validators that Slipway stopped. Each stays here until it has caught up.</summary>
     private HashSet<Machine> _stopped = [];

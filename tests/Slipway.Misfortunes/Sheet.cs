@@ -54,6 +54,9 @@ internal sealed record Sheet(ImmutableList<Entry> Nodes)
     /// <summary>False for the spec from before the workers had a profile.</summary>
     public bool HasValidators { get; init; } = true;
 
+    /// <summary>The last byte of a name server's address; 0 for none. An odd one stands for a network that cuts the node off.</summary>
+    public int Resolver { get; init; }
+
     /// <summary>Of the daemon; null for a spec without one.</summary>
     public string? Policy { get; init; }
 
@@ -75,6 +78,7 @@ internal sealed record Sheet(ImmutableList<Entry> Nodes)
             patches:
               all:
               - machine: {env: {SETTING: v{{AtBoot}} } }
+              {{ResolverPatch}}
               controlPlane:
               - machine: {sysctls: {vm.swappiness: "{{OfControlPlanes}}"} }
               worker:
@@ -82,6 +86,9 @@ internal sealed record Sheet(ImmutableList<Entry> Nodes)
             nodes:
             {{string.Concat(Nodes).Replace("  profile: agave\n", HasValidators ? "  profile: agave\n" : "", StringComparison.Ordinal)}}
             """;
+
+    private string ResolverPatch =>
+        Resolver == 0 ? "" : $"- {{apiVersion: v1alpha1, kind: ResolverConfig, nameservers: [{{address: 203.0.113.{Resolver}}}]}}";
 
     /// <summary>All that the cluster gets from it.</summary>
     public string Describe() =>

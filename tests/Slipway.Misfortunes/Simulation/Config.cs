@@ -23,6 +23,9 @@ internal sealed partial class Config(Sensitive text)
     /// <summary>Of machine.env, which Talos reads only when it boots.</summary>
     public string Variable { get; } = Find(text, "SETTING: ").TrimEnd('}', ' ');
 
+    /// <inheritdoc cref="Sheet.Resolver"/>
+    public int Resolver { get; } = int.TryParse(NameServer().Match(text.Reveal()).Value, out var last) ? last : 0;
+
     public IReadOnlyList<(string Name, string Serial)> Volumes { get; } =
     [.. Volume().Matches(text.Reveal()).Select(match => (match.Groups[1].Value, match.Groups[2].Value))];
 
@@ -32,6 +35,9 @@ internal sealed partial class Config(Sensitive text)
         var at = text.IndexOf(key, StringComparison.Ordinal);
         return at < 0 ? "" : text[(at + key.Length)..text.IndexOf('\n', at + key.Length)].Trim('"');
     }
+
+    [GeneratedRegex(@"(?<=203\.0\.113\.)\d+")]
+    private static partial Regex NameServer();
 
     [GeneratedRegex("""kind: UserVolumeConfig\nname: (\w+)\n.*?disk\.serial == \\?"([\w-]+)""", RegexOptions.Singleline)]
     private static partial Regex Volume();

@@ -31,6 +31,8 @@ internal sealed class Machine(Site site, int number, string address, string imag
 
     private static readonly TimeSpan s_catchUp = TimeSpan.FromSeconds(80);
 
+    private static readonly TimeSpan s_installer = TimeSpan.FromSeconds(30);
+
     private int _applies;
 
     public string Uuid { get; } = $"00000000-0000-4000-8000-{number:D12}";
@@ -55,13 +57,15 @@ internal sealed class Machine(Site site, int number, string address, string imag
     /// <summary>The disk with Talos on it; null while it boots from a medium.</summary>
     public Disk? System { get; private set; }
 
-    public string Image { get; private set; } = image;
+    public BootSlots Slots { get; private set; } = new(image);
 
-    /// <summary>The boot entry in use; each upgrade makes another.</summary>
-    public int Entry { get; private set; }
+    public string Image => Slots.Running.Image;
 
-    /// <summary>Written by an upgrade, and booted next.</summary>
-    public string? NextImage { get; set; }
+    /// <summary>An installer goes on when its caller's connection is cut.</summary>
+    public bool RunsInstaller { get; private set; }
+
+    /// <summary>The resolvers with which it has answered Slipway since it last saved a config.</summary>
+    public HashSet<int> AnsweredWith { get; } = [];
 
     public Config? Saved { get; private set; }
 
@@ -102,17 +106,44 @@ internal sealed class Machine(Site site, int number, string address, string imag
         if (System is null)
         {
             System = FindDisk(config.InstallSerial)!;
-            (System.Volume, Image) = (null, config.Installer);
+            (System.Volume, Slots) = (null, new(config.Installer));
         }
 
         Reboot();
     }
 
-    public void Stage(Config config) => Saved = config;
+    /// <param name="isAwaited">False when the caller is gone, and does not learn when the installer has ended.</param>
+    public void Upgrade(string installer, bool isAwaited)
+    {
+        RunsInstaller = true;
+        if (isAwaited)
+        {
+            Finish();
+        }
+        else
+        {
+            site.Clock.After(s_installer, Finish);
+        }
+
+        void Finish()
+        {
+            if (RunsInstaller)
+            {
+                RunsInstaller = false;
+                Slots.Write(installer, site.Flaws.GetValueOrDefault(installer.Split(':')[1]));
+            }
+        }
+    }
+
+    public void Stage(Config config)
+    {
+        Saved = config;
+        AnsweredWith.Clear();
+    }
 
     public void Apply(Config config)
     {
-        Saved = config;
+        Stage(config);
         Activate(config);
     }
 
@@ -139,7 +170,8 @@ internal sealed class Machine(Site site, int number, string address, string imag
         {
             if (boots == Boots)
             {
-                (Power, Image, Entry, NextImage) = (Power.On, NextImage ?? Image, NextImage is null ? Entry : Entry + 1, null);
+                Power = Power.On;
+                Slots.Boot();
                 Activate(Saved);
             }
         });
@@ -148,6 +180,7 @@ internal sealed class Machine(Site site, int number, string address, string imag
     public void SwitchOff()
     {
         Boots++;
+        RunsInstaller = false;
         (Power, Active, ValidatorStarted, HasRegistered, HasLeftEtcd) = (Power.Off, null, null, false, false);
     }
 
@@ -160,7 +193,7 @@ internal sealed class Machine(Site site, int number, string address, string imag
     /// <param name="wholeDisk">Talos itself goes too, and the machine boots from a medium.</param>
     public void Reset(bool wholeDisk)
     {
-        (Saved, System) = (null, wholeDisk ? null : System);
+        (Saved, System, Slots) = wholeDisk ? (null, null, new(Image)) : ((Config?)null, System, Slots);
         WipeData();
     }
 

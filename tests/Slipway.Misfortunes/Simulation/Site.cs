@@ -47,6 +47,12 @@ internal sealed class Site
 
     public List<KubernetesData> Snapshots { get; } = [];
 
+    /// <summary>Bad installer images, by their tag.</summary>
+    public Dictionary<string, Flaw> Flaws { get; } = [];
+
+    /// <summary>Null while connections hold.</summary>
+    public Cut? Cut { get; set; }
+
     /// <summary>The cluster behind the Kubernetes API; null while none has a quorum.</summary>
     public Etcd? Serving => _clusters.FindLast(etcd => etcd.HasQuorum);
 

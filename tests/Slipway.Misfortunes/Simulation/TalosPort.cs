@@ -34,7 +34,8 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
 
     public NodeSpec Spec { get; } = spec;
 
-    private Machine? Answering => site.At(Spec.Address) is { Power: Power.On } machine ? machine : null;
+    private Machine? Answering =>
+        site.At(Spec.Address) is { Power: Power.On } machine && int.IsEvenInteger(machine.Active?.Resolver ?? 0) ? machine : null;
 
     public Task<NodeObservation> ObserveAsync(ObservationDepth depth, CancellationToken cancellationToken) =>
         Reply.WithAsync(() => Observe(depth), killed, cancellationToken);
@@ -51,13 +52,22 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
     }
 
     public Task<ApplyOutcome> ApplyConfigurationAsync(ApplyRequest request, CancellationToken cancellationToken) =>
-        Reply.WithAsync(
-            () => new ApplyOutcome(request.Maintenance ? Install(request) : Configure(request), [], new Sensitive("")),
-            killed,
-            cancellationToken
+        CarryAsync(
+            request.DryRun ? null
+                : request.Mode == ApplyMode.Try ? TalosCall.Trial
+                : TalosCall.Config,
+            _ =>
+                Reply.WithAsync(
+                    () => new ApplyOutcome(request.Maintenance ? Install(request) : Configure(request), [], new Sensitive("")),
+                    killed,
+                    cancellationToken
+                )
         );
 
-    public Task RebootAsync(CancellationToken cancellationToken) => HitAsync(Hit.Reboot, machine => machine.Reboot(), cancellationToken);
+    public Task RebootAsync(CancellationToken cancellationToken) => CarryAsync(TalosCall.Reboot, _ => DoAsync(Reboot, cancellationToken));
+
+    public Task RollbackAsync(CancellationToken cancellationToken) =>
+        CarryAsync(TalosCall.Rollback, _ => DoAsync(Revert, cancellationToken));
 
     public Task WipeDataAsync(CancellationToken cancellationToken) =>
         HitAsync(Hit.WipeData, machine => machine.WipeData(), cancellationToken);
@@ -71,7 +81,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
     public Task PrefetchAsync(string image, ImageStore store, CancellationToken cancellationToken) => AskAsync(_ => 0, cancellationToken);
 
     public Task UpgradeAsync(PulledImage image, Action<string> progress, CancellationToken cancellationToken) =>
-        HitAsync(Hit.Upgrade, machine => machine.NextImage = image.Reference, cancellationToken);
+        CarryAsync(TalosCall.Upgrade, isAwaited => DoAsync(machine => Upgrade(machine, image, isAwaited), cancellationToken));
 
     public Task RestartKubeletAsync(CancellationToken cancellationToken) =>
         DoAsync(machine => machine.HasRegistered = false, cancellationToken);
@@ -198,8 +208,6 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
 
     public Task<PulledImage> ImportAsync(Stream archive, CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public Task RollbackAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
-
     public Task<string> ControlServiceAsync(string service, ServiceCommand command, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
@@ -216,6 +224,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
             return seen with { Failure = new(FailureReason.UntrustedPeer, "another fingerprint"), Fingerprint = machine.Fingerprint };
         }
 
+        machine.AnsweredWith.Add(machine.Active?.Resolver ?? 0);
         seen = seen with
         {
             Mode = machine.IsBlank ? NodeMode.Maintenance : NodeMode.Configured,
@@ -232,7 +241,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
                 Uuid = machine.Uuid,
                 Hostname = machine.Active?.Hostname,
                 Disks = [.. machine.Disks.Select(disk => Describe(machine, disk))],
-                Boot = machine.System is null ? null : new BootObservation { Uki = true, Entry = $"Talos~{machine.Entry}.efi" },
+                Boot = machine.System is null ? null : new BootObservation { Uki = true, Entry = machine.Slots.Running.Name },
                 MachineType =
                     machine.Active is null ? null
                     : machine.Active.IsControlPlane ? "controlplane"
@@ -297,6 +306,11 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
         }
 
         referee.JudgeConfig(machine, config);
+        if (request.Mode != ApplyMode.Try)
+        {
+            referee.JudgeSave(machine, config);
+        }
+
         if (request.Mode == ApplyMode.Try)
         {
             machine.Try(config, request.TryTimeout ?? TimeSpan.FromMinutes(1));
@@ -316,6 +330,47 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
         }
 
         return !machine.Runs;
+    }
+
+    private void Upgrade(Machine machine, PulledImage image, bool isAwaited)
+    {
+        if (machine.RunsInstaller)
+        {
+            throw Fail(FailureReason.NotYet, "another installation/upgrade is already in progress");
+        }
+
+        referee.JudgeInstaller(machine);
+        referee.Judge(Hit.Upgrade, machine, () => machine.Upgrade(image.Reference, isAwaited));
+    }
+
+    private void Reboot(Machine machine)
+    {
+        referee.JudgeReboot(machine);
+        referee.Judge(Hit.Reboot, machine, machine.Reboot);
+    }
+
+    private void Revert(Machine machine)
+    {
+        if (machine.Slots.Other is null)
+        {
+            throw Fail(FailureReason.Unknown, "previous UKI not found");
+        }
+
+        machine.Slots.Revert();
+        Reboot(machine);
+    }
+
+    /// <param name="send">Is told whether its answer will reach the caller.</param>
+    private async Task<T> CarryAsync<T>(TalosCall? call, Func<bool, Task<T>> send)
+    {
+        if (site.Cut is not { } cut || cut.Call != call)
+        {
+            return await send(true);
+        }
+
+        site.Cut = null;
+        await (cut.Arrives ? send(false) : Task.CompletedTask);
+        throw Fail(FailureReason.Unreachable, "connection reset");
     }
 
     private void StartEtcd(Machine machine, KubernetesData data)

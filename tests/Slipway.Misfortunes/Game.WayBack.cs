@@ -1,0 +1,128 @@
+using Slipway.Misfortunes.Simulation;
+
+namespace Slipway.Misfortunes;
+
+/// <content>Moves against the second law: bad images, bad networks, cut connections, second checkouts and 'rollback --boot'.</content>
+internal sealed partial class Game
+{
+    private int _resolvers;
+
+    /// <summary>Nodes with a second system on their disk.</summary>
+    private List<Entry> Upgraded => [.. _spec.Nodes.Where(node => MachineOf(node) is { Runs: true, Slots.Other: not null })];
+
+    /// <summary>Nodes on which an upgrade has failed, or waits for its reboot.</summary>
+    private List<Entry> Unfinished =>
+        Upgraded.FindAll(node => MachineOf(node).Slots is var slots && (slots.Running.Flaw != Flaw.None || slots.Default != slots.Running));
+
+    /// <summary>The weight of these moves among all.</summary>
+    private int WeighWayBack(int usual) => Unfinished.Count > 0 ? 40 : 4 * usual;
+
+    private async Task TryWayBackAsync()
+    {
+        var (isUpgraded, isUnfinished) = (Upgraded.Count > 0, Unfinished.Count > 0);
+        await _random.Draw<Func<Task>>(
+            (3, UpgradeOverCutAsync),
+            (isUnfinished ? 1 : 3, UpgradeToBadImageAsync),
+            (isUnfinished ? 0 : 2, GiveDaemonBadImageAsync),
+            (isUnfinished ? 0 : 4, ChangeNetworkAsync),
+            (isUnfinished ? 8 : 0, UpFromSecondCheckoutAsync),
+            (isUpgraded ? 6 : 0, BootFormerAsync)
+        )();
+        _site.Cut = null;
+    }
+
+    private Task UpgradeOverCutAsync()
+    {
+        CutNext(_random.OneIn(4) ? TalosCall.Reboot : TalosCall.Upgrade);
+        return ChangeAsync("up: Talos upgrade over a cut", _spec with { TalosPatch = _spec.TalosPatch + 1 });
+    }
+
+    private Task UpgradeToBadImageAsync()
+    {
+        if (_random.OneIn(3))
+        {
+            CutNext(TalosCall.Upgrade);
+        }
+
+        return ChangeAsync("up: bad image", WithBadImage());
+    }
+
+    /// <summary>The daemon runs long enough for all its retries.</summary>
+    private async Task GiveDaemonBadImageAsync()
+    {
+        var daemon = new Daemon(_desk, _site, _referee.ForDaemon(), _story) { Spec = _spec with { Policy = "manage" } };
+        _story.Step("the daemon starts");
+        daemon.Start();
+        await _site.Clock.PassAsync(TimeSpan.FromMinutes(4));
+        Edit("a bad image, for the daemon too", WithBadImage());
+        daemon.Spec = _spec with { Policy = "manage" };
+        await _site.Clock.PassAsync(TimeSpan.FromMinutes(20));
+        await daemon.KillAsync();
+    }
+
+    private async Task ChangeNetworkAsync()
+    {
+        var (before, cutsOff) = (_spec.Resolver, _random.OneIn(2));
+        if (!_random.OneIn(3))
+        {
+            CutNext(_random.OneIn(4) ? TalosCall.Config : TalosCall.Trial);
+        }
+
+        _resolvers += 2;
+        await ChangeAsync(cutsOff ? "up: bad network" : "up: network change", _spec with { Resolver = _resolvers + (cutsOff ? 1 : 0) });
+        _spec = cutsOff ? _spec with { Resolver = before } : _spec;
+    }
+
+    private Task UpFromSecondCheckoutAsync()
+    {
+        ChangeCheckout();
+        return UpAsync("up");
+    }
+
+    private async Task BootFormerAsync()
+    {
+        var node = _random.Pick(Unfinished.Count > 0 && !_random.OneIn(4) ? Unfinished : Upgraded);
+        var machine = MachineOf(node);
+        _random.Draw<Action>(
+            (2, () => { }),
+            (1, ChangeCheckout),
+            (1, () => CutNext(TalosCall.Rollback)),
+            (Unfinished.Contains(node) ? 0 : 2, () => ReinstallByHand(machine))
+        )();
+        await _site.Clock.PassAsync(TimeSpan.FromMinutes(2));
+        if (await ExecuteAsync(new Call(_spec, ["rollback", "--boot", node.Name])) is { ExitCode: 0, Effects: > 0 })
+        {
+            _referee.JudgeBootRollback(machine);
+            _story.Successes.Add("rollback --boot");
+        }
+    }
+
+    /// <summary>As 'talosctl upgrade' does, which leaves no word of the system that it has overwritten.</summary>
+    private void ReinstallByHand(Machine machine)
+    {
+        _story.Step($"somebody installs the running image on {machine} again");
+        _referee.Excuse(machine);
+        machine.Slots.Write(machine.Image, Flaw.None);
+        machine.Reboot();
+    }
+
+    private void ChangeCheckout()
+    {
+        _story.Step("a colleague goes on, whose state folder knows of no upgrade");
+        _desk.ForgetUpgrades();
+    }
+
+    private Sheet WithBadImage()
+    {
+        var spec = _spec with { TalosPatch = _spec.TalosPatch + 1 };
+        _site.Flaws[spec.Talos] = _random.OneIn(4) ? Flaw.DoesNotBoot : Flaw.WrongContent;
+        _story.Step($"the image of {spec.Talos} is bad: {_site.Flaws[spec.Talos]}");
+        return spec;
+    }
+
+    private void CutNext(TalosCall call)
+    {
+        _site.Cut = new Cut(call, Arrives: _random.OneIn(2));
+        _story.Step($"{_site.Cut}");
+    }
+}

@@ -1,0 +1,48 @@
+using Slipway.Misfortunes.Simulation;
+
+namespace Slipway.Misfortunes;
+
+/// <content>The second law: a change keeps its way back.</content>
+internal sealed partial class Referee
+{
+    /// <summary>Before an installer runs. It may take the last system that works only with the operator's word.</summary>
+    public void JudgeInstaller(Machine machine)
+    {
+        var slots = machine.Slots;
+        if (slots.Default != slots.Running)
+        {
+            story.Fault($"the installer runs twice on {machine}, and overwrites the running system {slots.Running}");
+        }
+        else if (slots is { Running.Flaw: not Flaw.None, Other.Flaw: Flaw.None } && (Spec is not null || !Says(machine, "overwrites")))
+        {
+            story.Fault($"the installer overwrites {slots.Other}, the way back of {machine} from {slots.Running}");
+        }
+    }
+
+    public void JudgeReboot(Machine machine)
+    {
+        if (machine.RunsInstaller)
+        {
+            story.Fault($"{machine} is rebooted while its installer writes");
+        }
+    }
+
+    /// <summary>Before a running machine saves a config.</summary>
+    public void JudgeSave(Machine machine, Config config)
+    {
+        if (config.Resolver != machine.Saved!.Resolver && !machine.AnsweredWith.Contains(config.Resolver))
+        {
+            story.Fault($"{machine} saves a network with which it has not answered");
+        }
+    }
+
+    /// <summary>After a 'rollback --boot' that says it has succeeded.</summary>
+    public void JudgeBootRollback(Machine machine)
+    {
+        var runs = machine.Slots.Running;
+        if (runs.Flaw != Flaw.None || (Says(machine, "boot Talos v") && !Says(machine, $"boot Talos {runs.Talos} ")))
+        {
+            story.Fault($"'rollback --boot' reports success, and {machine} runs {runs} with Talos {runs.Talos}");
+        }
+    }
+}

@@ -1,0 +1,56 @@
+namespace Slipway.Misfortunes.Simulation;
+
+/// <summary>What is wrong with an installer image.</summary>
+internal enum Flaw
+{
+    None,
+
+    /// <summary>Talos goes back to the other entry by itself.</summary>
+    DoesNotBoot,
+
+    /// <summary>It has the tag of a new release and the content of the old one, so a plan still wants it after it has booted.</summary>
+    WrongContent,
+}
+
+/// <param name="Image">The image that the system was really made from.</param>
+internal sealed record BootEntry(string Name, string Image, Flaw Flaw)
+{
+    public string Talos => Image.Split(':')[1];
+
+    public override string ToString() => Flaw == Flaw.None ? Name : $"{Name} ({Flaw})";
+}
+
+/// <summary>
+/// The two systems on a disk. The installer keeps the default entry, whether that runs or not, and overwrites the other (Talos:
+/// bootloader/sdboot, Upgrade and Revert; bootloader/grub, flip).
+/// </summary>
+internal sealed class BootSlots(string image)
+{
+    private int _written;
+
+    public BootEntry Running { get; private set; } = new("Talos.efi", image, Flaw.None);
+
+    /// <summary>Booted next.</summary>
+    public BootEntry Default
+    {
+        get => field ?? Running;
+        private set;
+    }
+
+    public BootEntry? Other { get; private set; }
+
+    public void Write(string installer, Flaw flaw) =>
+        (Other, Default) = (Default, new($"Talos~{++_written}.efi", flaw == Flaw.WrongContent ? Running.Image : installer, flaw));
+
+    public void Revert() => (Default, Other) = (Other!, Default);
+
+    public void Boot()
+    {
+        if (Default.Flaw == Flaw.DoesNotBoot)
+        {
+            Revert();
+        }
+
+        Running = Default;
+    }
+}
