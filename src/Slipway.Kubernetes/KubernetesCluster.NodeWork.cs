@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Draining;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
+using Slipway.Core.Upgrades.Effects;
 
 namespace Slipway.Kubernetes;
 
@@ -53,6 +54,21 @@ internal sealed partial class KubernetesCluster
 
     public Task SetTaintsAsync(string node, IReadOnlyList<NodeTaint> taints, CancellationToken cancellationToken) =>
         ChangeNodeAsync(node, "tainting", live => TaintsPatch(live, taints), cancellationToken);
+
+    Task INodeWork.MarkUpgradeAsync(string node, UpgradeMark mark, CancellationToken cancellationToken) =>
+        ChangeNodeAsync(
+            node,
+            "marking the upgrade of",
+            _ =>
+                new()
+                {
+                    ["metadata"] = new JsonObject
+                    {
+                        ["annotations"] = new JsonObject { [UpgradeMark.Annotation] = UpgradeMarkJson.Write(mark) },
+                    },
+                },
+            cancellationToken
+        );
 
     public async Task<IReadOnlyList<NodePod>> PodsAsync(string node, CancellationToken cancellationToken) =>
         await ListAsync(

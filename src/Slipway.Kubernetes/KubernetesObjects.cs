@@ -4,6 +4,7 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Draining;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
+using Slipway.Core.Upgrades.Effects;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 using static Slipway.Kubernetes.KubernetesObjects;
@@ -47,6 +48,7 @@ internal static class KubernetesObjects
             IsCordoned = IsCordoned(node),
             IsCordonedByUs = IsCordonedByUs(node),
             IsCordonedByTalos = IsCordonedByTalos(node),
+            Upgrade = UpgradeMarkJson.Read(node["metadata"]?["annotations"]?[UpgradeMark.Annotation]?.ToString()),
         };
     }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
@@ -12,19 +13,36 @@ public static class ReportedConfig
     /// </summary>
     private const int MostDocuments = 2_000;
 
-    private static readonly YamlLimits s_limits = new() { Nodes = 100_000 };
+    /// <summary>A message of the Talos API has at most 32 MiB, and a node's answer has the config twice: as protobuf and as YAML.</summary>
+    private const int MostMessageBytes = 15 * 1024 * 1024;
+
+    private const int MostValues = 100_000;
+
+    private static readonly YamlLimits s_limits = new() { Nodes = MostValues };
 
     /// <summary>Why the text is no machine config, or too large for one; null when it can be read.</summary>
     public static string? Problem(string config)
     {
         var findings = new List<Diagnostic>();
         var roots = YamlText.Load("config", config, findings, s_limits);
-        if (roots.Count > MostDocuments)
+        if (FindExcess(roots.Count) is { } excess)
         {
-            return $"more than {MostDocuments:N0} documents";
+            return excess;
         }
 
         MachineConfigText.Parse("config", roots, findings);
         return findings is [var first, ..] ? $"line {first.Line}: {first.Message}" : null;
     }
+
+    /// <summary>
+    /// The same for a config that is yet to be sent: a node that has it could not be planned for or rolled back. Usual configs are too
+    /// short to pass a limit, and are not parsed again: a value takes at least two characters.
+    /// </summary>
+    internal static string? FindExcess(string config) =>
+        config.Length > MostMessageBytes / 4 && Encoding.UTF8.GetByteCount(config) > MostMessageBytes
+            ? $"more than {MostMessageBytes / 1024 / 1024} MiB"
+        : config.Length > 2 * MostValues || config.AsSpan().Count("\n---") >= MostDocuments ? Problem(config)
+        : null;
+
+    internal static string? FindExcess(int documents) => documents > MostDocuments ? $"more than {MostDocuments:N0} documents" : null;
 }

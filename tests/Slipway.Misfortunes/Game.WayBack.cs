@@ -21,7 +21,7 @@ internal sealed partial class Game
     {
         var (isUpgraded, isUnfinished) = (Upgraded.Count > 0, Unfinished.Count > 0);
         await _random.Draw<Func<Task>>(
-            (3, UpgradeOverCutAsync),
+            (5, UpgradeOverCutAsync),
             (isUnfinished ? 1 : 3, UpgradeToBadImageAsync),
             (isUnfinished ? 0 : 2, GiveDaemonBadImageAsync),
             (isUnfinished ? 0 : 4, ChangeNetworkAsync),
@@ -50,12 +50,13 @@ internal sealed partial class Game
     /// <summary>The daemon runs long enough for all its retries.</summary>
     private async Task GiveDaemonBadImageAsync()
     {
-        var daemon = new Daemon(_desk, _site, _referee.ForDaemon(), _story) { Spec = _spec with { Policy = "manage" } };
+        var daemon = new Daemon(_desk, _site, _referee.ForDaemon(), _story);
+        daemon.Save(_spec with { Policy = "manage" });
         _story.Step("the daemon starts");
         daemon.Start();
         await _site.Clock.PassAsync(TimeSpan.FromMinutes(4));
         Edit("a bad image, for the daemon too", WithBadImage());
-        daemon.Spec = _spec with { Policy = "manage" };
+        daemon.Save(_spec with { Policy = "manage" });
         await _site.Clock.PassAsync(TimeSpan.FromMinutes(20));
         await daemon.KillAsync();
     }
@@ -122,7 +123,7 @@ internal sealed partial class Game
 
     private void CutNext(TalosCall call)
     {
-        _site.Cut = new Cut(call, Arrives: _random.OneIn(2));
+        _site.Cut = new Cut(call, Arrives: _random.OneIn(3) != (call == TalosCall.Upgrade));
         _story.Step($"{_site.Cut}");
     }
 }

@@ -153,6 +153,11 @@ internal sealed partial class RehearsedNode
                 throw Refusal.NotNow("another lifecycle operation is in progress");
             }
 
+            if (image.Length == 0)
+            {
+                throw new Refusal(RefusalCode.InvalidArgument, "image name is required");
+            }
+
             if (disk is not null && _disk.IsInstalled)
             {
                 throw new Refusal(RefusalCode.AlreadyExists, "Talos is already installed");

@@ -43,11 +43,7 @@ internal sealed class LifecycleApi : LifecycleService.LifecycleServiceBase
         ServerCallContext context
     )
     {
-        if (string.IsNullOrEmpty(image))
-        {
-            throw new Refusal(RefusalCode.InvalidArgument, "image name is required");
-        }
-
+        image ??= "";
         var node = NodeCall.Create(context).Node;
         using var turn = node.BeginLifecycle(image, disk);
         foreach (var line in new[] { "running Talos installer", "preparing boot assets", "installing boot loader" })

@@ -4,6 +4,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig;
 using Slipway.Talos.Api;
 using Slipway.Talos.Connections;
 using Slipway.Talos.Cosi;
@@ -20,6 +21,17 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
 
     public async Task<ApplyOutcome> ApplyConfigurationAsync(ApplyRequest request, CancellationToken cancellationToken)
     {
+        // Rendered configs were checked before the plan. The emergency switch and a rollback edit configs by themselves.
+        if (ReportedConfig.FindExcess(request.Config.Reveal()) is { } excess)
+        {
+            throw new SlipwayException(FailureReason.Unsafe, $"{Spec.Name}: its config was not sent: Slipway could not read it back")
+            {
+                Node = Spec.Name,
+                Found = excess,
+                Hint = "make the node's patches and base config smaller",
+            };
+        }
+
         if (!request.Maintenance && Spec.Role != NodeRole.ControlPlane)
         {
             return await CallAsync(maintenance: false, connection => ApplyAsync(connection, request, cancellationToken), cancellationToken);

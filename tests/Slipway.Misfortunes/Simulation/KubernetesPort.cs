@@ -55,6 +55,7 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
                 {
                     IsCordoned = node.Value.IsCordoned,
                     IsCordonedByUs = node.Value.IsCordonedBySlipway,
+                    Upgrade = node.Value.Upgrade,
                 }),
             cancellationToken
         );
@@ -63,6 +64,18 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
         AskAsync(() => Cordon(node, true) ? CordonOutcome.Ours : CordonOutcome.NoNode, cancellationToken);
 
     public Task UncordonAsync(string node, CancellationToken cancellationToken) => AskAsync(() => Cordon(node, false), cancellationToken);
+
+    Task INodeWork.MarkUpgradeAsync(string node, UpgradeMark mark, CancellationToken cancellationToken) =>
+        AskAsync(
+            () =>
+                Data = Data.Nodes.TryGetValue(node, out var known)
+                    ? Data with
+                    {
+                        Nodes = Data.Nodes.SetItem(node, known with { Upgrade = mark }),
+                    }
+                    : Data,
+            cancellationToken
+        );
 
     public Task<IReadOnlyList<NodePod>> PodsAsync(string node, CancellationToken cancellationToken) =>
         ListAsync<NodePod>(

@@ -20,7 +20,10 @@ internal sealed class Etcd(KubernetesData data)
     public bool HasQuorum => Running.Count() > Members.Count / 2;
 }
 
-internal sealed record NodeObject(string Address, string Kubelet, bool IsCordoned = false, bool IsCordonedBySlipway = false);
+internal sealed record NodeObject(string Address, string Kubelet, bool IsCordoned = false, bool IsCordonedBySlipway = false)
+{
+    public UpgradeMark? Upgrade { get; init; }
+}
 
 /// <summary>All that Kubernetes keeps in etcd. A value, so that it is its own snapshot.</summary>
 internal sealed record KubernetesData

@@ -114,6 +114,28 @@ public sealed class NetworkTrialRunnerTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_trial_that_never_arrived_is_sent_again_and_counts_only_when_it_is_active(bool cutsOff)
+    {
+        var lost = new Fault
+        {
+            Kind = FaultKind.CutBefore,
+            Method = "ApplyConfiguration",
+            Node = "w1",
+            Skip = 1,
+        };
+        Fault[] faults = cutsOff ? [lost, new Fault { Kind = FaultKind.NetworkCutsOff, Node = "w1" }] : [lost];
+        await using var bench = await TrialBench.StartAsync("v1.13.2", workers: 1, mtu: 9000, faults);
+
+        var error = await Record.ExceptionAsync(() => bench.RunAsync());
+
+        Assert.Equal(cutsOff, error is SlipwayException { Reason: FailureReason.Unsafe });
+        Assert.Equal(cutsOff ? ["Try"] : ["Try", "NoReboot"], bench.Applied("w1"));
+        Assert.Equal(ApiPresence.Cluster, bench.Bench.Node("w1").Api);
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(2)]
     public async Task A_lost_answer_to_the_trial_or_to_its_confirmation_is_no_loss(int skip)

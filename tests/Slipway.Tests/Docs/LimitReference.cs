@@ -93,6 +93,10 @@ internal static class LimitReference
             ["characters in a line of a node's log; the rest is cut off", Count(typeof(TextLines), "Longest")],
             ["the machine config that a node reports", Yaml(Field<YamlLimits>(typeof(ReportedConfig), "s_limits"))],
             ["documents in that config", Count(typeof(ReportedConfig), "MostDocuments")],
+            [
+                "a machine config that Slipway sends, which must also keep the two limits above",
+                Size(typeof(ReportedConfig), "MostMessageBytes"),
+            ],
             ["objects in one list of Kubernetes", Count(typeof(KubernetesCluster), "MostObjects")],
             ["helm's record of a release, unpacked", Size(typeof(ReleaseRecord), "MostBytes")],
             ["the values in that record", Size(typeof(ReleaseRecord), "MostValueBytes")],

@@ -43,6 +43,33 @@ public sealed class LargeConfigTests
         }
     }
 
+    [Theory]
+    [InlineData("documents", "more than 2,000 documents")]
+    [InlineData("values", "100,000")]
+    [InlineData("bytes", "more than 15 MiB")]
+    public void A_config_that_could_not_be_read_back_is_not_rendered(string many, string excess)
+    {
+        var patch = many switch
+        {
+            "documents" => Hosts(2_000),
+            "values" => $"machine: {{certSANs: [{string.Join(", ", Enumerable.Range(0, 100_000).Select(name => $"n{name}"))}]}}",
+            _ => $"machine: {{files: [{{path: /var/a, op: create, content: {new string('a', 15 * 1024 * 1024)}}}]}}",
+        };
+
+        var result = NodeRenderer.Render(
+            Rendered.Request("1.13.9", NodeRole.Worker) with
+            {
+                Patches = [new PatchSource("mine.yaml", patch)],
+            }
+        );
+
+        Assert.Null(result.Config);
+        Assert.Contains(result.Findings, finding =>
+            finding.Message.Contains("could not read this machine config back", StringComparison.Ordinal)
+            && finding.Message.Contains(excess, StringComparison.Ordinal)
+        );
+    }
+
     [Fact]
     public void No_node_sees_what_another_made_of_the_base_config_that_they_share()
     {

@@ -291,6 +291,30 @@ public sealed class RollbackTests : RunTests
         Assert.Empty((await PrepareAsync(undone)).Plan.Warnings);
     }
 
+    [Fact]
+    public async Task A_rollback_passes_the_refusals_of_up_for_what_it_changes_and_not_for_the_spec()
+    {
+        await UpAsync();
+        var former = Fake.Desired;
+        var configs = former.Configs.ToDictionary();
+        configs["w1"] = With(configs["w1"], "sysctls", "{vm.swappiness: \"1\"}");
+        Fake.Desired = former with { Configs = configs };
+        await UpAsync();
+
+        // 'up' would refuse to rename the cluster.
+        Fake.Desired = Fake.Desired with { CiliumValues = new JsonObject { ["cluster"] = new JsonObject { ["name"] = "other" } } };
+        Assert.Single((await PrepareAsync(LastRun)).Plan.Actions);
+
+        // The token was exchanged since.
+        Fake.Nodes["w1"].Config = new Sensitive(
+            configs["w1"].Reveal().Replace("token: secret", "token: rotated", StringComparison.Ordinal)
+        );
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => PrepareAsync(LastRun));
+
+        Assert.Equal((FailureReason.Unsafe, "w1"), (error.Reason, error.Node));
+        Assert.Contains("machine.token of a running cluster cannot be exchanged", error.Message, StringComparison.Ordinal);
+    }
+
     private async Task AssertIs(DesiredState wanted)
     {
         Assert.All(Fake.Nodes, node => Assert.Equal(wanted.Configs[node.Key].Reveal(), node.Value.Config!.Reveal()));

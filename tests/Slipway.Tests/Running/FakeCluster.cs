@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
 using Slipway.Core.Draining;
@@ -11,6 +12,7 @@ using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Upgrades.Effects;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Kubernetes.Containers;
 using Slipway.Rehearsal.Kubernetes.Patching;
@@ -159,11 +161,21 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
                     IsCordoned = Work.Cordons.ContainsKey(node.Name!),
                     IsCordonedByUs = Work.IsOurs(node.Name!),
                     Taints = Taints,
+                    Upgrade = UpgradeMarkJson.Read(UpgradeMarks.GetValueOrDefault(node.Name!)),
                 }),
         ]);
 
     /// <summary>Of every Node.</summary>
     public IReadOnlyList<NodeTaint> Taints { get; set; } = [];
+
+    /// <summary>The annotation of each Node that has one.</summary>
+    public ConcurrentDictionary<string, string> UpgradeMarks { get; } = [];
+
+    Task INodeWork.MarkUpgradeAsync(string node, UpgradeMark mark, CancellationToken cancellationToken)
+    {
+        UpgradeMarks[node] = UpgradeMarkJson.Write(mark);
+        return Task.CompletedTask;
+    }
 
     public Task<CordonOutcome> CordonAsync(string node, CancellationToken cancellationToken) => Task.FromResult(Work.Cordon(node));
 

@@ -76,6 +76,11 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
     /// <summary>Connections that break while an upgrade is asked for, before anything has happened.</summary>
     public int UpgradesToLose { get; set; }
 
+    /// <summary>Connections that break after the installer has written its image.</summary>
+    public int UpgradeRepliesToLose { get; set; }
+
+    public Action? OnWritten { get; set; }
+
     /// <summary>True for a node that drains and reboots by itself, as Talos up to 1.12.</summary>
     public bool DoesTheRest { get; set; }
 
@@ -87,6 +92,8 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 
     /// <summary>True for a node that boots its former image again.</summary>
     public bool FallsBack { get; set; }
+
+    private (Sensitive? Config, DateTimeOffset Ends) _trial;
 
     private int _boots;
 
@@ -149,6 +156,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         }
 
         Modes.Add(request.Mode);
+        _trial = request.Mode == ApplyMode.Try ? (request.Config, world.Time.GetUtcNow() + request.TryTimeout!.Value) : default;
         if (request.Mode == ApplyMode.Try)
         {
             return Task.FromResult(new ApplyOutcome(false, [], new Sensitive("")));
@@ -270,6 +278,8 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         UpgradedTo.Add(image);
         world.OnNodeUpgrade?.Invoke(this);
         _next = FallsBack ? null : image;
+        OnWritten?.Invoke();
+        ThrowUnless(UpgradeRepliesToLose-- <= 0);
         return pulled.DoesTheRest ? RebootAsync(cancellationToken) : Task.CompletedTask;
     }
 
@@ -286,6 +296,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         }
 
         (Config, Staged) = (Staged ?? Config, null);
+        _trial = default;
         _boots++;
         _backAt = world.Time.GetUtcNow() + InstallTime;
         return Answer();
@@ -339,6 +350,13 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 
     public Task RollbackAsync(CancellationToken cancellationToken)
     {
+        if (_next is not null)
+        {
+            // The written image was the default, so the other entry is the running system.
+            _next = null;
+            return RebootAsync(cancellationToken);
+        }
+
         ThrowUnless(!Away && _other.Talos is not null);
         (_other, (Talos, Boot)) = ((Talos, Boot), _other);
         return RebootAsync(cancellationToken);
@@ -504,7 +522,10 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
             : Sample.Configured(world.Desired, Spec) with
             {
                 Config = Staged ?? Config,
-                ActiveConfig = Staged is null ? null : Config,
+                ActiveConfig =
+                    world.Time.GetUtcNow() < _trial.Ends ? _trial.Config
+                    : Staged is null ? null
+                    : Config,
                 Ready = world.CiliumRuns,
             };
         if (world.Time.GetUtcNow() < BootsUntil)

@@ -30,8 +30,7 @@ public sealed partial class RolloutTests
         }
         else if (way != "as it is")
         {
-            Want(node => node with { InstallerImage = "registry.example/mended:v1.14.0", Talos = Next }, "w1");
-            _world.Nodes["w1"].Talos = new(1, 13, 9);
+            Want(node => node with { InstallerImage = "registry.example/mended:v1.14.0", Extensions = ["agent"] }, "w1");
         }
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => RebootAsync("w1", "w2"));
@@ -90,9 +89,8 @@ public sealed partial class RolloutTests
     [InlineData(null, null, false)]
     public async Task Two_systems_that_look_alike_are_told_apart_by_their_boot_entries(string? entry, string? other, bool isSame)
     {
-        Want(node => node, "w1");
-        await UpAsync();
         var w1 = _world.Nodes["w1"];
+        await UpgradeByHandAsync(w1, "registry.example/own:v1.14.0");
         var boot = w1.Boot = w1.Boot! with { Entry = entry };
         _world.OnReboot = node => (node.Talos, node.Boot) = (Next, boot with { Entry = other });
 
@@ -152,15 +150,16 @@ public sealed partial class RolloutTests
     [InlineData(2, 1)]
     public async Task A_node_that_left_the_installer_of_the_spec_is_upgraded_again(int rollbacks, int upgrades)
     {
-        Want(node => node with { InstallerImage = "registry.example/own:v1.14.0" }, "w1");
+        // Only the mark tells the two systems apart.
+        const string Old = "    install: {image: registry.example/old:v1.14.0}\n    token";
+        (W1.Talos, W1.Config) = (Next, new(W1.Config!.Reveal().Replace("    token", Old, StringComparison.Ordinal)));
+        Want(node => node with { InstallerImage = Own }, "w1");
         await UpAsync();
         for (var i = 0; i < rollbacks; i++)
         {
             await BootFormerAsync();
         }
 
-        // Only the record tells the two systems apart.
-        _world.Nodes["w1"].Talos = Next;
         await UpAsync();
 
         Assert.Equal(upgrades, _world.Nodes["w1"].UpgradedTo.Count);

@@ -29,13 +29,18 @@ internal sealed class RollbackCommand : OperationCommand
 
     private readonly Option<bool> _list = new("--list") { Description = "show the runs that can be undone" };
 
+    private readonly Option<bool> _outage = new("--allow-pod-network-outage")
+    {
+        Description = "bring back another routing, NAT or IPAM of Cilium; pods lose their connections, and may have to be recreated",
+    };
+
     private readonly DrainFlags _drain = new();
 
     public RollbackCommand()
         : base("rollback", "Undo a run: machine configs, Cilium, network policies and the filter's mode become what they were before it")
     {
         Arguments.Add(_run);
-        AddOptions([_boot, _list, .. _drain.All]);
+        AddOptions([_boot, _list, _outage, .. _drain.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -47,7 +52,8 @@ internal sealed class RollbackCommand : OperationCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        await using var opened = await ClusterSession.OpenAsync(context, cancellationToken);
+        var session = opened with { Desired = opened.Desired with { AllowsPodNetworkOutage = context.Get(_outage) } };
         session.Options = session.Options with { Drain = _drain.Read(context) };
         if (context.Get(_list) || context.Get(_boot) is null)
         {

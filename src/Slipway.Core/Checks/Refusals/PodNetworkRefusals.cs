@@ -20,8 +20,7 @@ internal static class PodNetworkRefusals
                     $"{change}",
                     change.Before,
                     change.After,
-                    $"keep the running {change.Subject} with {change.Keys}, or accept the outage with "
-                        + "'slipway up --allow-pod-network-outage'"
+                    $"keep the running {change.Subject} with {change.Keys}, or accept the outage with " + "--allow-pod-network-outage"
                 ));
 
     private static IEnumerable<ChangeRefusal> SecondNetwork(DesiredState desired, ClusterObservation cluster)

@@ -148,6 +148,8 @@ public sealed record KubernetesNode(
     /// <summary>Talos cordons a node at shutdown, upgrade and reset, and lifts that cordon at the next boot.</summary>
     public bool IsCordonedByTalos { get; init; }
 
+    internal UpgradeMark? Upgrade { get; init; }
+
     /// <summary>Somebody wants the node to stay cordoned.</summary>
     internal bool HasForeignCordon => IsCordoned && !IsCordonedByUs && !IsCordonedByTalos;
 }

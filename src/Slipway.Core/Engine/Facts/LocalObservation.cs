@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Observing;
 
-/// <summary>Records that earlier runs left on this machine.</summary>
+/// <summary>Records that earlier runs left on this machine, and the marks of their upgrades on the Nodes.</summary>
 public sealed record LocalObservation
 {
     /// <summary>True when the secrets file is there. Without it nothing on any node can be ours.</summary>
@@ -39,6 +39,21 @@ public sealed record LocalObservation
 
     /// <summary>Nodes that a run has wiped to bring them back, and that it has not brought back to the end.</summary>
     public IReadOnlySet<string> Wiped { get; init; } = new HashSet<string>();
+
+    /// <summary>By the name of the Node; null until Kubernetes has answered.</summary>
+    internal IReadOnlyDictionary<string, UpgradeMark>? Marks { get; init; }
+
+    /// <summary>The mark on the node's Node, and the state folder's copy.</summary>
+    internal IEnumerable<UpgradeMark> FindMarks(NodeObservation seen) =>
+        new[]
+        {
+            Marks?.GetValueOrDefault(seen.Name) ?? Marks?.GetValueOrDefault(seen.Hostname?.ToLowerInvariant() ?? ""),
+            Upgraded.GetValueOrDefault(seen.Name)?.Mark,
+        }.OfType<UpgradeMark>();
+
+    /// <summary>The node's last upgrade, whoever made it.</summary>
+    internal UpgradeRecord? FindUpgrade(string node, NodeObservation? seen) =>
+        LastUpgrade.Find(seen, this)?.Record ?? Upgraded.GetValueOrDefault(node);
 }
 
 /// <param name="Digest"><c>sha256:</c> and 64 hexadecimal digits, over the file; null when it cannot be used.</param>
@@ -71,8 +86,20 @@ public sealed record UpgradeRecord(string Image, string? WrittenIn)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Left { get; init; }
 
+    /// <summary>Null in records of older releases, and of machines that were installed.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal UpgradeMark? Mark { get; init; }
+
     /// <summary>After a boot of the other entry: the two change places.</summary>
-    internal UpgradeRecord Swap() => this with { Image = Left ?? Former, Left = Left is null ? Image : null, WrittenIn = null };
+    internal UpgradeRecord Swap() =>
+        this with
+        {
+            Image = Left ?? Former,
+            Left = Left is null ? Image : null,
+            WrittenIn = null,
+            Mark = null,
+        };
 }
 
 /// <summary>

@@ -56,7 +56,13 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
     private async Task AskKubernetesAsync(CancellationToken cancellationToken)
     {
         var reason = await kubernetes.NotReadyReasonAsync(cancellationToken);
-        SetKubernetes(reason is null ? await kubernetes.NodesAsync(cancellationToken) : null, reason);
+        var nodes = reason is null ? await kubernetes.NodesAsync(cancellationToken) : null;
+        SetKubernetes(nodes, reason);
+        latest.UpgradeMarks = nodes
+            ?.Where(node => node.Upgrade is not null)
+            .DistinctBy(node => node.Name)
+            .ToDictionary(node => node.Name, node => node.Upgrade!)
+            ?? latest.UpgradeMarks;
     }
 
     private void SetKubernetes(IReadOnlyList<KubernetesNode>? nodes, string? reason) =>

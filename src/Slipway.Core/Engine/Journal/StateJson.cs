@@ -21,6 +21,7 @@ namespace Slipway.Core.Journal;
 [JsonSerializable(typeof(IDictionary<string, ResetRecord>), TypeInfoPropertyName = "Resets")]
 [JsonSerializable(typeof(IDictionary<string, UpgradeRecord>), TypeInfoPropertyName = "Upgrades")]
 [JsonSerializable(typeof(JournalLine))]
+[JsonSerializable(typeof(UpgradeMark))]
 // The payloads of notes.
 [JsonSerializable(typeof(bool))]
 [JsonSerializable(typeof(JsonElement))]

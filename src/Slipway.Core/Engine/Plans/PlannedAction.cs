@@ -92,10 +92,17 @@ public sealed record PlannedAction
     /// <summary>Set when a running node's network is changed.</summary>
     public NetworkTrial? Trial { get; init; }
 
+    /// <summary>True for an upgrade that overwrites the last system that worked on its node.</summary>
+    internal bool LosesWayBack { get; init; }
+
+    /// <summary>True for an upgrade whose image the node has tried already.</summary>
+    internal bool HasFailedBefore { get; init; }
+
     /// <summary>True when it overwrites a disk, starts a new etcd, or deletes what no rollback brings back.</summary>
     internal bool IsIrreversible =>
         Cost == ActionCost.Install
         || Disks is not null
+        || LosesWayBack
         || Phase is PhaseIds.Bootstrap or PhaseIds.Reset or PhaseIds.Restore
         || (Kind == ActionKind.Delete && Phase != PhaseIds.Policies);
 

@@ -12,7 +12,9 @@ internal static class BootLosses
     /// <summary>The record of the upgrade from which the node came back wrong, while it is kept cordoned; null for any other.</summary>
     public static UpgradeRecord? FindHeld(NodeSpec node, ObservedState observed) =>
         observed.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true }
-        && observed.Local.Upgraded.GetValueOrDefault(node.Name) is ({ LacksArguments: true } or { LostExtensions: not null }) and var record
+        && observed.Local.FindUpgrade(node.Name, observed.Nodes.GetValueOrDefault(node.Name))
+            is ({ LacksArguments: true } or { LostExtensions: not null })
+                and var record
             ? record
             : null;
 

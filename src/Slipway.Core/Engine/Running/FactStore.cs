@@ -28,7 +28,14 @@ internal sealed class FactStore : IFacts
 
     public ClusterObservation Cluster { get; set; } = ClusterObservation.Nothing;
 
-    public LocalObservation Local { get; set; } = new();
+    public LocalObservation Local
+    {
+        get => field with { Marks = UpgradeMarks };
+        set;
+    } = new();
+
+    /// <summary>From Kubernetes' last answer: they stay known while it is away.</summary>
+    public IReadOnlyDictionary<string, UpgradeMark>? UpgradeMarks { get; set; }
 
     public HashSet<string> Blank { get; } = [];
 

@@ -41,7 +41,8 @@ internal static class RepairHistory
         var failures = record
             .Failures.Select(failure =>
                 plan.Actions.Any(action =>
-                    failure.IsAbout(action) || (action.Cost == ActionCost.Install && action.Target == failure.Target)
+                    (failure.IsAbout(action) && !(failure.IsRisky && action.HasFailedBefore))
+                    || (action.Cost == ActionCost.Install && action.Target == failure.Target)
                 )
                     ? failure
                     : Settle(failure)
@@ -82,7 +83,7 @@ internal static class RepairHistory
     }
 
     /// <summary>
-    /// The action is no longer pending. If it failed and yet took effect, the next try would hit the next node with the same change.
+    /// The action is no longer pending, or its image was tried. If it failed and yet took effect, the next try would do the same harm.
     /// </summary>
     private static RepairFailure? Settle(RepairFailure failure) => failure.IsRisky ? failure with { NextTry = null } : null;
 

@@ -55,6 +55,11 @@ internal static class RebootPlanner
                 yield return "a node that was never upgraded has no other system: it refuses"
                     + (drains ? ", and its pods were evicted in vain" : "");
             }
+
+            if (seen is not null && BootRollback.HasOlderEtcd(node, seen, entry) is null)
+            {
+                yield return "the other system is unknown: the etcd of an older minor version of Talos may not start on the node's data";
+            }
         }
     }
 }
@@ -63,5 +68,11 @@ internal static class RebootPlanner
 /// <param name="Talos">Null when it is not known.</param>
 internal sealed record OtherBootEntry(ReleaseVersion? Talos)
 {
+    /// <summary>As the node's mark has it; null without one.</summary>
+    public BootedSystem? System { get; init; }
+
+    /// <summary>True when a new image waits for the next boot: the other entry is then the system that runs.</summary>
+    public bool IsRunning { get; init; }
+
     public string Describe() => Talos is null ? "the system of its other boot entry" : $"Talos {Talos} again";
 }

@@ -34,7 +34,7 @@ internal sealed record NodeChange
     public bool BootsAnotherSystem { get; init; }
 
     /// <summary>Throws when the node has booted without something that was wanted.</summary>
-    public Action<NodeObservation>? Check { get; init; }
+    public Func<NodeObservation, CancellationToken, Task>? Check { get; init; }
 
     /// <summary>Returns when the node serves with the change.</summary>
     public Func<CancellationToken, Task>? AwaitServing { get; init; }

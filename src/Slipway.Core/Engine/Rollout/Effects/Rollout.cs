@@ -226,7 +226,7 @@ internal sealed class Rollout(
     {
         var booted = await WaitAsync(node, change.Expected, HasRebooted, cancellationToken);
         NodeConnector.Identify(node, booted);
-        change.Check?.Invoke(booted);
+        await (change.Check?.Invoke(booted, cancellationToken) ?? Task.CompletedTask);
         if (!change.BootsAnotherSystem && BootLosses.Find(desired.Spec, node, before, booted, held) is { } lost)
         {
             throw BootLosses.Refuse(node, lost);

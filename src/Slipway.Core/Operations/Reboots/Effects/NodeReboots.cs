@@ -8,8 +8,6 @@ using Slipway.Core.Ports;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
-using Slipway.MachineConfig;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Reboots.Effects;
@@ -26,39 +24,27 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
     }
 
     /// <summary>The same for the system that a node ran before its last upgrade.</summary>
-    /// <exception cref="SlipwayException">Unsafe: that system cannot read the node's config.</exception>
+    /// <exception cref="SlipwayException">Unsafe: that system has failed, or cannot read the node's config or etcd's data.</exception>
     public static async Task<NodeReboots> PrepareOtherEntryAsync(RunContext run, NodeSpec node, CancellationToken cancellationToken)
     {
         await ObserveAsync(run, [node], cancellationToken);
+        LocalFacts.For(run).Observe();
+        await KubernetesFacts.For(run).ObserveAsync(cancellationToken);
         var seen = run.Facts.Nodes[node.Name];
-        var former = FormerTalos(run.Folder, node, seen);
-        if (former is not null && Problem(seen, former) is { } problem)
+        var other = BootRollback.FindOther(node, LastUpgrade.Find(seen, run.Facts.Local), FormerTalos(run.Folder, node, seen));
+        if (other.Talos is { } former)
         {
-            throw new SlipwayException(FailureReason.Unsafe, $"{node.Name} was not rebooted: Talos {former} cannot read its machine config")
+            if (BootRollback.HasOlderEtcd(node, seen, other) == true)
             {
-                Node = node.Name,
-                Expected = $"a machine config for Talos {former}",
-                Found = problem,
-                Hint = "first undo the run that changed the config: 'slipway rollback --list'",
-            };
+                var members = run.Wanted.Spec.ControlPlanes.Where(member => member.Name != node.Name).ToList();
+                await NodeFacts.For(run).ObserveAsync(members, ObservationDepth.Full, cancellationToken);
+                BootRollback.ThrowIfEtcdMoved(node, seen, former, members.Select(member => run.Facts.Nodes[member.Name]));
+            }
+
+            BootRollback.ThrowIfUnreadable(node, seen, former);
         }
 
-        return Create(run, [node], new OtherBootEntry(former));
-    }
-
-    /// <summary>Finds settings in the node's config that only the previous Talos rejects; null when it takes all.</summary>
-    private static string? Problem(NodeObservation seen, ReleaseVersion former)
-    {
-        if (seen.Config is null || seen.Talos is null)
-        {
-            return null;
-        }
-
-        var accepted = Errors(seen.Talos).Select(finding => (finding.Line, finding.Column)).ToHashSet();
-        return Errors(former).FirstOrDefault(finding => !accepted.Contains((finding.Line, finding.Column)))?.Message;
-
-        IEnumerable<Diagnostic> Errors(ReleaseVersion talos) =>
-            ConfigValidator.Validate(seen.Name, seen.Config.Reveal(), talos).Where(finding => finding.Severity == Severity.Error);
+        return Create(run, [node], other);
     }
 
     /// <summary>Null when no journal tells, and when the node went back already.</summary>
@@ -104,7 +90,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
                 RebootPlanner.Phase,
                 entry is null ? "Reboot nodes" : "Boot the former system",
                 (desired, observed) => RebootPlanner.Plan(names, entry, !run.Options.Drain.Skip, desired, observed),
-                run => RebootPhase.For(run, names, entry is not null)
+                run => RebootPhase.For(run, names, entry)
             )
         )
         {

@@ -15,16 +15,16 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Reboots.Effects;
 
 /// <summary>Connects to the chosen nodes and reboots them.</summary>
-/// <param name="otherEntry">Boots the system from before the last upgrade.</param>
+/// <param name="otherEntry">The system from before the last upgrade; null to boot the present one.</param>
 internal sealed class RebootPhase(
     IReadOnlyCollection<string> nodes,
-    bool otherEntry,
+    OtherBootEntry? otherEntry,
     LocalFacts local,
     KubernetesFacts kubernetes,
     NodeConnector connector,
     Rollout rollout,
     DownRequest request,
-    UpgradeFile upgrades,
+    UpgradeMarks marks,
     ITalosFleet fleet,
     DesiredState desired,
     IFacts latest,
@@ -32,7 +32,7 @@ internal sealed class RebootPhase(
     RunOptions options
 ) : Phase, INodeChanger
 {
-    public static RebootPhase For(RunContext run, IReadOnlyCollection<string> nodes, bool otherEntry) =>
+    public static RebootPhase For(RunContext run, IReadOnlyCollection<string> nodes, OtherBootEntry? otherEntry) =>
         new(
             nodes,
             otherEntry,
@@ -41,7 +41,7 @@ internal sealed class RebootPhase(
             NodeConnector.For(run),
             Rollout.For(run, ValidatorGate.For(run)),
             DownRequest.For(run),
-            new(run.Folder),
+            UpgradeMarks.For(run),
             run.Ports.Fleet,
             run.Wanted,
             run.Facts,
@@ -85,7 +85,7 @@ internal sealed class RebootPhase(
         return new()
         {
             Act = token =>
-                otherEntry
+                otherEntry is not null
                     ? request.StepAsync(
                         node,
                         before,
@@ -95,58 +95,54 @@ internal sealed class RebootPhase(
                     )
                     : request.StepAsync(node, before, "reboot", () => fleet.Node(node).RebootAsync(CancellationToken.None), token),
             Expected = "the node is running again",
-            BootsAnotherSystem = otherEntry,
-            Check = seen =>
-            {
-                if (otherEntry)
-                {
-                    CheckOtherSystem(node, before, seen);
-                    if (upgrades.Read().GetValueOrDefault(node.Name) is { } record)
-                    {
-                        upgrades.Note(node.Name, record.Swap());
-                    }
-                }
-                else if (wasCordoned && UpgradeResult.FindLacks(desired.Spec, node, seen, latest.Local) is { } lacks)
-                {
-                    // The upgrade may have run on another machine, and left no record here.
-                    throw BootLosses.Refuse(node, lacks);
-                }
-            },
+            BootsAnotherSystem = otherEntry is not null,
+            Check = (seen, token) =>
+                otherEntry is not null ? CheckOtherSystemAsync(node, otherEntry, before, seen, token)
+                // The upgrade may have left no mark.
+                : wasCordoned && UpgradeResult.FindLacks(desired.Spec, node, seen, latest.Local) is { } lacks
+                    ? throw BootLosses.Refuse(node, lacks)
+                : Task.CompletedTask,
         };
     }
 
-    private void CheckOtherSystem(NodeSpec node, NodeObservation before, NodeObservation seen)
+    private async Task CheckOtherSystemAsync(
+        NodeSpec node,
+        OtherBootEntry other,
+        NodeObservation before,
+        NodeObservation seen,
+        CancellationToken cancellationToken
+    )
     {
         if (BootLosses.Find(desired.Spec, node, before, seen, held: null) is { } lost)
         {
             log.Notice($"with its other system, {lost}", warning: true);
         }
 
-        if (!IsSameSystem(before, seen))
-        {
-            return;
-        }
-
-        // Up to Talos 1.11 the entries of one version have one name.
-        if (before.Boot?.Entry is null || seen.Boot?.Entry is null || seen.Talos?.IsAtLeast(1, 12) != true)
+        if (!BootRollback.Verify(node, other, before, seen))
         {
             log.Notice($"{node.Name}: whether it booted its other system is unknown: it tells nothing in which they differ", warning: true);
         }
-        else if (before.Boot.Entry == seen.Boot.Entry)
+
+        if (other.System is not null && LastUpgrade.Find(before, latest.Local) is { Mark: var mark } last)
         {
-            throw new SlipwayException(FailureReason.Rejected, $"{node.Name} ({node.Address}): booted the same system again")
-            {
-                Node = node.Name,
-                Expected = "the system of the other boot entry",
-                Found = $"Talos {seen.Talos} from the boot entry {seen.Boot.Entry}, as before",
-                Hint = "the other system may not start on this machine: watch the console during the next attempt",
-            };
+            // An image that never booted is not one that failed to.
+            mark =
+                last.Progress == UpgradeProgress.RunsNew
+                    ? mark with
+                    {
+                        IsLeft = true,
+                        New = BootedSystem.From(before) with { HasFailed = last.RunsFailed },
+                    }
+                    : mark with
+                    {
+                        IsLeft = other.IsRunning,
+                        IsWritten = !other.IsRunning,
+                    };
+            await marks.UpdateAsync(node, mark, seen, cancellationToken);
+        }
+        else if (latest.Local.Upgraded.GetValueOrDefault(node.Name) is { } record)
+        {
+            marks.Note(node.Name, record.Swap());
         }
     }
-
-    private static bool IsSameSystem(NodeObservation before, NodeObservation after) =>
-        before.Talos == after.Talos
-        && before.Boot?.SchematicId == after.Boot?.SchematicId
-        && before.Boot?.Cmdline == after.Boot?.Cmdline
-        && (before.Boot?.Extensions ?? []).SequenceEqual(after.Boot?.Extensions ?? []);
 }

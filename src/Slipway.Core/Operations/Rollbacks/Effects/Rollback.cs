@@ -81,7 +81,7 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
                 StatefulSets = run.Facts.Cluster.StatefulSets,
             },
         };
-        HarmfulChangesCheck.ThrowIfAny([.. ValidatorPortRefusals.Find(desired, validators), .. TaintRefusals.Find(desired, validators)]);
+        HarmfulChangesCheck.ThrowIfAny(RollbackRefusals.Find(now, validators, former));
 
         var lasting = LastingChanges.Find(
             now,

@@ -18,14 +18,25 @@ public static class NodeRenderer
     {
         var findings = new List<Diagnostic>();
         var rendered = Render(request, findings);
-        return new ConfigResult(HasErrors(findings) ? null : new Sensitive(MachineConfigText.Write(rendered)), [.. findings.Distinct()]);
+        var text = HasErrors(findings) ? null : MachineConfigText.Write(rendered);
+        if (text is not null && ReportedConfig.FindExcess(text) is { } excess)
+        {
+            findings.Add(TooLarge(request, excess));
+            text = null;
+        }
+
+        return new ConfigResult(text is null ? null : new Sensitive(text), [.. findings.Distinct()]);
     }
 
     /// <summary>The findings alone, for somebody who has no use for the text: a large one costs time and room.</summary>
     public static IReadOnlyList<Diagnostic> Check(RenderRequest request)
     {
         var findings = new List<Diagnostic>();
-        Render(request, findings);
+        if (ReportedConfig.FindExcess(Render(request, findings).Count) is { } excess)
+        {
+            findings.Add(TooLarge(request, excess));
+        }
+
         return [.. findings.Distinct()];
     }
 
@@ -89,6 +100,13 @@ public static class NodeRenderer
         List<PatchSource> patches = [.. TalosPatches.For(config, request), .. NodePatches.For(config, request), .. request.Patches];
         return ConfigPatcher.Apply(read, patches, request.Spec.Talos, sources, findings);
     }
+
+    private static Diagnostic TooLarge(RenderRequest request, string excess) =>
+        Diagnostic.ForFile(
+            $"rendered for {request.Node.Name}",
+            $"Slipway could not read this machine config back from its node: {excess}",
+            hint: "make the node's patches and base config smaller"
+        );
 
     private static bool HasErrors(List<Diagnostic> findings) => findings.Exists(finding => finding.Severity == Severity.Error);
 

@@ -69,7 +69,7 @@ public static class UpgradePlanner
             changes = [.. changes.Union(RoleChanges(spec, node, image, boot))];
         }
 
-        return changes.Count == 0 ? null : Action(moment, node, image, local, changes);
+        return changes.Count == 0 ? null : Action(moment, spec, node, seen, local, changes);
     }
 
     /// <summary>
@@ -83,13 +83,13 @@ public static class UpgradePlanner
             image.Archive is { } archive ? [Change("installer", image.Reference, Path.GetFileName(archive))]
             : seen is { Talos: not null, Boot: { } boot } ? [.. ReleaseChanges(image, seen, boot), .. RoleChanges(spec, node, image, boot)]
             : [];
-        return changes.Count == 0 ? null : Action(UpgradeStage.AfterConfig, node, image, local, changes);
+        return changes.Count == 0 ? null : Action(UpgradeStage.AfterConfig, spec, node, seen, local, changes);
     }
 
     /// <summary>True when the archive cannot be compared with what the node was sent: the file or the record is not here.</summary>
-    private static bool IsArchiveUnknown(NodeImage image, NodeSpec node, LocalObservation local) =>
+    private static bool IsArchiveUnknown(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local) =>
         image.Archive is { } archive
-        && (local.Archives.GetValueOrDefault(archive)?.Digest is null || !local.Upgraded.ContainsKey(node.Name));
+        && (local.Archives.GetValueOrDefault(archive)?.Digest is null || local.FindUpgrade(node.Name, seen) is null);
 
     private static bool LacksArchive(NodeImage image, NodeSpec node, LocalObservation local) =>
         image.Archive is { } archive
@@ -98,17 +98,24 @@ public static class UpgradePlanner
 
     private static PlannedAction Action(
         UpgradeStage moment,
+        ClusterSpec spec,
         NodeSpec node,
-        NodeImage image,
+        NodeObservation seen,
         LocalObservation local,
         IReadOnlyList<ConfigChange> changes
-    ) =>
-        PlannedAction
+    )
+    {
+        var image = NodeImage.Select(spec, node);
+        var upgrade = PlannedAction
             .Update(node.Name, $"upgrade to {image.Name}{Size(image, local)}", ActionCost.Upgrade)
             .With([.. changes.Select(Assess)]) with
         {
             Consequences = [$"reboots for {string.Join(", ", changes.Select(Cause).Distinct())}"],
         };
+        return LastUpgrade.Find(seen, local) is { } last
+            ? WayBack.Judge(upgrade, WayBack.CreateMark(moment, spec, node, seen, local), last, local)
+            : upgrade;
+    }
 
     private static PlannedChange Assess(ConfigChange change) =>
         PlannedChange.From(change, change.Kind == ChangeKind.Removed ? Risks.Reboot | Risks.Validator : Risks.Reboot);
@@ -139,7 +146,7 @@ public static class UpgradePlanner
         if (image.SchematicId is null)
         {
             changes.AddRange(ExtensionChanges(image, boot));
-            if (image.IsBuiltHere && IsArchiveUnknown(image, node, local))
+            if (image.IsBuiltHere && IsArchiveUnknown(image, node, seen, local))
             {
                 // Its name says that it has the arguments, so a node without them runs another one.
                 changes.AddRange(MissingArguments(image, boot));
@@ -209,7 +216,7 @@ public static class UpgradePlanner
     /// <returns>The image that the node runs; null when it is the wanted one, or not known.</returns>
     private static string? IsAnotherImage(NodeImage image, NodeSpec node, NodeObservation seen, LocalObservation local)
     {
-        if (local.Upgraded.GetValueOrDefault(node.Name)?.Left == image.Reference)
+        if (local.FindUpgrade(node.Name, seen)?.Left == image.Reference)
         {
             return UpgradeRecord.Former;
         }
@@ -220,7 +227,7 @@ public static class UpgradePlanner
             return null;
         }
 
-        var noted = local.Upgraded.GetValueOrDefault(node.Name) is { } record && HasBooted(record, seen) ? record.Image : null;
+        var noted = local.FindUpgrade(node.Name, seen) is { } record && HasBooted(record, seen) ? record.Image : null;
         var runs = new[] { noted, live }.FirstOrDefault(name => name is not null && MayBring(name, seen.Talos!));
         return runs == image.Reference ? null : runs;
     }
@@ -235,13 +242,13 @@ public static class UpgradePlanner
         || (tagged.Major, tagged.Minor, tagged.Patch) == (talos.Major, talos.Minor, talos.Patch);
 
     /// <summary>
-    /// The config names only what the node was installed by at first. Of a node that no run on this machine has installed or
-    /// upgraded nothing is known, and one that shows no difference is not taken down to find out.
+    /// The config names only what the node was installed by at first. Of a node without a mark or a record
+    /// nothing is known, and one that shows no difference is not taken down to find out.
     /// </summary>
     /// <returns>The image that the node runs; null when it is that archive's image.</returns>
     private static string? IsAnotherArchive(string archive, NodeSpec node, NodeObservation seen, LocalObservation local) =>
         local.Archives.GetValueOrDefault(archive)?.Digest is not { } digest
-        || local.Upgraded.GetValueOrDefault(node.Name) is not { } record
+        || local.FindUpgrade(node.Name, seen) is not { } record
         || (record.Image == digest && HasBooted(record, seen))
             ? null
             : record.Image;

@@ -110,7 +110,7 @@ internal static class UpgradeResult
             return null;
         }
 
-        var noted = local.Upgraded.GetValueOrDefault(node.Name)?.LostExtensions ?? [];
+        var noted = local.FindUpgrade(node.Name, seen)?.LostExtensions ?? [];
         var lost = noted.Except(spec.DropExtensions).Except(boot.Extensions.Select(has => has.Name)).ToList();
         return lost.Count > 0 ? $"{node.Name} lacks {string.Join(", ", lost)}" : KernelArgumentCheck.Describe(spec, node, seen);
     }
@@ -121,13 +121,28 @@ internal static class UpgradeResult
         IReadOnlyList<NodeSpec> next,
         DesiredState desired,
         ObservedState observed
-    ) =>
+    ) => [.. FindRepeats(next, desired.Spec, observed), .. FindLacking(next, desired, observed)];
+
+    private static IEnumerable<ChangeRefusal> FindRepeats(IReadOnlyList<NodeSpec> next, ClusterSpec spec, ObservedState observed) =>
+        from node in next
+        let last = LastUpgrade.Find(observed.Nodes.GetValueOrDefault(node.Name), observed.Local)
+        where last is not null
+        let isFirst = UpgradePlanner.ForNode(UpgradeStage.BeforeConfig, spec, node, last.Seen, observed.Local) is not null
+        let mark = WayBack.CreateMark(isFirst ? UpgradeStage.BeforeConfig : UpgradeStage.AfterConfig, spec, node, last.Seen, observed.Local)
+        let refusal = WayBack.FindRefusal(NodeImage.Select(spec, node).Name, mark, last, observed.Local)
+        where refusal is not null
+        select refusal;
+
+    private static IEnumerable<ChangeRefusal> FindLacking(IReadOnlyList<NodeSpec> next, DesiredState desired, ObservedState observed) =>
         from node in desired.NodesInScope
         where next.Count > 0 && !observed.Local.IsDayZero
         let image = NodeImage.Select(desired.Spec, node).Name
-        // The image's name tells of a run from another machine, of which there is no record here.
-        where observed.Local.Upgraded.ContainsKey(node.Name) || next.Any(other => NodeImage.Select(desired.Spec, other).Name == image)
-        let lacks = FindLacks(desired.Spec, node, observed.Nodes.GetValueOrDefault(node.Name), observed.Local)
+        let seen = observed.Nodes.GetValueOrDefault(node.Name)
+        // The image's name tells of a run that left no mark.
+        where
+            observed.Local.FindUpgrade(node.Name, seen) is not null
+            || next.Any(other => NodeImage.Select(desired.Spec, other).Name == image)
+        let lacks = FindLacks(desired.Spec, node, seen, observed.Local)
         where lacks is not null
         select new ChangeRefusal(
             [node.Name],

@@ -65,7 +65,7 @@ internal sealed class ConfigSender(ITalosFleet fleet, NodeConnector connector, I
     private static bool Differs(Sensitive? has, Sensitive wanted) =>
         has is not null && ConfigDiff.Between(has.Reveal(), wanted.Reveal()).Count > 0;
 
-    private static SlipwayException Lost(NodeSpec node, SlipwayException error) =>
+    public static SlipwayException Lost(NodeSpec node, SlipwayException error) =>
         new(error.Reason, error.Message, error)
         {
             Node = node.Name,

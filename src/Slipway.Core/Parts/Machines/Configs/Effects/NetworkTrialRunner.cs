@@ -15,7 +15,7 @@ namespace Slipway.Core.Configs.Effects;
 
 /// <summary>
 /// Tries a node's new network: the config is in force for a while, and whoever kills this run loses nothing, for Talos goes back by
-/// itself. Returns once the node has answered over a new connection with the new settings; then it can be sent for good.
+/// itself. Returns once the node shows over a new connection that the config is active; then it can be sent for good.
 /// </summary>
 internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, DesiredState desired, RunLog log, RunClock clock)
 {
@@ -31,20 +31,41 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
             string.Create(CultureInfo.InvariantCulture, $"reverts in {trial.Length.TotalSeconds:0} s unless confirmed")
         );
 
-        // Counted from before it is sent: an answer within the time is surely one with the new settings.
-        var started = clock.Time.GetTimestamp();
-        await SendAsync(node, config, trial);
-        if (await AnswerAsync(node, trial, started, cancellationToken) is { } problem)
+        for (var attempt = 1; ; attempt++)
         {
-            await ReturnAsync(node, trial, cancellationToken);
-            throw Failed(node, trial, problem);
-        }
+            // Counted from before it is sent: the node does not revert within this time.
+            var started = clock.Time.GetTimestamp();
+            var lost = await SendAsync(node, config, trial);
 
-        log.Report(node, "reachable with the new network settings");
+            // Links take their settings a moment after the call; an answer before that proves nothing.
+            await Task.Delay(Shorter(clock.Options.SettleTime, trial.Length / 4), clock.Time, cancellationToken);
+            var seen = await LookAsync(node, cancellationToken);
+
+            // Only a trial that is surely not active is sent again: a second one would revert to the first.
+            if (lost is not null && seen.Mode == NodeMode.Configured && !IsActive(seen, config))
+            {
+                NodeConnector.Identify(node, seen);
+                if (attempt == Resend.Attempts)
+                {
+                    throw ConfigSender.Lost(node, lost);
+                }
+
+                continue;
+            }
+
+            if (await AnswerAsync(node, config, trial, started, seen, cancellationToken) is { } problem)
+            {
+                await ReturnAsync(node, trial, cancellationToken);
+                throw Failed(node, trial, problem);
+            }
+
+            log.Report(node, "reachable with the new network settings");
+            return;
+        }
     }
 
-    /// <summary>A lost answer is no failure: the new network may have taken it.</summary>
-    private async Task SendAsync(NodeSpec node, Sensitive config, NetworkTrial trial)
+    /// <returns>Null when the node answered. A lost answer is no failure: the new network may have taken it.</returns>
+    private async Task<SlipwayException?> SendAsync(NodeSpec node, Sensitive config, NetworkTrial trial)
     {
         try
         {
@@ -55,6 +76,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
                     new ApplyRequest(config, ApplyMode.Try, Maintenance: false, TryTimeout: trial.Length),
                     CancellationToken.None
                 );
+            return null;
         }
         catch (SlipwayException error) when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut)
         {
@@ -62,24 +84,33 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
                 $"{node.Name}: lost the connection while sending the new network settings ({error.Found ?? error.Message}); reconnecting",
                 warning: true
             );
+            return error;
         }
     }
 
-    /// <returns>Null once it answered; else what it did instead.</returns>
-    private async Task<string?> AnswerAsync(NodeSpec node, NetworkTrial trial, long started, CancellationToken cancellationToken)
+    /// <param name="seen">The first look at the node.</param>
+    /// <returns>Null once it answered with the config active; else what it did instead.</returns>
+    private async Task<string?> AnswerAsync(
+        NodeSpec node,
+        Sensitive config,
+        NetworkTrial trial,
+        long started,
+        NodeObservation seen,
+        CancellationToken cancellationToken
+    )
     {
-        // Links take their settings a moment after the call; an answer before that proves nothing.
-        await Task.Delay(Shorter(clock.Options.SettleTime, trial.Length / 4), clock.Time, cancellationToken);
         var backoff = clock.StartBackoff();
         string? silence = null;
         string? answer = null;
-        do
+        while (true)
         {
-            fleet.Node(node).Disconnect();
-            var seen = await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
             if (seen.Mode != NodeMode.Configured)
             {
                 silence = seen.Failure?.Message ?? NodeDescription.Describe(seen);
+            }
+            else if (!IsActive(seen, config))
+            {
+                answer ??= "an answer, but the new settings are not active";
             }
             else if ((answer = Shortfall(node, seen)) is null && clock.Time.GetElapsedTime(started) < trial.Length)
             {
@@ -88,11 +119,25 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
             }
 
             await backoff.WaitAsync(cancellationToken);
-        } while (clock.Time.GetElapsedTime(started) < trial.Length);
+            if (clock.Time.GetElapsedTime(started) >= trial.Length)
+            {
+                // A node that was silent and answers only at the very end has already reverted.
+                return silence ?? answer ?? "an answer, but too late to know whether the new settings are active";
+            }
 
-        // A node that was silent and answers only at the very end has already reverted.
-        return silence ?? answer ?? "an answer, but too late to know whether the new settings are active";
+            seen = await LookAsync(node, cancellationToken);
+        }
     }
+
+    private Task<NodeObservation> LookAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        fleet.Node(node).Disconnect();
+        return fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
+    }
+
+    /// <summary>A node also answers when the call never arrived, or when it has rebooted or reverted since.</summary>
+    private static bool IsActive(NodeObservation seen, Sensitive config) =>
+        (seen.ActiveConfig ?? seen.Config) is { } active && ConfigDiff.Between(active.Reveal(), config.Reveal()).Count == 0;
 
     /// <summary>New settings that a reachable node still lacks; null when it has them all.</summary>
     private string? Shortfall(NodeSpec node, NodeObservation seen)

@@ -1,3 +1,4 @@
+using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Installers;
@@ -14,26 +15,41 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Upgrades.Effects;
 
-/// <summary>Gets an image onto a node, reboots the node into it, and remembers which node has which.</summary>
+/// <summary>Gets an image onto a node and reboots the node into it, by the rules of <see cref="WayBack"/>.</summary>
 internal sealed class NodeUpgrader(
     UpgradeStage stage,
     ITalosFleet fleet,
     NodeWaiter waiter,
-    UpgradeFile file,
+    DownRequest request,
+    QuorumGuard quorum,
+    UpgradeMarks marks,
     DesiredState desired,
-    FactStore latest,
+    IFacts latest,
     EffectRecorder effects,
     RunLog log,
     RunClock clock
 ) : INodeChanger
 {
     public static NodeUpgrader For(RunContext run, UpgradeStage stage) =>
-        new(stage, run.Ports.Fleet, NodeWaiter.For(run), new(run.Folder), run.Wanted, run.Facts, run.Effects, run.Log, run.Clock);
+        new(
+            stage,
+            run.Ports.Fleet,
+            NodeWaiter.For(run),
+            DownRequest.For(run),
+            QuorumGuard.For(run),
+            UpgradeMarks.For(run),
+            run.Wanted,
+            run.Facts,
+            run.Effects,
+            run.Log,
+            run.Clock
+        );
 
     /// <summary>A node on which this upgrade has failed before.</summary>
     public bool GoesAhead(NodeSpec node, PlannedAction action) =>
-        latest.Local.Upgraded.GetValueOrDefault(node.Name) is { WrittenIn: null } last
-        && (last.Image == UpgradeRecord.Former || last.Image == Identity(NodeImage.Select(desired.Spec, node)));
+        latest.Nodes.GetValueOrDefault(node.Name) is { } seen
+        && latest.Local.FindUpgrade(node.Name, seen) is { WrittenIn: null } last
+        && (last.Image == UpgradeRecord.Former || last.Image == WayBack.CreateMark(stage, desired.Spec, node, seen, latest.Local).Image);
 
     public async Task<NodeChange?> BeginAsync(
         NodeSpec node,
@@ -42,6 +58,7 @@ internal sealed class NodeUpgrader(
         CancellationToken cancellationToken
     )
     {
+        await marks.ReadAsync(before, cancellationToken);
         if (UpgradePlanner.ForNode(stage, desired.Spec, node, before, latest.Local) is null)
         {
             log.Notice($"{node.Name}: already upgraded by somebody else; skipping it");
@@ -49,42 +66,214 @@ internal sealed class NodeUpgrader(
         }
 
         FormerFiles.KeepTalos(effects, before);
-        var (image, pulled, isUnderWay) = (NodeImage.Select(desired.Spec, node), default(PulledImage), false);
+        var mark = WayBack.CreateMark(stage, desired.Spec, node, before, latest.Local);
+        var upgrade = new Upgrade(node, action, NodeImage.Select(desired.Spec, node), mark, before);
         return new NodeChange
         {
             Prepare = async token =>
-                await SendAsync(async () => pulled = await GetAsync(node, image, token), token) ? Takedown.UnderWay
-                : pulled.DoesTheRest ? Takedown.DrainsItself
-                : Takedown.Drain,
-            Stage = token => SendAsync(() => WriteAsync(node, before, image, pulled, token), token),
-            Act = token =>
-                SendAsync(
-                    () => pulled.DoesTheRest ? fleet.Node(node).UpgradeAsync(pulled, Progress(node), token) : RebootAsync(node),
-                    token
-                ),
-            Expected = $"the node is running {image.Name}",
+            {
+                await PullAsync(upgrade, token);
+                return upgrade.IsUnderWay ? Takedown.UnderWay
+                    : upgrade.Pulled.DoesTheRest ? Takedown.DrainsItself
+                    : Takedown.Drain;
+            },
+            Stage = token => WriteAsync(upgrade, token),
+            Act = token => upgrade.Pulled.DoesTheRest ? WriteAndBootAsync(upgrade, token) : BootAsync(upgrade, token),
+            Expected = $"the node is running {upgrade.Image.Name}",
             BootsAnotherSystem = true,
-            Check = seen => Check(node, image, before, seen),
+            Check = (seen, token) => CheckAsync(upgrade, seen, token),
         };
-
-        async Task<bool> SendAsync(Func<Task> ask, CancellationToken token) =>
-            isUnderWay = isUnderWay || await RequestAsync(node, before, image, ask, token);
     }
 
-    private void Check(NodeSpec node, NodeImage image, NodeObservation before, NodeObservation seen)
+    private Task PullAsync(Upgrade upgrade, CancellationToken cancellationToken) =>
+        RequestAsync(
+            upgrade,
+            async () => upgrade.Pulled = await GetAsync(upgrade.Node, upgrade.Image, cancellationToken),
+            cancellationToken
+        );
+
+    /// <summary>From Talos 1.13 on. A call without a good answer may have written the image: only a reboot tells.</summary>
+    private async Task WriteAsync(Upgrade upgrade, CancellationToken cancellationToken)
     {
-        var record = UpgradeResult.HasFallenBack(image, before, seen)
-            ? new UpgradeRecord(UpgradeRecord.Former, WrittenIn: null)
-            : new UpgradeRecord(Identity(image), WrittenIn: null)
+        var node = upgrade.Node;
+        for (
+            var attempt = 1;
+            !await IsMovingAsync(upgrade, cancellationToken) && await NeedsInstallerAsync(upgrade, cancellationToken);
+            attempt++
+        )
+        {
+            try
             {
-                LostExtensions = UpgradeResult.FindLostExtensions(desired.Spec, node, image, before, seen) is { Count: > 0 } lost
-                    ? lost
-                    : null,
-                LacksArguments = UpgradeResult.LacksArguments(stage, desired.Spec, node, seen, latest.Local),
-            };
-        file.Note(node.Name, record);
-        latest.Local = latest.Local with { Upgraded = file.Read() };
-        UpgradeResult.ThrowIfNotUpgraded(stage, desired.Spec, node, before, seen, latest.Local);
+                await effects.StepAsync(node.Name, $"write {upgrade.Image.Name} to the inactive boot partition", () =>
+                    CallInstallerAsync(upgrade, cancellationToken)
+                );
+                return;
+            }
+            catch (SlipwayException error)
+                when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut or FailureReason.NotYet)
+            {
+                if (attempt == Resend.Attempts)
+                {
+                    throw Lost(node, upgrade.Image, error);
+                }
+
+                await AwaitAnswerAsync(node, error, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Brings a node whose installer was called in this boot through a reboot, unless it is known to have the image.</summary>
+    /// <returns>False when the image is written, or runs.</returns>
+    private async Task<bool> NeedsInstallerAsync(Upgrade upgrade, CancellationToken cancellationToken)
+    {
+        var (node, mark) = (upgrade.Node, upgrade.Mark);
+        if (await marks.ReadAsync(upgrade.Running, cancellationToken) is not { Progress: UpgradeProgress.AwaitsReboot } last)
+        {
+            // An older release wrote no mark.
+            return mark.BootId is null || latest.Local.Upgraded.GetValueOrDefault(node.Name) != new UpgradeRecord(mark.Image, mark.BootId);
+        }
+
+        if (last.Mark.IsWritten && mark.Repeats(last))
+        {
+            return false;
+        }
+
+        upgrade.Running = await RebootAndLookAsync(node, last, cancellationToken);
+        switch (last.Mark.FindProgress(upgrade.Running))
+        {
+            case UpgradeProgress.RunsFormer:
+                // The pulled image may not have outlasted the reboot.
+                await PullAsync(upgrade, cancellationToken);
+                return !upgrade.IsUnderWay;
+            case UpgradeProgress.RunsNew when mark.Repeats(last):
+                upgrade.IsUnderWay = true;
+                return false;
+            case var progress:
+                throw new SlipwayException(
+                    FailureReason.Unsafe,
+                    $"{node.Name} ({node.Address}): {upgrade.Image.Name} was not installed again"
+                )
+                {
+                    Node = node.Name,
+                    Expected = "the system from before the interrupted upgrade",
+                    Found =
+                        progress == UpgradeProgress.Unknown
+                            ? "the node tells nothing in which that system and the new one differ"
+                            : $"Talos {upgrade.Running.Talos} from another image",
+                    Hint = "run the same command again: its plan says whether the former system is overwritten",
+                };
+        }
+    }
+
+    private async Task<NodeObservation> RebootAndLookAsync(NodeSpec node, LastUpgrade last, CancellationToken cancellationToken)
+    {
+        var talos = fleet.Node(node);
+        await clock.RetryUntilAsync(
+            clock.Options.UpgradeTimeout,
+            async token =>
+            {
+                try
+                {
+                    return await talos.RunsInstallerAsync(token) ? "an installer runs" : null;
+                }
+                catch (SlipwayException error) when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut)
+                {
+                    return error.Message;
+                }
+            },
+            found =>
+                new(FailureReason.TimedOut, $"{node.Name} ({node.Address}): the installer of an earlier call does not end")
+                {
+                    Node = node.Name,
+                    Expected = "the installer ends",
+                    Found = found,
+                    Hint = $"check 'talosctl -n {node.Address} logs machined', then run the same command to continue",
+                },
+            cancellationToken
+        );
+        await (last.Seen.EtcdMemberId is null ? Task.CompletedTask : quorum.AwaitAsync(node, cancellationToken));
+
+        // An image that is written and no longer wanted need not boot at all.
+        var (step, ask) = last.Mark.IsWritten
+            ? ("boot the running system again, in the place of an image that is no longer wanted", talos.RollbackAsync)
+            : ("reboot to see whether the image was written", (Func<CancellationToken, Task>)talos.RebootAsync);
+        await request.StepAsync(node, last.Seen, step, () => ask(CancellationToken.None), cancellationToken);
+        return await AwaitBootAsync(node, last.Seen, cancellationToken);
+    }
+
+    /// <summary>Up to Talos 1.12 the node reboots as a part of the call, so it shows whether a lost call has arrived.</summary>
+    private async Task WriteAndBootAsync(Upgrade upgrade, CancellationToken cancellationToken)
+    {
+        await marks.ReadAsync(upgrade.Running, cancellationToken);
+        await RequestAsync(upgrade, () => CallInstallerAsync(upgrade, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>The only call of an installer: the rules are asked, and the Node is marked before it.</summary>
+    private async Task CallInstallerAsync(Upgrade upgrade, CancellationToken cancellationToken)
+    {
+        var (node, seen, mark) = (upgrade.Node, upgrade.Running, upgrade.Mark with { BootId = upgrade.Running.BootId });
+        if (LastUpgrade.Find(seen, latest.Local) is { } last)
+        {
+            var unapproved = upgrade.Action.LosesWayBack ? null : WayBack.FindLoss(mark, last, latest.Local);
+            if ((WayBack.FindRefusal(upgrade.Image.Name, mark, last, latest.Local)?.Message ?? unapproved) is { } harm)
+            {
+                throw new SlipwayException(FailureReason.Unsafe, $"{node.Name} ({node.Address}): the upgrade would lose its way back")
+                {
+                    Node = node.Name,
+                    Expected = "the former system stays, as the plan showed",
+                    Found = harm,
+                    Hint = "the node was not upgraded; run the same command again for a new plan",
+                };
+            }
+        }
+
+        await marks.MarkAsync(node, mark, seen, cancellationToken);
+        await fleet.Node(node).UpgradeAsync(upgrade.Pulled, Progress(node), cancellationToken);
+        await marks.UpdateAsync(node, mark with { IsWritten = true }, seen, cancellationToken);
+    }
+
+    private async Task BootAsync(Upgrade upgrade, CancellationToken cancellationToken)
+    {
+        if (upgrade.IsUnderWay)
+        {
+            return;
+        }
+
+        await RequestAsync(upgrade, () => RebootAsync(upgrade.Node), cancellationToken);
+        if (upgrade.Running.BootId != upgrade.Before.BootId)
+        {
+            // The rollout would take the boot before this one for the new system.
+            await AwaitBootAsync(upgrade.Node, upgrade.Running, cancellationToken);
+        }
+    }
+
+    private async Task CheckAsync(Upgrade upgrade, NodeObservation seen, CancellationToken cancellationToken)
+    {
+        var (node, before, running) = (upgrade.Node, upgrade.Before, BootedSystem.From(seen));
+        var mark = upgrade.Mark with { IsWritten = true };
+        mark =
+            UpgradeResult.HasFallenBack(upgrade.Image, before, seen) || mark.FindProgress(seen) == UpgradeProgress.RunsFormer
+                ? mark with
+                {
+                    Former = running with { HasFailed = mark.Former.HasFailed },
+                }
+                : mark with
+                {
+                    New = running with { HasFailed = true },
+                    LacksArguments = UpgradeResult.LacksArguments(stage, desired.Spec, node, seen, latest.Local),
+                };
+
+        // The verdict needs the mark: nothing else names a custom image.
+        marks.Note(mark, seen);
+        try
+        {
+            UpgradeResult.ThrowIfNotUpgraded(stage, desired.Spec, node, before, seen, latest.Local);
+            mark = mark with { New = running };
+        }
+        finally
+        {
+            await marks.UpdateAsync(node, mark, seen, cancellationToken);
+        }
     }
 
     /// <summary>The image comes onto the node, from wherever it is.</summary>
@@ -112,28 +301,6 @@ internal sealed class NodeUpgrader(
         }
     }
 
-    /// <summary>An archive has the name that its maker gave it, which is the same for many.</summary>
-    private string Identity(NodeImage image) => image.Archive is { } path ? latest.Local.Archives[path].Digest! : image.Reference;
-
-    private async Task WriteAsync(
-        NodeSpec node,
-        NodeObservation before,
-        NodeImage image,
-        PulledImage pulled,
-        CancellationToken cancellationToken
-    )
-    {
-        var written = new UpgradeRecord(Identity(image), before.BootId);
-        if (before.BootId is null || file.Read().GetValueOrDefault(node.Name) != written)
-        {
-            await effects.StepAsync(node.Name, $"write {image.Name} to the inactive boot partition", async () =>
-            {
-                await fleet.Node(node).UpgradeAsync(pulled, Progress(node), cancellationToken);
-                file.Note(node.Name, written);
-            });
-        }
-    }
-
     private Task RebootAsync(NodeSpec node)
     {
         log.Report(node, "rebooting into the new image");
@@ -145,46 +312,63 @@ internal sealed class NodeUpgrader(
     private Action<string> Progress(NodeSpec node) => line => log.Report(node, "upgrading", line);
 
     /// <summary>Asks the node for a part of its upgrade. After a lost connection, another boot id means that it happened.</summary>
-    /// <returns>True when the node turned out to be on its way to the new image already.</returns>
-    private async Task<bool> RequestAsync(
+    private async Task RequestAsync(Upgrade upgrade, Func<Task> ask, CancellationToken cancellationToken) =>
+        upgrade.IsUnderWay =
+            await IsMovingAsync(upgrade, cancellationToken)
+            || await Resend.UntilArrivedAsync(
+                ask,
+                async error => HasMoved(await AwaitAnswerAsync(upgrade.Node, error, cancellationToken), upgrade.Running),
+                error => Lost(upgrade.Node, upgrade.Image, error),
+                alsoLost: FailureReason.NotYet
+            );
+
+    /// <summary>Another operator's run may have been faster while this one pulled and drained: no node is rebooted twice.</summary>
+    private async Task<bool> IsMovingAsync(Upgrade upgrade, CancellationToken cancellationToken)
+    {
+        if (
+            !upgrade.IsUnderWay
+            && await fleet.Node(upgrade.Node).ObserveAsync(ObservationDepth.Full, cancellationToken) is { Mode: NodeMode.Configured } seen
+            && HasMoved(seen, upgrade.Running)
+        )
+        {
+            log.Notice($"{upgrade.Node.Name}: already rebooting or being upgraded by somebody else; waiting for it", warning: true);
+            upgrade.IsUnderWay = true;
+        }
+
+        return upgrade.IsUnderWay;
+    }
+
+    private async Task<NodeObservation> AwaitAnswerAsync(NodeSpec node, SlipwayException lost, CancellationToken cancellationToken)
+    {
+        log.Notice($"{node.Name}: lost the upgrade request ({lost.Found ?? lost.Message}); checking its result on the node", warning: true);
+        await Task.Delay(clock.Options.SettleTime, clock.Time, cancellationToken);
+        return await WaitAsync(node, "the node reports the result of the upgrade", _ => true, cancellationToken);
+    }
+
+    private Task<NodeObservation> AwaitBootAsync(NodeSpec node, NodeObservation before, CancellationToken cancellationToken) =>
+        WaitAsync(
+            node,
+            "the node is running again",
+            seen => seen.BootId != before.BootId && seen.Stage is NodeStage.Running or NodeStage.Booting,
+            cancellationToken
+        );
+
+    private async Task<NodeObservation> WaitAsync(
         NodeSpec node,
-        NodeObservation before,
-        NodeImage image,
-        Func<Task> ask,
+        string expected,
+        Func<NodeObservation, bool> arrived,
         CancellationToken cancellationToken
     )
     {
-        // Another operator's run may have been faster while this one pulled and drained: no node is installed or rebooted twice.
-        if (
-            await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken) is { Mode: NodeMode.Configured } seen
-            && HasMoved(seen, before)
-        )
-        {
-            log.Notice($"{node.Name}: already rebooting or being upgraded by somebody else; waiting for it", warning: true);
-            return true;
-        }
-
-        return await Resend.UntilArrivedAsync(
-            ask,
-            error => IsUnderWayAsync(node, before, error.Found ?? error.Message, cancellationToken),
-            error => Lost(node, image, error),
-            alsoLost: FailureReason.NotYet
-        );
-    }
-
-    private async Task<bool> IsUnderWayAsync(NodeSpec node, NodeObservation before, string cause, CancellationToken cancellationToken)
-    {
-        log.Notice($"{node.Name}: lost the upgrade request ({cause}); checking its result on the node", warning: true);
-        await Task.Delay(clock.Options.SettleTime, clock.Time, cancellationToken);
         var seen = await waiter.WaitAsync(
             node,
-            "the node reports the result of the upgrade",
+            expected,
             clock.Options.UpgradeTimeout,
-            seen => seen.Mode == NodeMode.Configured,
+            seen => seen.Mode == NodeMode.Configured && arrived(seen),
             cancellationToken
         );
         NodeConnector.Identify(node, seen);
-        return HasMoved(seen, before);
+        return seen;
     }
 
     private static bool HasMoved(NodeObservation seen, NodeObservation before) =>
@@ -198,4 +382,16 @@ internal sealed class NodeUpgrader(
             Found = $"failed {Resend.Attempts} times in a row: {error.Found ?? error.Message}",
             Hint = "the node was not upgraded; run the same command to continue",
         };
+
+    /// <summary>One node's upgrade, while it goes on.</summary>
+    private sealed record Upgrade(NodeSpec Node, PlannedAction Action, NodeImage Image, UpgradeMark Mark, NodeObservation Before)
+    {
+        /// <summary>The former system in its latest boot.</summary>
+        public NodeObservation Running { get; set; } = Before;
+
+        public PulledImage Pulled { get; set; }
+
+        /// <summary>The node is on its way to the new image, or there already.</summary>
+        public bool IsUnderWay { get; set; }
+    }
 }

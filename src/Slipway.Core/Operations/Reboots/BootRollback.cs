@@ -1,0 +1,173 @@
+using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Versions;
+
+namespace Slipway.Core.Reboots;
+
+/// <summary>The rules of 'rollback --boot': what the other boot entry holds, when it must not boot, and whether it has.</summary>
+internal static class BootRollback
+{
+    /// <param name="journaled">The version before the last upgrade in this machine's journals, for a node without a mark.</param>
+    /// <exception cref="SlipwayException">Unsafe: the entry is no way back.</exception>
+    public static OtherBootEntry FindOther(NodeSpec node, LastUpgrade? last, ReleaseVersion? journaled)
+    {
+        // Up to 1.12 a node reboots as a part of its upgrade, so nothing waits for a reboot.
+        var waits = last?.Progress == UpgradeProgress.AwaitsReboot && last.Seen.Talos!.IsAtLeast(1, 13);
+        if (waits && !last!.Mark.IsWritten)
+        {
+            throw Refuse(
+                node,
+                "an upgrade was interrupted, so it is unknown which system a rollback would boot",
+                "a finished upgrade",
+                $"no answer from the installer of {last.Mark.Image}",
+                $"'slipway up' finishes the upgrade; 'slipway reboot {node.Name}' boots its image if that was written"
+            );
+        }
+
+        // Before the reboot, the other entry is the running system.
+        var system =
+            waits || last?.Progress == UpgradeProgress.RunsNew ? last!.Mark.Former
+            : last?.Progress == UpgradeProgress.RunsFormer ? last.Mark.New
+            : null;
+        if (last?.HasFallenBack == true || system?.HasFailed == true)
+        {
+            throw Refuse(
+                node,
+                "its other boot entry holds an image that has failed on it",
+                "a system that has worked",
+                system is null ? $"{last!.Mark.Image}, which did not boot" : $"Talos {system.Talos} from an upgrade that failed",
+                $"'slipway up' installs the image of the spec; 'talosctl -n {node.Address} rollback' boots the other entry unchecked"
+            );
+        }
+
+        return system is null ? new(journaled) : new(ReleaseVersion.Parse(system.Talos)) { System = system, IsRunning = waits };
+    }
+
+    /// <summary>Whether the other system would start an older etcd than the node runs.</summary>
+    /// <returns>Null when that is not known.</returns>
+    public static bool? HasOlderEtcd(NodeSpec node, NodeObservation seen, OtherBootEntry other)
+    {
+        if (node.Role != NodeRole.ControlPlane || seen.Talos is not { } runs || PinsEtcd(seen))
+        {
+            return false;
+        }
+
+        // An upgrade spans at most two minor versions.
+        var oldest = other.Talos ?? new ReleaseVersion(runs.Major, Math.Max(runs.Minor - 2, 0), 0);
+        return EtcdMinor(oldest) >= EtcdMinor(runs) ? false
+            : other.Talos is null ? null
+            : true;
+    }
+
+    /// <summary>
+    /// etcd moves its data to a new version once all members run that. An older etcd does not start on it (etcd.io, "Upgrade etcd from v3.5
+    /// to v3.6"; siderolabs/omni#1568).
+    /// </summary>
+    /// <param name="members">The other control planes.</param>
+    /// <exception cref="SlipwayException">Unsafe: no member is seen to run the older etcd still.</exception>
+    public static void ThrowIfEtcdMoved(NodeSpec node, NodeObservation seen, ReleaseVersion former, IEnumerable<NodeObservation> members)
+    {
+        if (
+            !members.Any(other =>
+                other is { EtcdMemberId: not null, Talos: { } its } && EtcdMinor(its) <= EtcdMinor(former) && !PinsEtcd(other)
+            )
+        )
+        {
+            var (older, newer) = ($"3.{EtcdMinor(former)}", $"3.{EtcdMinor(seen.Talos!)}");
+            throw Refuse(
+                node,
+                $"Talos {former} has etcd {older}, which does not start on the data of etcd {newer}",
+                $"etcd {newer} or later",
+                $"etcd {older}",
+                $"pin an image of etcd {newer} with cluster.etcd.image in patches.controlPlane and run 'slipway up', then run the same "
+                    + "command again"
+            );
+        }
+    }
+
+    /// <exception cref="SlipwayException">Unsafe: the node's config has settings that only the former Talos rejects.</exception>
+    public static void ThrowIfUnreadable(NodeSpec node, NodeObservation seen, ReleaseVersion former)
+    {
+        if (seen is not { Config: { } config, Talos: { } runs })
+        {
+            return;
+        }
+
+        var accepted = Errors(runs).Select(finding => (finding.Line, finding.Column)).ToHashSet();
+        if (Errors(former).FirstOrDefault(finding => !accepted.Contains((finding.Line, finding.Column))) is { } problem)
+        {
+            throw Refuse(
+                node,
+                $"Talos {former} cannot read its machine config",
+                $"a machine config for Talos {former}",
+                problem.Message,
+                "first undo the run that changed the config: 'slipway rollback --list'"
+            );
+        }
+
+        IEnumerable<Diagnostic> Errors(ReleaseVersion talos) =>
+            ConfigValidator.Validate(seen.Name, config.Reveal(), talos).Where(finding => finding.Severity == Severity.Error);
+    }
+
+    /// <returns>False when the node tells nothing in which its two systems differ.</returns>
+    /// <exception cref="SlipwayException">Rejected: it has booted another system than the plan named, or the same one again.</exception>
+    public static bool Verify(NodeSpec node, OtherBootEntry other, NodeObservation before, NodeObservation seen)
+    {
+        var (left, booted) = (BootedSystem.From(before), BootedSystem.From(seen));
+        var isSame = !other.IsRunning && booted.LooksLike(left);
+
+        // Up to Talos 1.11 the entries of one version have one name.
+        var hasEntries = left.Entry is not null && booted.Entry is not null && seen.Talos?.IsAtLeast(1, 12) == true;
+        if (isSame && hasEntries && left.Entry == booted.Entry)
+        {
+            throw new SlipwayException(FailureReason.Rejected, $"{node.Name} ({node.Address}): booted the same system again")
+            {
+                Node = node.Name,
+                Expected = "the system of the other boot entry",
+                Found = $"Talos {seen.Talos} from the boot entry {seen.Boot!.Entry}, as before",
+                Hint = "the other system may not start on this machine: watch the console during the next attempt",
+            };
+        }
+
+        if (other.Talos is { } wanted && (wanted != seen.Talos || other.System?.LooksLike(booted) == false))
+        {
+            throw new SlipwayException(FailureReason.Rejected, $"{node.Name} ({node.Address}): did not boot its former system")
+            {
+                Node = node.Name,
+                Expected = $"Talos {wanted}, as before the last upgrade",
+                Found = wanted == seen.Talos ? $"Talos {wanted} with other extensions or kernel arguments" : $"Talos {seen.Talos}",
+                Hint = "another installer may have overwritten the former system; name its image in the spec, and run 'slipway up'",
+            };
+        }
+
+        return !isSame || hasEntries;
+    }
+
+    /// <summary>Of etcd 3 (Talos: pkg/machinery/constants, DefaultEtcdVersion).</summary>
+    private static int EtcdMinor(ReleaseVersion talos) =>
+        talos.IsAtLeast(1, 14) ? 7
+        : talos.IsAtLeast(1, 11) ? 6
+        : 5;
+
+    private static bool PinsEtcd(NodeObservation seen) =>
+        seen is { Config: { } config, Talos: { } talos }
+        && new BaseConfig(talos, MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>())).Text(
+            ConfigDocument.LegacyKind,
+            "cluster.etcd.image"
+        )
+            is { Length: > 0 };
+
+    private static SlipwayException Refuse(NodeSpec node, string why, string expected, string found, string hint) =>
+        new(FailureReason.Unsafe, $"{node.Name} was not rebooted: {why}")
+        {
+            Node = node.Name,
+            Expected = expected,
+            Found = found,
+            Hint = hint,
+        };
+}

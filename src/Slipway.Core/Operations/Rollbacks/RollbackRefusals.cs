@@ -1,0 +1,62 @@
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Refusals;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Documents;
+
+namespace Slipway.Core.Rollbacks;
+
+/// <summary>A former state is a change like any other: it passes the refusals of 'up'.</summary>
+internal static class RollbackRefusals
+{
+    /// <summary>
+    /// Leaves out the refusals that would hold if nothing were undone. They are about the spec, which may be just what the operator flees
+    /// from.
+    /// </summary>
+    public static IReadOnlyList<ChangeRefusal> Find(DesiredState now, ObservedState seen, FormerState former)
+    {
+        var live = seen.Cluster.RunningRelease is { } release ? new FormerRelease(release.Revision, release.Chart, release.Values) : null;
+        var present = new FormerState
+        {
+            Release = former.Release is null ? null : live,
+            Policies = former.Policies is null
+                ? null
+                : [.. seen.Cluster.OwnedPolicies.Select(policy => FormerPolicy.Create(policy.Key, policy.Value))],
+        };
+        var anyway = FindAll(present).SelectMany(Split).ToHashSet();
+
+        // Every rollback gives the Nodes the taints of their configs, also of those that it leaves as they are.
+        anyway.ExceptWith(TaintRefusals.Find(RollbackTarget.Create(now, seen, present), seen).SelectMany(Split));
+        return [.. FindAll(former).Where(refusal => !Split(refusal).All(anyway.Contains))];
+
+        IReadOnlyList<ChangeRefusal> FindAll(FormerState state)
+        {
+            var target = RollbackTarget.Create(now, seen, state);
+            var cilium = target.Spec.Cilium;
+
+            // Cilium goes back one minor version by helm's rollback, and in no other way (docs.cilium.io, "Upgrade Guide").
+            if (live?.Version is { } runs && (runs.Major, runs.Minor - 1) == (cilium.Version.Major, cilium.Version.Minor))
+            {
+                cilium = cilium with { Version = runs };
+            }
+
+            var spec = target.Spec with { Cilium = cilium, Nodes = [.. target.Spec.Nodes.Select(node => AsConfigured(node, target))] };
+            return ChangeRefusals.Find(target with { Spec = spec }, seen);
+        }
+    }
+
+    /// <summary>Disks and network of the spec are not those of the former config.</summary>
+    private static NodeSpec AsConfigured(NodeSpec node, DesiredState target) =>
+        node with
+        {
+            Disks = new Dictionary<string, DataDiskSpec>(),
+            FinalNetwork = NodeNetworkReader.Read(
+                MachineConfigText.Parse("config", target.Configs[node.Name].Reveal(), new List<Diagnostic>()),
+                node.Address
+            ),
+        };
+
+    private static IEnumerable<(string Node, string Message)> Split(ChangeRefusal refusal) =>
+        refusal.Nodes.DefaultIfEmpty("").Select(node => (node, refusal.Message));
+}

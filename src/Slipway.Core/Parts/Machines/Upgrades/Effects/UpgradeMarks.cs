@@ -1,0 +1,86 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Upgrades.Effects;
+
+/// <summary>Keeps each node's <see cref="UpgradeMark"/> on its Node and in the state folder.</summary>
+internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, UpgradeFile file, FactStore latest, RunLog log)
+{
+    private readonly Lock _gate = new();
+
+    /// <summary>An API that was there is waited for. A new cluster has none, and an upgrade may be what mends a dead one.</summary>
+    private bool _hasApi;
+
+    public static UpgradeMarks For(RunContext run) => new(run.Kubernetes, KubernetesFacts.For(run), new(run.Folder), run.Facts, run.Log);
+
+    /// <summary>Reads the Node again: somebody else may have marked it since the plan.</summary>
+    public async Task<LastUpgrade?> ReadAsync(NodeObservation seen, CancellationToken cancellationToken)
+    {
+        await AskAsync(_ => Task.CompletedTask, cancellationToken);
+        return LastUpgrade.Find(seen, latest.Local);
+    }
+
+    /// <summary>Before the installer is called. It must not be called when this fails.</summary>
+    public async Task MarkAsync(NodeSpec node, UpgradeMark mark, NodeObservation seen, CancellationToken cancellationToken)
+    {
+        mark = Number(mark, seen);
+        await AskAsync(token => WriteAsync(node, mark, token), cancellationToken);
+        Note(mark, seen);
+        if (latest.Cluster.NodeFor(node) is null && !latest.Local.IsDayZero)
+        {
+            log.Notice(
+                $"{node.Name}: its upgrade cannot be marked in Kubernetes; if it is interrupted, continue it from this state folder",
+                warning: true
+            );
+        }
+    }
+
+    /// <summary>Adds what became of the call. Others can do without that: they reboot, or look at the node.</summary>
+    public async Task UpdateAsync(NodeSpec node, UpgradeMark mark, NodeObservation seen, CancellationToken cancellationToken)
+    {
+        mark = Number(mark, seen);
+        Note(mark, seen);
+        try
+        {
+            await WriteAsync(node, mark, cancellationToken);
+        }
+        catch (SlipwayException)
+        {
+            // The API of a single control plane starts later than its node answers.
+        }
+    }
+
+    /// <summary>Writes the mark to the state folder alone.</summary>
+    public void Note(UpgradeMark mark, NodeObservation seen)
+    {
+        mark = mark.Revision == 0 ? Number(mark, seen) : mark;
+        Note(seen.Name, new LastUpgrade(mark, mark.FindProgress(seen) ?? UpgradeProgress.Unknown, seen).Record with { Mark = mark });
+    }
+
+    public void Note(string node, UpgradeRecord record)
+    {
+        // Workers come back side by side.
+        lock (_gate)
+        {
+            file.Note(node, record);
+            latest.Local = latest.Local with { Upgraded = file.Read() };
+        }
+    }
+
+    private UpgradeMark Number(UpgradeMark mark, NodeObservation seen) =>
+        mark with
+        {
+            Revision = latest.Local.FindMarks(seen).Select(other => other.Revision).DefaultIfEmpty().Max() + 1,
+        };
+
+    private Task WriteAsync(NodeSpec node, UpgradeMark mark, CancellationToken cancellationToken) =>
+        latest.Cluster.NodeFor(node) is { } known ? kubernetes.MarkUpgradeAsync(known.Name, mark, cancellationToken) : Task.CompletedTask;
+
+    private Task AskAsync(Func<CancellationToken, Task> ask, CancellationToken cancellationToken) =>
+        (_hasApi |= latest.Cluster.ApiReady) ? api.AwaitAsync(ask, cancellationToken) : Task.CompletedTask;
+}
