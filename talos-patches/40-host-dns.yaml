@@ -5,8 +5,7 @@
 #                              upstream resolver could not answer CoreDNS itself. This profile keeps legacy host routing,
 #                              with which the way to 169.254.116.108 works.
 #           masquerade: ebpf   CoreDNS asks the upstream resolver. With eBPF host routing the way to the node's address is
-#                              lost and all DNS in pods with it; Slipway keeps legacy routing here too, and this makes DNS
-#                              independent of that value.
+#                              lost and all DNS in pods with it, so this is what allows cilium.hostRouting: auto.
 # Where     Every node.
 # Since     machine.features.hostDNS from Talos 1.7; ResolverConfig.hostDNS from Talos 1.14.
 # Source    siderolabs/talos issues 8836 and 10002; cilium/cilium issue 36737

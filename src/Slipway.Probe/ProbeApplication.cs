@@ -28,6 +28,8 @@ internal static class ProbeApplication
           latency ADDRESS:PORT      opens TCP connections to 'serve', one echo each: --count 1500 --seconds 20
           throughput ADDRESS:PORT   sends TCP streams to 'serve': --streams 4 --seconds 5
           rpc ADDRESS:PORT          asks a validator's RPC for its health, each time by a new connection: --count 1500 --seconds 20
+          knock ADDRESS:PORT        begins TCP connections and completes none: --rate 400 (a second) --seconds 5
+          overflow                  loses some hundred datagrams at a socket of its own on 127.0.0.1, as an overloaded node does
           bpf                       measures the run time of the node's BPF programs: --seconds 5
 
         --key NUMBER must be the same on both sides: 'serve' ignores everybody else. --wait SECONDS waits until 'serve' answers.
@@ -74,6 +76,8 @@ internal static class ProbeApplication
             "rate" => RateCommand.Run(args),
             "latency" => LatencyCommand.RunEcho(args),
             "rpc" => LatencyCommand.RunRpc(args),
+            "knock" => GuardCommands.Knock(args),
+            "overflow" => GuardCommands.Overflow(args),
             "bpf" => BpfCommand.Run(args),
             "throughput" => ThroughputCommand.Run(args),
             _ => throw new ArgumentException($"unknown command '{args.Command}'; see slipway-probe --help"),

@@ -8,7 +8,7 @@ public enum MasqueradeProfile
     /// <summary>Nobody: pods leave with their pod address. No NAT rule in iptables; needs a router that knows the way back.</summary>
     None,
 
-    /// <summary>eBPF does, with legacy host routing so that Talos' host DNS keeps working.</summary>
+    /// <summary>eBPF does. CoreDNS then asks the upstream resolver itself, which allows eBPF host routing.</summary>
     Ebpf,
 
     /// <summary>iptables does, as with the chart's defaults and with flannel.</summary>
@@ -74,6 +74,9 @@ public sealed record CiliumSpec
     public CiliumDefaults Defaults { get; init; } = CiliumDefaults.Slipway;
 
     public MasqueradeProfile Masquerade { get; init; } = MasqueradeProfile.None;
+
+    /// <summary>True for <c>hostRouting: auto</c>. Off by default, so that clusters from before that key keep what they have.</summary>
+    internal bool PrefersEbpfHostRouting { get; init; }
 
     public AccelerationProfile Acceleration { get; init; } = AccelerationProfile.Disabled;
 

@@ -53,6 +53,9 @@ internal sealed class NodeNetwork
 
     public NetworkSettings Settings { get; }
 
+    /// <summary>Whether CoreDNS asks the node's own resolver; null when no config was read, and Slipway's own patch decides.</summary>
+    public bool? ForwardsDnsToHost { get; init; }
+
     /// <summary>The node's addresses in Kubernetes, at most one for each family. Cilium uses them too. Empty when unknown.</summary>
     public IReadOnlyList<IPAddress> KubeletAddresses { get; }
 

@@ -39,7 +39,13 @@ internal static partial class NodeNetworkReader
             .GroupBy(link => link.Name, StringComparer.Ordinal)
             .Select(parts => parts.Aggregate(Merge))
             .Select(link => aliases.Exists(alias => IsAlias(link.Name, alias)) ? link with { IsSelected = true } : link);
-        return new NodeNetwork([.. links], ReadSettings(documents), address);
+        var resolver = documents.LastOrDefault(document => document.Kind == "ResolverConfig")?.Root;
+        return new NodeNetwork([.. links], ReadSettings(documents), address)
+        {
+            ForwardsDnsToHost = Scalars.IsTrue(
+                resolver.FindPath("hostDNS.forwardKubeDNSToHost") ?? legacy.FindPath("machine.features.hostDNS.forwardKubeDNSToHost")
+            ),
+        };
     }
 
     /// <summary>One such document ends the default DHCP on all links (Talos: container.go, RunDefaultDHCPOperators).</summary>
@@ -217,7 +223,7 @@ internal static partial class NodeNetworkReader
     /// <summary>The last words are those of deletions and JSON patches, and escapes, which can spell any key.</summary>
     [GeneratedRegex(
         @"interfaces|[sS]ubnet|node-ip|SortAlgorithm|kubespan|(Link|Alias|VLAN|Bond|Bridge|DHCPv.|VIP|Wireguard|Veth|VRF|KubeSpan)Config"
-            + @"|[dD]iscovery|\$patch|\bop\b|\\[xuU]",
+            + @"|hostDNS|[dD]iscovery|\$patch|\bop\b|\\[xuU]",
         RegexOptions.CultureInvariant
     )]
     private static partial Regex NetworkWords();

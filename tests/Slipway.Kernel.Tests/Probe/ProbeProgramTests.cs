@@ -34,6 +34,23 @@ public sealed class ProbeProgramTests
     }
 
     [Fact]
+    public void An_overflow_loses_enough_datagrams_to_arm_the_guard()
+    {
+        using var veth = new VethPair();
+        veth.Node.Run("ip", "link", "set", "lo", "up");
+
+        Assert.InRange(Probes.Run(veth.Node, "overflow").Packets ?? 0, 400, 500);
+    }
+
+    [Fact]
+    public void Knocking_ends_with_its_time_and_its_packets()
+    {
+        using var veth = new VethPair();
+
+        Assert.InRange(Probes.Run(veth.World, "knock", $"{Server}:8899", "--rate", "50", "--seconds", "1").Packets ?? 0, 1, 50);
+    }
+
+    [Fact]
     public async Task Packets_that_a_filter_drops_are_lost()
     {
         using var veth = new VethPair();

@@ -17,7 +17,7 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
 {
     private const string AuditedHost = """
         [{"status":{"identity":{"id":1},"state":"ready","policy":{
-          "realized":{"policy-enabled":"audit-ingress","policy-revision":2},
+          "realized":{"policy-enabled":"audit-ingress","policy-revision":3},
           "spec":{"policy-enabled":"audit-ingress","policy-revision":2}}}}]
         """;
 

@@ -51,10 +51,10 @@ public sealed class CiliumValuesTests
 
     [Theory]
     [InlineData("1.16.19", true, """{"trace":{"enabled":false}}""")]
-    [InlineData("1.17.18", true, """{"default":{"rateLimit":1000,"burstLimit":1000}}""")]
-    [InlineData("1.20.0", true, """{"default":{"rateLimit":1000,"burstLimit":1000}}""")]
+    [InlineData("1.17.18", true, """{"trace":{"enabled":false},"default":{"rateLimit":1000,"burstLimit":1000}}""")]
+    [InlineData("1.20.0", true, """{"trace":{"enabled":false},"default":{"rateLimit":1000,"burstLimit":1000}}""")]
     [InlineData("1.17.18", false, null)]
-    public void With_the_host_firewall_on_events_are_limited_where_they_can_be_and_else_off(string version, bool policies, string? events)
+    public void With_the_host_firewall_on_traces_are_off_and_events_limited_where_they_can_be(string version, bool policies, string? events)
     {
         var spec = Clusters
             .Usual.With(cilium => cilium with { Version = ReleaseVersion.Parse(version) })

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slipway.Core.Cilium;
 using Slipway.Core.Doctor;
 using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Answers;
@@ -35,6 +36,10 @@ public sealed class CriteriaTests
         ["cilium.healthy: part"] = OnStatus(status => status with { Components = [new("kubernetes", "Failure", "no route")] }),
         ["cilium.healthy: controller"] = OnStatus(status => status with { FailingControllers = ["sync"] }),
         ["cilium.healthy: old"] = OnStatus(status => status with { Stale = ["kubernetes"] }),
+        ["cilium.routing: host"] = all =>
+            WithValue("bpf/hostLegacyRouting", false)(
+                WithValue("kubeProxyReplacement", true)(OnStatus(status => status with { HostRouting = "Legacy" })(all))
+            ),
         ["cilium.connected"] = OnNode(node => node with { Health = Told<IReadOnlyList<HealthProbe>>([new("w1", "timeout")]) }),
         ["cilium.programs"] = OnNode(node => node with { AgentMetrics = Change(node.AgentMetrics, all => [all[0] with { Value = 0 }]) }),
         ["cilium.kube-proxy: pods"] = all =>
@@ -372,6 +377,61 @@ public sealed class CriteriaTests
             Assert.Matches("^[a-z]+\\.[a-z-]+$", lines.Key);
             Assert.Single(lines);
         });
+
+    [Theory]
+    [InlineData(1, EvidenceOutcome.Failed, "revision 1 of 2")]
+    [InlineData(2, EvidenceOutcome.Proven, "revision 2 of 2")]
+    [InlineData(3, EvidenceOutcome.Proven, "revision 3 of 3")]
+    public void Policies_are_in_force_from_the_wanted_revision_on(int realized, EvidenceOutcome outcome, string value)
+    {
+        var line = Evaluate("policies.in-force", OnNode(node => node with { Host = Told(Host("ingress", realized)) }));
+
+        Assert.Equal(outcome, line.Outcome);
+        Assert.Contains(value, line.Proofs[^1].Value, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("BPF")]
+    [InlineData("Legacy")]
+    public void The_host_routing_in_force_is_named(string mode)
+    {
+        var line = Evaluate("cilium.routing", OnStatus(status => status with { HostRouting = mode }));
+
+        Assert.Equal((EvidenceOutcome.Proven, $"host routing: {mode}"), (line.Outcome, line.Proofs[^1].Value));
+    }
+
+    [Theory]
+    [InlineData("hubble.flows", true, EvidenceOutcome.Failed)]
+    [InlineData("hubble.flows", false, EvidenceOutcome.Proven)]
+    [InlineData("metrics.hubble", true, EvidenceOutcome.Failed)]
+    [InlineData("metrics.hubble", false, EvidenceOutcome.Proven)]
+    public void A_node_without_flows_is_a_fault_only_with_traces(string id, bool traces, EvidenceOutcome outcome)
+    {
+        var quiet = OnNode(node =>
+            node with
+            {
+                HubbleMetrics = Told<IReadOnlyList<MetricSample>>([]),
+                Status = Change(node.Status, status => status with { Buffer = new HubbleBuffer(TimeSpan.FromHours(1), false, 0) }),
+            }
+        );
+
+        var line = Evaluate(id, all =>
+            WithValue("bpf/events/trace/enabled", traces)(quiet(all)) with
+            {
+                HubbleNodes = Change(all.HubbleNodes, nodes => [.. nodes.SkipLast(1), nodes[^1] with { SeenFlows = 0 }]),
+            }
+        );
+
+        Assert.Equal(outcome, line.Outcome);
+    }
+
+    private static Func<ClusterAnswers, ClusterAnswers> WithValue(string path, bool value) =>
+        all =>
+        {
+            var values = all.Desired.CiliumValues.DeepClone().AsObject();
+            values.SetPath(path, value);
+            return all with { Desired = all.Desired with { CiliumValues = values } };
+        };
 
     private static string IdOf(string answer) => answer.Split(':')[0];
 

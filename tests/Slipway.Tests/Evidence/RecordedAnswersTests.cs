@@ -24,6 +24,13 @@ public sealed class RecordedAnswersTests
         );
 
     [Fact]
+    public void The_status_tells_host_routing_and_since_when_Hubble_runs()
+    {
+        var status = CiliumAgentStatus.Read(CiliumRecordings.Read("2-audit/status.json"))!;
+        Assert.Equal(("Legacy", new HubbleBuffer(TimeSpan.FromSeconds(9), false, 124)), (status.HostRouting, status.Buffer));
+    }
+
+    [Fact]
     public void A_single_endpoint_reads_as_in_the_list_of_all()
     {
         var single = Assert.Single(EndpointPolicy.Read(CiliumRecordings.Read("2-audit/endpoint-get-host.json"))!);

@@ -62,6 +62,11 @@ public sealed class FlowSourceTests
                 return Task.FromResult<CommandAnswer?>(new CommandAnswer(1, "", "warning\nno hubble\n"));
             }
 
+            if (!command.Arguments.Contains("--since"))
+            {
+                return Task.FromResult<CommandAnswer?>(null);
+            }
+
             Since.Add(command.Arguments[command.Arguments.ToList().IndexOf("--since") + 1]);
             return Task.FromResult<CommandAnswer?>(
                 new CommandAnswer(0, string.Concat(_times.Select(time => $"{{\"flow\":{{\"time\":\"{time}\",\"verdict\":\"AUDIT\"}}}}\n")))

@@ -108,6 +108,7 @@ public static class GoodSpecs
             digest: "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"}
           defaults: chart
           masquerade: ebpf
+          hostRouting: auto
           acceleration: best-effort
           devices: [enp1s0, enp2+]
           autoDirectNodeRoutes: false

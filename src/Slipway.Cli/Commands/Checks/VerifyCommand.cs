@@ -7,7 +7,9 @@ using Slipway.Cli.Output.Pages;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Files;
+using Slipway.Core.Layouts;
 using Slipway.Core.Probes.Effects;
+using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Commands.Checks;
 
@@ -30,10 +32,16 @@ internal sealed class VerifyCommand : SlipwayCommand
         Description = "also run 'cilium connectivity test', which takes minutes and needs Cilium's CLI on the PATH",
     };
 
+    private readonly Option<string?> _provoke = new("--provoke-guard")
+    {
+        Description = "also arm this node's filter for about 15 s, and exceed a stranger's limit with 2,000 packets from a pod",
+        HelpName = "node",
+    };
+
     public VerifyCommand()
         : base("verify", "Prove that network, policies and filter do what was asked for, each with the answer that shows it")
     {
-        AddOptions(_html, _passive, _suite);
+        AddOptions(_html, _passive, _suite, _provoke);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -41,6 +49,7 @@ internal sealed class VerifyCommand : SlipwayCommand
         new("slipway verify -f cluster.yaml", "each criterion with its evidence; exit code 4 when one fails, 5 when one is unknown"),
         new("slipway verify -f cluster.yaml --html report.html", "the same as a page for a browser"),
         new("slipway verify -f cluster.yaml --passive", "without probe pods"),
+        new("slipway verify --provoke-guard worker1", "see mode guard drop, and what stakeholders lose meanwhile"),
         new("slipway verify -f cluster.yaml -o json", "for a script"),
     ];
 
@@ -56,6 +65,7 @@ internal sealed class VerifyCommand : SlipwayCommand
         }
 
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        var provoked = SelectProvoked(context, session.Spec);
         var run = session.ReadOnlyContext();
         var suite = context.Get(_suite)
             ? await CiliumCli.TestConnectivityAsync(
@@ -69,6 +79,7 @@ internal sealed class VerifyCommand : SlipwayCommand
             run,
             context.Get(_passive) ? null : ProbeProgram.ReadAsync,
             suite,
+            provoked,
             cancellationToken
         );
         context.Output.Write("EvidenceReport", report, console => EvidenceView.Write(console, report));
@@ -81,6 +92,21 @@ internal sealed class VerifyCommand : SlipwayCommand
         return report.Failed > 0 ? ExitCodes.Preflight
             : report.Unknown > 0 ? ExitCodes.Unreachable
             : ExitCodes.Ok;
+    }
+
+    private NodeSpec? SelectProvoked(CommandContext context, ClusterSpec spec)
+    {
+        if (context.Get(_provoke) is not { } name)
+        {
+            return null;
+        }
+
+        var node = ChosenNodes.SelectOne(spec, [name], _provoke.Name);
+        return context.Get(_passive)
+                ? throw TextFiles.Bad(_provoke.Name, "needs probe pods, which --passive leaves out", "only one of the two")
+            : spec.Xdp.Mode != FilterMode.Guard || !AgentConfigJson.IsWanted(spec, node)
+                ? throw TextFiles.Bad(_provoke.Name, $"{node.Name} has no filter in mode guard", "a validator's node, and xdp.mode: guard")
+            : node;
     }
 
     private static void Write(CommandContext context, string file, Action<string> write)

@@ -9,6 +9,8 @@ namespace Slipway.Cli.Commands.Network;
 
 internal sealed class FlowsCommand : SlipwayCommand
 {
+    private const int MostNotes = 20;
+
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(2);
 
     private readonly NodesOption _nodes = new("only packets that these nodes saw (default: all)");
@@ -30,7 +32,8 @@ internal sealed class FlowsCommand : SlipwayCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway flows -f cluster.yaml", "the last 10 minutes; read this before you set policies.audit: false"),
+        new("slipway flows -f cluster.yaml", "the last 10 minutes"),
+        new("slipway flows --since 24h", "read this, and the span that it covers, before you set policies.audit: false"),
         new("slipway flows --node worker1 --follow", "while you try a connection"),
         new("slipway flows --since 1h -o json", "for a script"),
     ];
@@ -42,7 +45,7 @@ internal sealed class FlowsCommand : SlipwayCommand
         var names = session.Spec.NamesByAddress();
         var since = context.Get(_since) ?? TimeSpan.FromMinutes(10);
         using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
-        var source = new FlowSource(cluster, [.. nodes.Select(node => node.Name)], since);
+        var source = new FlowSource(cluster, [.. nodes.Select(node => node.Name)], since) { Values = session.Desired.CiliumValues };
         if (context.Get(_follow))
         {
             await FollowAsync(context, source, names, session.Time, cancellationToken);
@@ -52,8 +55,16 @@ internal sealed class FlowsCommand : SlipwayCommand
         var summary = FlowSummary.Create(gathered.Flows, names);
         context.Output.Write(
             "Flows",
-            new Refused(summary.WouldDrop, summary.Dropped, summary.Noise, summary.Probes, gathered.Notes),
-            console => FlowsView.Write(console, summary, since, nodes.Count - gathered.Silent)
+            new Refused(summary.WouldDrop, summary.Dropped, summary.Noise, summary.Probes, gathered.Notes)
+            {
+                AskedSeconds = (long)since.TotalSeconds,
+                Covered = gathered.Coverage,
+            },
+            console =>
+            {
+                FlowsView.Write(console, summary, gathered.Covered, gathered.Coverage.Count);
+                FlowsView.WriteCoverage(console, gathered, since);
+            }
         );
         PrintNotes(context, gathered.Notes);
         return gathered.Silent > 0 ? ExitCodes.Unreachable : ExitCodes.Ok;
@@ -93,9 +104,14 @@ internal sealed class FlowsCommand : SlipwayCommand
 
     private static void PrintNotes(CommandContext context, IReadOnlyList<string> notes)
     {
-        foreach (var note in notes)
+        foreach (var note in notes.Take(MostNotes))
         {
             context.Output.Warn(note);
+        }
+
+        if (notes.Count > MostNotes)
+        {
+            context.Output.Warn($"and {notes.Count - MostNotes} more; -o json without --follow has all");
         }
     }
 
@@ -106,5 +122,10 @@ internal sealed class FlowsCommand : SlipwayCommand
         int Noise,
         int Probes,
         IReadOnlyList<string> Incomplete
-    );
+    )
+    {
+        public required long AskedSeconds { get; init; }
+
+        public required IReadOnlyList<FlowCoverage> Covered { get; init; }
+    }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Flows;
+using Slipway.Core.Flows.Effects;
 using Slipway.MachineConfig.Diagnostics;
 using Spectre.Console;
 
@@ -11,16 +12,15 @@ internal static class FlowsView
     private const int MostRows = 50;
     private const int MostAddresses = 3;
 
+    /// <param name="covered">The span that the flows cover, which may be less than was asked for.</param>
     /// <param name="nodes">Nodes that answered.</param>
-    public static void Write(IAnsiConsole console, FlowSummary summary, TimeSpan since, int nodes)
+    public static void Write(IAnsiConsole console, FlowSummary summary, TimeSpan covered, int nodes)
     {
         Write(console, summary.WouldDrop, "passed in audit mode, and would be dropped if policies were enforced");
         Write(console, summary.Dropped, "dropped");
         if (summary.WouldDrop.Count + summary.Dropped.Count == 0 && nodes > 0)
         {
-            var places = $"{nodes} {(nodes == 1 ? "node" : "nodes")}";
-            console.Line($"Hubble remembers no refused packet of the last {Durations.Format(since)} on {places}.");
-            console.Line($"[grey]It keeps a few thousand flows, and forgets them when an agent restarts.[/]");
+            console.Paragraph("", $"No refused packet was found in the last {FlowCoverage.Describe(covered)} on {CountNodes(nodes)}.");
         }
 
         if (summary.Probes > 0)
@@ -35,6 +35,26 @@ internal static class FlowsView
         if (summary.Noise > 0)
         {
             console.Paragraph("", $"not shown: {summary.Noise} router solicitations, which are not needed while IPv6 is off", "grey");
+        }
+    }
+
+    /// <summary>Says how much the rows are worth.</summary>
+    public static void WriteCoverage(IAnsiConsole console, GatheredFlows gathered, TimeSpan asked)
+    {
+        if (gathered.Coverage is { Count: > 0 } nodes)
+        {
+            var (covered, wanted) = (FlowCoverage.Describe(gathered.Covered), FlowCoverage.Describe(asked));
+            var discarded =
+                nodes.Sum(node => node.Discarded) is > 0 and { } count ? count.ToString("N0", CultureInfo.InvariantCulture)
+                : nodes.Any(node => node.Discarded is null) ? "unknown"
+                : "none";
+            var span = covered == wanted ? covered : $"{covered} of {wanted}";
+            console.Paragraph("", $"Covered: the last {span} on {CountNodes(nodes.Count)}. Discarded events: {discarded}.");
+        }
+
+        if (gathered.Notes.Count > 0)
+        {
+            console.Paragraph("", "The list is incomplete: it does not show that policies are safe to enforce.", "yellow");
         }
     }
 
@@ -79,6 +99,8 @@ internal static class FlowsView
 
         console.WriteLine();
     }
+
+    private static string CountNodes(int nodes) => $"{nodes} {(nodes == 1 ? "node" : "nodes")}";
 
     private static string From(FlowRow row) => row.From == FlowRow.Outside ? $"{row.From} ({Addresses(row)})" : row.From;
 

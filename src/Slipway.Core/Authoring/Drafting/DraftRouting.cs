@@ -26,6 +26,8 @@ internal static class DraftRouting
         lines.Explain(2, "cilium", "masquerade");
         // The default, none, works only behind a router that was set up for the pods' range.
         lines.Append(2, "masquerade: ebpf");
+        lines.Explain(2, "cilium", "hostRouting");
+        lines.Append(2, "hostRouting: auto");
         if (!hasTunnel && FindApart(machines.Select(machine => machine.Main)) is not null)
         {
             lines.Comment(2, "The private network needs no tunnel, but the routers of the public links would drop the replies of DSR.");

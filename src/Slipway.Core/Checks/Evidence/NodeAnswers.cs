@@ -35,6 +35,9 @@ public sealed record NodeAnswers
     /// <summary>Two words of the packet filter's agent, some seconds apart; the second may be missing.</summary>
     public Answer<IReadOnlyList<FilterStatus>> Filter { get; init; } = Answer.NotAsked<IReadOnlyList<FilterStatus>>();
 
+    /// <summary>Null when the node's guard was not to be provoked.</summary>
+    internal Answer<GuardTrial>? Trial { get; init; }
+
     /// <summary>Results of 'slipway doctor' for the node.</summary>
     public IReadOnlyList<CheckLine> Checks { get; init; } = [];
 }

@@ -40,6 +40,14 @@ internal static class CiliumKeys
                 (cilium, masquerade) => cilium with { Masquerade = masquerade }
             )
             .Key(
+                "hostRouting",
+                Choice(("legacy", false), ("auto", true)),
+                "Path between pods and the NIC: legacy (the kernel's stack), or auto (eBPF, which is faster, if masquerade is ebpf and "
+                    + "no patch forwards cluster DNS to the host or enables KubeSpan).",
+                cilium => cilium.PrefersEbpfHostRouting,
+                (cilium, prefers) => cilium with { PrefersEbpfHostRouting = prefers }
+            )
+            .Key(
                 "acceleration",
                 Choice(
                     ("disabled", AccelerationProfile.Disabled),

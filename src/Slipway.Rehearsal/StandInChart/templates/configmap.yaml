@@ -13,6 +13,7 @@ data:
   policy-audit-mode: {{ .Values.policyAuditMode | default false | quote }}
   enable-ipv4-masquerade: {{ dig "enableIPv4Masquerade" true .Values.AsMap | quote }}
   enable-bpf-masquerade: {{ dig "bpf" "masquerade" false .Values.AsMap | quote }}
+  enable-host-legacy-routing: {{ dig "bpf" "hostLegacyRouting" false .Values.AsMap | quote }}
   enable-bandwidth-manager: {{ (.Values.bandwidthManager | default dict).enabled | default false | quote }}
   bpf-lb-mode: {{ dig "loadBalancer" "mode" "snat" .Values.AsMap | quote }}
   enable-hubble: {{ dig "hubble" "enabled" true .Values.AsMap | quote }}

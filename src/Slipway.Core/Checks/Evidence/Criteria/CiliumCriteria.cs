@@ -26,7 +26,9 @@ internal static class CiliumCriteria
         new("cilium.kube-proxy", "Cilium serves all Services; kube-proxy is gone", UnlessKubeProxyStays(JudgeReplacement)),
         new("cilium.iptables", "No iptables rule of kube-proxy or for NAT is left", UnlessKubeProxyStays(JudgeIptables)),
         new("cilium.masquerading", "Source NAT for pods is as the spec wants it", JudgeMasquerading),
-        new("cilium.routing", "Packets between nodes take native routes, or the tunnel that the spec names", JudgeRouting),
+        new("cilium.routing", "Packets between nodes take native routes, or the tunnel that the spec names", answers =>
+            JudgeRouting(answers).Concat(JudgeHostRouting(answers))
+        ),
     ];
 
     /// <summary>For criteria whose fix would take the Services away from a cluster that was imported with kube-proxy.</summary>
@@ -143,6 +145,23 @@ internal static class CiliumCriteria
                     $"routing: {status.Routing ?? "not reported"}{(status.Routing == wanted ? "" : $", wanted: {wanted}")}",
                     "compare network.tunnel with 'slipway plan'; agents use new values after a restart"
                 )
+        );
+    }
+
+    /// <summary>An agent that gave no status is told by <see cref="JudgeRouting"/> already.</summary>
+    private static IEnumerable<Proof> JudgeHostRouting(ClusterAnswers answers)
+    {
+        var wanted = HostRouting.Expect(new ValueReader(answers.Desired.CiliumValues));
+        return Proof.PerNode(
+            answers.Nodes.Where(node => node.Status.Value?.HostRouting is not null),
+            node => node.Status,
+            status =>
+                wanted is null || status.HostRouting == wanted
+                    ? Verdict.Pass($"host routing: {status.HostRouting}")
+                    : Verdict.Fail(
+                        $"host routing: {status.HostRouting}, wanted: {wanted}",
+                        "run 'slipway up'; if it stays, the agent's log says why it fell back to legacy host routing"
+                    )
         );
     }
 

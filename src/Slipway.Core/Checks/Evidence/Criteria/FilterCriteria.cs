@@ -16,7 +16,7 @@ internal static class FilterCriteria
         new("xdp.attached", "The XDP filter is attached to all NICs of validator nodes", answers => Judge(answers, JudgeAttached)),
         new("xdp.counters", "Its packet counters move", answers => Judge(answers, JudgeCounters)),
         new("xdp.priorities", "Validators with stake have priority", JudgePriorities),
-        new("xdp.limits", "Packets beyond a sender's limit are dropped", answers => Judge(answers, JudgeLimits)),
+        new("xdp.limits", "Packets beyond a sender's limit are dropped", JudgeLimits),
     ];
 
     private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<IReadOnlyList<FilterStatus>, Verdict> judge) =>
@@ -92,16 +92,29 @@ internal static class FilterCriteria
             ? Verdict.Counted(passed, "packets passed as those of staked senders")
         : Verdict.Unknown("stakes are known, but no packet of a staked sender has come yet", fix: "repeat it while the validator runs");
 
-    private static Verdict JudgeLimits(IReadOnlyList<FilterStatus> words)
+    private static IEnumerable<Proof> JudgeLimits(ClusterAnswers answers)
+    {
+        var tried = answers.Nodes.Where(node => node.Trial is not null).ToList();
+        var hasOwnLimits = answers.Desired.Spec.Xdp.Limits is not null;
+        return
+        [
+            .. Proof.PerNode(tried, node => node.Trial!, trial => trial.JudgeStranger(hasOwnLimits)),
+            .. Proof.PerNode(tried.Where(node => node.Trial!.Value is not null), node => node.Trial!, trial => trial.JudgeStakeholders()),
+            .. Judge(answers with { Nodes = [.. answers.Nodes.Where(node => node.Trial is null)] }, JudgeDrops),
+        ];
+    }
+
+    private static Verdict JudgeDrops(IReadOnlyList<FilterStatus> words)
     {
         var last = words[^1];
         // Malformed packets and banned sources are dropped without any limit.
         var dropped = Sum(last, counter => counter is { Verdict: "Drop", Reason: "SourceLimit" or "ClassLimit" });
         var quarantined = Sum(last, counter => counter.Verdict == "Quarantine");
         var would = Sum(last, counter => counter.Verdict == "WouldDrop");
-        // Only an overloaded node shows that the guard drops, and 'verify' overloads none.
         return last.Mode == FilterMode.Guard && dropped + quarantined == 0
-                ? Verdict.NotApplicable("the guard drops only while the node loses packets, and has not dropped any over a limit yet")
+                ? Verdict.NotApplicable(
+                    "the guard drops only while the node loses packets, and has not dropped any over a limit yet; --provoke-guard tries it"
+                )
             : last.Mode is not (FilterMode.Enforce or FilterMode.Guard)
                 ? Verdict.NotApplicable(
                     would > 0

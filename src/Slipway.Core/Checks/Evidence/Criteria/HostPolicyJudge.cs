@@ -25,9 +25,10 @@ internal static class HostPolicyJudge
             return Verdict.Fail("the agent knows no endpoint of the node itself", "set hostFirewall.enabled to true in cilium.values");
         }
 
+        var newest = host.Revision > host.WantedRevision ? host.Revision : host.WantedRevision;
         var value = string.Create(
             CultureInfo.InvariantCulture,
-            $"policy-enabled: {host.Enabled ?? "not reported"}, revision {host.Revision} of {host.WantedRevision}, {host.State}"
+            $"policy-enabled: {host.Enabled ?? "not reported"}, revision {host.Revision} of {newest}, {host.State}"
         );
         var missing = host.Policies.Count > 0 ? wanted.Except(host.Policies).ToList() : [];
         return !host.IsSettled ? Verdict.Fail(value, Wait)

@@ -19,7 +19,14 @@ internal static class ObservabilityCriteria
         new("metrics.hubble", "Prometheus can read Hubble's metrics on all nodes", answers =>
             Off(answers, "hubble/enabled") is { } off
                 ? [off]
-                : answers.PerNode(node => node.HubbleMetrics, metrics => JudgeMetrics(metrics, AgentQuestions.Flows))
+                : Proof.PerNode(
+                    answers.Nodes,
+                    node => node.HubbleMetrics,
+                    (node, metrics) =>
+                        metrics.Count == 0 && !Traces(answers) && node.Status.Value?.Buffer is { Seen: 0 }
+                            ? Verdict.Pass("the metrics answer; Hubble has seen no flow on this node yet")
+                            : JudgeMetrics(metrics, AgentQuestions.Flows)
+                )
         ),
     ];
 
@@ -31,7 +38,7 @@ internal static class ObservabilityCriteria
                 var connected = nodes.Count - away.Count;
                 return connected >= answers.Nodes.Count && away.Count == 0
                     ? Verdict.PassIf(
-                        nodes.All(node => node.SeenFlows > 0),
+                        Traces(answers) ? nodes.All(node => node.SeenFlows > 0) : nodes.Any(node => node.SeenFlows > 0),
                         string.Create(CultureInfo.InvariantCulture, $"{connected} of {answers.Nodes.Count} nodes connected"),
                         "a node shows no flow: check 'hubble status' in its agent"
                     )
@@ -42,6 +49,9 @@ internal static class ObservabilityCriteria
                     );
             });
     }
+
+    /// <summary>Without traces, a node has no flows until a policy judges a connection there or a packet is dropped.</summary>
+    private static bool Traces(ClusterAnswers answers) => new ValueReader(answers.Desired.CiliumValues).Flag(EventValues.Traces, true);
 
     private static IEnumerable<Proof> JudgeUi(ClusterAnswers answers)
     {

@@ -12,8 +12,8 @@ internal static class SecurityCriteria
     private const string StillAudit = "run 'slipway up': the agents still run in audit mode, which lets all packets in";
 
     private const string Audit =
-        "the spec asks for audit mode: violations are counted and let through. When "
-        + "hubble_policy_verdicts_total{action=\"audit\"} stops growing, set policies.audit: false and run 'slipway up'";
+        "the spec asks for audit mode: violations are counted and let through. When 'slipway flows --since 24h' "
+        + "covers that span and shows nothing that you want to keep, set policies.audit: false and run 'slipway up'";
 
     public static IReadOnlyList<Criterion> All { get; } =
     [

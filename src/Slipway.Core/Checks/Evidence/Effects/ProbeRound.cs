@@ -70,6 +70,15 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
         }
     }
 
+    /// <summary>Where pods reach a node: at the spec's address, or at Kubernetes' where the spec has a DNS name.</summary>
+    /// <exception cref="SlipwayException">Neither is known.</exception>
+    public static IPAddress AddressOf(NodeSpec node, IFacts latest) =>
+        (latest.Cluster.NodeFor(node)?.InternalAddresses ?? [])
+            .Prepend(node.Address)
+            .Select(text => IPAddress.TryParse(text, out var address) ? address : null)
+            .FirstOrDefault(address => address is not null)
+        ?? throw new SlipwayException(FailureReason.NotFound, $"Kubernetes knows no IP address of {node.Name}");
+
     private async Task<ProbeAnswers> TryConnectionsAsync(ProbePods probes, CancellationToken cancellationToken)
     {
         var outside = await AskAsync(probes, "client", ProbeCommand.Resolve(ProbeAnswers.OutsideName), cancellationToken);
@@ -109,7 +118,7 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
         CancellationToken cancellationToken
     )
     {
-        var rpc = new IPEndPoint(IPAddress.Parse(target.Node.Address), desired.Spec.Policies.Rpc.First);
+        var rpc = new IPEndPoint(AddressOf(target.Node, latest), desired.Spec.Policies.Rpc.First);
         var jupiter = await TryRpcAsync(probes, "jupiter", rpc, target.Agent, cancellationToken);
         var stranger = await TryRpcAsync(probes, "client", rpc, target.Agent, cancellationToken);
         answers = answers with
@@ -122,7 +131,7 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
         // Gives every other validator's node a packet to drop, which its flow log has to show.
         await InParallel.SelectAsync(
             [.. ValidatorNodes.Find(desired.Spec).Where(node => node != target.Node)],
-            (node, token) => AskAsync(probes, "client", ProbeCommand.Connect(IPAddress.Parse(node.Address), rpc.Port, s_knock), token),
+            (node, token) => AskAsync(probes, "client", ProbeCommand.Connect(AddressOf(node, latest), rpc.Port, s_knock), token),
             cancellationToken
         );
         if (ForbiddenName.Find(desired) is { } name)

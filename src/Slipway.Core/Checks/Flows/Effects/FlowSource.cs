@@ -1,4 +1,7 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
+using Slipway.Core.Cilium;
+using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Ports;
@@ -7,58 +10,128 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Flows.Effects;
 
 /// <summary>
-/// Asks Hubble on each node for refused packets, by the program that Cilium's agent brings along. Works without the relay, and tells which
-/// nodes gave no answer. Each call returns only what is new.
+/// Asks the Cilium agent of each node for refused packets. Works without the relay, and tells which nodes gave no answer. The first call
+/// reads the flow log where there is one, and tells what it covers; later calls return what is new in Hubble's buffer.
 /// </summary>
 /// <param name="nodes">Names of the nodes to ask.</param>
 /// <param name="back">How far the first call looks back, by the nodes' clocks.</param>
 public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan back)
 {
-    /// <summary>Limit on flows from one node; 2 KB each.</summary>
+    /// <summary>Limit on flows from one node's buffer; 2 KB each.</summary>
     private const int MostFlows = 2000;
 
+    /// <summary>More than the 40 MB that Slipway gives the flow log.</summary>
+    private const int MostPages = 6;
+
     private readonly Dictionary<string, DateTimeOffset> _newest = new(StringComparer.Ordinal);
+
+    private bool _hasRead;
+
+    /// <summary>Values of Cilium's chart, which say where the flow log is.</summary>
+    internal JsonObject Values { get; init; } = [];
 
     public async Task<GatheredFlows> ReadAsync(CancellationToken cancellationToken)
     {
         var agents = await AgentPods.FindByNodeAsync(pods, cancellationToken);
         var answers = await InParallel.SelectAsync(
             nodes,
-            async (node, token) =>
-            {
-                var agent = new AgentQueries(pods, agents.GetValueOrDefault(node), AgentPods.Missing);
-                var answer = await ReadAsync(node, agent, token);
-                return (Node: node, Log: answer.Value, answer.Problem);
-            },
+            (node, token) => ReadAsync(node, new AgentQueries(pods, agents.GetValueOrDefault(node), AgentPods.Missing), token),
             cancellationToken
         );
-        var notes = new List<string>();
-        foreach (var (node, log, problem) in answers)
+        _hasRead = true;
+        var fresh = answers.SelectMany(answer => TakeNew(answer.Node, answer.Flows ?? []));
+        var gaps = answers.SelectMany(answer => answer.Gaps).ToList();
+        return new GatheredFlows(
+            [.. fresh.OrderBy(flow => flow.Time)],
+            answers.Count(answer => answer.Flows is null),
+            [.. gaps.Select(gap => $"{gap}")]
+        )
         {
-            if (problem is not null)
-            {
-                notes.Add($"{node}: {problem}");
-            }
-            else if (log!.Lost > 0)
-            {
-                notes.Add($"{node}: Hubble lost {log.Lost} events, so the list is incomplete");
-            }
-            else if (log.Flows.Count >= MostFlows)
-            {
-                notes.Add($"{node}: only the last {MostFlows} refused packets were read");
-            }
-        }
-
-        var fresh = answers.SelectMany(answer => answer.Log is null ? [] : TakeNew(answer.Node, answer.Log.Flows));
-        return new GatheredFlows([.. fresh.OrderBy(flow => flow.Time)], answers.Count(answer => answer.Problem is not null), notes);
+            Gaps = gaps,
+            Coverage = [.. answers.Select(answer => answer.Coverage).OfType<FlowCoverage>()],
+        };
     }
 
-    private Task<Answer<FlowLog>> ReadAsync(string node, AgentQueries agent, CancellationToken cancellationToken)
+    private async Task<NodeFlows> ReadAsync(string node, AgentQueries agent, CancellationToken cancellationToken)
+    {
+        var values = new ValueReader(Values);
+        var file = _hasRead ? null : FlowLogFile.Find(values);
+        var logged = file is null ? null : await ReadLogAsync(file, agent, cancellationToken);
+        var answer = logged?.Value is null ? await ReadBufferAsync(node, agent, cancellationToken) : logged;
+        if (answer.Value is not var (source, log, reach))
+        {
+            return new NodeFlows(node, null, [new FlowGap(node, answer.Problem!)]);
+        }
+
+        FlowGap[] gaps =
+        [
+            .. log.Lost > 0 ? [new(node, $"Hubble lost {log.Lost} events, so the list is incomplete")] : (FlowGap[])[],
+            .. log.DamagedLines > 0 ? [new(node, $"{log.DamagedLines} lines could not be read as flows", IsCaveat: true)] : (FlowGap[])[],
+        ];
+        if (_hasRead)
+        {
+            return new NodeFlows(node, log.Flows, reach is null ? gaps : [.. gaps, new(node, reach.Cause)]);
+        }
+
+        var status = await agent.RunAsync(AgentQuestions.Status, CiliumAgentStatus.Read, cancellationToken);
+        if (source == FlowCoverage.Buffer && reach is null && status.Value?.Buffer is { IsFull: true })
+        {
+            var why = logged is null ? "Cilium's values keep no complete flow log" : $"the flow log cannot be read: {logged.Problem}";
+            reach = new FlowReach(await MeasureBufferAsync(agent, cancellationToken), $"Hubble's buffer holds no more, and {why}");
+        }
+
+        var answers = new FlowAnswers(
+            node,
+            source,
+            reach,
+            status,
+            await agent.ReadMetricsAsync(AgentQuestions.AgentMetricsPort, AgentQuestions.RateLimited, cancellationToken),
+            await agent.ReadMetricsAsync(AgentQuestions.HubbleMetricsPort, AgentQuestions.LostEvents, cancellationToken)
+        );
+        var (coverage, missing) = FlowCoverage.Judge(answers, back, values);
+        return new NodeFlows(node, log.Flows, [.. gaps, .. missing], coverage);
+    }
+
+    /// <summary>Reads from the newest flow backwards: the whole log is too large for one answer.</summary>
+    private async Task<Answer<Reading>> ReadLogAsync(FlowLogFile file, AgentQueries agent, CancellationToken cancellationToken)
+    {
+        var answer = await agent.RunAsync(file.Ask(back, null), FlowLogFile.Read, cancellationToken);
+        if (answer.Value is not { } page)
+        {
+            return new(answer.Command, null, answer.Problem);
+        }
+
+        var log = page.Log;
+        for (var pages = 1; page is { IsFull: true, End: not null, Log.Flows: [var oldest, ..] } && pages < MostPages; pages++)
+        {
+            if ((await agent.RunAsync(file.Ask(back, oldest.Time), FlowLogFile.Read, cancellationToken)).Value is not { } older)
+            {
+                break;
+            }
+
+            page = older;
+            log = new FlowLog([.. page.Log.Flows, .. log.Flows], log.Lost + page.Log.Lost, log.DamagedLines + page.Log.DamagedLines);
+        }
+
+        FlowReach? reach = page.End switch
+        {
+            null => new(TimeSpan.Zero, "the answer from the flow log broke off"),
+            { } end when page.IsFull => new(
+                end.Now - (log.Flows is [var first, ..] ? first.Time : end.Now),
+                $"only the last {log.Flows.Count} refused packets were read"
+            ),
+            { Oldest: { } start } end => new(end.Now - start, "the flow log is full, and its older files were deleted"),
+            _ => null,
+        };
+        return new(answer.Command, new Reading(FlowCoverage.Log, log, reach));
+    }
+
+    private async Task<Answer<Reading>> ReadBufferAsync(string node, AgentQueries agent, CancellationToken cancellationToken)
     {
         var since = _newest.TryGetValue(node, out var newest)
             ? newest.ToString("yyyy-MM-dd'T'HH:mm:ss.fffffff'Z'", CultureInfo.InvariantCulture)
             : string.Create(CultureInfo.InvariantCulture, $"{(long)back.TotalSeconds}s");
-        return agent.RunAsync(
+        var answer = await agent.RunAsync(
             [
                 .. (string[])["hubble", "observe", "--output", "jsonpb", "--verdict", "DROPPED", "--verdict", "AUDIT"],
                 .. (string[])["--since", since, "--last", MostFlows.ToString(CultureInfo.InvariantCulture)],
@@ -66,6 +139,30 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
             FlowReader.ReadAnswer,
             cancellationToken
         );
+        if (answer.Value is not { } log)
+        {
+            return new(answer.Command, null, answer.Problem);
+        }
+
+        var reach =
+            log.Flows.Count >= MostFlows
+                ? new FlowReach(log.Flows[^1].Time - log.Flows[0].Time, $"only the last {MostFlows} refused packets were read")
+                : null;
+        return new(answer.Command, new Reading(FlowCoverage.Buffer, log, reach));
+    }
+
+    /// <returns>The time between the oldest and the newest flow of any verdict; zero when unknown.</returns>
+    private static async Task<TimeSpan> MeasureBufferAsync(AgentQueries agent, CancellationToken cancellationToken)
+    {
+        // The newest first: the buffer moves on between the two questions.
+        var (newest, oldest) = (await AskAsync("--last"), await AskAsync("--first"));
+        return newest - oldest ?? TimeSpan.Zero;
+
+        async Task<DateTimeOffset?> AskAsync(string end)
+        {
+            var answer = await agent.RunAsync(["hubble", "observe", "--output", "jsonpb", end, "1"], FlowReader.Read, cancellationToken);
+            return answer.Value?.Flows is [var flow, ..] && flow.Time != default ? flow.Time : null;
+        }
     }
 
     private List<Flow> TakeNew(string node, IReadOnlyList<Flow> flows)
@@ -79,8 +176,23 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
 
         return fresh;
     }
+
+    private sealed record Reading(string Source, FlowLog Log, FlowReach? Reach);
+
+    /// <param name="Flows">Null when the node gave no answer.</param>
+    private sealed record NodeFlows(string Node, IReadOnlyList<Flow>? Flows, IReadOnlyList<FlowGap> Gaps, FlowCoverage? Coverage = null);
 }
 
 /// <param name="Silent">Nodes that gave no answer.</param>
 /// <param name="Notes">Missing data, with reasons.</param>
-public sealed record GatheredFlows(IReadOnlyList<Flow> Flows, int Silent, IReadOnlyList<string> Notes);
+public sealed record GatheredFlows(IReadOnlyList<Flow> Flows, int Silent, IReadOnlyList<string> Notes)
+{
+    /// <summary>The same as <see cref="Notes"/>.</summary>
+    internal IReadOnlyList<FlowGap> Gaps { get; init; } = [];
+
+    /// <summary>One for each node that answered; empty after the first call.</summary>
+    internal IReadOnlyList<FlowCoverage> Coverage { get; init; } = [];
+
+    /// <summary>The span that all nodes which answered cover.</summary>
+    internal TimeSpan Covered => TimeSpan.FromSeconds(Coverage.Select(node => node.Seconds).DefaultIfEmpty().Min());
+}

@@ -34,7 +34,8 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
                 cancellationToken
             );
             var running = nodes.Where(node => agents.GetValueOrDefault(node.Name) is { Ready: true }).Select(node => node.Name).ToList();
-            var flows = running.Count == 0 ? null : await new FlowSource(pods, running, s_back).ReadAsync(cancellationToken);
+            var source = new FlowSource(pods, running, s_back) { Values = values };
+            var flows = running.Count == 0 ? null : await source.ReadAsync(cancellationToken);
             return [.. asked.SelectMany(lines => lines), .. flows is null ? [] : Refused(flows, nodes)];
         }
         catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
@@ -86,9 +87,10 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
     /// <summary>Strangers who are refused are a policy at work; a pod that is refused may be why something fails.</summary>
     private static IEnumerable<CheckLine> Refused(GatheredFlows gathered, IReadOnlyList<NodeSpec> nodes)
     {
-        foreach (var note in gathered.Notes)
+        var gaps = gathered.Gaps.Where(gap => !gap.IsCaveat).ToList();
+        foreach (var gap in gaps)
         {
-            yield return Flows(Verdict.Unknown(note)) with
+            yield return Flows(Verdict.Unknown($"{gap}")) with
             {
                 Expected = NoDrops,
                 Got = "none",
@@ -110,9 +112,10 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
             yield return Flows(Verdict.Warn(NoDrops, Name(others), "'slipway flows' has all", "losses"));
         }
 
-        if (gathered.Notes.Count + policies.Count + others.Count == 0)
+        if (gaps.Count + policies.Count + others.Count == 0)
         {
-            yield return Flows(Verdict.Pass(NoDrops, "none"));
+            var caveat = $"none in the last {FlowCoverage.Describe(gathered.Covered)}; 'slipway flows' says what may be missing";
+            yield return Flows(Verdict.Pass(NoDrops, gathered.Gaps.Count == 0 ? "none" : caveat));
         }
     }
 

@@ -21,10 +21,19 @@ public static class EvidenceGatherer
 
     /// <param name="program">Reads the program for short-lived pods that try the network; null places none.</param>
     /// <param name="suite">Result of Cilium's own tests, if somebody ran them.</param>
-    public static async Task<EvidenceReport> GatherAsync(
+    public static Task<EvidenceReport> GatherAsync(
         RunContext run,
         Func<CancellationToken, Task<byte[]>>? program,
         Answer<SuiteResult>? suite,
+        CancellationToken cancellationToken
+    ) => GatherAsync(run, program, suite, provoked: null, cancellationToken);
+
+    /// <summary>The same, with a trial of one node's guard at the end.</summary>
+    internal static async Task<EvidenceReport> GatherAsync(
+        RunContext run,
+        Func<CancellationToken, Task<byte[]>>? program,
+        Answer<SuiteResult>? suite,
+        NodeSpec? provoked,
         CancellationToken cancellationToken
     )
     {
@@ -43,6 +52,8 @@ public static class EvidenceGatherer
         var checkup = await Checkup.RunAsync(run.Ports.Fleet, run.Desired, run.Desired.Spec.Nodes, cancellationToken);
         var answers = await asked;
         var filtered = await filters.EndAsync(cancellationToken);
+        var provoker = new GuardProvoker(run.Kubernetes, run.Ports.Fleet, run.Wanted, run.Facts, run.Ports.Time);
+        var trial = provoked is null || program is null ? null : await provoker.RunAsync(provoked, program, cancellationToken);
         answers = answers with
         {
             Nodes =
@@ -51,6 +62,7 @@ public static class EvidenceGatherer
                     node with
                     {
                         Filter = filtered.GetValueOrDefault(node.Node, node.Filter),
+                        Trial = node.Node == provoked?.Name ? trial : null,
                         Checks = examined.Checks,
                     }
                 ),

@@ -20,6 +20,12 @@ public static class AgentQuestions
     /// <summary>Metric: flows that Hubble saw.</summary>
     public const string Flows = "hubble_flows_processed_total";
 
+    /// <summary>Metric: what the limits in the agent's programs discarded since the node booted, by <c>usage</c>.</summary>
+    internal const string RateLimited = "cilium_bpf_ratelimit_dropped_total";
+
+    /// <summary>Metric: events that Hubble lost since the agent started, by <c>source</c>.</summary>
+    internal const string LostEvents = "hubble_lost_events_total";
+
     public static IReadOnlyList<string> Status { get; } = ["cilium-dbg", "status", "-o", "json"];
 
     /// <summary>Only of the node itself: a list of all endpoints has some 50 KB for each pod.</summary>

@@ -1,3 +1,6 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>An agent's own status: <c>cilium-dbg status -o json</c>.</summary>
@@ -27,6 +30,12 @@ public sealed record CiliumAgentStatus
 
     /// <summary>Between nodes: <c>Native</c> or <c>Tunnel</c>.</summary>
     public string? Routing { get; init; }
+
+    /// <summary>Between pods and the NIC: <c>BPF</c> or <c>Legacy</c>.</summary>
+    internal string? HostRouting { get; init; }
+
+    /// <summary>Null when Hubble is off.</summary>
+    internal HubbleBuffer? Buffer { get; init; }
 
     /// <summary>Devices that the bandwidth manager looks after; empty when it is off.</summary>
     public IReadOnlyList<string> BandwidthDevices { get; init; } = [];
@@ -67,6 +76,8 @@ public sealed record CiliumAgentStatus
             NodePortMode = services["features"]["nodePort"]["enabled"].Flag == true ? services["features"]["nodePort"]["mode"].Text : null,
             Masquerading = isMasquerading ? masquerading["mode"].Text ?? "unknown" : null,
             Routing = status["routing"]["inter-host-routing-mode"].Text,
+            HostRouting = status["routing"]["intra-host-routing-mode"].Text,
+            Buffer = HubbleBuffer.Read(status["hubble"]["observer"]),
             BandwidthDevices = status["bandwidth-manager"]["enabled"].Flag == true ? [.. status["bandwidth-manager"]["devices"].Texts] : [],
             FailingControllers =
             [
@@ -84,3 +95,28 @@ public sealed record CiliumAgentStatus
 
 /// <param name="State"><c>Ok</c>, <c>Warning</c>, <c>Failure</c> or <c>Disabled</c>; null when the agent does not tell.</param>
 public sealed record ComponentState(string Name, string? State, string? Message);
+
+/// <summary>Hubble's ring of the newest flows, of all verdicts.</summary>
+/// <param name="Uptime">Since the agent started.</param>
+/// <param name="IsFull">Each new flow pushes the oldest one out.</param>
+/// <param name="Seen">Flows since the agent started.</param>
+internal sealed partial record HubbleBuffer(TimeSpan Uptime, bool IsFull, long Seen)
+{
+    /// <summary>The agent leaves out a number that is zero.</summary>
+    public static HubbleBuffer? Read(JsonAnswer observer) =>
+        GoDuration().Match(observer["uptime"].Text ?? "") is { Success: true, Length: > 0 } uptime
+        && observer["max-flows"].Number is { } most
+            ? new(
+                TimeSpan.FromSeconds((Part(uptime, "h") * 3600) + (Part(uptime, "m") * 60) + Part(uptime, "s")),
+                observer["current-flows"].Number >= most,
+                observer["seen-flows"].Number ?? 0
+            )
+            : null;
+
+    private static long Part(Match duration, string unit) =>
+        duration.Groups[unit] is { Success: true } digits ? long.Parse(digits.ValueSpan, CultureInfo.InvariantCulture) : 0;
+
+    /// <summary>Such as <c>26h3m9.96s</c>; fractions of a second are left out.</summary>
+    [GeneratedRegex(@"^((?<h>[0-9]{1,6})h)?((?<m>[0-9]{1,6})m)?((?<s>[0-9]{1,9})(\.[0-9]+)?s|[0-9.]+[mµn]s)?$")]
+    private static partial Regex GoDuration();
+}

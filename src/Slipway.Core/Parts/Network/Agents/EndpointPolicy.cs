@@ -33,8 +33,11 @@ public sealed record EndpointPolicy
     /// <summary>Policies that the rules in force come from; empty where the agent does not tell.</summary>
     public IReadOnlyCollection<string> Policies { get; init; } = [];
 
-    /// <summary>The node's programs were built from these rules. Until then the old ones hold.</summary>
-    public bool IsSettled => State == "ready" && Revision is not null && Revision == WantedRevision;
+    /// <summary>
+    /// The node's programs were built from these rules. Until then the old ones hold. A policy for other endpoints raises only the revision
+    /// in force, which is then above the wanted one (Cilium: pkg/endpoint, setPolicyRevision).
+    /// </summary>
+    public bool IsSettled => State == "ready" && Revision >= WantedRevision;
 
     public bool IsHost => Identity == Host;
 

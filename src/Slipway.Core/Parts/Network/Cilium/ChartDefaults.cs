@@ -44,6 +44,7 @@ internal static class ChartDefaults
         ["egressMasqueradeInterfaces"] = "egress-masquerade-interfaces",
         ["enableMasqueradeRouteSource"] = "enable-masquerade-to-route-source",
         ["ipMasqAgent/enabled"] = "enable-ip-masq-agent",
+        ["bpf/hostLegacyRouting"] = "enable-host-legacy-routing",
         ["bpf/vlanBypass"] = "vlan-bpf-bypass",
     };
 

@@ -85,8 +85,13 @@ public static class CiliumPlanner
     /// <summary>Differences between the live release and the spec: the chart's version first, then its values.</summary>
     public static IReadOnlyList<ConfigChange> FindChanges(DesiredState desired, ReleaseObservation live)
     {
-        var changes = FindValueChanges(live.Values, desired.CiliumValues).ToList();
         var chart = $"{Release}-{desired.Spec.Cilium.Version.ToString()[1..]}";
+        if (live.Chart == chart && !FindValueChanges(live.Values, desired.CiliumValues).Any() && !NamesTraces(desired.Spec))
+        {
+            return [];
+        }
+
+        var changes = Compare(live.Values, desired.CiliumValues).ToList();
         if (live.Chart != chart)
         {
             changes.Insert(
@@ -105,8 +110,15 @@ public static class CiliumPlanner
         return changes;
     }
 
-    /// <summary>To write out a default of the chart changes nothing, and is no reason to restart agents.</summary>
+    /// <summary>The changes that are a reason to restart agents. Traces that are still on wait for such a change.</summary>
     internal static IEnumerable<ConfigChange> FindValueChanges(JsonObject running, JsonObject wanted) =>
+        Compare(running, wanted).Where(change => change.Path != "bpf.events.trace" || !EventValues.StillTraces(running, wanted));
+
+    private static bool NamesTraces(ClusterSpec spec) =>
+        new ValueReader(UserValues.Read(spec.Cilium, "cilium.values", []).Values).Node(EventValues.Traces) is not null;
+
+    /// <summary>To write out a default of the chart changes nothing.</summary>
+    private static IEnumerable<ConfigChange> Compare(JsonObject running, JsonObject wanted) =>
         ValueDiff.Between(ChartDefaults.Complete(running, wanted), ChartDefaults.Complete(wanted, running));
 
     private static IEnumerable<string> DescribeLostEdits(ReleaseObservation live, ReleaseDrift drift)
@@ -171,6 +183,16 @@ public static class CiliumPlanner
 
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
     {
+        if (
+            observed.Cluster.Release is { } live
+            && EventValues.StillTraces(live.Values, desired.CiliumValues)
+            && FindChanges(desired, live).Count == 0
+        )
+        {
+            yield return "Cilium still traces packets, which crowds out the verdicts that 'slipway flows' shows; traces go off with the "
+                + $"next change of Cilium, or now with {EventValues.TracesKey}: false";
+        }
+
         if (
             observed.Cluster.Release is null
             && UnknownParts.Gaps(desired, observed).Release is null

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Versions;
 
@@ -9,7 +10,13 @@ namespace Slipway.Core.Cilium;
 /// </summary>
 internal static class EventValues
 {
-    /// <summary>Events a second on one node; measured: 860 to 1,040 ns for a sent packet, and the agent is nearly idle.</summary>
+    public const string Traces = "bpf/events/trace/enabled";
+
+    public const string TracesKey = "cilium.values.bpf.events.trace.enabled";
+
+    private const string RateLimit = "bpf/events/default/rateLimit";
+
+    /// <summary>Events a second on one node; measured: the agent is nearly idle in a flood.</summary>
     private const int Limit = 1000;
 
     /// <summary>Cilium 1.16 can only switch events on and off.</summary>
@@ -19,27 +26,27 @@ internal static class EventValues
     {
         if (!user.Flag("hostFirewall/enabled", spec.Policies.Enabled))
         {
-            return [];
+            yield break;
         }
 
-        return CanLimit(spec.Cilium.Version)
-            ?
-            [
-                new(
-                    "bpf/events/default/rateLimit",
-                    Limit,
-                    "events a second on a node; without a limit, the host firewall reports every packet that a validator sends"
-                ),
-                new("bpf/events/default/burstLimit", Limit, "the agent needs it beside rateLimit"),
-            ]
-            :
-            [
-                new(
-                    "bpf/events/trace/enabled",
-                    false,
-                    "with the host firewall, every packet that a validator sends would be reported, at 4 times its cost; "
-                        + "Hubble still shows new connections and drops. Cilium 1.17 and later can limit events instead"
-                ),
-            ];
+        // Traces and verdicts take from one bucket (Cilium: bpf/lib/trace.h and policy_log.h).
+        yield return new(
+            Traces,
+            false,
+            "with the host firewall, every packet that a validator sends would be reported, at 4 times its cost, and crowd out "
+                + "the verdicts of policies; Hubble still shows new connections that policies judge, and drops"
+        );
+        if (CanLimit(spec.Cilium.Version))
+        {
+            yield return new(RateLimit, Limit, "events a second on a node; without a limit, a small flood keeps the agent busy");
+            yield return new("bpf/events/default/burstLimit", Limit, "the agent needs it beside rateLimit");
+        }
     }
+
+    /// <summary>True for a release from before Slipway turned traces off beside the limit.</summary>
+    public static bool StillTraces(JsonObject running, JsonObject wanted) =>
+        new ValueReader(running) is var values
+        && values.Node(RateLimit) is not null
+        && values.Node(Traces) is null
+        && !new ValueReader(wanted).Flag(Traces, true);
 }

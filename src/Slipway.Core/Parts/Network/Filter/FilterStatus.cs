@@ -104,7 +104,11 @@ public sealed record FilterInterface(string Name, string Slot, string Attach, st
 /// <param name="Group">Senders: <c>Staked</c>, <c>Unknown</c> …</param>
 /// <param name="Verdict"><c>Pass</c>, <c>Drop</c>, <c>WouldDrop</c> …</param>
 /// <param name="Reason">Such as <c>SourceLimit</c>.</param>
-public sealed record FilterCounter(string? Group, string? Verdict, string? Reason, ulong Packets);
+public sealed record FilterCounter(string? Group, string? Verdict, string? Reason, ulong Packets)
+{
+    /// <summary>Of the port, such as <c>Gossip</c> or <c>Rpc</c>.</summary>
+    public string? Role { get; init; }
+}
 
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,

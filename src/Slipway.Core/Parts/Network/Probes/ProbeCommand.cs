@@ -96,6 +96,13 @@ public sealed record ProbeCommand
             "10"
         );
 
+    /// <summary>Loses datagrams at a socket of its own on the loopback address.</summary>
+    internal static ProbeCommand Overflow() => new(TimeSpan.FromSeconds(2), "overflow");
+
+    /// <summary>Begins TCP connections at a steady rate, and completes none.</summary>
+    internal static ProbeCommand Knock(IPAddress address, int port, int perSecond, int seconds) =>
+        new(TimeSpan.FromSeconds(seconds), "knock", Target(address, port), "--rate", Number(perSecond), "--seconds", Number(seconds));
+
     private static string Target(IPAddress address, int port) => new IPEndPoint(address, port).ToString();
 
     private static string Number(double value) => ((long)value).ToString(CultureInfo.InvariantCulture);

@@ -60,6 +60,7 @@ public static class CiliumValues
     {
         return ChartDefaults.Knows(path)
             || IsBelow("devices", "underlayProtocol")
+            || (spec.Cilium.PrefersEbpfHostRouting && path == HostRouting.Legacy)
             || (spec.Policies.Enabled && IsBelow("dnsProxy/", "bpf/events/"))
             || (spec.Cilium.FlowLog == FlowLogPlace.Disk && IsBelow("extraHostPathMounts", "hubble/export/"));
 

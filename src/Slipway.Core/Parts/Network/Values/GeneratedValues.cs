@@ -86,11 +86,7 @@ internal static class GeneratedValues
         return
         [
             new("bpf/masquerade", ebpf, reason),
-            new(
-                "bpf/hostLegacyRouting",
-                true,
-                "Talos forwards cluster DNS to an address of the host, which eBPF host routing cannot reach (cilium/cilium#36737)"
-            ),
+            HostRouting.Choose(spec),
             // bpf.masquerade: false alone would leave NAT to iptables.
             new("enableIPv4Masquerade", nat && PodCidr(spec, ipv6: false) is not null, reason),
             new("enableIPv6Masquerade", nat && PodCidr(spec, ipv6: true) is not null, reason),
@@ -113,7 +109,7 @@ internal static class GeneratedValues
                 "cilium.acceleration in the spec; a NIC has one XDP hook, and Slipway's packet filter uses it"
             ),
             new("bandwidthManager/enabled", true, "paces sent packets with the fq queue discipline"),
-            new("bandwidthManager/bbr", false, "BBR for pods needs eBPF host routing; the agent refuses both together"),
+            new("bandwidthManager/bbr", false, "BBR for pods needs eBPF host routing, and would change TCP for the whole node"),
         ];
 
     private static IEnumerable<ChartValue> Replies(ClusterSpec spec, ValueReader user)

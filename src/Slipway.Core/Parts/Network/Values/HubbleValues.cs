@@ -6,6 +6,9 @@ namespace Slipway.Core.Cilium;
 /// <summary>Hubble: what Cilium saw, as flows, metrics and a file of verdicts.</summary>
 internal static class HubbleValues
 {
+    /// <summary>The filter of the flow log.</summary>
+    public const string RefusedFlows = """{"verdict":["DROPPED","ERROR","AUDIT"]}""";
+
     private const string Disk = "/var/log/cilium-hubble";
 
     /// <summary>The chart refuses a relay without Hubble and a UI without the relay: ours go off with what the user switches off.</summary>
@@ -72,7 +75,7 @@ internal static class HubbleValues
         );
         yield return new(
             "hubble/export/static/allowList",
-            GeneratedValues.List("""{"verdict":["DROPPED","ERROR","AUDIT"]}"""),
+            GeneratedValues.List(RefusedFlows),
             "AUDIT is what a policy would have dropped: read these before you end audit mode"
         );
         yield return new("hubble/export/static/denyList", new JsonArray(), "nothing is left out");

@@ -206,7 +206,7 @@ internal static class RoutingRules
             }
         }
         // With NAT in iptables the agent turns eBPF host routing off by itself.
-        else if (!MasqueradesInIptables(values))
+        else if (!MasqueradesInIptables(values) && HostRouting.ForwardsDns(spec))
         {
             findings.Warning(
                 "bpf/hostLegacyRouting",
@@ -319,7 +319,7 @@ internal static class RoutingRules
         }
     }
 
-    private static bool MasqueradesInIptables(ValueReader values) =>
+    public static bool MasqueradesInIptables(ValueReader values) =>
         !values.Flag("bpf/masquerade") && values.Flag("enableIPv4Masquerade", true);
 
     private static bool Native(ValueReader values) => values.Text("routingMode") == "native";

@@ -10,6 +10,11 @@ internal static class AgentStatusJson
     public static JsonObject Write(AgentView agent)
     {
         var masquerades = agent.Config("enable-ipv4-masquerade") == "true" || agent.Config("enable-ipv6-masquerade") == "true";
+        // The agent falls back to the kernel's stack wherever netfilter is needed.
+        var routesInEbpf =
+            agent.Config("enable-host-legacy-routing") != "true"
+            && agent.Config("kube-proxy-replacement") == "true"
+            && (!masquerades || agent.Config("enable-bpf-masquerade") == "true");
         var paces = agent.Config("enable-bandwidth-manager") == "true";
         return new JsonObject
         {
@@ -34,7 +39,7 @@ internal static class AgentStatusJson
             ["routing"] = new JsonObject
             {
                 ["inter-host-routing-mode"] = agent.Config("routing-mode") == "native" ? "Native" : "Tunnel",
-                ["intra-host-routing-mode"] = "Legacy",
+                ["intra-host-routing-mode"] = routesInEbpf ? "BPF" : "Legacy",
             },
             ["bandwidth-manager"] = paces
                 ? new JsonObject
@@ -56,8 +61,8 @@ internal static class AgentStatusJson
                 ["state"] = "Ok",
                 ["observer"] = new JsonObject
                 {
-                    ["current-flows"] = Math.Min(agent.SecondsUp, 4095),
-                    ["max-flows"] = 4095,
+                    ["current-flows"] = Math.Min(agent.SecondsUp, HubbleJson.Capacity),
+                    ["max-flows"] = HubbleJson.Capacity,
                     ["seen-flows"] = agent.SecondsUp,
                     ["uptime"] = string.Create(CultureInfo.InvariantCulture, $"{agent.SecondsUp}s"),
                 },

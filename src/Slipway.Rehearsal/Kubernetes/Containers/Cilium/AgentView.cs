@@ -30,9 +30,14 @@ internal sealed class AgentView
         _config = store.Find(BuiltInResources.ConfigMaps, "kube-system", "cilium-config")?.Json["data"] as JsonObject ?? [];
         Nodes = [.. store.List(BuiltInResources.Nodes).Items.OrderBy(node => node.Name, StringComparer.Ordinal)];
         var own = Nodes.FirstOrDefault(node => node.Name == Node)?.Json;
-        var policies = store.Registry.Stored("ciliumclusterwidenetworkpolicies.cilium.io") is { } type ? store.List(type).Items : [];
-        Revision = 1 + policies.Sum(policy => policy.Json.Number("metadata", "generation") ?? 1);
-        Policies = [.. policies.Where(policy => !policy.IsDeleting && Selects(policy.Json, own)).Select(policy => policy.Name)];
+        var policies = ((string[])["ciliumclusterwidenetworkpolicies.cilium.io", "ciliumnetworkpolicies.cilium.io"])
+            .Select(store.Registry.Stored)
+            .OfType<ResourceType>()
+            .SelectMany(type => store.List(type).Items)
+            .ToList();
+        var selecting = policies.FindAll(policy => !policy.IsDeleting && Selects(policy.Json, own));
+        (Revision, HostRevision) = (CountChanges(policies), CountChanges(selecting));
+        Policies = [.. selecting.Select(policy => policy.Name)];
     }
 
     public DateTimeOffset Now { get; }
@@ -49,6 +54,9 @@ internal sealed class AgentView
 
     /// <summary>Revision of all policies; it grows with each change.</summary>
     public long Revision { get; }
+
+    /// <summary>The revision that the node's own rules were last computed for. Policies for others leave it behind.</summary>
+    public long HostRevision { get; }
 
     /// <summary>Names of those that select this node.</summary>
     public IReadOnlyList<string> Policies { get; }
@@ -83,6 +91,9 @@ internal sealed class AgentView
     public string? Config(string key) => _config.Text(key);
 
     public static bool IsReady(StoredObject node) => Conditions.IsTrue(node.Json, "Ready");
+
+    private static long CountChanges(List<StoredObject> policies) =>
+        1 + policies.Sum(policy => policy.Json.Number("metadata", "generation") ?? 1);
 
     private static DateTimeOffset StartOf(JsonObject pod) =>
         DateTimeOffset.TryParse(pod.Text("status", "startTime"), CultureInfo.InvariantCulture, out var start)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Slipway.Core.Flows;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Resources;
 
@@ -97,6 +98,14 @@ internal sealed class CiliumAgents(
             ["hubble", "list", "nodes", ..] => Json(HubbleJson.Nodes(agent)),
             ["hubble", "status", ..] => Json(HubbleJson.Status(agent)),
             ["hubble", "observe", "--type", _, "--from-ip", var source, ..] => Flows(agent, attempt => attempt.Source == source),
+            ["hubble", "observe", "--output", _, "--first" or "--last", "1"] => new CommandAnswer(
+                0,
+                HubbleJson.End(agent, oldest: words[4] == "--first")
+            ),
+            ["bash", "-c", _, FlowLogFile.Name, _, _, var seconds, ..] => new CommandAnswer(
+                0,
+                HubbleJson.Log(agent, _connections.Judged, long.Parse(seconds, CultureInfo.InvariantCulture))
+            ),
             ["hubble", "observe", ..] => Flows(agent, attempt => !attempt.IsAllowed),
             ["iptables-save", ..] => new CommandAnswer(0, Iptables(agent)),
             ["tc", "qdisc", "show", ..] => new CommandAnswer(0, Queues(agent)),
@@ -149,7 +158,7 @@ internal sealed class CiliumAgents(
                 ["policy"] = new JsonObject
                 {
                     ["realized"] = EndpointPolicy(agent, agent.Enforcement, agent.IsInForce ? agent.Revision : 1),
-                    ["spec"] = EndpointPolicy(agent, agent.Enforcement, agent.Revision),
+                    ["spec"] = EndpointPolicy(agent, agent.Enforcement, agent.HostRevision),
                 },
             },
         };

@@ -7,6 +7,9 @@ namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 /// <summary>Answers of <c>hubble</c>: the relay's, and flows of one node.</summary>
 internal static class HubbleJson
 {
+    /// <summary>Flows in Hubble's buffer; a rehearsed node has one a second.</summary>
+    public const int Capacity = 4095;
+
     public static JsonArray Nodes(AgentView agent) =>
         new([
             .. agent.Nodes.Select(node => new JsonObject
@@ -42,6 +45,19 @@ internal static class HubbleJson
                     .Where(filter)
                     .Select(attempt => Flow(agent, attempt).ToJsonString(JsonAccess.Output) + "\n")
             );
+    }
+
+    /// <summary>The flow log's last seconds, as Slipway's script prints them. It never grows large enough to be rotated.</summary>
+    public static string Log(AgentView agent, IEnumerable<JudgedConnection> attempts, long seconds) =>
+        Observe(agent, attempts, attempt => !attempt.IsAllowed && attempt.Time >= agent.Now.AddSeconds(-seconds))
+        + $$$"""{"flow_log":{"now":"{{{agent.Now.Timestamp()}}}","oldest":""}}"""
+        + "\n";
+
+    /// <summary>The oldest or the newest flow in the buffer.</summary>
+    public static string End(AgentView agent, bool oldest)
+    {
+        var time = agent.Now.AddSeconds(oldest ? -Math.Min(agent.SecondsUp, Capacity) : 0);
+        return Flow(agent, new(time, "192.0.2.100", agent.Address, 8001) { IsAllowed = true }).ToJsonString(JsonAccess.Output) + "\n";
     }
 
     private static JsonObject Flow(AgentView agent, JudgedConnection attempt)

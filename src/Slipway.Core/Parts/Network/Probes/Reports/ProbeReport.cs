@@ -25,6 +25,9 @@ public sealed record ProbeReport
     public ServeReport? Served { get; init; }
 
     public BpfReport? Bpf { get; init; }
+
+    /// <summary>Result of overflow: datagrams that found the socket full. Result of knock: connections that were begun.</summary>
+    public long? Packets { get; init; }
 }
 
 /// <summary>Result of connect, resolve and datagram.</summary>

@@ -1,0 +1,80 @@
+using System.Globalization;
+using Slipway.Core.Cilium;
+using Slipway.Core.Evidence.Answers;
+
+namespace Slipway.Core.Flows;
+
+/// <summary>The file in which an agent keeps refused flows, with the older files that it was rotated to.</summary>
+/// <param name="Setting">Where the agent's container has the path that the running agent writes to.</param>
+internal sealed record FlowLogFile(string Path, string Setting = "/tmp/cilium/config-map/hubble-export-file-path")
+{
+    /// <summary>The script's name in lists of processes.</summary>
+    public const string Name = "slipway-flow-log";
+
+    /// <summary>Flows in one answer; a flow has 1 to 2 KB.</summary>
+    public const int PageSize = 10_000;
+
+    /// <summary>
+    /// Selects by the node's own clock; times in RFC 3339 sort as text. The agent creates the file with the first refused flow, so only its
+    /// setting tells an empty log from none.
+    /// </summary>
+    private const string Script = """
+        set -o pipefail; export LC_ALL=C
+        log=$1
+        [ "$(cat "$2")" = "$log" ] || { echo "the agent writes no flows to $log" >&2; exit 3; }
+        now=$(date +%s)
+        all() { for file in "${log%.*}"-[0-9]* "$log"; do [ ! -e "$file" ] || gzip -cdf "$file" || return; done; }
+        rotated=("${log%.*}"-[0-9]*)
+        [ ! -e "${rotated[0]}" ] || oldest=$(all | awk -F'"time":"' 'NF > 1 { print substr($2, 1, 19) "Z"; exit }')
+        all | awk -F'"time":"' -v from="$(date -u -d "@$((now - $3))" +%FT%T)" -v before="$4" \
+          '$2 >= from && $2 < before && /"verdict":"(DROPPED|ERROR|AUDIT)"/' | tail -n "$5" || exit
+        printf '{"flow_log":{"now":"%s","oldest":"%s"}}\n' "$(date -u -d "@$now" +%FT%TZ)" "$oldest"
+        """;
+
+    /// <summary>Null when these values keep no log, or one that may lack refused flows or their fields.</summary>
+    public static FlowLogFile? Find(ValueReader values) =>
+        values.Flag("hubble/export/static/enabled")
+        && values.List("hubble/export/static/allowList").DefaultIfEmpty(HubbleValues.RefusedFlows).Contains(HubbleValues.RefusedFlows)
+        && !values.List("hubble/export/static/denyList").Concat(values.List("hubble/export/static/fieldMask")).Any()
+            ? new FlowLogFile(values.Text("hubble/export/static/filePath") ?? "/var/run/cilium/hubble/events.log")
+            : null;
+
+    /// <summary>Null for an answer that holds neither flows nor the script's last line.</summary>
+    public static FlowLogPage? Read(string text)
+    {
+        var last = text.AsSpan().TrimEnd().LastIndexOf('\n') + 1;
+        var end = JsonAnswer.Read(text[last..], line =>
+            ReadTime(line["flow_log"]["now"]) is { } now ? new FlowLogEnd(now, ReadTime(line["flow_log"]["oldest"])) : null
+        );
+        var log = FlowReader.Read(end is null ? text : text[..last]);
+        return end is null && log.Flows.Count == 0 ? null : new FlowLogPage(log, end);
+    }
+
+    /// <summary>The command that prints the newest flows of a span.</summary>
+    /// <param name="before">Null for the newest of all.</param>
+    public IReadOnlyList<string> Ask(TimeSpan back, DateTimeOffset? before) =>
+        [
+            "bash",
+            "-c",
+            Script,
+            Name,
+            Path,
+            Setting,
+            ((long)back.TotalSeconds).ToString(CultureInfo.InvariantCulture),
+            (before ?? DateTimeOffset.MaxValue).UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture),
+            PageSize.ToString(CultureInfo.InvariantCulture),
+        ];
+
+    private static DateTimeOffset? ReadTime(JsonAnswer time) =>
+        DateTimeOffset.TryParse(time.Text, CultureInfo.InvariantCulture, out var read) ? read : null;
+}
+
+/// <param name="End">Null when the answer broke off.</param>
+internal sealed record FlowLogPage(FlowLog Log, FlowLogEnd? End)
+{
+    public bool IsFull => Log.Flows.Count + Log.DamagedLines >= FlowLogFile.PageSize;
+}
+
+/// <param name="Now">By the node's clock.</param>
+/// <param name="Oldest">Flows before this time may have been deleted; null while the log was never rotated.</param>
+internal sealed record FlowLogEnd(DateTimeOffset Now, DateTimeOffset? Oldest);

@@ -1,0 +1,33 @@
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Cilium;
+
+/// <summary>Whether packets between pods and the NIC skip the kernel's stack: Cilium's eBPF host routing.</summary>
+internal static class HostRouting
+{
+    public const string Legacy = "bpf/hostLegacyRouting";
+
+    /// <summary>Whether CoreDNS asks a node's own resolver: see talos-patches/40-host-dns.yaml.</summary>
+    public static bool ForwardsDns(ClusterSpec spec) =>
+        spec.Nodes.Any(node => node.FinalNetwork?.ForwardsDnsToHost ?? spec.Cilium.Masquerade != MasqueradeProfile.Ebpf);
+
+    public static ChartValue Choose(ClusterSpec spec)
+    {
+        var obstacle =
+            ForwardsDns(spec)
+                ? "Talos forwards cluster DNS to an address of the host, which eBPF host routing cannot reach (cilium/cilium#36737)"
+            : spec.Cilium.Masquerade != MasqueradeProfile.Ebpf ? "Slipway uses eBPF host routing only with cilium.masquerade: ebpf"
+            : spec.Nodes.Any(node => node.FinalNetwork?.HasKubeSpan == true) ? "KubeSpan needs the kernel's stack (siderolabs/talos#11235)"
+            : !spec.Cilium.PrefersEbpfHostRouting ? "cilium.hostRouting is legacy; auto would turn eBPF host routing on"
+            : null;
+        return new(Legacy, obstacle is not null, obstacle ?? "cilium.hostRouting is auto, and cluster DNS does not go through the host");
+    }
+
+    /// <summary>The mode that agents report with these values; null where the values leave it to them.</summary>
+    public static string? Expect(ValueReader values) =>
+        values.Node(Legacy) is null ? null
+        : values.Flag(Legacy) ? "Legacy"
+        // With any of these the agent falls back by itself.
+        : RoutingRules.MasqueradesInIptables(values) || !values.Flag("kubeProxyReplacement") || values.HasIpsec ? null
+        : "BPF";
+}

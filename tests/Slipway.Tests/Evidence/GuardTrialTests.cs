@@ -1,0 +1,193 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Text.Json.Nodes;
+using Slipway.Cli;
+using Slipway.Core.Cilium;
+using Slipway.Core.Doctor;
+using Slipway.Core.Evidence;
+using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Evidence.Effects;
+using Slipway.Core.Filter;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Ports;
+using Slipway.Core.Spec;
+using Slipway.Kubernetes;
+using Slipway.Rehearsal;
+using Slipway.Rehearsal.Commands;
+using Slipway.Rehearsal.Kubernetes.Containers;
+using Slipway.Tests.Cilium;
+using Slipway.Tests.Cli.Commands;
+using Slipway.Tests.Rehearsal.Kubernetes;
+
+namespace Slipway.Tests.Evidence;
+
+/// <summary>'verify --provoke-guard' claims only what the filter's counters show, and sends nothing where they can show nothing.</summary>
+public sealed class GuardTrialTests
+{
+    private static readonly ClusterSpec s_spec = Clusters.Usual with
+    {
+        Nodes = [Clusters.Node("worker-1", "10.0.0.21", NodeRole.Worker), Clusters.Node("worker-2", "10.0.0.22", NodeRole.Worker)],
+    };
+
+    [Theory]
+    [InlineData(1, 1400, 600, 9000, 0, EvidenceOutcome.Proven, "600 of 2,000 from strangers were dropped")]
+    [InlineData(1, 1400, 600, 9000, 0, EvidenceOutcome.Proven, "staked senders lost 0 of 9,000 packets")]
+    [InlineData(1, 1400, 600, 9000, 5, EvidenceOutcome.Failed, "staked senders lost 5 of 9,005 packets")]
+    [InlineData(1, 1400, 600, 0, 0, EvidenceOutcome.Unknown, "not measured: no staked sender")]
+    [InlineData(1, 3, 0, 9000, 0, EvidenceOutcome.Unknown, "the filter counted 3 of strangers")]
+    [InlineData(1, 2000, 0, 9000, 0, EvidenceOutcome.Failed, "none was dropped")]
+    [InlineData(0, 2000, 0, 9000, 0, EvidenceOutcome.Failed, "the guard did not arm")]
+    [InlineData(-1, 2000, 0, 9000, 0, EvidenceOutcome.Unknown, "restarted")]
+    public void The_growth_of_the_counters_decides(
+        int arms,
+        int passed,
+        int dropped,
+        int staked,
+        int lost,
+        EvidenceOutcome outcome,
+        string told
+    )
+    {
+        var trial = new GuardTrial(Status(0, 0, 0, 0, 0), Status(arms, passed, dropped, staked, lost), Sent: 2000);
+        var all = ProvenCluster.Answers;
+
+        var line = CriteriaList
+            .Evaluate(all with { Nodes = [.. all.Nodes.SkipLast(1), all.Nodes[^1] with { Trial = ProvenCluster.Told(trial) }] })
+            .Single(line => line.Id == "xdp.limits");
+
+        Assert.Equal(outcome, line.Outcome);
+        Assert.Contains(line.Proofs, proof => proof.Value.Contains(told, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_node_loses_datagrams_and_then_a_pod_elsewhere_knocks_at_its_RPC_port()
+    {
+        var (answer, commands) = await ProvokeAsync(s_spec, """ "guard": {"armed": false, "arms": 0}, "stake": {"hasNode": true} """);
+
+        Assert.Equal(2000, answer.Value?.Sent);
+        Assert.Equal(["worker-2 host: overflow", "worker-1 pod: knock 10.0.0.22:8899 --rate 400 --seconds 5"], commands);
+    }
+
+    [Theory]
+    [InlineData("tunnel", """ "guard": {"armed": false}, "stake": {"hasNode": true} """, "with a tunnel")]
+    [InlineData("alone", """ "guard": {"armed": false}, "stake": {"hasNode": true} """, "no other node")]
+    [InlineData("operators", """ "guard": {"armed": false}, "stake": {"hasNode": true} """, "is no stranger")]
+    [InlineData("", """ "guard": {"armed": true}, "stake": {"hasNode": true} """, "armed already")]
+    [InlineData("", """ "guard": {"armed": false}, "stake": {"hasNode": true, "stale": "its RPC is silent"} """, "its RPC is silent")]
+    public async Task Nothing_is_sent_where_nothing_can_be_measured(string cluster, string status, string reason)
+    {
+        var spec = cluster switch
+        {
+            "tunnel" => s_spec with { Network = s_spec.Network with { Tunnel = TunnelProtocol.Vxlan } },
+            "alone" => s_spec with { Nodes = [s_spec.Nodes[^1]] },
+            "operators" => s_spec with { Network = s_spec.Network with { OperatorCidrs = ["10.0.0.0/8"] } },
+            _ => s_spec,
+        };
+
+        var (answer, commands) = await ProvokeAsync(spec, status);
+
+        Assert.StartsWith("not measured: ", answer.Problem, StringComparison.Ordinal);
+        Assert.Contains(reason, answer.Problem, StringComparison.Ordinal);
+        Assert.Empty(commands);
+    }
+
+    [Theory]
+    [InlineData("observe", "val-1", "val-1 has no filter in mode guard")]
+    [InlineData("guard", "cp1", "cp1 has no filter in mode guard")]
+    [InlineData("guard", "192.0.2.1", "the spec has no node")]
+    [InlineData("guard", "val-1 --passive", "needs probe pods")]
+    public async Task Only_a_guarded_node_of_the_spec_is_provoked(string mode, string words, string error)
+    {
+        using var folder = new CommandFolder(
+            CommandFolder.Spec.Replace("agave,", "agave, talos: {installer: 'registry.example/i:v1.12.11'},", StringComparison.Ordinal)
+                + $"\nxdp: {{mode: {mode}, stake: {{rpc: 'http://127.0.0.1:8899'}}}}\n"
+        );
+
+        var run = await folder.Run(["verify", "--provoke-guard", .. words.Split(' ')]);
+
+        Assert.Contains(error, run.Error, StringComparison.Ordinal);
+        Assert.NotEqual(ExitCodes.Ok, run.ExitCode);
+    }
+
+    /// <summary>Each number is added to what the node had counted before.</summary>
+    private static FilterStatus Status(int arms, int passed, int dropped, int staked, int lost) =>
+        new()
+        {
+            Guard = new FilterGuard(false, 4 + arms),
+            Counters =
+            [
+                new("Unknown", "Pass", "Accepted", (ulong)(70 + passed)) { Role = "Rpc" },
+                new("Unknown", "Drop", "SourceLimit", (ulong)(70 + dropped)) { Role = "Rpc" },
+                new("Unknown", "Drop", "SourceLimit", (ulong)(70 + staked)) { Role = "Gossip" },
+                new("Staked", "Pass", "Accepted", (ulong)(70 + staked)) { Role = "Gossip" },
+                new("Staked", "Drop", "ClassLimit", (ulong)(70 + lost)) { Role = "Gossip" },
+            ],
+        };
+
+    private static async Task<(Answer<GuardTrial> Answer, IReadOnlyList<string> Commands)> ProvokeAsync(ClusterSpec spec, string status)
+    {
+        using var time = VirtualClock.Leaping();
+        var probes = new RecordedProbes();
+        await using var rehearsed = await RehearsedCluster.StartAsync(time, containers: probes);
+        using var connector = new KubernetesConnector(TimeProvider.System);
+        using var cluster = BusyPort.Create(connector.Connect(rehearsed.Access), time);
+        await rehearsed.RunAgentAsync("worker-1");
+        await rehearsed.RunAgentAsync("worker-2");
+        var node = Stub.Create<ITalosNode>(() =>
+            Task.FromResult<IReadOnlyDictionary<string, FileContent>>(
+                new Dictionary<string, FileContent>
+                {
+                    [FilterExtension.StatusFile] = FileContent.FromText(
+                        $$"""{"schema": 1, "config": {}, "mode": "guard", "writtenAt": "{{time.GetUtcNow():O}}", {{status}} }"""
+                    ),
+                }
+            )
+        );
+        var desired = ProvenCluster.Desired with { Spec = spec, CiliumValues = CiliumValues.For(spec) };
+        var facts = Stub.Create<IFacts>(() => new ClusterObservation());
+        var answer = await new GuardProvoker(cluster, Stub.Create<ITalosFleet>(() => node), desired, facts, time).RunAsync(
+            spec.Nodes[^1],
+            _ => Task.FromResult<byte[]>([1]),
+            TestContext.Current.CancellationToken
+        );
+        return (answer, [.. probes.Commands]);
+    }
+
+    /// <summary>An interface of which one member is used.</summary>
+#pragma warning disable CA1852 // The runtime derives the port's class from this one.
+    internal class Stub : DispatchProxy
+#pragma warning restore CA1852
+    {
+        private Func<object> _answer = null!;
+
+        public static T Create<T>(Func<object> answer)
+        {
+            var stub = Create<T, Stub>();
+            ((Stub)(object)stub!)._answer = answer;
+            return stub;
+        }
+
+        protected override object Invoke(MethodInfo? targetMethod, object?[]? args) => _answer();
+    }
+
+    private sealed class RecordedProbes : IContainers
+    {
+        public ConcurrentQueue<string> Commands { get; } = new();
+
+        public Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken)
+        {
+            if (command.Arguments is [_, "overflow" or "knock", ..])
+            {
+                var network = (bool?)pod["spec"]!["hostNetwork"] == true ? "host" : "pod";
+                Commands.Enqueue($"{pod["spec"]!["nodeName"]} {network}: {string.Join(' ', command.Arguments.Skip(1).SkipLast(2))}");
+            }
+
+            return Task.FromResult<CommandAnswer?>(new CommandAnswer(0, """{"command": "any", "packets": 2000}"""));
+        }
+
+        public PortAnswer? Read(JsonObject pod, int port, string path) => null;
+
+        public string Log(JsonObject pod, string container) => "";
+    }
+}
