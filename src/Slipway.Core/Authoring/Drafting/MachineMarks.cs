@@ -1,3 +1,4 @@
+using Slipway.Core.Identity;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec.Formats;
 using Slipway.MachineConfig.Formats;
@@ -29,11 +30,7 @@ internal sealed class MachineMarks(IReadOnlyCollection<NodeObservation> machines
         var link = MainLink.Choose(seen.Links, address);
         var uuid = Usable(seen.Uuid, AddressFormats.Uuid, _machines);
         var mac = Usable(
-            link is null
-                ? seen.Macs is [var first, ..]
-                    ? first
-                    : null
-                : link.PermanentMac ?? link.Mac,
+            seen.Macs.Prepend(link?.PermanentMac ?? link?.Mac).FirstOrDefault(own => own is not null && NodeIdentityCheck.HasMac(seen, own)),
             AddressFormats.Mac,
             _machines
         );

@@ -17,7 +17,7 @@ public static class NodeIdentityCheck
         var found = new List<IdentityMismatch>();
         Compare(found, "UUID", spec.Identity.Uuid, observed.Uuid);
         Compare(found, "serial number", spec.Identity.Serial, observed.Serial);
-        if (spec.Identity.Mac is { } mac && !observed.Macs.Contains(mac, StringComparer.OrdinalIgnoreCase))
+        if (spec.Identity.Mac is { } mac && !HasMac(observed, mac))
         {
             found.Add(new IdentityMismatch("MAC", mac, observed.Macs.Count > 0 ? string.Join(", ", observed.Macs) : "nothing"));
         }
@@ -29,6 +29,9 @@ public static class NodeIdentityCheck
 
         return found;
     }
+
+    /// <summary>Only the MAC of a physical link names a machine: software makes up the others, often anew at each boot.</summary>
+    internal static bool HasMac(NodeObservation observed, string mac) => observed.Macs.Contains(mac, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>machine.type as Talos writes it.</summary>
     public static string TalosName(NodeRole role) => role == NodeRole.ControlPlane ? "controlplane" : "worker";
