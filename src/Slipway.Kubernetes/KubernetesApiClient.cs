@@ -49,7 +49,7 @@ internal sealed class KubernetesApiClient : IDisposable
     /// <summary>
     /// Every API server's certificate has this name (Talos' kubernetes_cert_sans.go), and no other certificate of the cluster's CA.
     /// </summary>
-    private const string ServiceName = "kubernetes.default.svc";
+    public const string ServiceName = "kubernetes.default.svc";
 
     private readonly HttpClient _http;
     private readonly HttpMessageInvoker _sockets;
@@ -61,7 +61,10 @@ internal sealed class KubernetesApiClient : IDisposable
     /// <param name="requestTimeout">The least time that any request gets; connecting gets half of it.</param>
     public KubernetesApiClient(KubernetesAccess access, TimeProvider time, TimeSpan requestTimeout = default, ProxySettings? proxy = null)
     {
-        Server = new Uri(access.Server);
+        Servers = new ApiServers(
+            access,
+            (server, token) => SendToAsync(server, HttpMethod.Get, "/readyz", Json, null, KubernetesDeadlines.Ready, token)
+        );
         _client = X509Certificate2.CreateFromPem(access.Client.Certificate, access.Client.Key!.Reveal());
         _time = time;
         _requestTimeout = requestTimeout;
@@ -85,7 +88,6 @@ internal sealed class KubernetesApiClient : IDisposable
         _sockets = new HttpMessageInvoker(new UpgradeRefusals(handler), disposeHandler: false);
         _http = new HttpClient(SimulationWatch.Wrap(handler))
         {
-            BaseAddress = Server,
             Timeout = Timeout.InfiniteTimeSpan,
             MaxResponseContentBufferSize = 64 * 1024 * 1024,
             // Tells Slipway's requests from those of a person in the audit log.
@@ -93,7 +95,10 @@ internal sealed class KubernetesApiClient : IDisposable
         };
     }
 
-    public Uri Server { get; }
+    public ApiServers Servers { get; }
+
+    /// <summary>Where calls go now.</summary>
+    public Uri Server => Servers.Current;
 
     public DateTimeOffset Now => _time.GetUtcNow();
 
@@ -129,19 +134,24 @@ internal sealed class KubernetesApiClient : IDisposable
     )
     {
         var (call, deadline) = ($"GET {path}", Extend(KubernetesDeadlines.Read));
-        using var request = new HttpRequestMessage(HttpMethod.Get, path) { Version = HttpVersion.Version20 };
-        request.Headers.Accept.ParseAdd(accept);
-        using var response = await MapErrorsAsync(call, deadline, OpenAsync, cancellationToken);
+        using var response = await Servers.CallAsync(
+            at => MapErrorsAsync(at, call, deadline, () => OpenAsync(at), cancellationToken),
+            isRepeatable: true,
+            cancellationToken
+        );
+        var server = Server;
         await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
         var lines = new LineReader(body, call);
-        while (await MapErrorsAsync(call, deadline, () => lines.ReadAsync(cancellationToken), cancellationToken) is { } line)
+        while (await MapErrorsAsync(server, call, deadline, () => lines.ReadAsync(cancellationToken), cancellationToken) is { } line)
         {
             yield return ApiAnswer.Parse(line)
                 ?? throw new SlipwayException(FailureReason.Kubernetes, $"{call}: the Kubernetes API sent a line that is no JSON object");
         }
 
-        async Task<HttpResponseMessage> OpenAsync()
+        async Task<HttpResponseMessage> OpenAsync(Uri at)
         {
+            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(at, path)) { Version = HttpVersion.Version20 };
+            request.Headers.Accept.ParseAdd(accept);
             using var timeout = StartDeadline(deadline);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
             var opened = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
@@ -159,7 +169,22 @@ internal sealed class KubernetesApiClient : IDisposable
     }
 
     /// <exception cref="SlipwayException">Unreachable, UntrustedPeer or TimedOut; an answer of any status is returned.</exception>
-    private async Task<ApiAnswer> SendAsync(
+    private Task<ApiAnswer> SendAsync(
+        HttpMethod method,
+        string path,
+        string accept,
+        (string Type, JsonNode Body)? content,
+        TimeSpan deadline,
+        CancellationToken cancellationToken
+    ) =>
+        Servers.CallAsync(
+            server => SendToAsync(server, method, path, accept, content, deadline, cancellationToken),
+            isRepeatable: method == HttpMethod.Get,
+            cancellationToken
+        );
+
+    private async Task<ApiAnswer> SendToAsync(
+        Uri server,
         HttpMethod method,
         string path,
         string accept,
@@ -171,14 +196,14 @@ internal sealed class KubernetesApiClient : IDisposable
         deadline = Extend(deadline);
         using var timeout = StartDeadline(deadline);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        using var request = new HttpRequestMessage(method, path);
+        using var request = new HttpRequestMessage(method, new Uri(server, path));
         request.Headers.Accept.ParseAdd(accept);
         if (content is { } sent)
         {
             request.Content = new StringContent(sent.Body.ToJsonString(), Encoding.UTF8, new MediaTypeHeaderValue(sent.Type));
         }
 
-        return await MapErrorsAsync($"{method} {path}", deadline, ExchangeAsync, cancellationToken);
+        return await MapErrorsAsync(server, $"{method} {path}", deadline, ExchangeAsync, cancellationToken);
 
         async Task<ApiAnswer> ExchangeAsync()
         {
@@ -187,7 +212,7 @@ internal sealed class KubernetesApiClient : IDisposable
         }
     }
 
-    private async Task<T> MapErrorsAsync<T>(string call, TimeSpan deadline, Func<Task<T>> exchange, CancellationToken cancellationToken)
+    private async Task<T> MapErrorsAsync<T>(Uri server, string call, TimeSpan deadline, Func<Task<T>> exchange, CancellationToken cancellationToken)
     {
         try
         {
@@ -195,12 +220,12 @@ internal sealed class KubernetesApiClient : IDisposable
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
-            throw ApiErrors.TimedOut(Server, call, error.InnerException is TimeoutException ? _connectTimeout : deadline, error);
+            throw ApiErrors.TimedOut(server, call, error.InnerException is TimeoutException ? _connectTimeout : deadline, error);
         }
         // A reset while connecting can surface as a plain socket error.
         catch (Exception error) when (error is HttpRequestException or IOException or System.Net.Sockets.SocketException)
         {
-            throw ApiErrors.NoAnswer(Server, call, error);
+            throw ApiErrors.NoAnswer(server, call, error);
         }
     }
 

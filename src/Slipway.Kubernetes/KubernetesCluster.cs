@@ -17,6 +17,11 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
 
     private readonly ResourcePaths _paths = new(api);
 
+    public SlipwayException? EndpointFailure => api.Servers.Silence;
+
+    public Task<SlipwayException?> ProbeEndpointAsync(CancellationToken cancellationToken) =>
+        api.Servers.ProbeEndpointAsync(cancellationToken);
+
     public async Task<string?> NotReadyReasonAsync(CancellationToken cancellationToken)
     {
         try
@@ -25,6 +30,7 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
             return answer.IsSuccess ? null
                 : answer.Status is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
                     ? throw ApiErrors.From(answer, $"checking the readiness of {api.Server}")
+                : await api.Servers.SwitchAsync(api.Server, cancellationToken) ? null
                 : $"/readyz returned {(int)answer.Status}: {ApiErrors.Message(answer)}";
         }
         catch (SlipwayException error) when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut)

@@ -9,6 +9,7 @@ internal static class RehearsalClusterYaml
 {
     public static string Write(RehearsalOptions options, Uri endpoint, IReadOnlyList<RehearsedMachine> nodes)
     {
+        var virtualIp = options is { HasLoadBalancer: false, Site: null } ? $"\n  virtualIP: {endpoint.Host}" : "";
         var text = new StringBuilder();
         text.Append(
             CultureInfo.InvariantCulture,
@@ -23,7 +24,7 @@ internal static class RehearsalClusterYaml
               podCIDRs: [{{PodRange(nodes.Count)}}]
               serviceCIDRs: [10.96.0.0/12]
               operatorCIDRs: [127.0.0.0/8]
-              mtu: 9000
+              mtu: 9000{{virtualIp}}
             secrets: secrets.yaml
             cilium:
               version: v1.16.19

@@ -68,7 +68,7 @@ public sealed class RehearsalHost : IAsyncDisposable
     /// <summary>All machines, control planes first.</summary>
     public IReadOnlyList<RehearsedMachine> Nodes => [.. _nodes.Select((pair, index) => Describe(pair.Node, pair.Certificates, index))];
 
-    /// <summary>Where the Kubernetes API of the cluster is going to be.</summary>
+    /// <summary>Where the Kubernetes API of the cluster is going to be, if the control planes get its address as their virtual IP.</summary>
     public Uri Endpoint { get; }
 
     /// <summary>Everything that happened so far, in order.</summary>
@@ -97,6 +97,11 @@ public sealed class RehearsalHost : IAsyncDisposable
         try
         {
             rehearsal = new RehearsalHost(options, block);
+            if (options.HasLoadBalancer)
+            {
+                rehearsal._kubernetes.StartLoadBalancer();
+            }
+
             foreach (var node in rehearsal.Machines)
             {
                 node.PowerOn();

@@ -59,6 +59,9 @@ public sealed record RehearsalOptions
     /// <summary>The spec of <see cref="RehearsalHost.ClusterYaml"/> has a key 'policies' that opens as many ports as Agave needs.</summary>
     internal bool OpensGossip { get; init; }
 
+    /// <summary>True puts a load balancer at <see cref="RehearsalHost.Endpoint"/>; else only a virtual IP makes it answer.</summary>
+    internal bool HasLoadBalancer { get; init; }
+
     /// <summary>A further spec whose images the machines can get, beside the rehearsal's own.</summary>
     internal string? OtherSpec { get; init; }
 

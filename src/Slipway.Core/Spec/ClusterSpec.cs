@@ -14,6 +14,9 @@ public sealed record ClusterSpec
     /// </summary>
     public required Uri Endpoint { get; init; }
 
+    /// <summary>Where each control plane serves the Kubernetes API (Talos: constants.DefaultControlPlanePort).</summary>
+    internal const int ApiServerPort = 6443;
+
     /// <summary>The operator knows that the endpoint is the address of one control plane among several.</summary>
     public bool AllowSingleEndpoint { get; init; }
 

@@ -26,7 +26,38 @@ internal static class DeclaredNetwork
             PodCidrs = network.PodCidrs,
             ServiceCidrs = network.ServiceCidrs,
         };
-        return new NodeNetwork([.. node.Interfaces.SelectMany(link => Links(node, link, network, classic))], settings, node.Address);
+        var links = node.Interfaces.SelectMany(link => Links(node, link, network, classic)).ToList();
+        if (VirtualIpPlace(node, network) is var (holder, isVlan))
+        {
+            var name = isVlan ? VlanName(holder.Name, holder.Vlan!.Id, classic) : holder.Name;
+            links = links.ConvertAll(link => link.Name == name ? link with { VirtualIps = [network.VirtualIp!] } : link);
+        }
+
+        return new NodeNetwork(links, settings, node.Address);
+    }
+
+    /// <summary>
+    /// The link for <see cref="NetworkSpec.VirtualIp"/>: the one whose network has that address. Where DHCP leaves this open, the private
+    /// link for an address of the private ranges, else the main one. Null on a worker, and without the key.
+    /// </summary>
+    public static (InterfaceSpec Interface, bool IsVlan)? VirtualIpPlace(NodeSpec node, NetworkSpec network)
+    {
+        if (node.Role != NodeRole.ControlPlane || network.VirtualIp is not { } address)
+        {
+            return null;
+        }
+
+        var isPrivate = Parse(network.PrivateCidrs).Exists(range => range.Contains(address));
+        var places =
+            from link in node.Interfaces
+            from keys in new ILinkAddressing?[] { link.Vlan, link }.OfType<ILinkAddressing>()
+            // A link beneath a VLAN has no DHCP.
+            where keys is VlanSpec || (!node.SharesLink(link) && link is not { Vlan: not null, Addresses.Count: 0 })
+            orderby new NetworkLink("", LinkKind.Nic) { Addresses = Parse(keys.Addresses), Routes = Routes(keys) }.IsNeighbor(
+                address
+            ) descending, keys.Addresses.Count > 0, ReferenceEquals(link, node.PrivateInterface) != isPrivate
+            select ((InterfaceSpec, bool)?)(link, keys is VlanSpec);
+        return places.FirstOrDefault();
     }
 
     /// <summary>The networks for the cluster's own traffic; none when the spec leaves the choice to Talos.</summary>

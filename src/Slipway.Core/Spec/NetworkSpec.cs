@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Slipway.Core.Spec;
 
 /// <summary>Encapsulation of the packets of pods between nodes.</summary>
@@ -31,6 +33,9 @@ public sealed record NetworkSpec
 
     /// <summary>Where etcd, kubelet and Cilium take their address; empty for the networks of each node's private interface.</summary>
     public IReadOnlyList<string> PrivateCidrs { get; init; } = [];
+
+    /// <summary>The address that Talos moves between the control planes; null for none.</summary>
+    internal IPAddress? VirtualIp { get; init; }
 
     public string DnsDomain { get; init; } = "cluster.local";
 

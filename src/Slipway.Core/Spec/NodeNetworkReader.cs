@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Formats;
 using YamlDotNet.RepresentationModel;
@@ -47,6 +48,14 @@ internal static partial class NodeNetworkReader
             ),
         };
     }
+
+    /// <summary>The virtual IPs that a config or a strategic patch puts on a link. None for any other text.</summary>
+    public static IEnumerable<IPAddress> ReadVirtualIps(string text) =>
+        text.Contains("vip", StringComparison.OrdinalIgnoreCase)
+            ? Read(MachineConfigText.Parse("config", text, new List<Diagnostic>()), "")
+                .Links.Where(link => link.Name.Length > 0)
+                .SelectMany(link => link.VirtualIps)
+            : [];
 
     /// <summary>One such document ends the default DHCP on all links (Talos: container.go, RunDefaultDHCPOperators).</summary>
     public static bool EndsDefaultDhcp(ConfigDocument document) =>

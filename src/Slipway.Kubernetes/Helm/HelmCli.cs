@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Slipway.Core.Access;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Ports;
@@ -54,17 +55,33 @@ public sealed partial class HelmCli(string? program, string workFolder, TimeProv
         CancellationToken cancellationToken
     )
     {
+        var fallback = await FindFallbackAsync(target.Access, cancellationToken);
         TemporarySecretFile.DeleteAbandoned(workFolder, Kubeconfig);
         // Always use a generated kubeconfig, because helm would run programs named in others. It has administrator rights.
         using var kubeconfig = TemporarySecretFile.Create(workFolder, Kubeconfig, target.Access.ToKubeconfig());
         return await Helm.RunAsync(
-            [.. arguments, "--namespace", target.Namespace, "--kubeconfig", kubeconfig.Path],
+            [.. arguments, "--namespace", target.Namespace, "--kubeconfig", kubeconfig.Path, .. fallback],
             HelmSecrets.In(target.Access, input),
             limit,
             line,
             input,
             cancellationToken
         );
+    }
+
+    /// <summary>The flags that lead helm to a control plane; none while the endpoint is ready.</summary>
+    private async Task<IReadOnlyList<string>> FindFallbackAsync(KubernetesAccess access, CancellationToken cancellationToken)
+    {
+        if (access.Fallbacks.Count == 0)
+        {
+            return [];
+        }
+
+        using var api = new KubernetesApiClient(access, time, proxy: Proxy);
+        using var cluster = new KubernetesCluster(api);
+        return await cluster.NotReadyReasonAsync(cancellationToken) is null && api.Server != new Uri(access.Server)
+            ? ["--kube-apiserver", KubernetesAccess.FormatEndpoint(api.Server), "--kube-tls-server-name", KubernetesApiClient.ServiceName]
+            : [];
     }
 
     private static HelmResult Succeeded(HelmResult result, string what) =>

@@ -1,3 +1,4 @@
+using System.Net;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal.Kubernetes;
 
@@ -26,6 +27,10 @@ internal interface IRehearsedKubernetes
 
     /// <summary>Whether anyone serves the API: static pods on a node that is up, and etcd with quorum.</summary>
     void SetAvailable(bool available);
+
+    /// <summary>Where the control planes make the API reachable now. A Kubernetes with a network of its own ignores this.</summary>
+    /// <param name="servers">The machine whose API server answers at each address; null where the holder's server is down.</param>
+    void SetAddresses(IReadOnlyDictionary<IPEndPoint, string?> servers) { }
 
     /// <summary>Everything that it keeps in etcd.</summary>
     byte[] Snapshot();

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Slipway.Core.Secrets;
@@ -15,11 +16,14 @@ namespace Slipway.Rehearsal.Clusters;
 /// </summary>
 internal sealed class RehearsedCluster(SimulationState world, string key)
 {
+    private const int ApiPort = 6443;
+
     private readonly HashSet<RehearsedNode> _trustd = [];
     private readonly List<Action> _waitingForTrustd = [];
     private readonly Dictionary<RehearsedNode, ReleaseVersion?> _apiServers = [];
     private readonly Dictionary<string, RehearsedNode> _kubelets = [];
     private readonly Dictionary<string, (ReleaseVersion? Version, string Marks)> _registered = [];
+    private readonly Dictionary<RehearsedNode, DateTimeOffset> _stoppedApiServers = [];
     private EtcdState? _etcd;
     private IRehearsedKubernetes? _kubernetes;
     private PemPair? _kubernetesCa;
@@ -35,6 +39,8 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
     public SortedDictionary<string, RehearsedNode> Discovered { get; } = new(StringComparer.Ordinal);
 
     public EtcdState? Etcd => _etcd;
+
+    public VirtualIps VirtualIps { get; } = new();
 
     public bool KubernetesBorn => _kubernetesCa is not null;
 
@@ -181,7 +187,33 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
     public void ApiServerDown(RehearsedNode node)
     {
         _apiServers.Remove(node);
+        _stoppedApiServers[node] = world.Clock.GetUtcNow();
+        world.Clock.CreateTimer(_ => Resign(), null, VirtualIps.Lingering, Timeout.InfiniteTimeSpan);
         UpdateAvailability();
+
+        void Resign()
+        {
+            lock (world.Gate)
+            {
+                UpdateAddresses();
+            }
+        }
+    }
+
+    /// <summary>Each API server answers at its machine's address, and at the virtual IPs that the machine holds.</summary>
+    public void UpdateAddresses()
+    {
+        VirtualIps.Elect(_etcd is { HasQuorum: true } ? _etcd.Running : [], HasResigned);
+        var servers = _apiServers.Keys.ToDictionary(node => new IPEndPoint(node.Info.Address, ApiPort), string? (node) => node.Info.Name);
+        foreach (var (address, (holder, _)) in VirtualIps.Holders)
+        {
+            servers[new IPEndPoint(address, ApiPort)] = _apiServers.ContainsKey(holder) ? holder.Info.Name : null;
+        }
+
+        _kubernetes?.SetAddresses(servers);
+
+        bool HasResigned(RehearsedNode node) =>
+            !_apiServers.ContainsKey(node) && world.Clock.GetUtcNow() - _stoppedApiServers.GetValueOrDefault(node) >= VirtualIps.Lingering;
     }
 
     /// <summary>A kubelet runs; it registers once there is an API, and only under the same Kubernetes CA.</summary>
@@ -257,6 +289,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
 
     private void UpdateAvailability()
     {
+        UpdateAddresses();
         var available = !_heldAway && _apiServers.Count > 0 && _etcd is { HasQuorum: true };
         if (available != _available)
         {

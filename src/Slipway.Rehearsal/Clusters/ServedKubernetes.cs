@@ -1,9 +1,11 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Slipway.Core.Failures;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal.Kubernetes;
 using Slipway.Rehearsal.Kubernetes.Containers;
+using Slipway.Rehearsal.Kubernetes.Http;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Resources;
 using Slipway.Rehearsal.Kubernetes.Storage;
@@ -15,26 +17,35 @@ namespace Slipway.Rehearsal.Clusters;
 /// The served Kubernetes API as the Talos half sees it. Orders are carried out one after the other, off the caller's thread.
 /// </summary>
 /// <param name="containers">Supplies the containers of a cluster with this store.</param>
-/// <param name="fallback">Where to listen when the endpoint in the config is no loopback address.</param>
+/// <param name="endpoint">The rehearsal's endpoint. Only a virtual IP or <see cref="StartLoadBalancer"/> makes it answer.</param>
 internal sealed class ServedKubernetes(
     VirtualClock clock,
     ReleaseVersion version,
-    IPEndPoint fallback,
+    IPEndPoint endpoint,
     LedgerState ledger,
     Func<KubernetesStore, IContainers> containers
 ) : IRehearsedKubernetes, IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private readonly KubernetesStore _store = new();
+    private readonly ApiSockets _sockets = new();
     private Task _orders = Task.CompletedTask;
     private KubernetesApi? _api;
     private byte[] _newborn = [];
+    private bool _hasLoadBalancer;
     private bool _stopped;
 
     public event Action<string, bool>? NodeReadyChanged;
 
     /// <summary>Why the API could not be served; null as long as all is well.</summary>
     public Exception? Failure { get; private set; }
+
+    /// <summary>Like a real one, it accepts connections before there is an API server behind it.</summary>
+    public void StartLoadBalancer()
+    {
+        _hasLoadBalancer = true;
+        _sockets.Listen(new Dictionary<IPEndPoint, string?> { [endpoint] = null });
+    }
 
     public void Start(KubernetesBootstrap birth) =>
         Order(async () =>
@@ -45,7 +56,8 @@ internal sealed class ServedKubernetes(
             var api = await KubernetesApi.StartAsync(
                 new KubernetesApiOptions
                 {
-                    Listen = Listen(birth.Endpoint),
+                    Listen = endpoint,
+                    Sockets = _sockets,
                     ServerCertificate = X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null),
                     ClientCa = X509CertificateLoader.LoadCertificate(ca.RawData),
                     Time = clock,
@@ -72,6 +84,19 @@ internal sealed class ServedKubernetes(
 
     public void SetAvailable(bool available) => Order(() => _api?.Available = available);
 
+    public void SetAddresses(IReadOnlyDictionary<IPEndPoint, string?> servers) =>
+        Order(() =>
+        {
+            // A rehearsal opens no socket beyond loopback, whatever a config says.
+            var local = servers.Where(pair => IPAddress.IsLoopback(pair.Key.Address)).ToDictionary();
+            if (_hasLoadBalancer)
+            {
+                local[endpoint] = "load balancer";
+            }
+
+            _sockets.Listen(local);
+        });
+
     public byte[] Snapshot() => _store.Export();
 
     public void Restore(byte[]? content) => Order(() => _store.Import(content ?? _newborn));
@@ -90,6 +115,8 @@ internal sealed class ServedKubernetes(
         {
             await _api.DisposeAsync();
         }
+
+        await _sockets.DisposeAsync();
     }
 
     /// <summary>Time stands still until the order is carried out: it is work of this very instant.</summary>
@@ -121,7 +148,7 @@ internal sealed class ServedKubernetes(
             {
                 await order();
             }
-            catch (Exception error) when (error is IOException or InvalidOperationException or SlipwayException)
+            catch (Exception error) when (error is IOException or SocketException or InvalidOperationException or SlipwayException)
             {
                 Failure ??= error;
             }
@@ -142,11 +169,6 @@ internal sealed class ServedKubernetes(
         }
     }
 
-    private IPEndPoint Listen(Uri endpoint) =>
-        IPAddress.TryParse(endpoint.Host, out var address) && IPAddress.IsLoopback(address)
-            ? new IPEndPoint(address, endpoint.Port)
-            : fallback;
-
     private static IPNetwork Network(string? text, string otherwise) =>
         IPNetwork.TryParse(text, out var network) ? network : IPNetwork.Parse(otherwise);
 
@@ -155,7 +177,7 @@ internal sealed class ServedKubernetes(
         string[] all =
         [
             birth.Endpoint.Host,
-            fallback.Address.ToString(),
+            endpoint.Address.ToString(),
             "localhost",
             "127.0.0.1",
             "10.96.0.1",

@@ -129,6 +129,8 @@ internal sealed class RehearseCommand : SlipwayCommand
             ControlPlanes = spec.ControlPlanes.Count(),
             Workers = spec.Workers.Count(),
             Names = SpecPlacement.Names(spec),
+            // The spec's own endpoint is in another network.
+            HasLoadBalancer = true,
             Talos = spec.Talos,
             TalosByNode = spec.Nodes.Where(node => node.Talos is not null).ToDictionary(node => node.Name, spec.TalosOf),
             Kubernetes = spec.Kubernetes,

@@ -77,6 +77,7 @@ public sealed class KubernetesApi : IAsyncDisposable
                 options.ServerCertificate,
                 options.ClientCa,
                 router.HandleAsync,
+                options.Sockets,
                 cancellationToken
             );
             return new KubernetesApi(controlPlane, listener, router, stopping);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal.Kubernetes.Containers;
+using Slipway.Rehearsal.Kubernetes.Http;
 using Slipway.Rehearsal.Kubernetes.Security;
 
 namespace Slipway.Rehearsal.Kubernetes;
@@ -10,6 +11,9 @@ public sealed record KubernetesApiOptions
 {
     /// <summary>Port 0 takes a free one; see <see cref="KubernetesApi.EndPoint"/>.</summary>
     public required IPEndPoint Listen { get; init; }
+
+    /// <summary>Takes the connections from these sockets, and does not open <see cref="Listen"/>.</summary>
+    internal ApiSockets? Sockets { get; init; }
 
     /// <summary>With its private key. kubectl wants an ECDSA or RSA key.</summary>
     public required X509Certificate2 ServerCertificate { get; init; }

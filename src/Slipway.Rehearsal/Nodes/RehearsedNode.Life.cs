@@ -302,6 +302,7 @@ internal sealed partial class RehearsedNode
         if (_active is not null)
         {
             Cluster?.MarksMayChange(this, _active);
+            Cluster?.UpdateAddresses();
         }
 
         FormatDataDisks();

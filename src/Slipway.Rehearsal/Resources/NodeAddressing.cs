@@ -17,10 +17,7 @@ internal static class NodeAddressing
             return node.Info.Hardware.Hosted;
         }
 
-        var names = node
-            .Info.Hardware.Links.Select(link => link.Name)
-            .Concat(NodeLinks.Bonds(node).Select(bond => bond.Name))
-            .Concat(NodeLinks.Vlans(node).Select(vlan => vlan.Name));
+        var names = NodeLinks.Names(node);
         var leased = config
             .DocumentsOf("DHCPv4Config")
             .Select(document => new HostedLink(NodeLinks.Resolve(node, document.TextAt("name")) ?? "") { IsLeased = true });

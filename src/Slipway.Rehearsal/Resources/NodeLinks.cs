@@ -39,6 +39,13 @@ internal static class NodeLinks
             .Concat(Hosted(node).Where(hosted => hosted.Name == link).Select(hosted => hosted.Mtu))
             .FirstOrDefault(mtu => mtu > 0);
 
+    /// <summary>All links that exist: NICs, bonds and VLANs.</summary>
+    public static IEnumerable<string> Names(RehearsedNode node) =>
+        node
+            .Info.Hardware.Links.Select(link => link.Name)
+            .Concat(Bonds(node).Select(bond => bond.Name))
+            .Concat(Vlans(node).Select(vlan => vlan.Name));
+
     /// <summary>The documents and the items of the old interfaces list, each with the name of its link.</summary>
     public static IEnumerable<(string Name, YamlNode Settings)> Settings(RehearsedNode node) =>
         [

@@ -205,6 +205,9 @@ internal static partial class ResourceRendering
         var local = new IPAddress([0xfe, 0x80, .. new byte[6], (byte)(mac[0] ^ 2), mac[1], mac[2], 0xff, 0xfe, .. mac[3..]]);
         return
         [
+            .. (node.Cluster?.VirtualIps.Holders.Where(held => held.Value.Node == node) ?? []).Select(held =>
+                Address(held.Value.Link, 2, $"{held.Key}/{held.Key.GetAddressBytes().Length * 8}", "global", 0)
+            ),
             Address(link, 2, $"{node.Info.Address}/24", "global", 1024),
             Address(link, 2, $"{local}/64", "link", 0),
             Address("lo", 1, "127.0.0.1/8", "host", 0),

@@ -48,6 +48,7 @@ internal static partial class VariableReference
         ("addresses", "its static addresses"),
         ("routes", "its default and static routes"),
         ("vlan", "id of its VLAN"),
+        ("virtual-ip", "`network.virtualIP`"),
         ("vlan-interface", "name of the VLAN's link, such as `bond0.7`"),
         ("vlan-addresses", "static addresses of the VLAN"),
         ("vlan-routes", "routes of the VLAN"),

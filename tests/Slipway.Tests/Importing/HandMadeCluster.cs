@@ -52,7 +52,9 @@ internal sealed class HandMadeCluster : IAsyncDisposable
 
         string[] versions = ["--kubernetes-version", "1.34.1", "--install-image", $"ghcr.io/siderolabs/installer:{TalosctlLab.Talos}"];
         var endpoint = $"https://{_machines.Endpoint.Authority}";
-        await Talosctl.MustAsync(["gen", "config", name, endpoint, "--install-disk", "/dev/nvme0n1", .. versions, .. options]);
+        var link = $"{{interface: {_machines.Nodes[0].Interface!.Name}, dhcp: true, vip: {{ip: {_machines.Endpoint.Host}}}}}";
+        string[] vip = ["--config-patch-control-plane", $"{{machine: {{network: {{interfaces: [{link}]}}}}}}"];
+        await Talosctl.MustAsync(["gen", "config", name, endpoint, "--install-disk", "/dev/nvme0n1", .. versions, .. vip, .. options]);
         foreach (var (node, patch) in patches.Index())
         {
             string[] apply = ["apply-config", "-i", "-n", Address(node), "-f", node == 0 ? "controlplane.yaml" : "worker.yaml"];

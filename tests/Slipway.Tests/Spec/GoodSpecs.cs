@@ -35,6 +35,7 @@ public static class GoodSpecs
           operatorCIDRs: [192.0.2.0/24, 198.51.100.7/32]
           privateCIDRs: [10.0.0.0/16]
           dnsDomain: prod.internal
+          virtualIP: 10.0.0.10
           mtu: 8900
           tunnel: none
         secrets: ./keep/secrets.yaml

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using CsCheck;
+using Slipway.Core.Identity;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
@@ -329,6 +330,37 @@ public sealed class SpecWriterTests
             .Read("c", SpecWriter.Write(Draft([Node("10.0.0.11", NodeRole.ControlPlane, Observed("cp1") with { Disks = disks })])))
             .Spec!.Nodes[0]
             .Install;
+
+    [Theory]
+    [InlineData("https://10.0.0.10:6443", "10.0.0.10")]
+    [InlineData("https://10.0.0.11:6443", null)]
+    [InlineData("https://10.0.0.10:443", null)]
+    [InlineData("https://10.0.1.10:6443", null)]
+    [InlineData("https://api.example.org:6443", null)]
+    public void Only_a_free_address_beside_the_control_planes_becomes_the_virtual_IP(string endpoint, string? address)
+    {
+        var draft = Draft([Node("10.0.0.11", NodeRole.ControlPlane, Observed("cp1"))]) with { Endpoint = endpoint };
+
+        Assert.Equal(address, SpecReader.Read("cluster.yaml", SpecWriter.Write(draft)).Spec!.Network.VirtualIp?.ToString());
+        Assert.DoesNotContain("virtualIP:", SpecWriter.Write(draft with { IsEndpointTaken = true }), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("52:54:00:aa:bb:01")]
+    public void The_MAC_of_a_virtual_link_is_no_identity(string? physical)
+    {
+        var seen = Observed("cp1") with
+        {
+            Macs = physical is null ? [] : [physical],
+            Links = [new LinkObservation("eth0", "8e:cf:16:1e:f9:d3", 1500, true, "veth", 0, ["10.0.0.11/24"]) { Kind = "veth" }],
+        };
+
+        var node = SpecReader.Read("cluster.yaml", SpecWriter.Write(Draft([Node("10.0.0.11", NodeRole.ControlPlane, seen)]))).Spec!.Nodes[0];
+
+        Assert.Equal(physical, node.Identity.Mac);
+        Assert.Empty(NodeIdentityCheck.Mismatches(node, seen));
+    }
 
     private static SpecDraft Draft(IReadOnlyList<DraftNode> nodes) =>
         new()

@@ -1,8 +1,10 @@
 using System.CommandLine;
+using System.Net.Sockets;
 using Slipway.Cli.Input;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Proxies;
+using Slipway.Core.Proxies.Effects;
 using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
 using Slipway.MachineConfig.Versions;
@@ -34,7 +36,7 @@ internal sealed class InitCommand : SlipwayCommand
 
     private readonly Option<string?> _endpoint = new("--endpoint")
     {
-        Description = "URL of the Kubernetes API for the nodes (default: the first control plane)",
+        Description = "URL of the Kubernetes API; a free address beside the control planes becomes their virtual IP (default: the first one)",
         HelpName = "https://host:6443",
     };
 
@@ -61,6 +63,7 @@ internal sealed class InitCommand : SlipwayCommand
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway init --nodes 10.0.0.11-13,10.0.0.21 > cluster.yaml", "three control planes and one worker"),
+        new("slipway init --nodes 10.0.0.11-14 --endpoint https://10.0.0.10:6443 > cluster.yaml", "with a virtual IP"),
         new("slipway init --nodes 10.0.0.11 --control-planes 1 --name lab > lab.yaml", "a single-node cluster"),
         new("slipway init --nodes 203.0.113.11-14 --operator-cidrs 198.51.100.7 > cluster.yaml", "machines at a hoster"),
         new("slipway init --nodes 10.0.0.22 --control-planes 0", "the entry of a worker to add to a cluster"),
@@ -135,7 +138,18 @@ internal sealed class InitCommand : SlipwayCommand
             OperatorCidrs = operators.Count > 0 ? operators : await OperatorNetworks.FindAsync(answering, proxy, cancellationToken),
             Nodes = nodes,
         };
+        var candidate = DraftVirtualIp.Choose(draft);
+        draft = draft with { IsEndpointTaken = candidate is not null && await IsTakenAsync(new Uri(draft.Endpoint!), proxy, cancellationToken) };
         context.Output.Text(SpecWriter.Write(draft));
+        if (candidate is not null)
+        {
+            context.Output.Hint(
+                draft.IsEndpointTaken
+                    ? $"another machine has the endpoint's address {candidate}; if that is not your load balancer, choose a free address"
+                    : $"nothing answers at {candidate}, so it is the virtual IP; if it is a load balancer's, remove network.virtualIP"
+            );
+        }
+
         if (draft.OperatorCidrs.Count == 0)
         {
             context.Output.Warn("NAT or a proxy hides the address that the machines see of you: set network.operatorCIDRs in the file");
@@ -147,6 +161,24 @@ internal sealed class InitCommand : SlipwayCommand
         }
 
         return ExitCodes.Ok;
+    }
+
+    /// <summary>A virtual IP at the address of a load balancer would take that one's packets.</summary>
+    private static async Task<bool> IsTakenAsync(Uri endpoint, ProxySettings proxy, CancellationToken cancellationToken)
+    {
+        // Linux gives up on a neighbor after 3 s.
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(TimeSpan.FromSeconds(5));
+        try
+        {
+            await using var connection = await TcpDialer.ConnectAsync(endpoint.Host, endpoint.Port, proxy, deadline.Token);
+            return true;
+        }
+        catch (Exception error) when (error is SocketException or IOException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return EndpointSilence.From(endpoint, error).Kind == SilenceKind.Refused;
+        }
     }
 
     /// <summary>Continues the names of the spec, if there is one: after worker1 comes worker2.</summary>

@@ -1,4 +1,6 @@
 using Slipway.Cli.Composition;
+using Slipway.Core.Fit;
+using Slipway.Core.Observing;
 using Slipway.MachineConfig.Diagnostics;
 using Spectre.Console;
 
@@ -32,6 +34,12 @@ internal sealed class ValidateCommand() : SlipwayCommand("validate", "Check the 
                     + (findings.Count > 0 ? $", {findings.Count} warning{(findings.Count == 1 ? "" : "s")}" : "")
             )
         );
+        // No finding: only the network tells a free address from a load balancer's.
+        if (FreeEndpoint.Find(spec, new Dictionary<string, NodeObservation>()) is { IsOnLink: true } free)
+        {
+            context.Output.Hint($"the endpoint needs a load balancer at {free.Address}, or 'virtualIP: {free.Address}' under 'network'");
+        }
+
         return ExitCodes.Ok;
     }
 

@@ -13,6 +13,9 @@ public sealed record SpecDraft
     /// <summary><c>https://host:port</c>, or null for the first control plane on port 6443.</summary>
     public string? Endpoint { get; init; }
 
+    /// <summary>True when a machine, such as a load balancer, answers at the endpoint's address already.</summary>
+    internal bool IsEndpointTaken { get; init; }
+
     public required ReleaseVersion Talos { get; init; }
 
     public required ReleaseVersion Kubernetes { get; init; }

@@ -113,6 +113,7 @@ public static class SpecWriter
         lines.Append(2, $"serviceCIDRs: [{services}]");
         lines.Explain(2, "network", "operatorCIDRs");
         lines.Append(2, $"operatorCIDRs: [{string.Join(", ", draft.OperatorCidrs.Select(YamlScalars.Write))}]");
+        DraftVirtualIp.Write(lines, draft);
         var networks = DraftNetwork.Choose(draft.Nodes, others: []);
         DraftInterfaces.WritePrivateRanges(lines, networks);
         lines.Explain(2, "network", "mtu");

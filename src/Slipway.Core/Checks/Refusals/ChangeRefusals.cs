@@ -43,6 +43,7 @@ public static class ChangeRefusals
                     .Concat(AddressRefusals.Find(desired, observed))
                     .Concat(FirewallRefusals.Find(desired, observed))
                     .Concat(NetworkRefusals.Find(desired, observed))
+                    .Concat(EndpointRefusals.FindUnraised(desired, observed))
                     .Concat(WithoutCluster(desired, observed))
                     .Concat(PolicyRefusals.Find(desired, observed))
                     .Concat(ValidatorPortRefusals.Find(desired, observed))

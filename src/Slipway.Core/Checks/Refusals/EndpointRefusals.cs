@@ -1,4 +1,5 @@
 using Slipway.Core.Etcd;
+using Slipway.Core.Fit;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
@@ -37,14 +38,14 @@ internal static class EndpointRefusals
         }
 
         var seen = observed.Cluster;
-        if (!seen.ApiReady && seen.Gaps.Kubernetes is { } silence)
+        if ((seen.EndpointSilence?.Reason ?? (seen.ApiReady ? null : seen.Gaps.Kubernetes)) is { } silence)
         {
             return new ChangeRefusal(
                 [node.Name],
                 $"the endpoint cannot change from {old} to {wanted}: this cluster's API does not answer there, so all nodes would lose it",
                 $"the cluster's API at {wanted}",
                 silence,
-                $"set endpoint to {old} in the spec; or first make {wanted} reach the control planes (add a virtual IP in a "
+                $"set endpoint to {old} in the spec; or first make {wanted} reach the control planes (add network.virtualIP in a "
                     + $"separate run), then run the same command again"
             );
         }
@@ -76,6 +77,58 @@ internal static class EndpointRefusals
                     + $"[{Patch(desired.Spec.TalosOf(node).IsAtLeast(1, 14), issuer, host)}]"
             );
     }
+
+    /// <summary>Refuses an endpoint that nothing will raise: the vacant one of a new cluster, or a virtual IP that the spec lost.</summary>
+    public static IEnumerable<ChangeRefusal> FindUnraised(DesiredState desired, ObservedState observed)
+    {
+        if (FreeEndpoint.Find(desired, observed) is not { } free)
+        {
+            yield break;
+        }
+
+        const string Expected = "an endpoint that leads to the control planes";
+        if (desired.Spec.ControlPlanes.Any(node => Raises(observed.Nodes.GetValueOrDefault(node.Name), free)))
+        {
+            yield return new ChangeRefusal(
+                [.. desired.Spec.ControlPlanes.Select(node => node.Name)],
+                $"the control planes would lose their virtual IP {free.Address}, which is the endpoint",
+                Expected,
+                "neither network.virtualIP nor a patch has that address",
+                $"set 'virtualIP: {free.Address}' under 'network' in the spec, or move the endpoint first"
+            );
+        }
+        else if (IsVacant(free, observed) && EtcdBootstrap.HasHappened(desired.Spec, observed) == false)
+        {
+            yield return new ChangeRefusal([], free.Cause, Expected, observed.Cluster.EndpointSilence!.Reason, free.Fix);
+        }
+    }
+
+    /// <summary>Names a silent endpoint that is not refused: a load balancer may drop packets until it has a backend.</summary>
+    public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
+    {
+        if (observed.Cluster.EndpointSilence is not { } silence)
+        {
+            yield break;
+        }
+
+        if (silence.Kind != SilenceKind.Refused && FreeEndpoint.Find(desired, observed) is { } free)
+        {
+            if (!FindUnraised(desired, observed).Any())
+            {
+                yield return $"the endpoint does not answer, and {free.Cause}; {free.Fix}";
+            }
+        }
+        else if (observed.Cluster.ApiReady)
+        {
+            yield return $"the endpoint {desired.Spec.Endpoint.Authority} does not answer, so Slipway uses a control plane's own address";
+        }
+    }
+
+    private static bool IsVacant(FreeEndpoint free, ObservedState observed) =>
+        free.IsOnLink && observed.Cluster.EndpointSilence is { Kind: SilenceKind.Vacant };
+
+    private static bool Raises(NodeObservation? seen, FreeEndpoint free) =>
+        seen?.Config is { } config && NodeNetworkReader.ReadVirtualIps(config.Reveal()).Contains(free.Address);
 
     /// <summary>The old issuer stays the one that signs: tokens, and whoever checks them outside, notice nothing.</summary>
     private static string Patch(bool hasDocuments, string issuer, string host) =>

@@ -25,6 +25,9 @@ public sealed record ClusterObservation
     /// <summary>True when the Kubernetes API says /readyz.</summary>
     public bool ApiReady { get; init; }
 
+    /// <summary>Null when the endpoint answered, or was not asked. The API may be ready at a control plane's own address.</summary>
+    internal EndpointSilence? EndpointSilence { get; init; }
+
     /// <summary>Null while the Kubernetes API does not answer.</summary>
     public IReadOnlyList<KubernetesNode>? Nodes { get; init; }
 

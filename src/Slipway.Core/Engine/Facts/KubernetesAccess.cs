@@ -15,8 +15,20 @@ namespace Slipway.Core.Access;
 /// <param name="Client">O=system:masters.</param>
 public sealed record KubernetesAccess(string Cluster, string Server, string Ca, PemPair Client)
 {
+    /// <summary>The control planes' own API servers, for the time in which <see cref="Server"/> is silent. In no kubeconfig.</summary>
+    internal IReadOnlyList<Uri> Fallbacks { get; init; } = [];
+
     public static KubernetesAccess To(ClusterSpec spec, string ca, PemPair client) =>
-        new(spec.Name, FormatEndpoint(spec.Endpoint), ca, client);
+        new KubernetesAccess(spec.Name, FormatEndpoint(spec.Endpoint), ca, client).WithFallbacks(
+            spec.ControlPlanes.Select(node => node.Address)
+        );
+
+    /// <param name="controlPlanes">Addresses or DNS names.</param>
+    internal KubernetesAccess WithFallbacks(IEnumerable<string> controlPlanes) =>
+        this with
+        {
+            Fallbacks = [.. controlPlanes.Select(host => new UriBuilder(Uri.UriSchemeHttps, host, ClusterSpec.ApiServerPort).Uri)],
+        };
 
     /// <summary>With the names that Talos gives, so that a context which somebody chose before still exists.</summary>
     public Sensitive ToKubeconfig() =>

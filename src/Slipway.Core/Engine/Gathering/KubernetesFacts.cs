@@ -69,6 +69,7 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
         latest.Cluster = latest.Cluster with
         {
             ApiReady = reason is null,
+            EndpointSilence = kubernetes.EndpointFailure is { } error ? EndpointSilence.From(desired.Spec.Endpoint, error) : null,
             Nodes = nodes,
             Gaps = latest.Cluster.Gaps with { Kubernetes = reason },
         };

@@ -1,11 +1,12 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 
 namespace Slipway.Core.Ports;
 
-/// <summary>The Kubernetes API of one cluster. Calls fail with a <see cref="Core.Failures.SlipwayException"/>.</summary>
+/// <summary>The Kubernetes API of one cluster. Calls fail with a <see cref="SlipwayException"/>.</summary>
 public interface ICluster : INodeWork, ILeases, IPods, IDisposable
 {
     /// <summary>
@@ -13,6 +14,13 @@ public interface ICluster : INodeWork, ILeases, IPods, IDisposable
     /// by waiting.
     /// </summary>
     Task<string?> NotReadyReasonAsync(CancellationToken cancellationToken);
+
+    /// <summary>Why calls go to a control plane's own address, or nowhere; null while the endpoint answers them.</summary>
+    SlipwayException? EndpointFailure => null;
+
+    /// <summary>Asks the endpoint itself, and goes back to it when it answers.</summary>
+    /// <returns>Why it is silent; null when it answers.</returns>
+    Task<SlipwayException?> ProbeEndpointAsync(CancellationToken cancellationToken) => Task.FromResult<SlipwayException?>(null);
 
     Task<IReadOnlyList<KubernetesNode>> NodesAsync(CancellationToken cancellationToken);
 

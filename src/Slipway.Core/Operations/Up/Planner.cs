@@ -21,6 +21,7 @@ public static class Planner
     private static readonly Func<DesiredState, ObservedState, IEnumerable<string>>[] s_warnings =
     [
         ChangeRefusals.Warnings,
+        EndpointRefusals.Warnings,
         PolicyRefusals.Warnings,
         ValidatorPortRefusals.Warnings,
         FirewallRefusals.Warnings,

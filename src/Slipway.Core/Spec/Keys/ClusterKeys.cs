@@ -26,14 +26,15 @@ internal static class ClusterKeys
             .Required(
                 "endpoint",
                 Text(MiscFormats.Endpoint, text => new Uri(text)),
-                "URL of the Kubernetes API for nodes and operators: a virtual IP, a DNS name or a load balancer for all control planes.",
+                "URL of the Kubernetes API for nodes and operators: network.virtualIP, a DNS name or a load balancer for all control "
+                    + "planes.",
                 (spec, endpoint) => spec with { Endpoint = endpoint }
             )
             .Key(
                 "allowSingleEndpoint",
                 Flag,
                 "Accept the address of one control plane as endpoint without a warning. While that node is down, workloads keep running, "
-                    + "but kubectl and Slipway cannot reach Kubernetes.",
+                    + "but kubectl cannot reach Kubernetes.",
                 spec => spec.AllowSingleEndpoint,
                 (spec, allow) => spec with { AllowSingleEndpoint = allow }
             )

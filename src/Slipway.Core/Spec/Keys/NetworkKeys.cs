@@ -1,3 +1,5 @@
+using System.Net;
+using Slipway.Core.Spec.Formats;
 using Slipway.Core.Spec.Shapes;
 using Slipway.MachineConfig.Formats;
 using static Slipway.Core.Spec.Shapes.KeyTypes;
@@ -39,6 +41,13 @@ internal static class NetworkKeys
                     + "privateInterface.",
                 network => network.PrivateCidrs,
                 (network, ranges) => network with { PrivateCidrs = ranges }
+            )
+            .Key(
+                "virtualIP",
+                Text(AddressFormats.Ip, text => IPAddress.Parse(text)),
+                "A free address on the control planes' L2 network, for the endpoint. One control plane holds it, and Talos moves it when "
+                    + "that one fails.",
+                (network, address) => network with { VirtualIp = address }
             )
             .Key(
                 "dnsDomain",

@@ -37,7 +37,7 @@ internal static class NetworkRules
                 at,
                 $"the endpoint is the address of only one control plane, {name}",
                 "a virtual IP, DNS name or load balancer for all of them",
-                $"when {name} is down, kubectl and Slipway lose the API; to accept that, set allowSingleEndpoint: true"
+                $"when {name} is down, kubectl loses the API; to accept that, set allowSingleEndpoint: true"
             );
         }
     }
@@ -100,6 +100,11 @@ internal static class NetworkRules
         if (SpecNetworks.Endpoint(root) is var (endpoint, host) && inner.FirstOrDefault(range => range.Cidr.Contains(host)) is { } hit)
         {
             findings.Error(endpoint, $"the endpoint's address {host} is in the {hit}", "an address outside the pod and service ranges");
+        }
+
+        if (VirtualIpRules.Read(root) is var (key, shared) && inner.FirstOrDefault(range => range.Cidr.Contains(shared)) is { } around)
+        {
+            findings.Error(key, $"the virtual IP {shared} is in the {around}", "an address outside the pod and service ranges");
         }
     }
 

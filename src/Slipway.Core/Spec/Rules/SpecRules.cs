@@ -17,6 +17,7 @@ internal static class SpecRules
         VersionRules.CheckInstallers,
         VersionRules.CheckInstallerArchive,
         NetworkRules.CheckEndpoint,
+        VirtualIpRules.Check,
         NetworkRules.CheckOverlap,
         NetworkRules.CheckAddressFamilies,
         NetworkRules.CheckPodRangeSize,

@@ -15,7 +15,7 @@ using Slipway.Core.Ports;
 
 namespace Slipway.Rehearsal.Kubernetes.Http;
 
-/// <summary>Kestrel with TLS on one address. It can pretend that nobody is there: connections are then cut before TLS begins.</summary>
+/// <summary>Kestrel with TLS. It can pretend that nobody is there: connections are then cut before TLS begins.</summary>
 internal sealed class ApiListener : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<string, ConnectionContext> _connections = new();
@@ -23,7 +23,7 @@ internal sealed class ApiListener : IAsyncDisposable
     private readonly WebApplication _app;
     private volatile bool _available = true;
 
-    private ApiListener(IPEndPoint listen, X509Certificate2 certificate, X509Certificate2 clientCa, RequestDelegate handler)
+    private ApiListener(IPEndPoint listen, X509Certificate2 certificate, X509Certificate2 clientCa, RequestDelegate handler, ApiSockets? sockets)
     {
         _clients = new ClientCertificates(clientCa);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -43,6 +43,12 @@ internal sealed class ApiListener : IAsyncDisposable
                     endpoint.UseHttps(Tls(certificate));
                 });
             });
+        if (sockets is not null)
+        {
+            // Kestrel prefers the transport that was added last.
+            builder.Services.AddSingleton<IConnectionListenerFactory>(sockets);
+        }
+
         _app = builder.Build();
         _app.Use(
             async (http, next) =>
@@ -71,15 +77,25 @@ internal sealed class ApiListener : IAsyncDisposable
         }
     }
 
-    public static async Task<ApiListener> StartAsync(
+    public static Task<ApiListener> StartAsync(
         IPEndPoint listen,
         X509Certificate2 certificate,
         X509Certificate2 clientCa,
         RequestDelegate handler,
         CancellationToken cancellationToken
+    ) => StartAsync(listen, certificate, clientCa, handler, null, cancellationToken);
+
+    /// <param name="sockets">Supplies the connections in place of a socket of its own.</param>
+    public static async Task<ApiListener> StartAsync(
+        IPEndPoint listen,
+        X509Certificate2 certificate,
+        X509Certificate2 clientCa,
+        RequestDelegate handler,
+        ApiSockets? sockets,
+        CancellationToken cancellationToken
     )
     {
-        var listener = new ApiListener(listen, certificate, clientCa, handler);
+        var listener = new ApiListener(listen, certificate, clientCa, handler, sockets);
         await listener._app.StartAsync(cancellationToken);
         var address = listener._app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.First();
         listener.EndPoint = new IPEndPoint(listen.Address, new Uri(address).Port);

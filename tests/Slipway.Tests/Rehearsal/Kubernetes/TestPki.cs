@@ -29,6 +29,7 @@ internal sealed class TestPki : IDisposable
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(IPAddress.Loopback);
         names.AddDnsName("localhost");
+        names.AddDnsName("kubernetes.default.svc");
         Server = Issue("CN=kube-apiserver", "1.3.6.1.5.5.7.3.1", names.Build());
     }
 

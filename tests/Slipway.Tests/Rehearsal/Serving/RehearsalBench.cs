@@ -39,6 +39,7 @@ internal sealed class RehearsalBench : IAsyncDisposable
             Talos = ReleaseVersion.Parse(talos),
             Kubernetes = new ReleaseVersion(1, 33, 1),
             Time = clock,
+            HasLoadBalancer = true,
         };
         var host = await RehearsalHost.StartAsync(change(options), TestContext.Current.CancellationToken);
         return new RehearsalBench(clock, host);

@@ -8,22 +8,25 @@ public static class ClusterExaminer
 {
     private const string Why = "healthy nodes do not guarantee a working cluster";
 
-    /// <summary>Empty before etcd is bootstrapped: there is no cluster yet.</summary>
+    /// <summary>Only the endpoint is judged before etcd is bootstrapped: there is no cluster yet.</summary>
     public static async Task<IReadOnlyList<CheckLine>> ExamineAsync(RunContext run, CancellationToken cancellationToken)
     {
         var seen = await ClusterStatus.JudgeAsync(run, checkups: false, cancellationToken);
+        var endpoint = EndpointCheck.For(run);
+        CheckLine[] silence = endpoint.Examine() is { } line ? [line] : [];
         if (!seen.Bootstrapped)
         {
-            return [];
+            return silence;
         }
 
         // Nodes that do not answer have a line of their own.
         List<CheckLine> lines =
         [
+            .. silence,
             .. seen
                 .Pending.Unknown.Where(part => part.Node is null)
                 .Select(part => CheckLine.Unknown("cluster.answers", part.Reason, Why, part.Target)),
-            .. seen.Pending.Problems.Select(problem =>
+            .. seen.Pending.Problems.Where(problem => silence.Length == 0 || problem.Expected != endpoint.Condition.Description).Select(problem =>
                 problem.IsUnknown
                     ? CheckLine.Unknown($"cluster.{problem.Phase}", problem.Found, Why)
                     : Line($"cluster.{problem.Phase}", Verdict.Fail(problem.Expected, problem.Found, null))

@@ -19,6 +19,7 @@ namespace Slipway.Core.Doctor.Effects;
 /// </summary>
 internal sealed class VerifyPhase(
     FactGatherer facts,
+    EndpointCheck endpoint,
     ReplacedNetworking replaced,
     PoliciesInForce policies,
     FilterConditions filter,
@@ -35,6 +36,7 @@ internal sealed class VerifyPhase(
     public static VerifyPhase For(RunContext run) =>
         new(
             DayZero.Gatherer(run),
+            EndpointCheck.For(run),
             ReplacedNetworking.For(run),
             PoliciesInForce.For(run),
             FilterConditions.For(run),
@@ -85,6 +87,7 @@ internal sealed class VerifyPhase(
         new(
             [
                 new Condition("no pending changes, and all nodes are ready", null, judge),
+                endpoint.Condition,
                 replaced.IsGone(),
                 .. policies.Create(),
                 .. filter.Create(),

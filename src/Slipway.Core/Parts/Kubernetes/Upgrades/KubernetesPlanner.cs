@@ -19,13 +19,13 @@ public static class KubernetesPlanner
         var nodes = desired
             .Spec.ControlPlanes.OrderBy(node => Cidrs.SortKey(node.Address), StringComparer.Ordinal)
             .Concat(desired.Spec.Workers)
-            .Select(node => (node.Name, Images: Changes(desired, node, observed.Nodes.GetValueOrDefault(node.Name))))
+            .Select(node => (Spec: node, Images: Changes(desired, node, observed.Nodes.GetValueOrDefault(node.Name))))
             .Where(node => node.Images.Count > 0)
             .ToList();
         return
         [
             .. KubernetesStep.All.SelectMany(step =>
-                nodes.Select(node => ForNode(desired.Spec, step, node.Name, node.Images)).OfType<PlannedAction>()
+                nodes.Select(node => ForNode(desired.Spec, step, node.Spec, node.Images)).OfType<PlannedAction>()
             ),
         ];
     }
@@ -35,14 +35,14 @@ public static class KubernetesPlanner
             ? KubernetesImages.Compare(live, desired.Configs[node.Name].Reveal())
             : [];
 
-    private static PlannedAction? ForNode(ClusterSpec spec, KubernetesStep step, string node, IReadOnlyList<KubernetesImageChange> images)
+    private static PlannedAction? ForNode(ClusterSpec spec, KubernetesStep step, NodeSpec node, IReadOnlyList<KubernetesImageChange> images)
     {
         var changes = images.Where(image => step.Parts.Contains(image.Part)).ToList();
         return changes.Count == 0
             ? null
-            : PlannedAction.Update(node, $"upgrade the {step.Title} to Kubernetes {spec.Kubernetes}") with
+            : PlannedAction.Update(node.Name, $"upgrade the {step.Title} to Kubernetes {spec.Kubernetes}") with
             {
-                Consequences = [.. changes.Where(change => change.Part == KubernetesPart.ApiServer).SelectMany(Consequences)],
+                Consequences = [.. changes.Where(change => change.Part == KubernetesPart.ApiServer).SelectMany(Consequences), .. step == KubernetesStep.Kubelets ? [] : ApiServerRestarts.Describe(spec, node)],
                 Changes =
                 [
                     .. changes.Select(change => new ConfigChange

@@ -20,9 +20,34 @@ internal static class EndpointFit
         [
             .. holders.Select(vip => Announcement(vip.Key, [.. vip.Where(holder => !holder.Link.MovesVipByApi)], paths, endpoint)),
             endpoint is not null && holders.Contains(endpoint) ? WithoutDiscovery(endpoint, paths) : null,
+            spec.Network.VirtualIp is { } wanted && !holders.Contains(wanted) ? Replaced(wanted, endpoint) : null,
+            endpoint is not null && endpoint.Equals(spec.Network.VirtualIp) ? OtherPort(spec) : null,
         ];
         return problems.OfType<NetworkProblem>();
     }
+
+    /// <summary>In machine.network.interfaces a link has only one virtual IP, and the last patch wins.</summary>
+    private static NetworkProblem Replaced(IPAddress vip, IPAddress? endpoint) =>
+        new(
+            "network.virtualIP",
+            $"no control plane gets the virtual IP {vip}: a patch deletes or replaces it",
+            "the same address in network.virtualIP and in the patch",
+            "remove the patch or the key"
+        )
+        {
+            IsFatal = vip.Equals(endpoint),
+        };
+
+    /// <summary>Only a warning: a patch may move the API servers to that port.</summary>
+    private static NetworkProblem? OtherPort(ClusterSpec spec) =>
+        spec.Endpoint.Port == ClusterSpec.ApiServerPort
+            ? null
+            : new(
+                "endpoint",
+                $"the endpoint has port {spec.Endpoint.Port}, and a virtual IP forwards no ports",
+                $"port {ClusterSpec.ApiServerPort}, where the API servers listen",
+                "correct the port, unless a patch changes that of the API servers"
+            );
 
     /// <summary>The control plane that holds the address announces it by ARP, and no router passes that on.</summary>
     private static NetworkProblem? Announcement(IPAddress vip, IReadOnlyList<Holder> holders, NodePaths paths, IPAddress? endpoint)

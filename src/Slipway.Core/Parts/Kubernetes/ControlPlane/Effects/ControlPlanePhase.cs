@@ -19,7 +19,7 @@ internal sealed class ControlPlanePhase(KubernetesFacts api, ITalosFleet fleet, 
 
     public override Verification Verify() =>
         new(
-            [new Condition($"the Kubernetes API is ready at {desired.Spec.Endpoint.Authority}", null, CheckReadyAsync)],
+            [new Condition($"the Kubernetes API is ready at {desired.Spec.Endpoint.Authority} or a control plane", null, CheckReadyAsync)],
             clock.Options.ControlPlaneTimeout
         );
 

@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Net;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Rendering;
@@ -32,6 +34,18 @@ internal static class LinkVariables
             ("vlan", link?.Vlan is { } vlan ? Addressing(vlan) : "none"),
         ];
 
+    /// <summary>The condition <c>vip</c>. The user's own setting for the same address may name another link, or a hoster's API.</summary>
+    public static string VirtualIp(RenderRequest request, InterfaceSpec? link) =>
+        DeclaredNetwork.VirtualIpPlace(request.Node, request.Spec.Network) is not var (holder, isVlan)
+        || !ReferenceEquals(holder, link)
+        || request.Patches.Prepend(request.BaseConfig).Any(own => Raises(own, request.Spec.Network.VirtualIp!))
+            ? "none"
+        : isVlan ? "vlan"
+        : "link";
+
+    private static bool Raises(PatchSource? source, IPAddress address) =>
+        source is not null && NodeNetworkReader.ReadVirtualIps(source.Text).Contains(address);
+
     /// <param name="classic">True for machine.network.interfaces, false for documents.</param>
     public static IEnumerable<(string Name, YamlNode Value)> Values(InterfaceSpec link, NetworkSpec network, bool classic)
     {
@@ -39,6 +53,11 @@ internal static class LinkVariables
         yield return ("mtu", Tree.Number(link.Mtu ?? network.Mtu));
         yield return ("addresses", Addresses(link, classic));
         yield return ("routes", Routes(link, classic));
+        if (network.VirtualIp is { } address)
+        {
+            yield return ("virtual-ip", Tree.Text($"{address}"));
+        }
+
         if (link.Vlan is { } vlan)
         {
             yield return ("vlan", Tree.Number(vlan.Id));

@@ -24,6 +24,7 @@ internal static class PatchVariables
             ["role"] = request.Node.Role == NodeRole.ControlPlane ? "controlplane" : "worker",
             ["client"] = request.Node.Client.Text(),
             ["masquerade"] = request.Spec.Cilium.Masquerade == MasqueradeProfile.Ebpf ? "ebpf" : "none",
+            ["vip"] = LinkVariables.VirtualIp(request, link),
             ["private"] = Set(DeclaredNetwork.PrivateSubnets(request.Node, request.Spec.Network).Count > 0),
             // The policies on validators find their nodes by a label, so a validator has to carry it.
             ["labels"] = ValidatorNodes.LabelsOf(request.Node).Count > 0 ? "some" : "none",

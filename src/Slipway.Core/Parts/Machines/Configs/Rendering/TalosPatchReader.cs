@@ -25,6 +25,7 @@ internal static class TalosPatchReader
         "hash",
         "addressing",
         "vlan",
+        "vip",
         "private",
         "labels",
         "taints",

@@ -1,0 +1,45 @@
+using System.Net;
+using Slipway.Core.Fit;
+using Slipway.MachineConfig.Formats;
+
+namespace Slipway.Core.Spec.Drafting;
+
+/// <summary>Makes the endpoint of a draft its virtual IP, where that can work.</summary>
+internal static class DraftVirtualIp
+{
+    /// <summary>The endpoint's address, if nobody has it and all control planes have a drafted link in its network; else null.</summary>
+    public static IPAddress? Choose(SpecDraft draft)
+    {
+        if (
+            draft.IsEndpointTaken
+            || !Uri.TryCreate(draft.Endpoint, UriKind.Absolute, out var endpoint)
+            || endpoint.Port != ClusterSpec.ApiServerPort
+            || !IpText.TryParse(endpoint.DnsSafeHost, out var address)
+            || draft.Nodes.Any(node => Has(node, address))
+        )
+        {
+            return null;
+        }
+
+        var controlPlanes = DraftNetwork.Choose(draft.Nodes, []).Where(machine => machine.Node.Role == NodeRole.ControlPlane).ToList();
+        return controlPlanes.Count > 0 && controlPlanes.TrueForAll(machine => IsOnLink(machine, address)) ? address : null;
+    }
+
+    public static void Write(DraftLines lines, SpecDraft draft)
+    {
+        if (Choose(draft) is { } address)
+        {
+            lines.Explain(2, "network", "virtualIP");
+            lines.Text(2, "virtualIP", $"{address}");
+        }
+    }
+
+    private static bool Has(DraftNode node, IPAddress address) =>
+        IpText.Canonical(node.Address) == $"{address}" || FreeEndpoint.Addresses(node.Observation).Any(own => own.Address.Equals(address));
+
+    private static bool IsOnLink(DraftNetwork machine, IPAddress address) =>
+        new[] { machine.Main, machine.Cluster }
+            .OfType<NetworkLink>()
+            .SelectMany(link => machine.Seen(link.Name)!.Addresses)
+            .Any(own => NetworkSettings.ParseRange(own)?.Contains(address) == true);
+}

@@ -1,0 +1,107 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Fit;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+
+namespace Slipway.Core.Doctor.Effects;
+
+/// <summary>Whether the endpoint itself answers. Slipway gets by without it, but kubeconfigs and new nodes depend on it.</summary>
+internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, IFacts latest)
+{
+    public const string Id = "cluster.endpoint";
+
+    public static EndpointCheck For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts);
+
+    public Condition Condition => new($"the endpoint {desired.Spec.Endpoint.Authority} answers", null, CheckAsync);
+
+    /// <summary>Puts the endpoint's cause in place of the advice for nodes that are not ready.</summary>
+    public static DoctorReport NameCause(DoctorReport report)
+    {
+        return report.ClusterChecks.FirstOrDefault(line => line is { Check: Id, Outcome: CheckOutcome.Fail }) is { } cause
+            ? report with
+            {
+                Nodes = [.. report.Nodes.Select(node => node with { Checks = [.. node.Checks.Select(line => Explain(line, cause))] })],
+            }
+            : report;
+
+        static CheckLine Explain(CheckLine line, CheckLine cause) =>
+            line is { Check: "node.ready", Outcome: CheckOutcome.Fail } && line.Got?.Contains("nodeReady", StringComparison.Ordinal) == true
+                ? line with
+                {
+                    Fix = $"the endpoint does not answer: {cause.Fix}",
+                }
+                : line;
+    }
+
+    /// <summary>The doctor's line, by the facts that were just gathered; null when the endpoint is not to blame.</summary>
+    public CheckLine? Examine()
+    {
+        var observed = latest.Snapshot();
+        return observed.Cluster.EndpointSilence is { } silence && Judge(silence, observed) is { } verdict
+            ? CheckLine.From(Id, "kubectl and new nodes find the Kubernetes API at the endpoint", verdict)
+            : null;
+    }
+
+    private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
+    {
+        if (await kubernetes.ProbeEndpointAsync(cancellationToken) is not { } error)
+        {
+            return Verdict.Met;
+        }
+
+        var (silence, observed) = (EndpointSilence.From(desired.Spec.Endpoint, error), latest.Snapshot());
+        return Judge(silence, observed) switch
+        {
+            null => Verdict.Waiting(silence.Reason),
+            { Outcome: Outcome.Warning } => Verdict.Met,
+            // Waiting does not help an address that nobody has or will get.
+            { } verdict when silence.Kind == SilenceKind.Vacant && FreeEndpoint.Find(desired, observed) is not null => Verdict.Failed(
+                $"{verdict.Reason}; {verdict.Fix}",
+                cause: FailureReason.Unfit
+            ),
+            { } verdict => Verdict.Waiting($"{verdict.Reason}; {verdict.Fix}"),
+        };
+    }
+
+    /// <returns>Null when the control planes are silent too, and the endpoint may be well.</returns>
+    private Verdict? Judge(EndpointSilence silence, ObservedState observed)
+    {
+        var expected = $"an answer at {desired.Spec.Endpoint.Authority}";
+        if (silence.Kind != SilenceKind.Refused && FindHolder(observed) is { } holder && observed.Cluster.ApiReady)
+        {
+            return Verdict.Warn(
+                expected,
+                $"{holder} has that address, but this computer does not reach it",
+                "use kubectl from the control planes' network, or with --server and the address of a control plane"
+            );
+        }
+
+        if (silence.Kind != SilenceKind.Refused && FreeEndpoint.Find(desired, observed) is { } free)
+        {
+            // A load balancer may drop packets until it has a backend.
+            return observed.Cluster.ApiReady || (silence.Kind == SilenceKind.Vacant && free.IsOnLink)
+                ? Verdict.Fail(expected, free.Cause, $"{free.Fix}; then run 'slipway up'")
+                : Verdict.Warn(expected, free.Cause, free.Fix);
+        }
+
+        return observed.Cluster.ApiReady
+            ? Verdict.Fail(
+                expected,
+                $"only the control planes' own addresses answer; {silence.Reason}",
+                "check the load balancer or DNS record; for a virtual IP, its link in 'talosctl get operatorspecs' and the API servers"
+            )
+            : null;
+    }
+
+    private string? FindHolder(ObservedState observed) =>
+        desired
+            .Spec.ControlPlanes.FirstOrDefault(node =>
+                FreeEndpoint
+                    .Addresses(observed.Nodes.GetValueOrDefault(node.Name))
+                    .Any(own => $"{own.Address}" == desired.Spec.Endpoint.DnsSafeHost)
+            )
+            ?.Name;
+}

@@ -1,0 +1,55 @@
+using System.Net;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Formats;
+
+namespace Slipway.Core.Fit;
+
+/// <summary>An endpoint that is an address which no node has or raises. Only a load balancer can make it answer.</summary>
+/// <param name="IsOnLink">True when it is in a network of the control planes, where a virtual IP would work.</param>
+internal sealed record FreeEndpoint(IPAddress Address, bool IsOnLink)
+{
+    public string Cause => $"nothing raises the endpoint's address {Address}: it belongs to no node, and is no virtual IP of the spec";
+
+    public string Fix =>
+        IsOnLink
+            ? $"set 'virtualIP: {Address}' under 'network' in the spec; if the address is a load balancer's, start that first"
+            : $"start the load balancer at {Address}, or use a free address of the control planes' network as endpoint and virtualIP";
+
+    /// <summary>Null for a DNS name, a node's address and a virtual IP.</summary>
+    /// <param name="seen">By node name; it settles what DHCP leaves open.</param>
+    public static FreeEndpoint? Find(ClusterSpec spec, IReadOnlyDictionary<string, NodeObservation> seen)
+    {
+        if (
+            !IpText.TryParse(spec.Endpoint.DnsSafeHost, out var address)
+            || spec.NodesWith($"{address}").Count > 0
+            || spec.ControlPlanes.Any(node => spec.NetworkOf(node).VirtualIps.Contains(address))
+        )
+        {
+            return null;
+        }
+
+        var live = spec.ControlPlanes.SelectMany(node => Addresses(seen.GetValueOrDefault(node.Name))).ToList();
+        // A virtual IP that the spec has lost is still up, as a single address. A lease comes with its network.
+        return live.Exists(own => own.Address.Equals(address) && own.Prefix < own.Bits)
+            ? null
+            : new FreeEndpoint(
+                address,
+                live.Exists(own => own.Contains(address)) || spec.ControlPlanes.Any(node => spec.NetworkOf(node).IsOnLink(address) == true)
+            );
+    }
+
+    /// <summary>As the other, and null also where the control planes run a program that raises addresses by itself.</summary>
+    public static FreeEndpoint? Find(DesiredState desired, ObservedState observed) =>
+        Find(desired.Spec, observed.Nodes) is { } free
+        && !desired.Spec.ControlPlanes.Any(node => RunsOwnFailover(desired.Configs.GetValueOrDefault(node.Name)?.Reveal() ?? ""))
+            ? free
+            : null;
+
+    public static IEnumerable<Cidr> Addresses(NodeObservation? seen) =>
+        (seen?.Links ?? []).SelectMany(link => link.Addresses).Select(NetworkSettings.ParseRange).OfType<Cidr>();
+
+    private static bool RunsOwnFailover(string config) =>
+        config.Contains("kube-vip", StringComparison.Ordinal) || config.Contains("keepalived", StringComparison.Ordinal);
+}

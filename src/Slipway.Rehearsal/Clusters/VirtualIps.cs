@@ -1,0 +1,55 @@
+using System.Net;
+using Slipway.Rehearsal.Configs;
+using Slipway.Rehearsal.Nodes;
+using Slipway.Rehearsal.Resources;
+
+namespace Slipway.Rehearsal.Clusters;
+
+/// <summary>
+/// The election of each virtual IP's holder (Talos: controllers/network/operator/vip.go). A control plane stands for it while its etcd
+/// works, whether or not its API server runs. Guarded by the world's lock.
+/// </summary>
+internal sealed class VirtualIps
+{
+    /// <summary>Measured on Talos 1.13: a holder whose API server has stopped keeps the address for this long.</summary>
+    public static readonly TimeSpan Lingering = TimeSpan.FromSeconds(40);
+
+    public IReadOnlyDictionary<IPAddress, (RehearsedNode Node, string Link)> Holders { get; private set; } =
+        new Dictionary<IPAddress, (RehearsedNode Node, string Link)>();
+
+    /// <param name="members">Control planes whose etcd works.</param>
+    /// <param name="hasResigned">True for one that has noticed that its API server is gone: it goes to the end of the queue.</param>
+    public void Elect(IEnumerable<RehearsedNode> members, Func<RehearsedNode, bool> hasResigned) =>
+        Holders = (
+            from node in members
+            from wanted in Configured(node)
+            orderby hasResigned(node), Holders.GetValueOrDefault(wanted.Address).Node != node, node.Info.Index
+            select (wanted.Address, Holder: (node, wanted.Link))
+        )
+            .DistinctBy(candidate => candidate.Address)
+            .ToDictionary(candidate => candidate.Address, candidate => candidate.Holder);
+
+    /// <summary>Talos waits for ever for a link that does not exist.</summary>
+    private static IEnumerable<(IPAddress Address, string Link)> Configured(RehearsedNode node)
+    {
+        var documents = (node.Active?.DocumentsOf("Layer2VIPConfig") ?? []).Select(document =>
+            (Address: document.TextAt("name"), Link: NodeLinks.Resolve(node, document.TextAt("link")))
+        );
+        // A selector is taken to mean the link with the cable.
+        var old = NodeLinks
+            .Settings(node)
+            .Select(link =>
+                (
+                    Address: link.Settings.TextAt("vip", "ip"),
+                    Link: (string?)(link.Settings.At("deviceSelector") is null ? link.Name : node.Info.Hardware.Links[0].Name)
+                )
+            );
+        foreach (var (text, link) in documents.Concat(old))
+        {
+            if (IPAddress.TryParse(text, out var address) && link is not null && NodeLinks.Names(node).Contains(link))
+            {
+                yield return (address, link);
+            }
+        }
+    }
+}
