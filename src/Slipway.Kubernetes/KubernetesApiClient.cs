@@ -61,9 +61,8 @@ internal sealed class KubernetesApiClient : IDisposable
     /// <param name="requestTimeout">The least time that any request gets; connecting gets half of it.</param>
     public KubernetesApiClient(KubernetesAccess access, TimeProvider time, TimeSpan requestTimeout = default, ProxySettings? proxy = null)
     {
-        Servers = new ApiServers(
-            access,
-            (server, token) => SendToAsync(server, HttpMethod.Get, "/readyz", Json, null, KubernetesDeadlines.Ready, token)
+        Servers = new ApiServers(access, (server, token) =>
+            SendToAsync(server, HttpMethod.Get, "/readyz", Json, null, KubernetesDeadlines.Ready, token)
         );
         _client = X509Certificate2.CreateFromPem(access.Client.Certificate, access.Client.Key!.Reveal());
         _time = time;
@@ -212,7 +211,13 @@ internal sealed class KubernetesApiClient : IDisposable
         }
     }
 
-    private async Task<T> MapErrorsAsync<T>(Uri server, string call, TimeSpan deadline, Func<Task<T>> exchange, CancellationToken cancellationToken)
+    private async Task<T> MapErrorsAsync<T>(
+        Uri server,
+        string call,
+        TimeSpan deadline,
+        Func<Task<T>> exchange,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

@@ -49,6 +49,10 @@ public sealed class ClusterImportTests
           - {name: w2, address: 10.0.0.22, role: worker, install: {wwid: C}, taints: {own: "yes:NoSchedule"}}
         """;
 
+    private const string Bond =
+        "{name: bond0, addresses: [10.0.0.N/24], gateway: 10.0.0.1, "
+        + "bond: {members: [{mac: '52:54:00:00:00:N'}, {pci: '0000:81:00.1'}], lacpRate: fast}}";
+
     [Theory]
     [InlineData("v1.10.7")]
     [InlineData("v1.12.6")]
@@ -224,6 +228,77 @@ public sealed class ClusterImportTests
         Assert.Equal(["patches/controlPlane.yaml"], imported.Files.Keys);
     }
 
+    [Theory]
+    [InlineData("v1.10.7", "{name: eth0, addresses: [10.0.0.N/24], gateway: 10.0.0.1}", "eth0", "veth")]
+    [InlineData("v1.13.9", "{name: eth0, addresses: [10.0.0.N/24], gateway: 10.0.0.1}", "eth0", "veth")]
+    [InlineData("v1.14.0", "{name: eth0, vlan: {id: 7, addresses: [10.0.0.N/24], gateway: 10.0.0.1}}", "eth0.7", "vlan")]
+    [InlineData("v1.11.5", Bond + ", privateInterface: {name: bond0, mtu: 1400, vlan: {id: 7, addresses: [10.7.0.N/24]}}", "bond0", "bond")]
+    [InlineData("v1.13.9", Bond + ", privateInterface: {name: eth5, addresses: [10.7.0.N/24]}", "bond0", "bond")]
+    public void A_cluster_that_Slipway_made_comes_back_with_its_keys_and_one_patch_for_all(
+        string talos,
+        string links,
+        string link,
+        string kind
+    )
+    {
+        var (spec, living) = CreateFrom(Uniform(talos, links), link, kind);
+
+        var imported = ClusterImport.Create(living);
+
+        Assert.True(imported.Notes.Count == 0, $"{string.Join('\n', imported.Notes)}\n{imported.Text}");
+        Assert.Equal(["patches/all.yaml", "patches/w2.yaml"], imported.Files.Keys.Order());
+        Assert.DoesNotContain("dirty_ratio", imported.Files["patches/w2.yaml"].Reveal(), StringComparison.Ordinal);
+        var read = SpecReader.Read("cluster.yaml", imported.Text).Spec!;
+        Assert.Equal((spec.Network.VirtualIp, true), (read.Network.VirtualIp, read.Daemon.InCluster));
+        Assert.Equal(
+            PolicySet.For(spec).Select(policy => policy.Content.ToJsonString()),
+            PolicySet.For(read).Select(policy => policy.Content.ToJsonString())
+        );
+    }
+
+    [Fact]
+    public void A_validator_whose_address_came_from_a_patch_keeps_its_host_policy()
+    {
+        const string Patch = "{apiVersion: v1alpha1, kind: LinkConfig, name: eth0, addresses: [{address: 10.0.0.23/24}]}";
+        var (_, living) = Create(
+            "v1.13.9",
+            $"\n  - {{name: w3, address: 10.0.0.23, role: worker, install: {{serial: E}}, profile: agave, patches: [{Patch}]}}"
+        );
+
+        Assert.Empty(ClusterImport.Create(living).Notes);
+    }
+
+    [Theory]
+    [InlineData("v1.11.5", "10.0.0.22/24", TunnelProtocol.None)]
+    [InlineData("v1.14.0", "10.0.0.22/24", TunnelProtocol.None)]
+    [InlineData("v1.13.9", "10.0.0.22/32", TunnelProtocol.Vxlan)]
+    public void A_cluster_without_a_network_plugin_is_drafted_as_init_does(string talos, string last, TunnelProtocol tunnel)
+    {
+        var (_, living) = CreateFrom(Uniform(talos, "{name: eth0}"), "eth0", "");
+        var seen = living.Nodes[^1].Seen;
+        living = living with
+        {
+            Nodes =
+            [
+                .. living.Nodes.SkipLast(1),
+                living.Nodes[^1] with
+                {
+                    Seen = seen with { Links = [seen.Links[0] with { Addresses = [last] }] },
+                },
+            ],
+            Cluster = new ClusterObservation { ApiReady = true },
+        };
+
+        var imported = ClusterImport.Create(living);
+
+        Assert.Empty(imported.LeftOut);
+        var spec = SpecReader.Read("cluster.yaml", imported.Text).Spec!;
+        Assert.Equal((tunnel, MasqueradeProfile.Ebpf), (spec.Network.Tunnel, spec.Cilium.Masquerade));
+        Assert.Equal((true, true, CiliumDefaults.Slipway), (spec.Policies.Enabled, spec.Policies.Audit, spec.Cilium.Defaults));
+        Assert.NotEqual(CiliumSpec.DefaultVersion, spec.Cilium.Version);
+        Assert.DoesNotContain(imported.Files, file => file.Value.Reveal().Contains("hostDNS", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Each_validator_costs_an_import_the_same()
     {
@@ -262,6 +337,34 @@ public sealed class ClusterImportTests
     {
         var text = Spec.Replace("TALOS", talos, StringComparison.Ordinal) + nodes;
         text = hasFirewall ? text : text.Replace("audit: false", "audit: true", StringComparison.Ordinal);
+        return CreateFrom(text, "eth0", "");
+    }
+
+    /// <param name="links">Of every node; N stands for the last number of its address.</param>
+    private static string Uniform(string talos, string links)
+    {
+        return $$$"""
+            name: solana
+            endpoint: https://10.0.0.10:6443
+            talos: {version: {{{talos}}} }
+            kubernetes: {version: v1.33.5}
+            network: {operatorCIDRs: [192.0.2.0/24], mtu: 1500, virtualIP: 10.0.0.10}
+            daemon: {inCluster: true}
+            patches:
+              all: [{machine: {sysctls: {vm.dirty_ratio: "7"} } }]
+            nodes:
+              - {name: cp1, role: controlplane, {{{Machine("11")}}} }
+              - {name: w1, role: worker, profile: agave, {{{Machine("21")}}} }
+              - {name: w2, role: worker, patches: [{machine: {sysctls: {vm.dirty_bytes: "0"} } }], {{{Machine("22")}}} }
+            """;
+
+        string Machine(string number) =>
+            $"address: 10.0.0.N, install: {{serial: SN}}, interface: {links}".Replace("N", number, StringComparison.Ordinal);
+    }
+
+    /// <param name="link">The link with each node's address.</param>
+    private static (ClusterSpec Spec, LiveCluster Living) CreateFrom(string text, string link, string kind)
+    {
         var result = SpecReader.Read("cluster.yaml", text);
         Assert.True(result.Spec is not null, string.Join('\n', result.Findings));
         var admin = ClientIdentity.MintKubernetesAdmin(TestSecrets.Bundle.Kubernetes, TimeSpan.FromDays(1), TestSecrets.Now).Pair;
@@ -288,7 +391,7 @@ public sealed class ClusterImportTests
                             MachineType = node.Role == NodeRole.Worker ? "worker" : "controlplane",
                             Config = desired.Configs[node.Name],
                             Uuid = node.Identity.Uuid,
-                            Links = [new LinkObservation("eth0", "", 1500, true, null, 0, [$"{node.Address}/24"]) { IsPhysical = true }],
+                            Links = [new LinkObservation(link, "", 1500, true, null, 0, [$"{node.Address}/24"]) { Kind = kind }],
                             Boot = new BootObservation { SchematicId = NodeImage.Select(desired.Spec, node).SchematicId },
                         },
                         node.Address,

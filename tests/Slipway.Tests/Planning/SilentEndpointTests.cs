@@ -32,7 +32,10 @@ public sealed class SilentEndpointTests
             Cluster = new() { EndpointSilence = EndpointSilence.From(desired.Spec.Endpoint, new SocketException((int)error)) },
         };
 
-        Assert.Matches(said, string.Concat(Planner.Plan(desired, observed).Warnings.Where(text => text.Contains("endpoint", StringComparison.Ordinal))));
+        Assert.Matches(
+            said,
+            string.Concat(Planner.Plan(desired, observed).Warnings.Where(text => text.Contains("endpoint", StringComparison.Ordinal)))
+        );
     }
 
     [Fact]
@@ -56,7 +59,13 @@ public sealed class SilentEndpointTests
     [InlineData(3, "10.0.0.99", "apiServer: {image: 'kube-apiserver:v1.34.1'}", 3, "drops the connections")]
     [InlineData(1, "10.0.0.99", "apiServer: {extraArgs: {v: '3'}}", 1, "is silent for about 40 s; pods keep running")]
     [InlineData(3, "10.0.0.10", "coreDNS: {disabled: true}", 0, "")]
-    public void A_plan_says_what_users_notice_when_API_servers_restart(int controlPlanes, string host, string change, int count, string said)
+    public void A_plan_says_what_users_notice_when_API_servers_restart(
+        int controlPlanes,
+        string host,
+        string change,
+        int count,
+        string said
+    )
     {
         var desired = WithEndpoint(host, "", controlPlanes);
         var observed = Sample.Converged(desired with { Configs = Configs("") });
@@ -90,7 +99,15 @@ public sealed class SilentEndpointTests
         var lines = NodeChecks.All.Single(check => check.Id == "node.ready").Evaluate(NodeSubjects.Create(node, seen));
         var report = new DoctorReport
         {
-            Nodes = [new NodeCheckup { Node = node.Name, Address = node.Address, Checks = [.. lines] }],
+            Nodes =
+            [
+                new NodeCheckup
+                {
+                    Node = node.Name,
+                    Address = node.Address,
+                    Checks = [.. lines],
+                },
+            ],
             ClusterChecks = [CheckLine.From(EndpointCheck.Id, "", Verdict.Fail("an answer", "none", "set virtualIP"))],
         };
 

@@ -356,7 +356,9 @@ public sealed class SpecWriterTests
             Links = [new LinkObservation("eth0", "8e:cf:16:1e:f9:d3", 1500, true, "veth", 0, ["10.0.0.11/24"]) { Kind = "veth" }],
         };
 
-        var node = SpecReader.Read("cluster.yaml", SpecWriter.Write(Draft([Node("10.0.0.11", NodeRole.ControlPlane, seen)]))).Spec!.Nodes[0];
+        var node = SpecReader.Read("cluster.yaml", SpecWriter.Write(Draft([Node("10.0.0.11", NodeRole.ControlPlane, seen)]))).Spec!.Nodes[
+            0
+        ];
 
         Assert.Equal(physical, node.Identity.Mac);
         Assert.Empty(NodeIdentityCheck.Mismatches(node, seen));

@@ -54,7 +54,9 @@ internal sealed class DoctorCommand : SlipwayCommand
         var run = session.ReadOnlyContext();
         return PrintReport(
             context,
-            names.Length > 0 ? report : EndpointCheck.NameCause(report with { ClusterChecks = await ClusterExaminer.ExamineAsync(run, cancellationToken) })
+            names.Length > 0
+                ? report
+                : EndpointCheck.NameCause(report with { ClusterChecks = await ClusterExaminer.ExamineAsync(run, cancellationToken) })
         );
     }
 

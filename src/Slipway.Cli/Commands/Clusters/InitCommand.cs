@@ -36,7 +36,8 @@ internal sealed class InitCommand : SlipwayCommand
 
     private readonly Option<string?> _endpoint = new("--endpoint")
     {
-        Description = "URL of the Kubernetes API; a free address beside the control planes becomes their virtual IP (default: the first one)",
+        Description =
+            "URL of the Kubernetes API; a free address beside the control planes becomes their virtual IP (default: the first one)",
         HelpName = "https://host:6443",
     };
 
@@ -139,7 +140,10 @@ internal sealed class InitCommand : SlipwayCommand
             Nodes = nodes,
         };
         var candidate = DraftVirtualIp.Choose(draft);
-        draft = draft with { IsEndpointTaken = candidate is not null && await IsTakenAsync(new Uri(draft.Endpoint!), proxy, cancellationToken) };
+        draft = draft with
+        {
+            IsEndpointTaken = candidate is not null && await IsTakenAsync(new Uri(draft.Endpoint!), proxy, cancellationToken),
+        };
         context.Output.Text(SpecWriter.Write(draft));
         if (candidate is not null)
         {

@@ -1,4 +1,5 @@
 using Slipway.Cli.Composition;
+using Slipway.Cli.Input;
 using Slipway.Core.Access;
 using Slipway.Core.Cilium;
 using Slipway.Core.Cilium.Effects;
@@ -39,7 +40,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
             };
         var (secrets, findings) = SecretsFromConfig.Read(lead.Address, lead.Seen.Config!.Reveal());
         context.Output.Redactor.Register((secrets ?? throw new BadInputException(findings)).Secrets);
-        var access = Access(lead, secrets);
+        var access = Access(lead, secrets).WithFallbacks(controlPlanes.Select(node => node.Address));
         context.Output.Redactor.Register(access.Client.Key);
         using var clusters = new KubernetesConnector(TimeProvider.System)
         {
@@ -62,7 +63,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
             _unread.Add($"{silent.Address} is left out: {silent.Seen.Failure?.Message ?? "it showed no machine config"}");
         }
 
-        return new LiveCluster(
+        var live = new LiveCluster(
             [
                 .. all.Where(node => node.Seen is { Config: not null, Talos: not null })
                     .Select(node => new LiveNode(node.Seen, node.Address, RegisteredName(cluster, node)))
@@ -76,6 +77,16 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
         {
             Unread = _unread,
         };
+        return live.HasNoPodNetwork
+            ? live with
+            {
+                OperatorCidrs = await OperatorNetworks.FindAsync(
+                    [.. live.Nodes.Select(node => node.Address)],
+                    known.Proxy,
+                    cancellationToken
+                ),
+            }
+            : live;
     }
 
     /// <summary>The nodes of a context may all be workers; its endpoints are control planes.</summary>

@@ -30,7 +30,8 @@ internal sealed class MachineMarks(IReadOnlyCollection<NodeObservation> machines
         var link = MainLink.Choose(seen.Links, address);
         var uuid = Usable(seen.Uuid, AddressFormats.Uuid, _machines);
         var mac = Usable(
-            seen.Macs.Prepend(link?.PermanentMac ?? link?.Mac).FirstOrDefault(own => own is not null && NodeIdentityCheck.HasMac(seen, own)),
+            seen.Macs.Prepend(link?.PermanentMac ?? link?.Mac)
+                .FirstOrDefault(own => own is not null && NodeIdentityCheck.HasMac(seen, own)),
             AddressFormats.Mac,
             _machines
         );

@@ -33,6 +33,7 @@ public static class ClusterImport
             return output.ToSpec(tree.Write(choices with { Patches = new Dictionary<string, IReadOnlyList<string>> { [All] = [patch] } }));
         }
 
+        choices = ChooseNetworkKeys(cluster, tree, choices);
         choices = choices with { Profiles = Profiles(cluster, tree, choices) };
         if (LiveCilium.Release(cluster.Cluster) is { } release)
         {
@@ -47,7 +48,11 @@ public static class ClusterImport
 
         var spec = Read(cluster, tree, choices);
         choices = choices with { Patches = Patches(cluster, new ImportedConfigs(cluster, tree, spec), output) };
-        ReportReleaseAndPolicies(cluster.Cluster, spec, output);
+        if (!cluster.HasNoPodNetwork)
+        {
+            ReportReleaseAndPolicies(cluster.Cluster, spec, output);
+        }
+
         return output.ToSpec(tree.Write(choices));
     }
 
@@ -79,6 +84,34 @@ public static class ClusterImport
         ];
     }
 
+    /// <summary>Uses the keys for links and for the virtual IP where they are valid and leave less to patches.</summary>
+    private static SpecChoices ChooseNetworkKeys(LiveCluster cluster, SpecTree tree, SpecChoices choices)
+    {
+        // A host policy opens DHCP for a validator whose link the spec does not name, whatever its patches do.
+        var validators = cluster.Nodes.Where(ImportedNodes.IsValidator).ToList();
+        if (new LivePolicies(cluster.Cluster).AllowsDhcp && !validators.Exists(node => node.Network.Links.Any(link => link.UsesDhcp)))
+        {
+            choices = choices with { WithoutKeys = [.. choices.WithoutKeys, .. validators.Select(node => (node.Name, "interface"))] };
+        }
+
+        choices = Better(choices, choices with { HasAllLinks = true });
+        return Better(choices, choices with { HasVirtualIp = true });
+
+        SpecChoices Better(SpecChoices old, SpecChoices tried) =>
+            tree.Write(tried) != tree.Write(old) && Errors(tried) <= Errors(old) && Differences(tried) < Differences(old) ? tried : old;
+
+        int Errors(SpecChoices some) =>
+            SpecReader.ReadWithoutRules(SpecFile, tree.Write(some)).Spec is null
+                ? int.MaxValue
+                : SpecReader.Read(SpecFile, tree.Write(some)).Findings.Count(finding => finding.Severity == Severity.Error);
+
+        long Differences(SpecChoices some)
+        {
+            var configs = new ImportedConfigs(cluster, tree, Read(cluster, tree, some));
+            return cluster.Nodes.Sum(node => (long)configs.CountDifferences(node));
+        }
+    }
+
     /// <summary>A profile without a layout is the name of a client. Which one it is shows in the settings that the node has.</summary>
     private static Dictionary<string, string> Profiles(LiveCluster cluster, SpecTree tree, SpecChoices choices)
     {
@@ -96,13 +129,8 @@ public static class ClusterImport
         var last = s_clients[0];
         foreach (var node in validators)
         {
-            last = s_clients.Prepend(last).Distinct().MinBy(client => Differences(client))!;
+            last = s_clients.Prepend(last).Distinct().MinBy(client => configs[client].CountDifferences(node))!;
             found[node.Name] = last;
-
-            int Differences(string client) =>
-                configs[client].Render(node, []) is { } config
-                    ? ConfigDiff.Between(config.Reveal(), node.Config.Reveal()).Count
-                    : int.MaxValue;
         }
 
         return found;
@@ -110,7 +138,8 @@ public static class ClusterImport
 
     private static Dictionary<string, IReadOnlyList<string>> Patches(LiveCluster cluster, ImportedConfigs configs, ImportOutput output)
     {
-        var own = cluster.Nodes.ToDictionary(node => node.Name, node => configs.FindPatches(node, output));
+        var own = cluster.Nodes.ToDictionary(node => node.Name, node => configs.FindPatches(node, []) ?? []);
+        var shared = cluster.Nodes.ToDictionary(node => node.Name, IReadOnlyList<Sensitive> (_) => []);
         var (controlPlanes, workers) = (OfRole(NodeRole.ControlPlane), OfRole(NodeRole.Worker));
         // Write shared settings only once. Those of control planes alone must not reach a worker that is added later.
         (string Name, IReadOnlyList<LiveNode> Nodes)[] groups =
@@ -122,19 +151,27 @@ public static class ClusterImport
         var patches = new Dictionary<string, IReadOnlyList<string>>();
         foreach (var (name, nodes) in groups.Where(group => group.Nodes.Count > 1))
         {
-            if (nodes.DistinctBy(node => string.Join("---\n", own[node.Name].Select(patch => patch.Reveal()))).Count() == 1)
+            if (SharedPatches.Find(nodes.Select(node => own[node.Name])) is not { Count: > 0 } common)
             {
-                Add(name, name, own[nodes[0].Name]);
-                foreach (var node in nodes)
+                continue;
+            }
+
+            // Found anew, because Talos' merge of two halves is not always that of the whole.
+            var rests = nodes.Select(node => configs.FindPatches(node, [.. shared[node.Name], .. common])).ToList();
+            if (!rests.Contains(null))
+            {
+                Add(name, name, common);
+                foreach (var (node, rest) in nodes.Zip(rests))
                 {
-                    own[node.Name] = [];
+                    shared[node.Name] = [.. shared[node.Name], .. common];
+                    own[node.Name] = rest!;
                 }
             }
         }
 
-        foreach (var (name, texts) in own)
+        foreach (var node in cluster.Nodes)
         {
-            Add(SpecChoices.NodeKey(name), name, texts);
+            Add(SpecChoices.NodeKey(node.Name), node.Name, configs.Check(node, shared[node.Name], own[node.Name], output));
         }
 
         return patches;

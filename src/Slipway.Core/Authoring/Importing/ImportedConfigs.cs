@@ -27,33 +27,46 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
     public Sensitive? Render(LiveNode node, IReadOnlyList<Sensitive> patches) =>
         TalosRelease.ForVersion(node.Talos) is null ? null : NodeRenderer.RenderUnchecked(Request(node, patches));
 
-    /// <summary>The node's patches. Settings that they cannot or must not keep are reported.</summary>
-    public IReadOnlyList<Sensitive> FindPatches(LiveNode node, ImportOutput output)
+    /// <summary>The number of settings that patches would have to change.</summary>
+    public int CountDifferences(LiveNode node) =>
+        Render(node, []) is { } config ? ConfigDiff.Between(config.Reveal(), node.Config.Reveal()).Count : int.MaxValue;
+
+    /// <summary>The patches that the node needs after those of its groups; null when no config can be made with these.</summary>
+    public IReadOnlyList<Sensitive>? FindPatches(LiveNode node, IReadOnlyList<Sensitive> shared)
+    {
+        if (Render(node, shared) is not { } plain)
+        {
+            return null;
+        }
+
+        var wanted = Wanted(node);
+        var patches = ConfigPatchWriter.Between(plain.Reveal(), wanted.Reveal(), node.Talos);
+        var checkedConfig = NodeRenderer.Render(Request(node, [.. shared, .. patches]));
+        return checkedConfig.HasErrors && Correct(node, wanted, checkedConfig.Findings) is { } corrected
+            ? ConfigPatchWriter.Between(plain.Reveal(), corrected.Reveal(), node.Talos)
+            : patches;
+    }
+
+    /// <summary>Reports the settings that the patches cannot or must not keep.</summary>
+    /// <returns>The node's own patches, and a task for the operator where they make no config.</returns>
+    public IReadOnlyList<Sensitive> Check(
+        LiveNode node,
+        IReadOnlyList<Sensitive> shared,
+        IReadOnlyList<Sensitive> patches,
+        ImportOutput output
+    )
     {
         if (node.Seen.ActiveConfig is not null)
         {
             output.LeaveOut($"{node.Name}: its active config is not its saved one, which is imported; one of them is staged or on trial");
         }
 
-        var live = WithHostname(node);
-        if (Render(node, []) is not { } plain)
-        {
-            return Unfinished(node, output, []);
-        }
-
-        var patches = ConfigPatchWriter.Between(plain.Reveal(), live.Reveal(), node.Talos);
-        var checkedConfig = NodeRenderer.Render(Request(node, patches));
-        if (checkedConfig.HasErrors && Correct(node, live, checkedConfig.Findings) is { } corrected)
-        {
-            patches = ConfigPatchWriter.Between(plain.Reveal(), corrected.Reveal(), node.Talos);
-        }
-
-        if ((checkedConfig.Config ?? Render(node, patches)) is not { } config)
+        if (Render(node, [.. shared, .. patches]) is not { } config)
         {
             return Unfinished(node, output, patches);
         }
 
-        foreach (var change in ConfigDiff.Between(live.Reveal(), config.Reveal()))
+        foreach (var change in ConfigDiff.Between(Wanted(node).Reveal(), config.Reveal()))
         {
             var path = change.Document == ConfigDocument.LegacyKind ? change.Path : $"{change.Document} {change.Path}".TrimEnd();
             if (IsOfInstall(path))
@@ -76,6 +89,19 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
         var problem = $"its machine config cannot be made from this spec (Talos {node.Talos})";
         output.LeaveOut($"{node.Name}: {problem}");
         return [.. patches, new Sensitive(Placeholders.TaskLine($"{problem}: {WriteByHand}"))];
+    }
+
+    /// <summary>The living config. Without a pod network no pod uses DNS yet, so that follows the drafted Cilium.</summary>
+    private Sensitive Wanted(LiveNode node)
+    {
+        var live = WithHostname(node);
+        if (!cluster.HasNoPodNetwork)
+        {
+            return live;
+        }
+
+        var dns = TalosPatches.For(node.Read, Request(node, [])).Where(patch => patch.Name.Contains("host-dns", StringComparison.Ordinal));
+        return ConfigPatcher.Apply("config", live.Reveal(), [.. dns], node.Talos).Config ?? live;
     }
 
     /// <summary>A name that Talos made up or got by DHCP is written down, so that a new installation keeps it.</summary>

@@ -6,7 +6,6 @@ using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
 using Slipway.Core.Upgrades;
 using Slipway.MachineConfig.Documents;
-using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Versions;
 using YamlDotNet.RepresentationModel;
 
@@ -39,6 +38,7 @@ internal sealed partial class ImportedNodes(LiveCluster cluster, SpecChoices cho
     public YamlNode Write(LiveNode node)
     {
         var profile = choices.Profiles.GetValueOrDefault(node.Name);
+        var links = new ImportedLinks(node, choices.HasAllLinks);
         var stanza = Tree.Map(
             ("name", Tree.Text(node.Name)),
             ("address", Tree.Text(node.Address)),
@@ -46,7 +46,8 @@ internal sealed partial class ImportedNodes(LiveCluster cluster, SpecChoices cho
             ("identity", node.Seen.Uuid is { Length: > 0 } uuid && _marks.IsUnique(uuid) ? Tree.Map(("uuid", Tree.Text(uuid))) : null),
             ("install", Install(node)),
             ("talos", Talos(node)),
-            ("interface", Interface(node)),
+            ("interface", links.WriteMain(mtu)),
+            ("privateInterface", links.WritePrivate(mtu)),
             ("labels", LivePolicies.NotEmpty(Tree.Map(LabelsOf(node).Where(label => !IsImplied(node, label))))),
             ("taints", LivePolicies.NotEmpty(Tree.Map(Texts(node, "taints", "machine.nodeTaints")))),
             ("profile", profile is null ? null : Tree.Text(profile)),
@@ -124,43 +125,6 @@ internal sealed partial class ImportedNodes(LiveCluster cluster, SpecChoices cho
             : retagged is not null && NodeImage.IdIn(retagged) is { } named ? retagged.Replace(named, id, StringComparison.Ordinal)
             : isStock && id != Schematic.Empty.Id ? $"{ClusterSpec.PublicFactory}/metal-installer/{id}:{node.Talos}"
             : retagged;
-    }
-
-    /// <summary>Only a link that the config speaks of: else the node has its network from somewhere else.</summary>
-    private YamlMappingNode? Interface(LiveNode node)
-    {
-        if (MainLink.Choose(node.Seen.Links, node.Address) is not { Kind: "" } link || !NameFormats.LinkName.IsValid(link.Name))
-        {
-            return null;
-        }
-
-        var config = node.Network.Links.FirstOrDefault(own => own is { Kind: LinkKind.Nic, IsSelected: false } && own.Name == link.Name);
-        if (config is null or { Mtu: null, Addresses.Count: 0 })
-        {
-            return null;
-        }
-
-        // With DHCP the spec has no routes. Those that its keys cannot say are left to a patch.
-        var routes = config.Routes.Where(_ => config.Addresses.Count > 0).ToLookup(route => route.IsDefault);
-        return Tree.Map(
-            ("name", Tree.Text(link.Name)),
-            ("mtu", config.Mtu is { } size && size != mtu ? Tree.Number(size) : null),
-            ("addresses", config.Addresses.Count == 0 ? null : Tree.Texts(config.Addresses.Select(address => $"{address}"))),
-            ("gateway", Gateway(isIpv6: false)),
-            ("gateway6", Gateway(isIpv6: true)),
-            ("routes", routes.Contains(false) ? Tree.List(routes[false].Select(Route)) : null)
-        );
-
-        YamlNode? Gateway(bool isIpv6) =>
-            routes[true].Where(route => route.Destination.IsIpv6 == isIpv6).ToList() is [{ Gateway: { } only }]
-                ? Tree.Text($"{only}")
-                : null;
-
-        static YamlNode Route(NetworkRoute route) =>
-            Tree.Map(
-                ("destination", Tree.Text($"{route.Destination}")),
-                ("gateway", route.Gateway is { } via ? Tree.Text($"{via}") : null)
-            );
     }
 
     private static string? Filled(string? text) => string.IsNullOrEmpty(text) ? null : text;

@@ -61,7 +61,7 @@ internal sealed class LiveCilium(JsonObject values)
         }
         else if (release is null && cluster.ApiReady)
         {
-            output.Note("Cilium is not installed: 'slipway up' installs it, with the tunnel and NAT that its chart has by default");
+            output.Note("Cilium is not installed: 'slipway up' installs it and the policies, with the settings that 'slipway init' drafts");
         }
         else if (release is not null)
         {

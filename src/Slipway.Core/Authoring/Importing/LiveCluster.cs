@@ -1,3 +1,4 @@
+using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Observing;
@@ -19,6 +20,14 @@ public sealed record LiveCluster(IReadOnlyList<LiveNode> Nodes, SecretsBundle Se
 {
     /// <summary>Nodes and APIs that did not answer, one sentence each.</summary>
     public IReadOnlyList<string> Unread { get; init; } = [];
+
+    /// <summary>The networks from which this computer reaches the nodes, for policies that are yet to be made.</summary>
+    internal IReadOnlyList<string> OperatorCidrs { get; init; } = [];
+
+    /// <summary>True when Kubernetes shows that no network plugin runs. No pod then depends on a routing or NAT.</summary>
+    internal bool HasNoPodNetwork =>
+        Cluster is { ApiReady: true, Release: null, HasReadyAgents: false }
+        && Cluster.OtherNetworking.All(other => other.Name == OtherNetworking.KubeProxy);
 }
 
 /// <summary>A node that has its config.</summary>

@@ -21,6 +21,10 @@ internal sealed class LivePolicies
 
     public bool Any => _specs.Count > 0;
 
+    public bool AllowsDaemon => Rules("slipway-validators", "ingress").Any(IsForDaemon);
+
+    public bool AllowsDhcp => Rules("slipway-validators", "ingress").Any(rule => Ports(rule).Contains(68));
+
     /// <summary>Networks that reach the Talos API and the Kubernetes API, but not etcd.</summary>
     public IReadOnlyList<string> OperatorCidrs =>
         Rules("slipway-validators", "ingress")
@@ -47,7 +51,7 @@ internal sealed class LivePolicies
             .FirstOrDefault(range => range.Protocol == "UDP" && range.Ports.First > 1024)
             .Ports;
         var (pods, rpc) = traffic
-            .Where(rule => rule.ContainsKey("fromEndpoints"))
+            .Where(rule => rule.ContainsKey("fromEndpoints") && !IsForDaemon(rule))
             .Select(rule => (Labels(rule["fromEndpoints"]?[0]), Ranges(rule).Select(range => range.Ports).FirstOrDefault()))
             .FirstOrDefault();
         var space = pods?.GetValueOrDefault(PolicyJson.NamespaceLabel) ?? plain.JupiterNamespace;
@@ -134,6 +138,8 @@ internal sealed class LivePolicies
 
     private IEnumerable<JsonObject> Rules(string policy, string section) =>
         _specs.TryGetValue(policy, out var spec) ? Items(spec[section]).OfType<JsonObject>() : [];
+
+    private static bool IsForDaemon(JsonObject rule) => rule.ContainsKey("fromEndpoints") && Ports(rule).Contains(50000);
 
     private static IEnumerable<JsonNode?> Items(JsonNode? list) => list as JsonArray ?? [];
 

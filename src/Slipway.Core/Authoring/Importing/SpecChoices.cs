@@ -11,6 +11,12 @@ internal sealed record SpecChoices
     /// <summary>Keys of nodes that are left to patches.</summary>
     public HashSet<(string Node, string Key)> WithoutKeys { get; init; } = [];
 
+    /// <summary>True when keys say bonds, VLANs and the private network; else patches do.</summary>
+    public bool HasAllLinks { get; init; }
+
+    /// <summary>True when network.virtualIP says the control planes' virtual IP; else a patch does.</summary>
+    public bool HasVirtualIp { get; init; }
+
     /// <summary>True for a release that lacks values which Slipway would add.</summary>
     public bool HasChartDefaults { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
@@ -28,9 +29,25 @@ internal sealed class SpecTree(LiveCluster cluster)
 
     private readonly LiveCilium _cilium = new(LiveCilium.Release(cluster.Cluster)?.Values ?? []);
 
-    /// <summary>The smallest MTU of the links with the nodes' addresses.</summary>
-    private int Mtu =>
-        Math.Clamp(cluster.Nodes.Min(node => MainLink.Choose(node.Seen.Links, node.Address)?.Mtu) ?? _cilium.Mtu ?? 1500, 1280, 9216);
+    /// <summary>The spec that 'init' would write; null when the cluster has a pod network to keep.</summary>
+    private YamlNode? Drafted => cluster.HasNoPodNetwork ? field ??= DraftedNetworking.Create(cluster, Kubernetes) : null;
+
+    /// <summary>The only address that every control plane raises; null when there is none.</summary>
+    private IPAddress? VirtualIp =>
+        _lead.Network.VirtualIps.ToList() is [var only]
+        && cluster.Nodes.All(node => node.Role == NodeRole.Worker || node.Network.VirtualIps.Contains(only))
+            ? only
+            : null;
+
+    /// <summary>The networks of etcd, unless they follow from the nodes' private interfaces.</summary>
+    private YamlSequenceNode? PrivateCidrs =>
+        _lead.Network.Settings.EtcdSubnets is { Count: > 0 } subnets
+        && !cluster.Nodes.All(node =>
+            new ImportedLinks(node, isFull: true).Private is { } link
+            && link.Addresses.Select(own => $"{own.Network}").SequenceEqual(node.Network.Settings.KubeletSubnets)
+        )
+            ? Tree.Texts(subnets)
+            : null;
 
     /// <summary>The nearest DNS label that Cilium takes as a cluster's name. A patch keeps the name that Talos has.</summary>
     public static string ClusterName(string? name)
@@ -55,7 +72,9 @@ internal sealed class SpecTree(LiveCluster cluster)
         var network = new NetworkSpec();
         var settings = _lead.Settings;
         var talos = cluster.Nodes.CountBy(node => node.Talos).MaxBy(pair => pair.Value).Key;
-        var stanzas = new ImportedNodes(cluster, choices, talos, Mtu);
+        var mtu = Mtu(choices);
+        var operators = _policies.Any ? _policies.OperatorCidrs : cluster.OperatorCidrs;
+        var stanzas = new ImportedNodes(cluster, choices, talos, mtu);
         return YamlOutput.Write(
             Tree.Map(
                 ("name", Tree.Text(ClusterName(settings.ClusterName))),
@@ -67,10 +86,12 @@ internal sealed class SpecTree(LiveCluster cluster)
                     Tree.Map(
                         ("podCIDRs", Tree.Texts(settings.PodRanges)),
                         ("serviceCIDRs", Tree.Texts(settings.ServiceRanges)),
-                        ("operatorCIDRs", _policies.OperatorCidrs is { Count: > 0 } operators ? Tree.Texts(operators) : null),
+                        ("operatorCIDRs", operators.Count > 0 ? Tree.Texts(operators) : null),
+                        ("privateCIDRs", choices.HasAllLinks ? PrivateCidrs : null),
+                        ("virtualIP", choices.HasVirtualIp && VirtualIp is { } address ? Tree.Text($"{address}") : null),
                         ("dnsDomain", settings.DnsDomain == network.DnsDomain ? null : Tree.Text(settings.DnsDomain)),
-                        ("mtu", Tree.Number(Mtu)),
-                        ("tunnel", _cilium.IsNative ? null : Tree.Text(_cilium.Tunnel))
+                        ("mtu", Tree.Number(mtu)),
+                        ("tunnel", Drafted.FindPath("network.tunnel")?.Copy() ?? (_cilium.IsNative ? null : Tree.Text(_cilium.Tunnel)))
                     )
                 ),
                 ("secrets", Tree.Text("secrets.yaml")),
@@ -82,9 +103,10 @@ internal sealed class SpecTree(LiveCluster cluster)
                         )
                     )
                 ),
-                ("cilium", Cilium(choices)),
-                ("policies", LivePolicies.NotEmpty(_policies.Section(_cilium.IsAudit, HasFirewall))),
+                ("cilium", Drafted.FindPath("cilium")?.Copy() ?? Cilium(choices)),
+                ("policies", Policies()),
                 ("xdp", Xdp()),
+                ("daemon", _policies.AllowsDaemon ? Tree.Map(("inCluster", Tree.True)) : null),
                 ("nodes", Tree.List(cluster.Nodes.Select(node => stanzas.Write(node))))
             )
         );
@@ -105,6 +127,24 @@ internal sealed class SpecTree(LiveCluster cluster)
         );
 
     private bool HasFirewall => cluster.Nodes.Any(node => node.Read.Named("NetworkRuleConfig", "slipway-talos") is not null);
+
+    /// <summary>The smallest MTU of the links for the cluster's own traffic.</summary>
+    private int Mtu(SpecChoices choices) =>
+        Math.Clamp(
+            cluster.Nodes.Min(node =>
+                new ImportedLinks(node, choices.HasAllLinks).Private?.Mtu ?? MainLink.Choose(node.Seen.Links, node.Address)?.Mtu
+            )
+                ?? _cilium.Mtu
+                ?? 1500,
+            1280,
+            9216
+        );
+
+    /// <summary>Policies outlive their Cilium. A new one starts in audit mode.</summary>
+    private YamlNode? Policies() =>
+        Drafted is not null && !_policies.Any
+            ? Drafted.FindPath("policies")?.Copy()
+            : LivePolicies.NotEmpty(_policies.Section(_cilium.IsAudit || Drafted is not null, HasFirewall));
 
     private YamlMappingNode Cilium(SpecChoices choices)
     {

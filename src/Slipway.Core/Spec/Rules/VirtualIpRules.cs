@@ -44,7 +44,9 @@ internal static class VirtualIpRules
     {
         var nodes = root.ItemsOf("nodes");
         var networks = nodes.SelectMany(SpecNetworks.StaticAddresses).Select(own => own.Cidr).ToList();
-        var gateways = nodes.SelectMany(node => SpecNetworks.WithVlan(node.Find("interface"))).SelectMany(link => new[] { link.TextOf("gateway"), link.TextOf("gateway6") });
+        var gateways = nodes
+            .SelectMany(node => SpecNetworks.WithVlan(node.Find("interface")))
+            .SelectMany(link => new[] { link.TextOf("gateway"), link.TextOf("gateway6") });
         return nodes.FirstOrDefault(node =>
                 Is(node.TextOf("address")) || SpecNetworks.StaticAddresses(node).Any(own => own.Cidr.Address.Equals(address))
             )

@@ -23,7 +23,13 @@ internal sealed class ApiListener : IAsyncDisposable
     private readonly WebApplication _app;
     private volatile bool _available = true;
 
-    private ApiListener(IPEndPoint listen, X509Certificate2 certificate, X509Certificate2 clientCa, RequestDelegate handler, ApiSockets? sockets)
+    private ApiListener(
+        IPEndPoint listen,
+        X509Certificate2 certificate,
+        X509Certificate2 clientCa,
+        RequestDelegate handler,
+        ApiSockets? sockets
+    )
     {
         _clients = new ClientCertificates(clientCa);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());

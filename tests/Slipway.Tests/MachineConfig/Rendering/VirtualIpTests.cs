@@ -61,7 +61,11 @@ public sealed class VirtualIpTests
 
         spec = new DesiredStateBuilder(spec, new SpecFolder("cluster.yaml", "/")).ReadNetworks([]);
 
-        Assert.Contains("a patch deletes or replaces it", Assert.Single(NetworkFit.CheckNewCluster(spec, "f")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "a patch deletes or replaces it",
+            Assert.Single(NetworkFit.CheckNewCluster(spec, "f")).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]

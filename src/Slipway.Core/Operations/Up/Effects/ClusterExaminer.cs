@@ -26,11 +26,13 @@ public static class ClusterExaminer
             .. seen
                 .Pending.Unknown.Where(part => part.Node is null)
                 .Select(part => CheckLine.Unknown("cluster.answers", part.Reason, Why, part.Target)),
-            .. seen.Pending.Problems.Where(problem => silence.Length == 0 || problem.Expected != endpoint.Condition.Description).Select(problem =>
-                problem.IsUnknown
-                    ? CheckLine.Unknown($"cluster.{problem.Phase}", problem.Found, Why)
-                    : Line($"cluster.{problem.Phase}", Verdict.Fail(problem.Expected, problem.Found, null))
-            ),
+            .. seen
+                .Pending.Problems.Where(problem => silence.Length == 0 || problem.Expected != endpoint.Condition.Description)
+                .Select(problem =>
+                    problem.IsUnknown
+                        ? CheckLine.Unknown($"cluster.{problem.Phase}", problem.Found, Why)
+                        : Line($"cluster.{problem.Phase}", Verdict.Fail(problem.Expected, problem.Found, null))
+                ),
             .. seen
                 .Pending.Edits.DistinctBy(edit => edit.Document)
                 .Select(edit =>

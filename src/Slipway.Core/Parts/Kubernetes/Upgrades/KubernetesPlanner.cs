@@ -42,7 +42,11 @@ public static class KubernetesPlanner
             ? null
             : PlannedAction.Update(node.Name, $"upgrade the {step.Title} to Kubernetes {spec.Kubernetes}") with
             {
-                Consequences = [.. changes.Where(change => change.Part == KubernetesPart.ApiServer).SelectMany(Consequences), .. step == KubernetesStep.Kubelets ? [] : ApiServerRestarts.Describe(spec, node)],
+                Consequences =
+                [
+                    .. changes.Where(change => change.Part == KubernetesPart.ApiServer).SelectMany(Consequences),
+                    .. step == KubernetesStep.Kubelets ? [] : ApiServerRestarts.Describe(spec, node),
+                ],
                 Changes =
                 [
                     .. changes.Select(change => new ConfigChange

@@ -1,0 +1,139 @@
+using System.Text.RegularExpressions;
+using Slipway.Core.Configs.Generation;
+using Slipway.Core.Fit;
+using Slipway.Core.Spec;
+using Slipway.Core.Spec.Drafting;
+using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Formats;
+using YamlDotNet.RepresentationModel;
+
+namespace Slipway.Core.Importing;
+
+/// <summary>
+/// The keys interface and privateInterface of an imported node. Only for links that its config names: else the node has its network from
+/// somewhere else.
+/// </summary>
+/// <param name="isFull">False leaves bonds, VLANs and the private network to patches.</param>
+internal sealed partial class ImportedLinks(LiveNode node, bool isFull)
+{
+    private readonly List<NetworkLink> _links =
+    [
+        .. node.Network.Links.Where(link =>
+            !link.IsSelected
+            && (link.Kind == LinkKind.Nic || (isFull && link.Kind is LinkKind.Bond or LinkKind.Vlan))
+            && NameFormats.LinkName.IsValid(link.Name)
+        ),
+    ];
+
+    /// <summary>The link beside the uplink to which the config binds kubelet; null when there is none.</summary>
+    public NetworkLink? Private =>
+        isFull && _links.Count(HasAddress) > 1
+            ? _links.Find(link => HasAddress(link) && !link.Routes.Any(route => route.IsDefault) && IsOfKubelet(link))
+            : null;
+
+    /// <summary>The node may be reached on its private link, through a bastion.</summary>
+    private NetworkLink? Main =>
+        _links.Find(link => link.Name == MainLink.Choose(node.Seen.Links, node.Address)?.Name) switch
+        {
+            { } reached when reached == Private => _links.Find(link => link != reached && HasAddress(link)),
+            { Mtu: null, Addresses.Count: 0 } => null,
+            var reached => reached,
+        };
+
+    /// <param name="mtu">The cluster's.</param>
+    public YamlMappingNode? WriteMain(int mtu) => Main is { } main ? Write(main, mtu) : null;
+
+    public YamlMappingNode? WritePrivate(int mtu) =>
+        (Main, Private) switch
+        {
+            (null, _) or (_, null) => null,
+            ({ } main, { Kind: LinkKind.Vlan } vlan) when Parent(vlan) == Parent(main) => Tree.Map(
+                ("name", Tree.Text(Parent(vlan).Name)),
+                ("mtu", Mtu(vlan, mtu)),
+                ("vlan", Vlan(vlan))
+            ),
+            (_, { } link) => Write(link, mtu),
+        };
+
+    private static bool HasAddress(NetworkLink link) => link.Addresses.Count > 0 || link.Dhcp4;
+
+    private bool IsOfKubelet(NetworkLink link) =>
+        link
+            .Addresses.Concat(FreeEndpoint.Addresses(node.Seen with { Links = [.. node.Seen.Links.Where(seen => seen.Name == link.Name)] }))
+            .Any(own =>
+                node.Network.Settings.KubeletSubnets.Any(text =>
+                    NetworkSettings.ParseRange(text) is { Prefix: > 0 } subnet && subnet.Contains(own.Address)
+                )
+            );
+
+    /// <summary>The link beneath a VLAN, of which the config may say nothing; any other link itself.</summary>
+    private NetworkLink Parent(NetworkLink link) =>
+        link is { Kind: LinkKind.Vlan, Lower: [var name] }
+            ? _links.Find(other => other.Name == name) ?? new NetworkLink(name, LinkKind.Nic)
+            : link;
+
+    private YamlMappingNode Write(NetworkLink carrier, int mtu)
+    {
+        var link = Parent(carrier);
+        var vlan = link != carrier ? carrier : _links.Find(other => other != link && other != Private && Parent(other) == link);
+        return Tree.Map([
+            ("name", Tree.Text(link.Name)),
+            ("mtu", Mtu(link, mtu)),
+            .. Addressing(link),
+            ("bond", link.Kind == LinkKind.Bond ? Bond(link) : null),
+            ("vlan", vlan is null ? null : Vlan(vlan)),
+        ]);
+    }
+
+    private static YamlScalarNode? Mtu(NetworkLink link, int mtu) => link.Mtu is { } size && size != mtu ? Tree.Number(size) : null;
+
+    private static YamlMappingNode Vlan(NetworkLink vlan) => Tree.Map([("id", Tree.Number(vlan.VlanId ?? 0)), .. Addressing(vlan)]);
+
+    /// <summary>With DHCP the spec has no routes. Those that its keys cannot say are left to a patch.</summary>
+    private static IEnumerable<(string, YamlNode?)> Addressing(NetworkLink link)
+    {
+        var routes = link.Routes.Where(_ => link.Addresses.Count > 0).ToLookup(route => route.IsDefault);
+        return
+        [
+            ("addresses", link.Addresses.Count == 0 ? null : Tree.Texts(link.Addresses.Select(address => $"{address}"))),
+            ("gateway", Gateway(isIpv6: false)),
+            ("gateway6", Gateway(isIpv6: true)),
+            ("routes", routes.Contains(false) ? Tree.List(routes[false].Select(Route)) : null),
+        ];
+
+        YamlNode? Gateway(bool isIpv6) =>
+            routes[true].Where(route => route.Destination.IsIpv6 == isIpv6).ToList() is [{ Gateway: { } only }]
+                ? Tree.Text($"{only}")
+                : null;
+
+        static YamlNode Route(NetworkRoute route) =>
+            Tree.Map(
+                ("destination", Tree.Text($"{route.Destination}")),
+                ("gateway", route.Gateway is { } via ? Tree.Text($"{via}") : null)
+            );
+    }
+
+    private YamlMappingNode Bond(NetworkLink link)
+    {
+        var settings = node.Read.Named("BondConfig", link.Name) ?? link.Place.FindPath("bond");
+        var selected = settings
+            .FindPath("deviceSelectors")
+            .Maps()
+            .Select(selector => Tree.Map(("mac", selector.Find("permanentAddr")?.Copy()), ("pci", selector.Find("busPath")?.Copy())));
+        return Tree.Map(
+            ("members", Tree.List(link.Lower.Select(Member).Concat(selected))),
+            ("mode", (settings.FindPath("bondMode") ?? settings.FindPath("mode"))?.Copy()),
+            ("lacpRate", settings.FindPath("lacpRate")?.Copy()),
+            ("xmitHashPolicy", settings.FindPath("xmitHashPolicy")?.Copy()),
+            ("miimon", settings.FindPath("miimon")?.Copy())
+        );
+    }
+
+    private YamlMappingNode Member(string name) =>
+        Alias().Match(node.Read.Named("LinkAliasConfig", name).FindPath("selector.match").TextOrNothing()) is { Success: true } match
+            ? Tree.Map((match.Groups["mac"].Success ? "mac" : "pci", Tree.Text(match.Groups["mark"].Value)))
+            : Tree.Map(("name", Tree.Text(name)));
+
+    [GeneratedRegex("""^(?:(?<mac>mac\(link\.permanent_addr\))|link\.bus_path) == "(?<mark>[^"]+)"$""", RegexOptions.CultureInvariant)]
+    private static partial Regex Alias();
+}
