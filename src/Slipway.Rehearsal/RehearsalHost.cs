@@ -68,7 +68,7 @@ public sealed class RehearsalHost : IAsyncDisposable
     /// <summary>All machines, control planes first.</summary>
     public IReadOnlyList<RehearsedMachine> Nodes => [.. _nodes.Select((pair, index) => Describe(pair.Node, pair.Certificates, index))];
 
-    /// <summary>Where the Kubernetes API of the cluster is going to be, if the control planes get its address as their virtual IP.</summary>
+    /// <summary>Where the Kubernetes API is going to be, if the control planes get its address as their virtual IP.</summary>
     public Uri Endpoint { get; }
 
     /// <summary>Everything that happened so far, in order.</summary>

@@ -1,4 +1,6 @@
+using System.Net;
 using Slipway.Core.Configs.Generation;
+using Slipway.MachineConfig.Formats;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Spec;
@@ -86,6 +88,14 @@ public sealed record ClusterSpec
     /// <summary>The node's network by its final config; by the keys of the spec while the files that it names are not read.</summary>
     internal NodeNetwork NetworkOf(NodeSpec node) =>
         node.FinalNetwork ?? DeclaredNetwork.Read(node, Network, classic: !TalosOf(node).IsAtLeast(1, 12));
+
+    /// <summary>The endpoint's address if no node has or raises it; null also for a DNS name.</summary>
+    internal IPAddress? FindForeignEndpoint() =>
+        IpText.TryParse(Endpoint.DnsSafeHost, out var address)
+        && !ControlPlanes.Any(node => NetworkOf(node).VirtualIps.Contains(address))
+        && NodesWith($"{address}").Count == 0
+            ? address
+            : null;
 
     /// <summary>The name of the node that has each address.</summary>
     public IReadOnlyDictionary<string, string> NamesByAddress() => NodeAddresses.Names(Nodes);

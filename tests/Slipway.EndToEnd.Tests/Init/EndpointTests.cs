@@ -44,7 +44,8 @@ public sealed class EndpointTests
 
         var said = Said(await lab.UpAsync(), 4);
 
-        Assert.Matches("(?s)the endpoint does not answer, and nothing raises.*Cilium.*nothing raises the endpoint's address", said);
+        Assert.Contains("the endpoint does not answer, and nothing raises", said, StringComparison.Ordinal);
+        Assert.Contains("verification failed: nothing raises", said, StringComparison.Ordinal);
         var doctor = Said(await lab.DoctorAsync("--brief"), 4);
         Assert.Contains("cluster.endpoint", doctor, StringComparison.Ordinal);
         Assert.DoesNotContain("pending", doctor, StringComparison.Ordinal);

@@ -30,7 +30,8 @@ internal sealed class FactGatherer(
         await nodes.ObserveEtcdAsync(cancellationToken);
         if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false)
         {
-            // Nobody would answer.
+            // No API server would answer.
+            await kubernetes.ObserveForeignEndpointAsync(cancellationToken);
             return;
         }
 

@@ -23,6 +23,21 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
         }
     }
 
+    /// <summary>Before there is a cluster: finds out whether a load balancer has the endpoint's address, if the spec needs one.</summary>
+    public async Task ObserveForeignEndpointAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var error = desired.Spec.FindForeignEndpoint() is null ? null : await kubernetes.ProbeEndpointAsync(cancellationToken);
+            latest.Cluster = latest.Cluster with { EndpointSilence = ToSilence(error) };
+        }
+        catch (SlipwayException error) when (error.Reason == FailureReason.UntrustedPeer)
+        {
+            // A load balancer may answer with a certificate of its own until it has a backend.
+            latest.Cluster = latest.Cluster with { EndpointSilence = null };
+        }
+    }
+
     /// <summary>As <see cref="ObserveAsync"/>, for phases that cannot do without an answer.</summary>
     /// <param name="gather">The phase's next query. When the API goes away under it, it is waited for and asked again.</param>
     public Task AwaitAsync(Func<CancellationToken, Task> gather, CancellationToken cancellationToken) =>
@@ -65,11 +80,14 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
             ?? latest.UpgradeMarks;
     }
 
+    private EndpointSilence? ToSilence(SlipwayException? error) =>
+        error is null ? null : EndpointSilence.From(desired.Spec.Endpoint, error);
+
     private void SetKubernetes(IReadOnlyList<KubernetesNode>? nodes, string? reason) =>
         latest.Cluster = latest.Cluster with
         {
             ApiReady = reason is null,
-            EndpointSilence = kubernetes.EndpointFailure is { } error ? EndpointSilence.From(desired.Spec.Endpoint, error) : null,
+            EndpointSilence = ToSilence(kubernetes.EndpointFailure),
             Nodes = nodes,
             Gaps = latest.Cluster.Gaps with { Kubernetes = reason },
         };

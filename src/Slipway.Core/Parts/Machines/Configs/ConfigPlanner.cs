@@ -149,7 +149,13 @@ public static class ConfigPlanner
             Kind = ActionKind.Update,
             Cost = cost,
             Summary = $"change {changes.Count} {(changes.Count == 1 ? "setting" : "settings")} of the machine config",
-            Consequences = [.. RebootCause(rebooting), .. Unsaved(seen, desired.Configs[node.Name]), .. TakenSpace(node, seen, added), .. cost == ActionCost.Live ? ApiServerRestarts.Describe(desired.Spec, node, changes) : []],
+            Consequences =
+            [
+                .. RebootCause(rebooting),
+                .. Unsaved(seen, desired.Configs[node.Name]),
+                .. TakenSpace(node, seen, added),
+                .. cost == ActionCost.Live ? ApiServerRestarts.Describe(desired.Spec, node, changes) : [],
+            ],
             Trial = trial,
         }.With(settings);
         return trial is null

@@ -21,11 +21,7 @@ internal sealed record FreeEndpoint(IPAddress Address, bool IsOnLink)
     /// <param name="seen">By node name; it settles what DHCP leaves open.</param>
     public static FreeEndpoint? Find(ClusterSpec spec, IReadOnlyDictionary<string, NodeObservation> seen)
     {
-        if (
-            !IpText.TryParse(spec.Endpoint.DnsSafeHost, out var address)
-            || spec.NodesWith($"{address}").Count > 0
-            || spec.ControlPlanes.Any(node => spec.NetworkOf(node).VirtualIps.Contains(address))
-        )
+        if (spec.FindForeignEndpoint() is not { } address)
         {
             return null;
         }
