@@ -57,6 +57,14 @@ public sealed class NodeFaultTests
     }
 
     [Fact]
+    public async Task An_API_server_without_a_sandbox_is_explained_by_the_kubelets_log()
+    {
+        var run = await RehearsedRun.SmallAsync("--fault", "misconfig:sandbox-fails@cp1");
+
+        run.AssertFailed(6, null, "control-plane", "the Kubernetes API is ready", "kubelet: Failed to create sandbox for pod: rpc error");
+    }
+
+    [Fact]
     public async Task A_kubelet_that_exits_at_each_start_is_told_in_its_own_words_during_the_wait_and_at_its_end()
     {
         var run = await RehearsedRun.SmallAsync("--fault", "misconfig:kubelet-exits@w1");

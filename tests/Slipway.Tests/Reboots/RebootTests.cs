@@ -156,6 +156,22 @@ public sealed class RebootTests : RunTests
         Assert.Equal(["w1 cordoned", "w1 reboots", "w1 uncordoned"], Fake.Work.Log);
     }
 
+    [Fact]
+    public async Task A_control_plane_that_stays_unready_is_explained_by_its_API_server()
+    {
+        await UpAsync();
+        Fake.OnReboot = node =>
+        {
+            node.HidesMemberId = true;
+            node.Pods = () => [new("kube-apiserver", "1", default, null, false, null)];
+            node.KubeletLog = ["""{"msg":"Failed to create sandbox for pod","pod":{"name":"kube-apiserver-cp1"},"err":"no runtime"}"""];
+        };
+
+        var error = await RefusedAsync(await NodeReboots.PrepareAsync(Look, [Find("cp1")], Cancel));
+
+        Assert.EndsWith("does not run; kubelet: Failed to create sandbox for pod: no runtime", error.Found, StringComparison.Ordinal);
+    }
+
     private NodeSpec Find(string name) => Fake.Desired.Spec.Nodes.First(node => node.Name == name);
 
     private async Task<SlipwayException> RefusedAsync(NodeReboots reboots)

@@ -7,6 +7,9 @@ namespace Slipway.Core.Running;
 /// <summary>Finds out why the API server of a control plane does not start. Talos tells that while the Kubernetes API is away.</summary>
 internal static partial class ApiServerPod
 {
+    /// <summary>Stands before the words of the kubelet's log.</summary>
+    public const string Quotes = "; kubelet: ";
+
     private const string Name = "kube-apiserver";
 
     private const string NoSandbox = "Failed to create sandbox for pod";
@@ -22,7 +25,7 @@ internal static partial class ApiServerPod
 
         // A pod without a sandbox has no status, or stays in ContainerCreating.
         var problem = server.Problem(redefined: false);
-        return await LogSearch.FindAsync(node, "kubelet", FindCause, cancellationToken) is [.., var cause] ? $"{problem}; kubelet: {cause}"
+        return await LogSearch.FindAsync(node, "kubelet", FindCause, cancellationToken) is [.., var cause] ? $"{problem}{Quotes}{cause}"
             : server.Fails ? problem
             : null;
     }

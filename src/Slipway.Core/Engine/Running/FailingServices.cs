@@ -39,7 +39,7 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
         }
     }
 
-    /// <summary>The same timeout, with the services that are not well on its node and on the control planes.</summary>
+    /// <summary>The same timeout, with the services that are not well on its node and on the control planes, and their API servers.</summary>
     public async Task<SlipwayException> ExplainAsync(SlipwayException timeout, CancellationToken cancellationToken)
     {
         var found = await InParallel.SelectAsync(
@@ -51,12 +51,18 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
                     .Select(service => (Node: node, Service: service)),
             cancellationToken
         );
+        var servers = await InParallel.SelectAsync(
+            [.. desired.Spec.ControlPlanes],
+            (NodeSpec node, CancellationToken token) => ExplainApiServerAsync(node, timeout.Found ?? "", token),
+            cancellationToken
+        );
         List<string> lines =
         [
             .. found
                 .SelectMany(node => node)
                 .OrderBy(pair => pair.Service.Failure is null)
                 .Select(pair => Describe(pair.Node, pair.Service)),
+            .. servers.OfType<string>(),
         ];
         return lines.Count == 0
             ? timeout
@@ -68,6 +74,25 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
                 Found = $"{(timeout.Found is null ? "" : $"{timeout.Found}; ")}{ShortList.Sentences(lines, MostNamed)}",
                 Hint = timeout.Hint,
             };
+    }
+
+    /// <param name="told">What the wait has found by itself.</param>
+    private async Task<string?> ExplainApiServerAsync(NodeSpec node, string told, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return
+                latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured
+                && !told.Contains(ApiServerPod.Quotes, StringComparison.Ordinal)
+                && await ApiServerPod.FindProblemAsync(fleet.Node(node), cancellationToken) is { } problem
+                && !told.Contains(problem, StringComparison.Ordinal)
+                ? $"{node.Name}: {problem}"
+                : null;
+        }
+        catch (SlipwayException)
+        {
+            return null;
+        }
     }
 
     private static string Describe(NodeSpec node, ServiceObservation service) => $"{node.Name}: service {service.Id}: {service.Problem}";
