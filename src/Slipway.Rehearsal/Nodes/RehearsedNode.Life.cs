@@ -314,6 +314,7 @@ internal sealed partial class RehearsedNode
         Changed(ResourceTypes.LinkStatus);
         Changed(ResourceTypes.AddressStatus);
         Changed(ResourceTypes.AddressSpec);
+        Changed(ResourceTypes.OperatorSpec);
         Changed(ResourceTypes.RouteStatus);
         Changed(ResourceTypes.EthernetStatus);
     }

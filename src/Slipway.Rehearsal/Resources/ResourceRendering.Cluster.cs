@@ -16,16 +16,25 @@ internal static partial class ResourceRendering
             [
                 new(
                     node.NodeName,
-                    $"nodename: {node.NodeName}\nnodeReady: {Bool(node.KubernetesReady)}\nunschedulable: false\nlabels:\n    "
-                        + $"kubernetes.io/hostname: {node.NodeName}\n{Labels(node)}annotations: {{}}\n"
+                    $"nodename: {node.NodeName}\nnodeReady: {Bool(node.KubernetesReady)}\nunschedulable: false\n"
+                        + $"labels:\n{Labels(node)}annotations: {{}}\n"
                 ),
             ]
             : [];
 
-    private static string Labels(RehearsedNode node) =>
-        node.Has(Misconfiguration.LabelsGone)
-            ? ""
-            : string.Concat(node.Active!.NodeLabels.Select(label => $"    {Quote(label.Key)}: {Quote(label.Value)}\n"));
+    private static string Labels(RehearsedNode node)
+    {
+        var labels = node.Has(Misconfiguration.LabelsGone) ? [] : node.Active!.NodeLabels.ToDictionary();
+        labels["kubernetes.io/hostname"] = node.NodeName;
+        labels["kubernetes.io/arch"] = labels["beta.kubernetes.io/arch"] = "amd64";
+        labels["kubernetes.io/os"] = labels["beta.kubernetes.io/os"] = "linux";
+        if (node.IsControlPlane)
+        {
+            labels["node-role.kubernetes.io/control-plane"] = "";
+        }
+
+        return string.Concat(labels.Select(label => $"    {Quote(label.Key)}: {Quote(label.Value)}\n"));
+    }
 
     private static IEnumerable<ResourceBody> KubePrism(RehearsedNode node) =>
         node.Active?.KubePrismPort is { } port
@@ -86,12 +95,24 @@ internal static partial class ResourceRendering
             $"kube-system/{pod.Name}-{node.NodeName}",
             $"""
             phase: Running
+            hostIP: {node.Info.Address}
+            podIP: {node.Info.Address}
             conditions:
+                - type: PodReadyToStartContainers
+                  status: "True"
+                - type: Initialized
+                  status: "True"
                 - type: Ready
                   status: "{(pod.Started is null ? "False" : "True")}"
+                - type: ContainersReady
+                  status: "{(pod.Started is null ? "False" : "True")}"
+                - type: PodScheduled
+                  status: "True"
             containerStatuses:
                 - name: {pod.Name}
+                  image: {Quote(pod.Image ?? "")}
                   ready: {Bool(pod.Started is not null)}
+                  started: {Bool(pod.Started is not null)}
                   state:
                       {ContainerState(pod)}
 
@@ -116,6 +137,16 @@ internal static partial class ResourceRendering
                 member.Hostname,
                 $"nodeId: {member.Info.Hardware.Uuid}\naddresses:\n    - {member.Info.Address}\nhostname: "
                     + $"{member.Hostname}\nmachineType: {member.Active?.MachineType ?? "unknown"}\noperatingSystem: Talos "
-                    + $"({member.Traits.Version})\n"
+                    + $"({member.Traits.Version})\n{(member.IsControlPlane ? "controlPlane:\n    port: 6443\n" : "")}"
             ));
+
+    /// <summary>Only those of Layer2VIPConfig documents. Every control plane has one, whoever holds the address.</summary>
+    private static IEnumerable<ResourceBody> OperatorSpecs(RehearsedNode node) =>
+        from document in node.Active?.DocumentsOf("Layer2VIPConfig") ?? []
+        let address = document.TextAt("name")
+        let link = NodeLinks.Resolve(node, document.TextAt("link"))
+        select new ResourceBody(
+            $"vip/{link}/{address}",
+            $"operator: vip\nlinkName: {link}\nrequireUp: true\nvip: {{ip: \"{address}\", gratuitousARP: true}}\nlayer: configuration\n"
+        );
 }

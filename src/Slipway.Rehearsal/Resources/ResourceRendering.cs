@@ -51,6 +51,7 @@ internal static partial class ResourceRendering
         [ResourceTypes.NodeAddress] = NodeAddresses,
         [ResourceTypes.AddressStatus] = AddressStatuses,
         [ResourceTypes.AddressSpec] = AddressSpecs,
+        [ResourceTypes.OperatorSpec] = OperatorSpecs,
         [ResourceTypes.RouteStatus] = RouteStatuses,
         [ResourceTypes.Processor] = Processors,
         [ResourceTypes.MemoryModule] = MemoryModules,

@@ -82,6 +82,12 @@ internal static class ResourceTypes
     public static readonly ResourceType NodeAddress = new("NodeAddresses.net.talos.dev", "network", "network.NodeAddressController");
     public static readonly ResourceType AddressStatus = new("AddressStatuses.net.talos.dev", "network", "network.AddressStatusController");
     public static readonly ResourceType AddressSpec = new("AddressSpecs.net.talos.dev", "network", "network.AddressMergeController");
+    public static readonly ResourceType OperatorSpec = new(
+        "OperatorSpecs.net.talos.dev",
+        "network",
+        "OperatorMergeControllers.net.talos.dev",
+        Sensitive: true
+    );
     public static readonly ResourceType RouteStatus = new("RouteStatuses.net.talos.dev", "network", "network.RouteStatusController");
     public static readonly ResourceType Processor = new("Processors.hardware.talos.dev", "hardware", "hardware.SystemInfoController");
     public static readonly ResourceType MemoryModule = new("MemoryModules.hardware.talos.dev", "hardware", "hardware.SystemInfoController");

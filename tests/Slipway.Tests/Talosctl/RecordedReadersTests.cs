@@ -1,7 +1,9 @@
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
+using Slipway.Core.Spec;
 using Slipway.Talos.Connections;
 using Slipway.Talos.Cosi;
+using Slipway.Tests.Doctor;
 using Slipway.Tests.Talos.Server;
 
 namespace Slipway.Tests.Talosctl;
@@ -55,6 +57,77 @@ public sealed class RecordedReadersTests
         Assert.Contains(" isolcpus=managed_irq,2-3 ", seen.Boot.Cmdline, StringComparison.Ordinal);
         Assert.Equal([("slipway-xdp", "0.1.0")], seen.Boot.Extensions.Select(extension => (extension.Name, extension.Version)));
         Assert.Null(seen.Boot.SchematicId);
+    }
+
+    [Fact]
+    public async Task The_offloads_of_a_NIC_are_read_and_the_spec_knows_each_of_their_names()
+    {
+        await using var server = await FakeTalosServer.StartAsync(WithRecordings(FakeNode.Configured(), "worker"));
+        await using var fleet = new FleetOf(server.Port);
+
+        var detail = await fleet.Node.DetailAsync(Cancel);
+
+        var subject = (Subjects.Worker() with { Detail = detail }).Intending(
+            "{apiVersion: v1alpha1, kind: EthernetConfig, name: eth0, channels: {rx: 1}, "
+                + "features: {rx-gro: true, rx-gro-hw: false, rx-lro: true, gro: true}}"
+        );
+        Assert.Equal(
+            [
+                ("1", null),
+                ("on", null),
+                ("off [fixed]", null),
+                ("off [fixed]", "the NIC does not support changing it: remove it from the config"),
+                ("no such feature", "Talos takes only the kernel's names: write rx-gro"),
+            ],
+            subject.Lines("link.ethtool").Select(line => (line.Got!, line.Fix))
+        );
+        Assert.Equal(
+            Assert.Single(detail.Ethernets).Features.Keys.Order(StringComparer.Ordinal),
+            Offloads.Names.SelectMany(Offloads.Expand).Distinct().Order(StringComparer.Ordinal)
+        );
+    }
+
+    [Fact]
+    public async Task A_control_plane_is_read_with_its_member_labels_and_discovered_peers()
+    {
+        await using var server = await FakeTalosServer.StartAsync(WithRecordings(FakeNode.Configured(), "controlplane"));
+        await using var fleet = new FleetOf(server.Port);
+
+        var seen = await fleet.Node.ObserveAsync(ObservationDepth.Full, Cancel);
+
+        Assert.Equal((NodeStage.Running, true, "dd6725e3112e133a"), (seen.Stage, seen.Ready, seen.EtcdMemberId));
+        Assert.Empty(seen.Unmet);
+        Assert.Equal("", (await fleet.Node.DetailAsync(Cancel)).KubernetesLabels!["node-role.kubernetes.io/control-plane"]);
+        Assert.Equal(["cp1", "cp2", "cp3"], await fleet.Node.DiscoveredControlPlanesAsync(Cancel));
+    }
+
+    [Fact]
+    public async Task The_holder_of_a_virtual_IP_has_it_before_its_own_address_on_its_link_and_in_discovery()
+    {
+        var node = WithRecordings(FakeNode.Configured(), "controlplane");
+        node.With(CosiKinds.LinkStatus, "eth0", "index: 2\ntype: ether\nkind: veth\nmtu: 1500");
+        await using var server = await FakeTalosServer.StartAsync(node);
+        await using var fleet = new FleetOf(server.Port);
+        var wanted = Assert.Single(Recordings.Read("controlplane", "operatorspecs")).GetProperty("spec");
+        var (link, vip) = (wanted.GetProperty("linkName").GetString(), wanted.GetProperty("vip").GetProperty("ip").GetString()!);
+
+        var seen = await fleet.Node.ObserveAsync(ObservationDepth.Full, Cancel);
+
+        Assert.Equal([$"{vip}/32", "10.5.0.11/24", "fe80::5054:ff:fe00:11/64"], seen.Links.Single(one => one.Name == link).Addresses);
+        Assert.Equal([vip, "10.5.0.11"], await fleet.Node.DiscoveredAddressesAsync("cp1", Cancel));
+    }
+
+    [Fact]
+    public async Task A_static_pod_that_runs_after_an_earlier_exit_is_ready_and_has_no_problem()
+    {
+        var node = WithRecordings(FakeNode.Configured(), "controlplane");
+        node.With(CosiKinds.StaticPod, "kube-controller-manager", "kind: Pod");
+        await using var server = await FakeTalosServer.StartAsync(node);
+        await using var fleet = new FleetOf(server.Port);
+
+        var (_, _, _, started, isReady, problem) = Assert.Single(await fleet.Node.ControlPlanePodsAsync(Cancel));
+
+        Assert.Equal((new DateTimeOffset(2026, 12, 26, 21, 53, 49, TimeSpan.Zero), true, null), (started, isReady, problem));
     }
 
     [Fact]

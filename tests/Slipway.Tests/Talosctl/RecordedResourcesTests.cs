@@ -9,8 +9,16 @@ namespace Slipway.Tests.Talosctl;
 public sealed partial class RecordedResourcesTests(RecordedMachines machines) : IClassFixture<RecordedMachines>
 {
     /// <summary>Each recorded file, and the fields that depend on hardware or image; of these only the types must agree.</summary>
+    /// <remarks>A field that ends with .* stands for each of its members.</remarks>
     private static readonly Dictionary<string, string> s_files = new()
     {
+        ["controlplane/addresses"] = "priority",
+        ["controlplane/etcdmember"] = "memberID",
+        ["controlplane/machinestatus"] = "",
+        ["controlplane/members"] = "nodeId",
+        ["controlplane/nodestatus"] = "",
+        ["controlplane/operatorspecs"] = "",
+        ["controlplane/staticpodstatus"] = "image startedAt",
         ["maintenance/addresses"] = "",
         ["maintenance/cmdline"] = "cmdline",
         ["maintenance/discoveredvolumes"] = "size pretty_size probed_size",
@@ -23,6 +31,7 @@ public sealed partial class RecordedResourcesTests(RecordedMachines machines) : 
         ["maintenance/timestatus"] = "",
         ["worker/bootedentry"] = "",
         ["worker/cmdline"] = "cmdline",
+        ["worker/ethernetstatus-veth"] = "features.* port",
         ["worker/extensions"] = "author description",
         ["worker/kernelparamstatus"] = "default",
         ["worker/machinestatus"] = "",
@@ -53,7 +62,7 @@ public sealed partial class RecordedResourcesTests(RecordedMachines machines) : 
             .ConvertAll(line =>
                 line.Replace("version: String 0.1.0", $"version: String {FilterExtension.Version}", StringComparison.Ordinal)
             );
-        var rehearsed = Lines(Recordings.Parse(await machines.GetAsync(state, type)), loose);
+        var rehearsed = Lines(Recordings.Parse(await machines.GetAsync(state, type.Split('-')[0])), loose);
 
         Assert.NotEmpty(recorded);
         string[] differences =
@@ -84,21 +93,24 @@ public sealed partial class RecordedResourcesTests(RecordedMachines machines) : 
                 .Where(argument => !AddedArgument().IsMatch(argument));
     }
 
-    private static List<string> Lines(List<JsonElement> resources, string[] loose) =>
+    private List<string> Lines(List<JsonElement> resources, string[] loose) =>
         [
             .. resources
                 .SelectMany(resource => Fields(resource, "", loose).Select(field => $"{resource.Metadata("id")} {field}"))
                 .Select(line =>
-                    Address().Replace(Link().Replace(line, "LINK"), "ADDRESS").Replace("worker1", "w1", StringComparison.Ordinal)
+                    Address().Replace(Link().Replace(line, "LINK"), NameAddress).Replace("worker1", "w1", StringComparison.Ordinal)
                 )
-                .Where(line => !OfOneMachine().IsMatch(line)),
+                .Where(line => !OfOneMachine().IsMatch(line) && !NotRehearsed().IsMatch(line)),
         ];
+
+    private string NameAddress(Match address) => address.Value == "10.5.0.10" || address.Value == machines.VirtualIp ? "VIP" : "ADDRESS";
 
     private static IEnumerable<string> Fields(JsonElement value, string path, string[] loose)
     {
+        var keys = path.Split('.');
         var isLoose =
             path is ".metadata.created" or ".metadata.updated" or ".metadata.version"
-            || (path.StartsWith(".spec.", StringComparison.Ordinal) && loose.Contains(path[(path.LastIndexOf('.') + 1)..]));
+            || (path.StartsWith(".spec.", StringComparison.Ordinal) && loose.Intersect([keys[^1], $"{keys[^2]}.*"]).Any());
         return value.ValueKind switch
         {
             _ when isLoose => [$"{path}: {value.ValueKind}"],
@@ -108,18 +120,26 @@ public sealed partial class RecordedResourcesTests(RecordedMachines machines) : 
         };
     }
 
-    [GeneratedRegex("enp0s4|enp1s0f0np0")]
+    [GeneratedRegex("eth0|enp0s4|enp1s0f0np0")]
     private static partial Regex Link();
 
-    [GeneratedRegex(@"10\.0\.0\.21|127\.(?!0\.0\.1\b)\d+\.\d+\.\d+|(?<=fe80::)[0-9a-f:]+")]
+    [GeneratedRegex(@"10\.[05]\.0\.\d+|127\.(?!0\.0\.1\b)\d+\.\d+\.\d+|(?<=fe80::)[0-9a-f:]+")]
     private static partial Regex Address();
 
     /// <summary>
     /// The rehearsed NIC has a second port, firmware and a PCI id. The emulator ran without Talos' dashboard, and with a
-    /// sysctl of its own.
+    /// sysctl of its own. A container's veth has no rings and other kinds of channels, and its pods have links.
     /// </summary>
-    [GeneratedRegex(@"^(enp1s0f1np1|LINK .spec.(firmwareVersion|pciID)|dashboard|proc.sys.kernel.panic_on_oops)")]
+    [GeneratedRegex(@"^(enp1s0f1np1|veth|LINK .spec.(firmwareVersion|pciID|rings|channels)|dashboard|proc.sys.kernel.panic_on_oops)")]
     private static partial Regex OfOneMachine();
+
+    /// <summary>What a rehearsal leaves out: who holds a virtual IP, the address of the host's DNS, and details of Node and pods.</summary>
+    [GeneratedRegex(
+        @"^LINK/VIP|addresses\[]: String VIP|^lo/169\.254\.116\.108|^cp1 .spec.(annotations|podCIDRs)|"
+            + @"^kube-system/\S+ \S*\.(last(Probe|Transition)Time|lastState|"
+            + "(allocatedR|r)esources|(container|image)ID|restartCount|user|volumeMounts|(host|pod)IPs|qosClass|startTime)"
+    )]
+    private static partial Regex NotRehearsed();
 
     /// <summary>The emulator's, and the profile's, which Talos' imager had put into the installer.</summary>
     [GeneratedRegex("^(console=|init_on_alloc=0|talos.dashboard|mitigations|nopti|isolcpus|irqaffinity|cpufreq)")]
