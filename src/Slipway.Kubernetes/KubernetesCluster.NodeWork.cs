@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Draining;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
-using Slipway.Core.Upgrades.Effects;
 
 namespace Slipway.Kubernetes;
 
@@ -55,18 +54,11 @@ internal sealed partial class KubernetesCluster
     public Task SetTaintsAsync(string node, IReadOnlyList<NodeTaint> taints, CancellationToken cancellationToken) =>
         ChangeNodeAsync(node, "tainting", live => TaintsPatch(live, taints), cancellationToken);
 
-    Task INodeWork.MarkUpgradeAsync(string node, UpgradeMark mark, CancellationToken cancellationToken) =>
+    public Task AnnotateAsync(string node, string key, string value, CancellationToken cancellationToken) =>
         ChangeNodeAsync(
             node,
-            "marking the upgrade of",
-            _ =>
-                new()
-                {
-                    ["metadata"] = new JsonObject
-                    {
-                        ["annotations"] = new JsonObject { [UpgradeMark.Annotation] = UpgradeMarkJson.Write(mark) },
-                    },
-                },
+            "annotating",
+            _ => new() { ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [key] = value } } },
             cancellationToken
         );
 

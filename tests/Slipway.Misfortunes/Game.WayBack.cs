@@ -29,6 +29,13 @@ internal sealed partial class Game
             (isUpgraded ? 6 : 0, BootFormerAsync)
         )();
         _site.Cut = null;
+
+        // Few seeds have room for an upgrade and another of these moves.
+        if (!isUpgraded && Upgraded.Count > 0 && _story.Faults.Count == 0 && _random.OneIn(2))
+        {
+            await BootFormerAsync();
+            _site.Cut = null;
+        }
     }
 
     private Task UpgradeOverCutAsync()

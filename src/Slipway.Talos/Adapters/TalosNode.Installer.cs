@@ -1,5 +1,4 @@
 using Slipway.Core.Failures;
-using Slipway.Core.Ports;
 using Slipway.Talos.Api;
 
 namespace Slipway.Talos.Adapters;
@@ -11,7 +10,7 @@ internal sealed partial class TalosNode
     /// No resource tells. But Talos takes the installer's lock before it reads a request, so one without an image is refused either as
     /// invalid or because the lock is held (internal/app/lifecycle/lifecycle.go, Upgrade).
     /// </summary>
-    async Task<bool> ITalosNode.RunsInstallerAsync(CancellationToken cancellationToken)
+    public async Task<bool> RunsInstallerAsync(CancellationToken cancellationToken)
     {
         try
         {

@@ -8,6 +8,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
+using Slipway.Core.Upgrades.Effects;
 
 namespace Slipway.Misfortunes.Simulation;
 
@@ -65,13 +66,13 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
 
     public Task UncordonAsync(string node, CancellationToken cancellationToken) => AskAsync(() => Cordon(node, false), cancellationToken);
 
-    Task INodeWork.MarkUpgradeAsync(string node, UpgradeMark mark, CancellationToken cancellationToken) =>
+    public Task AnnotateAsync(string node, string key, string value, CancellationToken cancellationToken) =>
         AskAsync(
             () =>
                 Data = Data.Nodes.TryGetValue(node, out var known)
                     ? Data with
                     {
-                        Nodes = Data.Nodes.SetItem(node, known with { Upgrade = mark }),
+                        Nodes = Data.Nodes.SetItem(node, known with { Upgrade = UpgradeMarkJson.Read(value) }),
                     }
                     : Data,
             cancellationToken

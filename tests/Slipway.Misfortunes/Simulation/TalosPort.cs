@@ -83,7 +83,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
     public Task UpgradeAsync(PulledImage image, Action<string> progress, CancellationToken cancellationToken) =>
         CarryAsync(TalosCall.Upgrade, isAwaited => DoAsync(machine => Upgrade(machine, image, isAwaited), cancellationToken));
 
-    Task<bool> ITalosNode.RunsInstallerAsync(CancellationToken cancellationToken) =>
+    public Task<bool> RunsInstallerAsync(CancellationToken cancellationToken) =>
         AskAsync(machine => machine.RunsInstaller, cancellationToken);
 
     public Task RestartKubeletAsync(CancellationToken cancellationToken) =>

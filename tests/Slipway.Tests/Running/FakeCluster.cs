@@ -171,9 +171,10 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
     /// <summary>The annotation of each Node that has one.</summary>
     public ConcurrentDictionary<string, string> UpgradeMarks { get; } = [];
 
-    Task INodeWork.MarkUpgradeAsync(string node, UpgradeMark mark, CancellationToken cancellationToken)
+    public Task AnnotateAsync(string node, string key, string value, CancellationToken cancellationToken)
     {
-        UpgradeMarks[node] = UpgradeMarkJson.Write(mark);
+        Assert.Equal(UpgradeMark.Annotation, key);
+        UpgradeMarks[node] = value;
         return Task.CompletedTask;
     }
 

@@ -19,8 +19,8 @@ public interface INodeWork
     Task SetTaintsAsync(string node, IReadOnlyList<NodeTaint> taints, CancellationToken cancellationToken) =>
         throw new NotSupportedException("this cluster cannot set taints");
 
-    /// <summary>Puts the mark in the place of the node's last one. Nothing happens when Kubernetes has no such node.</summary>
-    internal Task MarkUpgradeAsync(string node, UpgradeMark mark, CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>Sets one annotation of the Node. Nothing happens when Kubernetes has no such node.</summary>
+    Task AnnotateAsync(string node, string key, string value, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>All pods that are bound to the node.</summary>
     Task<IReadOnlyList<NodePod>> PodsAsync(string node, CancellationToken cancellationToken);

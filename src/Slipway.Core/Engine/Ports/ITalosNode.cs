@@ -106,7 +106,7 @@ public interface ITalosNode : INodeServices
     Task UpgradeAsync(PulledImage image, Action<string> progress, CancellationToken cancellationToken);
 
     /// <summary>Since Talos 1.13: whether an installer runs. It goes on when the connection of its caller is lost.</summary>
-    internal Task<bool> RunsInstallerAsync(CancellationToken cancellationToken) => Task.FromResult(false);
+    Task<bool> RunsInstallerAsync(CancellationToken cancellationToken) => Task.FromResult(false);
 
     Task RebootAsync(CancellationToken cancellationToken);
 

@@ -79,7 +79,9 @@ internal sealed class UpgradeMarks(ICluster kubernetes, KubernetesFacts api, Upg
         };
 
     private Task WriteAsync(NodeSpec node, UpgradeMark mark, CancellationToken cancellationToken) =>
-        latest.Cluster.NodeFor(node) is { } known ? kubernetes.MarkUpgradeAsync(known.Name, mark, cancellationToken) : Task.CompletedTask;
+        latest.Cluster.NodeFor(node) is { } known
+            ? kubernetes.AnnotateAsync(known.Name, UpgradeMark.Annotation, UpgradeMarkJson.Write(mark), cancellationToken)
+            : Task.CompletedTask;
 
     private Task AskAsync(Func<CancellationToken, Task> ask, CancellationToken cancellationToken) =>
         (_hasApi |= latest.Cluster.ApiReady) ? api.AwaitAsync(ask, cancellationToken) : Task.CompletedTask;
