@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Slipway.Core.Files;
 
@@ -41,16 +42,17 @@ internal static partial class ExclusiveRename
     {
         try
         {
-            var result = OperatingSystem.IsMacOS()
-                ? RenameOnMac(from, to, Exclusive)
-                : RenameOnLinux(CurrentFolder, from, CurrentFolder, to, NoReplace);
-            return result == 0 ? 0 : Marshal.GetLastPInvokeError();
+            return OperatingSystem.IsLinux() ? ErrorOf(RenameOnLinux(CurrentFolder, from, CurrentFolder, to, NoReplace))
+                : OperatingSystem.IsMacOS() ? ErrorOf(RenameOnMac(from, to, Exclusive))
+                : Unsupported;
         }
         catch (EntryPointNotFoundException)
         {
-            // musl got the function late, and the BSDs have none.
+            // musl got the function late.
             return Unsupported;
         }
+
+        static int ErrorOf(int result) => result == 0 ? 0 : Marshal.GetLastPInvokeError();
     }
 
     /// <returns>0 or the error's number.</returns>
@@ -65,9 +67,11 @@ internal static partial class ExclusiveRename
         return 0;
     }
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", EntryPoint = "renameat2", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int RenameOnLinux(int fromFolder, string from, int toFolder, string to, uint flags);
 
+    [SupportedOSPlatform("macos")]
     [LibraryImport("libc", EntryPoint = "renamex_np", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int RenameOnMac(string from, string to, uint flags);
 

@@ -1,15 +1,21 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 
 namespace Slipway.Core.Files;
 
-/// <summary>Owner, group and type of a file, which .NET does not report. Source: statx(2).</summary>
+/// <summary>Owner, group and type of a file, which .NET does not report. Source: statx(2), and stat(2) of macOS.</summary>
 /// <param name="IsRegular">False for a folder, device, pipe or socket, and for a link that was not followed.</param>
 public sealed partial record FileStatus(uint Owner, uint Group, bool IsRegular)
 {
-    /// <returns>Null when the file does not exist, and on systems other than Linux.</returns>
+    /// <returns>Null when the file does not exist, and on systems other than Linux and macOS.</returns>
     public static FileStatus? Read(string path, bool followLinks)
     {
+        if (OperatingSystem.IsMacOS())
+        {
+            return ReadOnMac(path, followLinks);
+        }
+
         const int CurrentFolder = -100; // AT_FDCWD
         const int NoFollow = 0x100; // AT_SYMLINK_NOFOLLOW
         const uint Wanted = 0x1 | 0x8 | 0x10; // STATX_TYPE | STATX_UID | STATX_GID
@@ -62,6 +68,29 @@ public sealed partial record FileStatus(uint Owner, uint Group, bool IsRegular)
         _ = ChangeOwners(file, Owner, Unchanged);
     }
 
+    [SupportedOSPlatform("macos")]
+    private static FileStatus? ReadOnMac(string path, bool followLinks)
+    {
+        const int CurrentFolder = -2; // AT_FDCWD
+        const int NoFollow = 0x20; // AT_SYMLINK_NOFOLLOW
+        var (answer, flags) = (new byte[256], followLinks ? 0 : NoFollow);
+        // On Intel the plain name belongs to an older structure.
+        var result = RuntimeInformation.ProcessArchitecture == Architecture.X64
+            ? StatOnIntelMac(CurrentFolder, path, answer, flags)
+            : StatOnMac(CurrentFolder, path, answer, flags);
+        // st_uid, st_gid and st_mode.
+        return result == 0 ? new(BitConverter.ToUInt32(answer, 16), BitConverter.ToUInt32(answer, 20), (answer[5] & 0xF0) == 0x80) : null;
+    }
+
+    [SupportedOSPlatform("macos")]
+    [LibraryImport("libc", EntryPoint = "fstatat", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int StatOnMac(int folder, string path, [Out] byte[] answer, int flags);
+
+    [SupportedOSPlatform("macos")]
+    [LibraryImport("libc", EntryPoint = "fstatat$INODE64", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int StatOnIntelMac(int folder, string path, [Out] byte[] answer, int flags);
+
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Statx(int folder, string path, int flags, uint mask, [Out] byte[] answer);
 

@@ -39,6 +39,15 @@ public sealed class BcTlsStreamTests : IAsyncLifetime
         Assert.NotNull(client.PeerCertificate);
     }
 
+    /// <summary>Outside Linux, BouncyCastle also makes the connections of a minted identity.</summary>
+    [Fact]
+    public async Task A_client_with_an_ecdsa_key_is_welcome_too()
+    {
+        var (_, server) = await ShakeHandsAsync(Client(TestPki.Cluster.EcdsaClient("os:admin")), Demanding());
+
+        Assert.Equal(["os:admin"], server.PeerRoles);
+    }
+
     [Fact]
     public async Task Megabytes_flow_both_ways_at_once_and_arrive_whole()
     {
