@@ -9,6 +9,17 @@ namespace Slipway.MachineConfig;
 /// Compares machine configs as Talos decodes them: key order, quotes, comments and the order of documents do not count, and
 /// what is empty equals what is absent where Talos cannot tell them apart.
 /// </summary>
+/// <example>
+/// Lists what differs between two configs:
+/// <code>
+/// var before = "version: v1alpha1\nmachine: {install: {disk: /dev/sda}}";
+/// var after = "version: v1alpha1\nmachine: {install: {disk: /dev/sdb}}";
+/// foreach (var change in ConfigDiff.Between(before, after))
+/// {
+///     Console.WriteLine($"{change.Path} was {change.Before}"); // machine.install.disk was /dev/sda
+/// }
+/// </code>
+/// </example>
 public static class ConfigDiff
 {
     /// <summary>

@@ -12,6 +12,15 @@ namespace Slipway.MachineConfig;
 /// RFC 6902 patches on configs of one document. Input that Talos cannot decode is an error, in the config as in the patches. Key order and
 /// quotes survive, comments do not. Note that lists grow: a patch applied twice is not the same as once.
 /// </summary>
+/// <example>
+/// Adds a kernel setting to a config:
+/// <code>
+/// var patch = new PatchSource("swappiness", "machine: {sysctls: {vm.swappiness: '7'}}");
+/// var result = ConfigPatcher.Apply("worker.yaml", File.ReadAllText("worker.yaml"), [patch]);
+/// foreach (var finding in result.Findings) Console.Error.WriteLine(finding);
+/// Console.Write(result.Config?.Reveal()); // vm.swappiness: '7'
+/// </code>
+/// </example>
 public static class ConfigPatcher
 {
     /// <summary>

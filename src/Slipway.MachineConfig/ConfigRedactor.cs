@@ -7,6 +7,12 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.MachineConfig;
 
 /// <summary>Masks secrets, so that a config can be printed.</summary>
+/// <example>
+/// Prints a config without its tokens and keys:
+/// <code>
+/// Console.Write(ConfigRedactor.Redact(File.ReadAllText("worker.yaml"))); // ***
+/// </code>
+/// </example>
 public static class ConfigRedactor
 {
     /// <summary>The config with <c>***</c> for all that is not known to be harmless; order and quotes stay, comments do not.</summary>

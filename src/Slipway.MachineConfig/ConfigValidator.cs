@@ -11,6 +11,14 @@ namespace Slipway.MachineConfig;
 /// Finds what a node of a given Talos version would refuse, before it is sent: Talos rejects a whole config for one unknown
 /// field. It knows names, versions and shapes; values are the node's to judge.
 /// </summary>
+/// <example>
+/// Finds a misspelled field, and prints the right one:
+/// <code>
+/// var config = "version: v1alpha1\nmachine: {type: worker, sysctl: {}}";
+/// var findings = ConfigValidator.Validate("worker.yaml", config, ReleaseVersion.Parse("v1.13.0"));
+/// foreach (var finding in findings) Console.WriteLine(finding); // sysctls
+/// </code>
+/// </example>
 public static class ConfigValidator
 {
     /// <summary>All findings by line; empty for a config that the version takes as far as can be told.</summary>

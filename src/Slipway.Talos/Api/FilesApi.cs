@@ -6,6 +6,12 @@ using Slipway.Talos.Connections;
 namespace Slipway.Talos.Api;
 
 /// <summary>Files of a node.</summary>
+/// <example>
+/// With a connection from <see cref="TalosChannelFactory"/>:
+/// <code>
+/// Console.Write(await new FilesApi(connection).ReadTextAsync("/proc/version", CancellationToken.None)); // Linux version
+/// </code>
+/// </example>
 public sealed class FilesApi(TalosConnection connection)
 {
     /// <summary>Bytes of a text that is kept in memory; several are read in parallel. Only logs are larger.</summary>

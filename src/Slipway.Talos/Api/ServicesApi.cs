@@ -5,6 +5,15 @@ using Slipway.Talos.Connections;
 namespace Slipway.Talos.Api;
 
 /// <summary>Services of Talos, and logs of services, containers and the kernel.</summary>
+/// <example>
+/// With a connection from <see cref="TalosChannelFactory"/>:
+/// <code>
+/// foreach (var service in await new ServicesApi(connection).ListAsync(CancellationToken.None))
+/// {
+///     Console.WriteLine($"{service.Id} {service.State}"); // kubelet Running
+/// }
+/// </code>
+/// </example>
 public sealed class ServicesApi(TalosConnection connection)
 {
     /// <summary>-1 for all past lines; the default 0 would return none.</summary>

@@ -3,6 +3,16 @@ using Slipway.Core.Proxies;
 namespace Slipway.Talos.Connections;
 
 /// <summary>Creates connections with shared settings.</summary>
+/// <example>
+/// Connects to the first endpoint of a talosconfig:
+/// <code>
+/// var config = TalosconfigFile.Load("talosconfig");
+/// var context = config.Find(config.Context!)!;
+/// var (host, port) = TalosEndpoint.Parse(context.Endpoints[0])!;
+/// var credentials = TalosCredentials.Cluster(context.Ca!, TlsIdentity.FromPem(context.Client!, "talosconfig"), TimeProvider.System);
+/// using var connection = new TalosChannelFactory().Connect(new TalosTarget { Name = host, Host = host, Port = port }, credentials);
+/// </code>
+/// </example>
 public sealed class TalosChannelFactory
 {
     /// <summary>For TCP and TLS together.</summary>

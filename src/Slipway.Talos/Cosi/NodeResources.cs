@@ -6,6 +6,13 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Talos.Cosi;
 
 /// <summary>Typed access to a node's resources. Unsupported ones are null.</summary>
+/// <example>
+/// With a connection from <see cref="Connections.TalosChannelFactory"/>:
+/// <code>
+/// var resources = new NodeResources(new ResourceState(connection));
+/// Console.WriteLine(await resources.MachineTypeAsync(CancellationToken.None)); // controlplane
+/// </code>
+/// </example>
 public sealed class NodeResources(ResourceState state)
 {
     public async Task<MachineStatusView?> StatusAsync(CancellationToken cancellationToken) =>

@@ -9,6 +9,15 @@ namespace Slipway.Talos.Pki;
 /// Makes the secrets of a new cluster as <c>talosctl gen secrets</c> does, with the same algorithms, lifetimes and
 /// alphabets (Talos pkg/machinery/config/generate/secrets/bundle.go and ca.go).
 /// </summary>
+/// <example>
+/// Makes secrets, and with their CA a client certificate that may only read:
+/// <code>
+/// using var random = RandomNumberGenerator.Create();
+/// var secrets = SecretsFactory.Create(ReleaseVersion.Parse("v1.13.0"), DateTimeOffset.UtcNow, random);
+/// var reader = ClientIdentity.Mint(secrets.Os, ["os:reader"], TimeSpan.FromHours(8), DateTimeOffset.UtcNow);
+/// Console.WriteLine(reader.Roles[0]); // os:reader
+/// </code>
+/// </example>
 public static class SecretsFactory
 {
     /// <summary>CAs start earlier, because a machine's clock may be behind.</summary>

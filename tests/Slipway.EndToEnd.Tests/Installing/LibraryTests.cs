@@ -1,9 +1,10 @@
 using System.IO.Compression;
+using System.Xml.Linq;
 using Slipway.EndToEnd.Tests.Rehearse;
 
 namespace Slipway.EndToEnd.Tests.Installing;
 
-/// <summary>The example in the README of each NuGet package, compiled against that package and run.</summary>
+/// <summary>The examples in the README and the doc comments of each NuGet package, compiled against that package and run.</summary>
 [Collection(nameof(StandingCluster))]
 public sealed class LibraryTests(StandingCluster cluster)
 {
@@ -31,8 +32,8 @@ public sealed class LibraryTests(StandingCluster cluster)
     public async Task The_examples_list_the_services_of_a_node_and_patch_its_config()
     {
         using var folder = new TemporaryFolder();
-        WriteExample(folder, "Talos");
-        WriteExample(folder, "MachineConfig");
+        var ofTalos = WriteExamples(folder, "Talos", "Api", "Connections", "Cosi", "Pki", "Talosconfig", "Tls");
+        var ofConfigs = WriteExamples(folder, "MachineConfig");
         var render = await SlipwayProcess.RunAsync(
             new SlipwayProcess.Start { Folder = cluster.Folder },
             ["config", "render", "--talos-version", "v1.13.0", "--show-secrets", "--output-dir", folder.At("configs")]
@@ -46,9 +47,17 @@ public sealed class LibraryTests(StandingCluster cluster)
         var config = Directory.GetFiles(folder.At("configs"), "*.yaml")[0];
         var patched = await Release.RunAsync(folder, "dotnet MachineConfig/bin/Debug/net10.0/MachineConfig.dll \"$1\"", config);
         Assert.Contains("vm.swappiness: '7'", patched);
+
+        File.Copy(talosconfig, folder.At("talosconfig"));
+        File.Copy(config, folder.At("worker.yaml"));
+        var printed = await Release.RunAsync(folder, "for name in Talos MachineConfig; do dotnet $name/bin/Debug/net10.0/$name.dll; done");
+        Assert.All([.. ofTalos, .. ofConfigs], text => Assert.Contains(text, printed, StringComparison.Ordinal));
     }
 
-    private static void WriteExample(TemporaryFolder folder, string library)
+    /// <summary>Writes a program that runs the README's example when it gets an argument, and else those of the doc comments.</summary>
+    /// <param name="parts">The namespaces below the library's own that the doc comments use.</param>
+    /// <returns>The comments in the examples of the doc comments: each is a part of what its line prints.</returns>
+    private static List<string> WriteExamples(TemporaryFolder folder, string library, params string[] parts)
     {
         var package = Release.Find($"Slipway.{library}.*.nupkg");
         var version = Path.GetFileNameWithoutExtension(package)[$"Slipway.{library}.".Length..];
@@ -57,8 +66,26 @@ public sealed class LibraryTests(StandingCluster cluster)
         var example = readme.ReadToEnd().Split("```")[1].Split('\n')[1..^1];
         Assert.InRange(example.Length, 1, 10);
 
+        using var docs = archive.GetEntry($"lib/net10.0/Slipway.{library}.xml")!.Open();
+        var snippets = XDocument.Load(docs).Descendants("example").Elements("code").Select(code => code.Value).ToList();
+        Assert.NotEmpty(snippets);
+        var imports = example.Where(line => line.StartsWith("using Slipway", StringComparison.Ordinal)).ToList();
+
         Directory.CreateDirectory(folder.At(library));
-        File.WriteAllLines(folder.At(library, "Program.cs"), example);
+        File.WriteAllLines(
+            folder.At(library, "Program.cs"),
+            [
+                .. imports.Union([.. parts.Select(part => $"using Slipway.{library}.{part};"), "using Slipway.MachineConfig.Versions;"]),
+                "using System.Security.Cryptography;",
+                "if (args.Length > 0) {",
+                .. example.Where(line => !imports.Contains(line)),
+                "} else {",
+                // The others use the connection that one of them makes.
+                .. snippets.Where(Connects),
+                .. snippets.Where(snippet => !Connects(snippet)).Select(snippet => $"{{{snippet}}}"),
+                "}",
+            ]
+        );
         File.WriteAllText(
             folder.At(library, $"{library}.csproj"),
             $"""
@@ -75,5 +102,8 @@ public sealed class LibraryTests(StandingCluster cluster)
             </Project>
             """
         );
+        return [.. snippets.SelectMany(snippet => snippet.Split('\n')).SelectMany(line => line.Split("; // ").Skip(1))];
+
+        static bool Connects(string snippet) => snippet.Contains("var connection", StringComparison.Ordinal);
     }
 }
