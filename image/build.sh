@@ -8,6 +8,9 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 bash "$root/bpf/build.sh" "$root/artifacts/bpf"
 # Static NativeAOT: needs clang, lld, cmake, libbpf-dev, libelf-dev, libssl-dev and zlib1g-dev.
 dotnet publish "$root/src/Slipway.Agent" -c Release -o "$root/artifacts/agent" -v q -nologo
+notices="$root/artifacts/agent/THIRD-PARTY-NOTICES.txt"
+"$root/src/release/notices.sh" "$root"/src/Slipway.Agent/{obj/linked.d,bin/Release/net10.0/linux-x64/xdp-agent.deps.json} >"$notices"
 slipway=(dotnet run --project "$root/src/Slipway.Cli" -c Release --)
 [[ -z ${SLIPWAY:-} ]] || slipway=("$SLIPWAY")
-"${slipway[@]}" extension build --agent "$root/artifacts/agent/xdp-agent" --object "$root/artifacts/bpf/solana_xdp.bpf.o" "$@"
+"${slipway[@]}" extension build --agent "$root/artifacts/agent/xdp-agent" --object "$root/artifacts/bpf/solana_xdp.bpf.o" \
+  --notices "$notices" "$@"

@@ -1,5 +1,5 @@
-<DotNetCliTool Version="2">
+<DotNetCliTool Version="1">
   <Commands>
-    <Command Name="slipway" EntryPoint="slipway" Runner="executable" />
+    <Command Name="slipway" EntryPoint="slipway.dll" Runner="dotnet" />
   </Commands>
 </DotNetCliTool>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds the release into artifacts/release: the folder slipway, that folder as a tarball, a .deb and a .NET tool, the NuGet packages of
-# the libraries, and SHA256SUMS. As root on Debian 12 it installs the compilers that it misses; otherwise it names them.
+# Builds the release into artifacts/release: the folder slipway, that folder as a tarball and a .deb, the NuGet packages of the .NET tool
+# and the libraries, and SHA256SUMS. As root on Debian 12 it installs the compilers that it misses; otherwise it names them.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/../../.ci/prepare.sh"
 [[ $# == 0 ]] || die "src/release/build.sh takes no arguments" "it writes the release to artifacts/release"
@@ -35,8 +35,23 @@ rm -r "$work/native"
 say "release: the filter's extension ..."
 SLIPWAY="$folder/slipway" image/build.sh --to "$folder/slipway-xdp.tar" >&2
 
+say "release: the .NET tool ..."
+dotnet publish src/Slipway.Rehearsal "${quiet[@]}" -p:UseAppHost=false -o "$work/tool"
+rm -f "$work/tool"/*.xml
+cp "$folder/slipway-xdp.tar" "$work/tool"
+
 say "release: the packages ..."
-for library in MachineConfig Core Talos; do dotnet pack "src/Slipway.$library" "${quiet[@]}" --no-build -o "$work"; done
+# The agent's list stands for all three native programs: the other two link only a part of its static libraries.
+linked=src/Slipway.Agent/obj/linked.d
+for programs in "$folder" "$work/tool"; do
+  src/release/notices.sh "$programs/slipway-rehearsal.deps.json" "$linked" >"$programs/THIRD-PARTY-NOTICES.txt"
+done
+for library in Slipway.{MachineConfig,Core,Talos}; do
+  notices="$work/THIRD-PARTY-NOTICES.txt"
+  src/release/notices.sh "src/$library/bin/Release/net10.0/$library.deps.json" >"$notices"
+  dotnet pack "src/$library" "${quiet[@]}" --no-build -p:ThirdPartyNotices="$notices" -o "$work"
+  rm "$notices"
+done
 src/release/pack.sh "$work"
 mv "$work" artifacts/release
 ls -d artifacts/release/*

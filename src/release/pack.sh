@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# pack.sh RELEASE: adds completions and checksums to the programs in RELEASE/slipway, and packs that folder as a tarball, a .deb and a
-# .NET tool. It compiles nothing; build.sh calls it.
+# pack.sh RELEASE: adds completions and checksums to the programs in RELEASE/slipway, and packs that folder as a tarball and a .deb.
+# RELEASE/tool becomes the .NET tool, and is gone afterwards. It compiles nothing; build.sh calls it.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 cd "${1:?usage: pack.sh RELEASE}"
@@ -39,6 +39,7 @@ pack_deb() {
   linked="$(linked_packages)"
   ln -s /opt/slipway/slipway "$root/usr/bin/slipway"
   install -Dm644 slipway/slipway.service "$root/usr/lib/systemd/system/slipway.service"
+  install -Dm644 slipway/THIRD-PARTY-NOTICES.txt "$root/usr/share/doc/slipway/THIRD-PARTY-NOTICES.txt"
   install -Dm644 slipway/completions/slipway.bash "$root/usr/share/bash-completion/completions/slipway"
   install -Dm644 slipway/completions/_slipway "$root/usr/share/zsh/vendor-completions/_slipway"
   install -Dm644 slipway/completions/slipway.fish "$root/usr/share/fish/vendor_completions.d/slipway.fish"
@@ -51,7 +52,7 @@ pack_deb() {
 }
 
 pack_tool() {
-  cp -al slipway "$work"
+  mv tool "$work"
   cp "$here"/{Slipway.nuspec,DotnetToolSettings.xml,README.md} "$work"
   (cd "$work" && dotnet pack Slipway.nuspec --version "$version" --output "$release" -v q >&2)
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Slipway.Core.Failures;
 
@@ -26,6 +27,12 @@ public sealed partial class RehearsalCommand : SlipwayCommand
     {
         _ = Execute(s_program, [s_program, .. args, null]);
         _error = Marshal.GetLastPInvokeError();
+        // The .NET tool has no executables, which would fit only one system. The .NET that runs this program runs the rehearsal too.
+        if (RuntimeFeature.IsDynamicCodeSupported && File.Exists($"{s_program}.dll"))
+        {
+            var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
+            _ = Execute(dotnet, [dotnet, $"{s_program}.dll", .. args, null]);
+        }
     }
 
     /// <exception cref="SlipwayException">Always: this runs only when the rehearsal is not installed.</exception>

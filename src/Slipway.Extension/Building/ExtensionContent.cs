@@ -13,4 +13,7 @@ public sealed record ExtensionContent
     public required ReadOnlyMemory<byte> XdpObject { get; init; }
 
     public required string XdpObjectFile { get; init; }
+
+    /// <summary>The notices of the third-party code in the agent, as text; null leaves the file out.</summary>
+    internal byte[]? Notices { get; init; }
 }

@@ -16,6 +16,7 @@ public static class ExtensionLayout
     private const string Root = $"{Rootfs}{Containers}/{Name}";
     private const string Agent = $"{Root}/usr/bin/xdp-agent";
     private const string XdpObject = $"{Root}/usr/lib/slipway/solana_xdp.bpf.o";
+    private const string Notices = $"{Root}/usr/share/doc/{Name}/THIRD-PARTY-NOTICES.txt";
 
     /// <summary>Mount points for the container runtime. Included in the image, so that the root can be mounted read-only.</summary>
     private static readonly string[] s_mountPoints =
@@ -44,6 +45,11 @@ public static class ExtensionLayout
 
         yield return new TarFile(Agent, content.Agent) { IsExecutable = true };
         yield return new TarFile(XdpObject, content.XdpObject);
+        if (content.Notices is { } notices)
+        {
+            yield return new TarFile(Notices, notices);
+        }
+
         foreach (var point in s_mountPoints)
         {
             yield return TarFile.Folder($"{Root}/{point}");

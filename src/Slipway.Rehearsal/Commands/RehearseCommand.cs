@@ -51,6 +51,14 @@ internal sealed class RehearseCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            throw new SlipwayException(FailureReason.NotSupported, "'slipway rehearse' needs Linux, where all of 127.0.0.0/8 is local")
+            {
+                Hint = "run it in a container or a virtual machine with Linux",
+            };
+        }
+
         var given = context.Get(_options.Folder);
         var folder = given is null ? Directory.CreateTempSubdirectory("slipway-rehearsal-").FullName : context.FullPath(given);
         try

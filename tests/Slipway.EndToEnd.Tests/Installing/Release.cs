@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 
 namespace Slipway.EndToEnd.Tests.Installing;
@@ -29,16 +30,19 @@ internal static class Release
         );
 
     /// <summary>A day-0 run by an installed program that is told of nothing but helm: neither of .NET nor of the checkout.</summary>
-    public static async Task AssertRehearsesAsync(TemporaryFolder folder, string program)
+    /// <param name="withDotNet">Tells it where .NET is, after all.</param>
+    public static async Task AssertRehearsesAsync(TemporaryFolder folder, string program, bool withDotNet = false)
     {
         var result = await RunAsync(
             folder,
             """
-            env -i HOME="$PWD" SLIPWAY_HELM="$2" "$1" rehearse --control-planes 1 --workers 1 --secrets "$3" -o json --progress none
+            env -i HOME="$PWD" SLIPWAY_HELM="$2" ${4:+"DOTNET_ROOT=$4"} \
+              "$1" rehearse --control-planes 1 --workers 1 --secrets "$3" -o json --progress none
             """,
             program,
             Tools.Helm,
-            SharedSecrets.File
+            SharedSecrets.File,
+            withDotNet ? Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory()) : ""
         );
 
         using var document = JsonDocument.Parse(result);

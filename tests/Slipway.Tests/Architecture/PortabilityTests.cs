@@ -11,7 +11,7 @@ public sealed class PortabilityTests
     private static readonly string[] s_needLinux = ["Attaching", "Chaining", "Interop", "Loading", "Maps", "Network"];
 
     public static TheoryData<string> Assemblies { get; } =
-        ["slipway", "Slipway.Core", "Slipway.Extension", "Slipway.Kubernetes", "Slipway.MachineConfig", "Slipway.Talos"];
+    ["slipway", "Slipway.Core", "Slipway.Extension", "Slipway.Kubernetes", "Slipway.MachineConfig", "Slipway.Talos"];
 
     [Theory]
     [MemberData(nameof(Assemblies))]
@@ -34,9 +34,8 @@ public sealed class PortabilityTests
     {
         using var module = Load("slipway");
 
-        Assert.DoesNotContain(
-            module.GetTypeRefs(),
-            type => s_needLinux.Any(part => type.FullName.StartsWith($"Slipway.Xdp.{part}.", StringComparison.Ordinal))
+        Assert.DoesNotContain(module.GetTypeRefs(), type =>
+            s_needLinux.Any(part => type.FullName.StartsWith($"Slipway.Xdp.{part}.", StringComparison.Ordinal))
         );
     }
 

@@ -34,6 +34,13 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
         CompletionSources = { FileCompletions.Source(".o") },
     };
 
+    private readonly Option<string?> _notices = new("--notices")
+    {
+        Description = "notices of the third-party code in the agent, to put into the image",
+        HelpName = "file",
+        CompletionSources = { FileCompletions.Source(".txt") },
+    };
+
     private readonly Option<string> _target = new("--to")
     {
         Description = "output: a .tar file, or a folder for an OCI layout",
@@ -54,7 +61,7 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
     public ExtensionBuildCommand()
         : base("build", "Build the system extension image (reproducible)")
     {
-        AddOptions(_agent, _object, _target, _tag);
+        AddOptions(_agent, _object, _notices, _target, _tag);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -72,6 +79,7 @@ internal sealed class ExtensionBuildCommand : SlipwayCommand
             Agent = ReadPart(context, agent),
             XdpObjectFile = program,
             XdpObject = ReadPart(context, program),
+            Notices = context.Get(_notices) is { } notices ? ReadPart(context, notices) : null,
         };
         var image = ExtensionBuilder.Build(content, context.Get(_tag) ?? ExtensionBuilder.DefaultReference);
         var path = context.FullPath(target);

@@ -75,9 +75,10 @@ public sealed partial record FileStatus(uint Owner, uint Group, bool IsRegular)
         const int NoFollow = 0x20; // AT_SYMLINK_NOFOLLOW
         var (answer, flags) = (new byte[256], followLinks ? 0 : NoFollow);
         // On Intel the plain name belongs to an older structure.
-        var result = RuntimeInformation.ProcessArchitecture == Architecture.X64
-            ? StatOnIntelMac(CurrentFolder, path, answer, flags)
-            : StatOnMac(CurrentFolder, path, answer, flags);
+        var result =
+            RuntimeInformation.ProcessArchitecture == Architecture.X64
+                ? StatOnIntelMac(CurrentFolder, path, answer, flags)
+                : StatOnMac(CurrentFolder, path, answer, flags);
         // st_uid, st_gid and st_mode.
         return result == 0 ? new(BitConverter.ToUInt32(answer, 16), BitConverter.ToUInt32(answer, 20), (answer[5] & 0xF0) == 0x80) : null;
     }
