@@ -5,6 +5,9 @@ namespace Slipway.Core.Daemon;
 /// <summary>What the daemon and the commands of operators tell each other. It outlives the daemon's process and its machine.</summary>
 public sealed record DaemonRecord
 {
+    /// <summary>The part of a spec whose checksum is <see cref="Policies"/>.</summary>
+    internal const string PoliciesPart = "all/policies";
+
     /// <summary>Set by 'slipway pause'.</summary>
     public DaemonHold? Pause { get; init; }
 
@@ -34,7 +37,7 @@ public sealed record DaemonRecord
     /// <summary>Checksum of the network policies that were applied last.</summary>
     public string? Policies { get; init; }
 
-    /// <summary>The same for the other <see cref="SpecParts"/>.</summary>
+    /// <summary>The same for the other parts of a spec: each node, and Cilium.</summary>
     [JsonInclude]
     internal IReadOnlyDictionary<string, string>? Parts { get; init; }
 
@@ -77,14 +80,14 @@ public sealed record DaemonRecord
     }
 
     /// <returns>The checksum of this part in the last applied spec; null when it was never seen in force.</returns>
-    internal string? FindApplied(string part) => part == SpecParts.Policies ? Policies : Parts?.GetValueOrDefault(part);
+    internal string? FindApplied(string part) => part == PoliciesPart ? Policies : Parts?.GetValueOrDefault(part);
 
     /// <param name="parts">Replace all that were known.</param>
     internal DaemonRecord WithApplied(IReadOnlyDictionary<string, string> parts) =>
         this with
         {
-            Policies = parts.GetValueOrDefault(SpecParts.Policies),
-            Parts = parts.Where(part => part.Key != SpecParts.Policies).OrderBy(part => part.Key, StringComparer.Ordinal).ToDictionary(),
+            Policies = parts.GetValueOrDefault(PoliciesPart),
+            Parts = parts.Where(part => part.Key != PoliciesPart).OrderBy(part => part.Key, StringComparer.Ordinal).ToDictionary(),
         };
 
     /// <summary>A run begins to apply these parts. Until a new one is seen in force, neither it nor the former counts as applied.</summary>

@@ -5,11 +5,9 @@ namespace Slipway.Core.Daemon;
 /// <summary>A spec reaches a cluster in parts: one for each node, under its name, and one each for Cilium and the policies.</summary>
 internal static class SpecParts
 {
-    /// <summary>With a slash, which no node's name has.</summary>
-    public const string Cilium = "release/cilium";
-
-    /// <inheritdoc cref="Cilium"/>
-    public const string Policies = "all/policies";
+    // With a slash, which no node's name has.
+    private const string Cilium = "release/cilium";
+    private const string Policies = DaemonRecord.PoliciesPart;
 
     /// <returns>The checksum of each part.</returns>
     public static IReadOnlyDictionary<string, string> Hash(DesiredState desired) =>
