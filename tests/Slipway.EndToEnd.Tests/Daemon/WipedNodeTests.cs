@@ -50,7 +50,7 @@ public sealed class WipedNodeTests
             );
             Assert.Empty(Changed(lab, before));
 
-            var plan = waiting.Out.Split("--plan ")[1].Trim();
+            var plan = waiting.Out.Split("--plan ")[1][..12];
             var approved = await lab.SlipwayAsync("approve", "w2", "--fingerprint", console, "--plan", plan, "--wait", "5m");
             Assert.True(approved.ExitCode == 0, approved.Error);
             Assert.Contains($"Approved: plan {plan}.", approved.Out, StringComparison.Ordinal);
