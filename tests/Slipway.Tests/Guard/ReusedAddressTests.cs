@@ -127,12 +127,18 @@ public sealed class ReusedAddressTests
     {
         var (node, seen) = (s_desired.Spec.Workers.First(), Sample.Converged(s_desired));
         var nodes = seen.Nodes.ToDictionary();
-        nodes["w1"] = nodes["w1"] with { Config = new("version: v1alpha1\nmachine: {type: worker, network: {hostname: w3}}\n") };
+        nodes["w1"] = nodes["w1"] with
+        {
+            Hostname = "w3",
+            Config = new("version: v1alpha1\nmachine: {type: worker, network: {hostname: w3}}\n"),
+        };
         var cluster = seen.Cluster with
         {
             Nodes =
             [
-                .. seen.Cluster.Nodes!.Where(other => runsElsewhere || other.Name != "w1"),
+                .. seen
+                    .Cluster.Nodes!.Where(other => runsElsewhere || other.Name != "w1")
+                    .Select(other => other.Name == "w1" ? other with { InternalAddresses = ["192.0.2.5"] } : other),
                 new("w3", true, null, "v1.34.1", [node.Address]),
             ],
         };

@@ -34,6 +34,7 @@ public static class ChangeRefusals
             .. GroupByMessage(
                 Nodes(desired, observed)
                     .SelectMany(node => Check(desired, observed, node.Node, node.Before, node.After))
+                    .Concat(NameRules.Find(desired, observed))
                     .Concat(DataLossRules.FindForInstalls(desired.Spec, observed))
                     .Concat(DataDiskRefusals.Find(desired, observed))
                     .Concat(Cilium(desired, observed))
@@ -112,9 +113,11 @@ public static class ChangeRefusals
             && name != wanted
             // Without a hostname in its config, the node's name is all that is known of it.
             && (before.Hostname is not null || name != Hostnames.NodeName(wanted))
+            // Then the address in the spec is wrong, and the name is not.
+            && NameRules.FindHolder(node, observed) is null
         )
         {
-            yield return OtherName(observed, node, name, wanted);
+            yield return OtherName(node, name, wanted);
         }
 
         foreach (
@@ -166,29 +169,19 @@ public static class ChangeRefusals
         }
     }
 
-    /// <summary>Where Kubernetes has the wanted name on another machine, the address in the spec is wrong and the name is not.</summary>
-    private static ChangeRefusal OtherName(ObservedState observed, NodeSpec node, string name, string wanted) =>
-        observed.Cluster.Nodes?.Any(other => other.Name == wanted && (other.Ready || !other.InternalAddresses.Contains(node.Address)))
-        == true
-            ? new(
-                [node.Name],
-                $"the machine at {node.Address} is {name}, and {wanted} is another node of the cluster: the address in the spec is wrong",
-                wanted,
-                name,
-                $"correct the address of {node.Name} in the spec: 'kubectl get nodes -o wide' shows it"
-            )
-            : new(
-                [node.Name],
-                $"the node {name} cannot be renamed to {wanted}: its pods, volumes and certificates would keep the old name",
-                name,
-                wanted,
-                $"keep the name {name} in the spec"
-                    + (
-                        node.Role == NodeRole.Worker
-                            ? $"; or run 'slipway node remove {name}', which wipes the machine, and 'slipway up' lets it join as {wanted}"
-                            : ""
-                    )
-            );
+    private static ChangeRefusal OtherName(NodeSpec node, string name, string wanted) =>
+        new(
+            [node.Name],
+            $"the node {name} cannot be renamed to {wanted}: its pods, volumes and certificates would keep the old name",
+            name,
+            wanted,
+            $"keep the name {name} in the spec"
+                + (
+                    node.Role == NodeRole.Worker
+                        ? $"; or run 'slipway node remove {name}', which wipes the machine, and 'slipway up' lets it join as {wanted}"
+                        : ""
+                )
+        );
 
     private static ChangeRefusal Renamed(IReadOnlyList<string> nodes, string runs, string wanted, string hint) =>
         new(

@@ -1,3 +1,4 @@
+using Slipway.Core.Guard;
 using Slipway.Core.Identity;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
@@ -38,7 +39,7 @@ internal static class ReinstallPlanner
         }
 
         var registered = observed.Cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name);
-        var uuid = registered is null ? record.Uuids.GetValueOrDefault(node.Name) : FindUuid(registered);
+        var uuid = registered is null ? record.Uuids.GetValueOrDefault(node.Name) : NameRules.FindUuid(registered.SystemUuid);
         var marks = node.Identity.IsEmpty ? new NodeIdentity { Uuid = uuid } : node.Identity;
         var pinned = node with { Identity = marks, MaintenanceFingerprint = fingerprint };
         if (FindRefusal(pinned, seen, registered, observed.Cluster) is { } reason)
@@ -74,10 +75,6 @@ internal static class ReinstallPlanner
         return new Reinstall.Prepared(request, departure, wanted, plan) { NeedsApproval = doubt is not null };
     }
 
-    /// <summary>Boards without a UUID report only zeros or only Fs (SMBIOS, 7.2.1).</summary>
-    private static string? FindUuid(KubernetesNode? registered) =>
-        registered?.SystemUuid is { } uuid && uuid.Trim('0', '-').Length > 0 && uuid.Trim('f', 'F', '-').Length > 0 ? uuid : null;
-
     private static string? FindRefusal(NodeSpec node, NodeObservation seen, KubernetesNode? registered, ClusterObservation cluster)
     {
         var byHand = $"'slipway reprovision {node.Name}'";
@@ -112,7 +109,7 @@ internal static class ReinstallPlanner
         // Talos' own cordon comes with every graceful reset, and says nothing about the way back.
         : registered is { IsCordoned: true, IsCordonedByTalos: false } ? "it was cordoned, so it may have been taken out on purpose"
         : registered.Ready ? "Kubernetes says that the node is Ready, so its machine may still run"
-        : FindUuid(registered) is { } uuid && !uuid.Equals(seen.Uuid, StringComparison.OrdinalIgnoreCase)
+        : NameRules.FindUuid(registered.SystemUuid) is { } uuid && !uuid.Equals(seen.Uuid, StringComparison.OrdinalIgnoreCase)
             ? "the node ran on another machine before"
         : plan.Actions.SelectMany(action => action.Disks ?? []).FirstOrDefault(MayLoseData) is { } disk
             ? $"{disk.Device} would be {disk.Lost}"

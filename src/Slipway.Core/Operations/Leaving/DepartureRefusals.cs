@@ -23,7 +23,7 @@ public static class DepartureRefusals
         return (isLeftover ? null : DataLossRules.FindOtherMachine(spec, node, seen))
             ?? (departure is { IsDead: true, Returns: false } && !isLeftover && seen is { Mode: NodeMode.Configured } ? Alive(node) : null)
             ?? (isDead && DeparturePlanner.FindNode(departure, observed) is { Ready: true } ? Ready(node) : null)
-            ?? (!isDead && DeparturePlanner.IsBlank(seen) ? Elsewhere(departure, observed) : null)
+            ?? (!isDead && DeparturePlanner.IsBlank(seen) ? NameRules.FindHolder(node, observed) : null)
             ?? (departure.Returns && DeparturePlanner.Reset(departure, observed).Count > 0 ? OtherDisk(node, seen) : null)
             ?? (DeparturePlanner.Runs(departure, observed) && seen?.Endpoint is { } endpoint ? Forwarded(node, endpoint) : null)
             ?? (Destroys(departure, observed) ? DataLossRules.FindUnknownMembers(spec, node, observed) : null)
@@ -90,33 +90,6 @@ public static class DepartureRefusals
             $"Kubernetes notices a dead machine after a minute. If {node.Name} stays Ready, find its machine with 'kubectl get node "
                 + $"{node.Name} -o wide', switch that one off, and run the same command again"
         );
-
-    /// <summary>A blank machine counts as the wiped node, but it may only have the address that the node once had.</summary>
-    private static ChangeRefusal? Elsewhere(Departure departure, ObservedState observed)
-    {
-        var node = departure.Node;
-        if (
-            DeparturePlanner.FindNode(departure, observed) is { Ready: true, InternalAddresses: [var address, ..] all }
-            && !all.Contains(node.Address)
-        )
-        {
-            return Refuse($"is Ready at {address}", "If it was wiped just now, run the same command again in a minute");
-        }
-
-        // Slipway takes a member out of etcd before the wipe, so this is no interrupted run.
-        return DeparturePlanner.FindMember(departure, observed) is { PeerUrls: [var url, ..] } member && !member.IsAt(node.Address)
-            ? Refuse($"is a member of etcd at {url}", $"If that machine is gone for good, run 'slipway node replace {node.Name}'")
-            : null;
-
-        ChangeRefusal Refuse(string found, string otherwise) =>
-            new(
-                [node.Name],
-                $"the machine at {node.Address} is blank, but {node.Name} {found}",
-                $"{node.Name} at {node.Address}",
-                $"{node.Name} {found}",
-                $"correct the address of {node.Name} in the spec: 'kubectl get nodes -o wide' shows it. {otherwise}"
-            );
-    }
 
     /// <summary>A wipe leaves Talos on its disk, so the install that follows would be refused.</summary>
     private static ChangeRefusal? OtherDisk(NodeSpec node, NodeObservation? seen) =>

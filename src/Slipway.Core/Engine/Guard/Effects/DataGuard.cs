@@ -13,16 +13,37 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Guard.Effects;
 
 /// <summary>
-/// The last check before data is destroyed: the machine says who it is and what its disks hold, and that must be what the approved plan
-/// showed. A drain takes minutes and a prompt may wait for hours, in which machines are swapped and others change the cluster.
+/// The last check before data is destroyed or a machine gets a name: the machine says who it is and what its disks hold, and that must be
+/// what the approved plan showed; the cluster says who has the name. A drain takes minutes and a prompt may wait for hours, in which
+/// machines are swapped and others change the cluster.
 /// Every check throws a <see cref="SlipwayException"/>: Unsafe, or TimedOut for a machine that does not answer.
 /// </summary>
 /// <param name="spec">With all nodes, also those that leave or that the run leaves out.</param>
 /// <param name="approved">Null where nobody saw a plan: then the action stands for itself.</param>
-internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fleet, NodeWaiter waiter, IFacts latest, RunOptions options)
+internal sealed class DataGuard(
+    ClusterSpec spec,
+    Plan? approved,
+    ITalosFleet fleet,
+    NodeWaiter waiter,
+    NodeFacts nodes,
+    KubernetesFacts api,
+    IFacts latest,
+    RunOptions options
+)
 {
+    private const string NotSent = "no config was sent to the machine";
+
     public static DataGuard For(RunContext run, ClusterSpec? spec = null, Plan? approved = null) =>
-        new(spec ?? run.Desired.Spec, approved ?? run.Approved, run.Ports.Fleet, NodeWaiter.For(run), run.Facts, run.Options);
+        new(
+            spec ?? run.Desired.Spec,
+            approved ?? run.Approved,
+            run.Ports.Fleet,
+            NodeWaiter.For(run),
+            NodeFacts.For(run),
+            KubernetesFacts.For(run),
+            run.Facts,
+            run.Options
+        );
 
     /// <param name="state">Tells what was left undone.</param>
     public static SlipwayException Refuse(ChangeRefusal refusal, string state) =>
@@ -43,9 +64,10 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
         }
     }
 
-    /// <summary>Before a config is sent. Asks nothing unless it installs Talos or brings a volume.</summary>
+    /// <summary>Before a config is sent. Asks nothing unless it names the machine, installs Talos or brings a volume.</summary>
     public async Task CheckConfigAsync(NodeSpec node, PlannedAction action, CancellationToken cancellationToken)
     {
+        await CheckNameAsync(node, cancellationToken);
         if (action.Disks is null)
         {
             return;
@@ -65,7 +87,7 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
                 ?? DataLossRules.FindOtherThanPlanned(planned, seen)
                 ?? DataLossRules.FindForInstall(node, seen)
                 ?? DataLossRules.FindUnplannedLoss(planned, disks),
-            "no config was sent to the machine"
+            NotSent
         );
     }
 
@@ -158,6 +180,24 @@ internal sealed class DataGuard(ClusterSpec spec, Plan? approved, ITalosFleet fl
         }
 
         ThrowIfRefused(refusal, "no data were deleted");
+    }
+
+    private async Task CheckNameAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        if (!NameRules.GetsName(node, latest.Nodes[node.Name]) || !NameRules.HasCluster(spec, latest.Snapshot(), latest.Blank))
+        {
+            return;
+        }
+
+        await (node.Role == NodeRole.ControlPlane ? nodes.ObserveEtcdAsync(cancellationToken) : Task.CompletedTask);
+        // With etcd there, an API that is away comes back.
+        await (
+            node.Client.Votes() && latest.Cluster.Etcd is { Count: > 0 }
+                ? api.AwaitAsync(_ => Task.CompletedTask, cancellationToken)
+                : api.ObserveAsync(cancellationToken)
+        );
+        var observed = latest.Snapshot();
+        ThrowIfRefused(NameRules.FindHolder(node, observed) ?? NameRules.FindUnasked(node, observed), NotSent);
     }
 
     private ChangeRefusal? FindStranger(NodeSpec node, PlannedAction planned, NodeObservation seen) =>

@@ -1,0 +1,98 @@
+using Slipway.Core.Etcd;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Refusals;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Guard;
+
+/// <summary>
+/// A name belongs to one machine. Two machines of one name take turns as the same Node, and each starts its validator. Plans are refused by
+/// these rules, and <see cref="Effects.DataGuard"/> asks Kubernetes and etcd again right before a config names a machine.
+/// </summary>
+internal static class NameRules
+{
+    public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
+        desired.Spec.Nodes.Select(node => FindHolder(node, observed)).OfType<ChangeRefusal>();
+
+    /// <summary>Whether the node's config would give the machine a name that it does not have yet.</summary>
+    public static bool GetsName(NodeSpec node, NodeObservation seen) => seen.IsBlank || DataLossRules.IsCalledOtherwise(node, seen);
+
+    /// <summary>Null unless the machine at the node's address would get a name that the cluster knows on another machine.</summary>
+    public static ChangeRefusal? FindHolder(NodeSpec node, ObservedState observed)
+    {
+        if (observed.Nodes.GetValueOrDefault(node.Name) is not { } seen || !GetsName(node, seen))
+        {
+            return null;
+        }
+
+        var registered = observed.Cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name);
+        var (uuid, addresses) = (FindUuid(registered?.SystemUuid), registered?.InternalAddresses ?? []);
+        bool? hasSameUuid =
+            uuid is not null && FindUuid(seen.Uuid ?? node.Identity.Uuid) is { } own
+                ? uuid.Equals(own, StringComparison.OrdinalIgnoreCase)
+                : null;
+        var isWiped = seen.IsBlank && observed.Local.Wiped.Contains(node.Name);
+        var isElsewhere = addresses.Count > 0 && !isWiped && !IsHere(addresses.Contains);
+        var place = isElsewhere ? $"at {addresses[0]}" : $"on the machine with the UUID {uuid}";
+        if (registered is { Ready: true } && (isElsewhere || hasSameUuid == false))
+        {
+            return Refuse($"is Ready {place}", "If it was wiped or switched off just now, run the same command again in a minute");
+        }
+
+        if (
+            observed.Cluster.Etcd?.FirstOrDefault(member => member.Hostname == node.Name) is { PeerUrls: [var url, ..] } member
+            && member.Id != seen.EtcdMemberId
+            && !IsHere(member.IsAt)
+        )
+        {
+            return Refuse($"is a member of etcd at {url}", $"If that machine is gone for good, run 'slipway node replace {node.Name}'");
+        }
+
+        // Silence proves nothing: only an operator can say that a validator's machine is off. A running machine is another node anyway.
+        return (node.Client.Votes() || !seen.IsBlank) && (hasSameUuid == false || (hasSameUuid is null && isElsewhere))
+            ? Refuse(
+                $"was last seen {place}, and may still run",
+                $"If that machine is gone for good, switch it off and run 'slipway node replace {node.Name}'"
+            )
+            : null;
+
+        // Cheap boards share UUIDs, and an entry keeps its private address for the next machine: neither is proof alone.
+        bool IsHere(Func<string, bool> isAt) =>
+            isAt(node.Address)
+            || seen.Links.SelectMany(link => link.Addresses).Any(address => isAt(address.Split('/')[0]))
+            || (hasSameUuid == true && NodeAddresses.List(node).Any(isAt));
+
+        ChangeRefusal Refuse(string found, string otherwise) =>
+            new(
+                [node.Name],
+                $"the machine at {node.Address} is {(seen.IsBlank ? "blank" : seen.Hostname)}, but {node.Name} {found}",
+                $"{node.Name} at {node.Address}",
+                $"{node.Name} {found}",
+                $"correct the address of {node.Name} in the spec: 'kubectl get nodes -o wide' shows it. A further machine needs a name of "
+                    + $"its own. {otherwise}"
+            );
+    }
+
+    /// <summary>Whether there is a cluster that may know the name. One that a run finds wholly blank has nobody left to ask.</summary>
+    /// <param name="blank">Nodes that were blank when the run began.</param>
+    public static bool HasCluster(ClusterSpec spec, ObservedState observed, IReadOnlySet<string> blank) =>
+        EtcdBootstrap.HasHappened(spec, observed) == true && !spec.ControlPlanes.All(node => blank.Contains(node.Name));
+
+    /// <summary>A validator can wait for Kubernetes. Other machines may be needed to bring it back.</summary>
+    public static ChangeRefusal? FindUnasked(NodeSpec node, ObservedState observed) =>
+        node.Client.Votes() && observed.Cluster.Nodes is null
+            ? new(
+                [node.Name],
+                $"Kubernetes does not answer, so it is unknown whether another machine runs as {node.Name} and has its validator",
+                "the nodes of the cluster",
+                observed.Cluster.Gaps.Kubernetes ?? "no answer",
+                "first bring back the control planes ('slipway etcd status' shows them, 'slipway etcd restore' restores lost ones), then "
+                    + "run the same command again"
+            )
+            : null;
+
+    /// <summary>Boards without a UUID report only zeros or only Fs (SMBIOS, 7.2.1).</summary>
+    public static string? FindUuid(string? uuid) =>
+        uuid is not null && uuid.Trim('0', '-').Length > 0 && uuid.Trim('f', 'F', '-').Length > 0 ? uuid : null;
+}
