@@ -73,9 +73,10 @@ public static class NodeRenderer
         }
 
         var sources = new SourceMap(read.Places);
-        var rendered = Patch(read, request, sources, findings);
+        var rendered = Patch(read, request, sources, findings).ToList();
         if (!HasErrors(findings))
         {
+            PatchedKernelSettings.Enforce(rendered, sources);
             ListDuplicates.Remove(rendered);
         }
 

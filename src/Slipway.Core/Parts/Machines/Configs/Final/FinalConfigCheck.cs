@@ -30,6 +30,7 @@ internal static class FinalConfigCheck
         MachineRules.CheckFiles,
         FirewallRule.Check,
         AddressRules.CheckAddressFilters,
+        (config, _) => OverriddenSettings.Check(config),
     ];
 
     /// <summary>Validates the config against Talos' rules and the spec. All rules run; none stops at the first finding.</summary>

@@ -1,0 +1,48 @@
+using Slipway.Core.Doctor;
+using Slipway.MachineConfig.Documents;
+using YamlDotNet.RepresentationModel;
+
+namespace Slipway.Core.Configs.Rendering;
+
+/// <summary>
+/// Lets a user's patch win where Talos would not. From 1.14 on a document overrides machine.sysctls and machine.sysfs
+/// (pkg/machinery/config/container/container.go), and of two spellings of one key either may win.
+/// </summary>
+internal static class PatchedKernelSettings
+{
+    private static readonly (string Kind, string Old)[] s_forms = [("SysctlConfig", "machine.sysctls"), ("SysfsConfig", "machine.sysfs")];
+
+    /// <summary>Gives the patch's value to each setting of the same file that could override it, unless a patch wrote that too.</summary>
+    public static void Enforce(List<ConfigDocument> config, SourceMap sources)
+    {
+        foreach (var (kind, old) in s_forms)
+        {
+            // In the order in which Talos merges them.
+            (string Kind, string Path)[] places = [(ConfigDocument.LegacyKind, old), (kind, "params")];
+            var patched = new Dictionary<string, YamlNode>(StringComparer.Ordinal);
+            foreach (var (placeKind, path) in places)
+            {
+                if (config.Find(document => document.Kind == placeKind) is not { } found || found.Root.FindPath(path) is not YamlMappingNode map)
+                {
+                    continue;
+                }
+
+                foreach (var (key, value) in map.Children.Where(entry => sources.Has(entry.Value)))
+                {
+                    patched[FileOf(key)] = value;
+                }
+
+                if (map.Children.Any(entry => FindWinner(entry.Key, entry.Value) is not null))
+                {
+                    var own = (YamlMappingNode)sources.Own(config, found).Root.FindPath(path)!;
+                    own.ReplaceValues((key, value) => FindWinner(key, value)?.Copy() ?? value);
+                }
+            }
+
+            YamlNode? FindWinner(YamlNode key, YamlNode value) =>
+                !sources.Has(value) && patched.GetValueOrDefault(FileOf(key)) is { } winner && winner.Text() != value.Text() ? winner : null;
+        }
+    }
+
+    private static string FileOf(YamlNode key) => KernelPath.Combine("", key.KeyText());
+}
