@@ -18,7 +18,9 @@ internal sealed class PinnedChart(HelmProcess helm, string workFolder)
     private static readonly TimeSpan s_fetch = TimeSpan.FromMinutes(1);
 
     /// <returns>Path of the archive.</returns>
-    /// <exception cref="SlipwayException">Unsafe: the digest does not match. Other reasons: helm failed.</exception>
+    /// <exception cref="SlipwayException">
+    /// Unsafe: the digest does not match. BadInput: the chart is too large. Other reasons: helm failed.
+    /// </exception>
     public async Task<string> FetchAsync(ChartSource chart, string version, CancellationToken cancellationToken)
     {
         var folder = Path.Combine(workFolder, "charts");
@@ -63,7 +65,7 @@ internal sealed class PinnedChart(HelmProcess helm, string workFolder)
         if (chart.Kind == ChartSourceKind.Archive)
         {
             var copy = Path.Combine(folder, "chart.tgz");
-            await File.WriteAllBytesAsync(copy, RegularFile.ReadBytes(source[0], Largest), cancellationToken);
+            await File.WriteAllBytesAsync(copy, Read(source[0]), cancellationToken);
             return copy;
         }
 
@@ -73,6 +75,21 @@ internal sealed class PinnedChart(HelmProcess helm, string workFolder)
             : throw HelmErrors.From(result, $"fetching the chart {chart.Location} {version}");
     }
 
-    private static string DigestOf(string path) =>
-        $"sha256:{Convert.ToHexStringLower(SHA256.HashData(RegularFile.ReadBytes(path, Largest)))}";
+    private static string DigestOf(string path) => $"sha256:{Convert.ToHexStringLower(SHA256.HashData(Read(path)))}";
+
+    private static byte[] Read(string path)
+    {
+        try
+        {
+            return RegularFile.ReadBytes(path, Largest);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new SlipwayException(FailureReason.BadInput, $"cilium.chart: {error.Message}", error)
+            {
+                Expected = $"a chart as .tgz, of at most {Largest >> 20} MiB",
+                Hint = "nothing was installed; check that cilium.chart names Cilium's chart",
+            };
+        }
+    }
 }

@@ -2,8 +2,8 @@ namespace Slipway.MachineConfig.Yaml;
 
 /// <summary>
 /// Resource limits for YAML input. YamlDotNet's node loader recurses: some 8,000 nested brackets overflow a 1.5 MiB stack,
-/// which kills the process and cannot be caught, so depth is counted on the event stream before a node is built. Depth and
-/// values count aliases as if what they stand for were written out, because whoever walks the nodes meets it that often.
+/// which kills the process and cannot be caught, so depth is counted on the event stream before a node is built. All
+/// limits count aliases as if what they stand for were written out, because whoever walks the nodes meets it that often.
 /// </summary>
 public sealed record YamlLimits
 {

@@ -16,6 +16,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
     private readonly HashSet<string> _open = new(StringComparer.Ordinal);
     private readonly List<ParsingEvent?> _events = [];
     private long _total;
+    private long _characters;
     private int _skipping;
     private int _skipTo = -1;
 
@@ -27,6 +28,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
     /// <summary>False when the text must not be loaded; the reason is among the findings.</summary>
     public bool Run(string text)
     {
+        _characters = text.Length;
         var parser = new Parser(new StringReader(text));
         while (parser.MoveNext())
         {
@@ -41,7 +43,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
                 DocumentStart => StartDocument(),
                 SequenceStart or MappingStart => Open((NodeEvent)current),
                 SequenceEnd or MappingEnd => Close(),
-                Scalar scalar => Value(scalar, new Extent(1, 0)),
+                Scalar scalar => Value(scalar, new Extent(1, 0, scalar.Value.Length)),
                 AnchorAlias alias => Alias(alias),
                 _ => null,
             };
@@ -96,7 +98,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
     private Diagnostic? Close()
     {
         var level = _levels.Pop();
-        var extent = new Extent(level.Nodes + 1, level.Height + 1);
+        var extent = new Extent(level.Nodes + 1, level.Height + 1, level.Characters);
         if (level.Anchor is { } anchor)
         {
             _anchors[anchor] = extent;
@@ -170,6 +172,12 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
             return tooMany;
         }
 
+        _characters += extent.Characters;
+        if (_characters > limits.Characters)
+        {
+            return Finding(alias, $"more than {limits.Characters:N0} characters, aliases followed");
+        }
+
         Grow(extent);
         return null;
     }
@@ -188,6 +196,7 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         if (_levels.TryPeek(out var level))
         {
             level.Nodes += extent.Nodes;
+            level.Characters += extent.Characters;
             level.Height = Math.Max(level.Height, extent.Height);
             level.Children++;
         }
@@ -253,7 +262,8 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
 
     /// <param name="Nodes">Values in it, itself included, aliases followed.</param>
     /// <param name="Height">Levels of collections in it, itself included.</param>
-    private readonly record struct Extent(long Nodes, int Height);
+    /// <param name="Characters">Of its keys and texts, aliases followed.</param>
+    private readonly record struct Extent(long Nodes, int Height, long Characters);
 
     private sealed class Level(bool isMapping, string? anchor, bool isOutermost)
     {
@@ -264,6 +274,8 @@ internal sealed class YamlScanState(string file, YamlLimits limits, ICollection<
         public bool IsOutermost { get; } = isOutermost;
 
         public long Nodes { get; set; }
+
+        public long Characters { get; set; }
 
         public int Height { get; set; }
 

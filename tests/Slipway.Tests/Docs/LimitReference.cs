@@ -41,7 +41,7 @@ internal static class LimitReference
             )
             .Add("## Your files")
             .AddTable(s_columns, Files())
-            .Add("Depth and values count a YAML alias as if it were written out.")
+            .Add("Characters, depth and values count a YAML alias as if it were written out.")
             .Add("## The command line")
             .AddTable(s_columns, CommandLine())
             .Add("## Extension images")
@@ -64,7 +64,7 @@ internal static class LimitReference
             ["a chart with a `digest`", Size(typeof(PinnedChart), "Largest")],
             ["addresses in `xdp.stake.file`", Count(typeof(StakeList), "MostEntries")],
             ["ports in one entry of a network policy", Count(typeof(PortChecks), "MaxPorts")],
-            ["characters of a CEL expression in a machine config", Count(typeof(CelExpressions), "LongestText")],
+            ["characters of a CEL expression in a machine config; only Talos checks a longer one", Count(typeof(CelExpressions), "LongestText")],
         ];
 
     private static string[][] CommandLine() =>

@@ -178,6 +178,19 @@ public sealed class ExtensionCheckerTests : IDisposable
     }
 
     [Fact]
+    public async Task So_do_many_entries_and_images_and_large_documents()
+    {
+        await HandmadeImage.Sound().WriteAsync(_folder["image"]);
+
+        AssertProblem(Check(new() { Entries = 1 }), "more than 1 entries");
+        AssertProblem(Check(new() { Images = 0 }), "more than 0 images");
+        AssertProblem(Check(new() { Document = 100 }), "has more than 100 bytes");
+        AssertProblem(Check(new() { ReadFile = 10 }), "at most 10");
+
+        CheckReport Check(CheckLimits limits) => ExtensionChecker.Check("image", _folder["image"], null, limits);
+    }
+
+    [Fact]
     public async Task A_header_that_claims_gigabytes_is_not_believed()
     {
         var layer = HandmadeImage.Sound().Layer();

@@ -126,6 +126,17 @@ public sealed class TalosNodeCallTests
         Assert.Contains("was stopped", error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_message_over_the_limit_is_not_taken()
+    {
+        await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
+        await using var fleet = new FleetOf(server.Port);
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => fleet.Node.ReadLinesAsync("/huge", _ => { }, Cancel));
+
+        Assert.Contains("message size", $"{error.Message} {error.Found}", StringComparison.Ordinal);
+    }
+
     // A busy agent's log, where kubelet rotates late.
     [Fact]
     public async Task A_log_is_read_to_its_end_however_long_it_is()

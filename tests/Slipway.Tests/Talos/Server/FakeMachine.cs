@@ -89,6 +89,11 @@ internal sealed class FakeMachine(FakeNode node) : MachineService.MachineService
             return SendForEverAsync(responseStream, context.CancellationToken);
         }
 
+        if (request.Path == "/huge")
+        {
+            return responseStream.WriteAsync(new Data { Bytes = UnsafeByteOperations.UnsafeWrap(new byte[(32 << 20) + 1]) });
+        }
+
         if (request.Path == "/long")
         {
             return SendLinesAsync(responseStream);
