@@ -46,6 +46,9 @@ public sealed record ClusterSpec
     /// <summary>Extensions, by the name that nodes show, that an upgrade may drop.</summary>
     public IReadOnlyList<string> DropExtensions { get; init; } = [];
 
+    /// <summary>Names of kernel arguments that an upgrade may take from a node.</summary>
+    internal IReadOnlyList<string> DropKernelArgs { get; init; } = [];
+
     /// <summary>Declared profiles by name. Nodes carry their own under <see cref="NodeSpec.Layout"/>.</summary>
     public IReadOnlyDictionary<string, ProfileSpec> Profiles { get; init; } = new Dictionary<string, ProfileSpec>();
 

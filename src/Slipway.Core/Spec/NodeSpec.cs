@@ -42,6 +42,9 @@ public sealed record NodeSpec
     /// <summary>System extensions besides those of the cluster and the profile, as <c>vendor/name</c>.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
+    /// <summary>Kernel arguments besides those of the profile.</summary>
+    internal IReadOnlyList<string> KernelArgs { get; init; } = [];
+
     /// <summary>Whether it boots with Secure Boot; null for the cluster's setting.</summary>
     public bool? SecureBoot { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Slipway.Core.Filter;
+using Slipway.Core.Installers;
 using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Files;
 using Slipway.Rehearsal.Nodes;
@@ -99,7 +100,9 @@ internal static partial class ResourceRendering
         [
             new(
                 "securitystate",
-                $"secureBoot: false\nukiSigningKeyFingerprint: \"\"\npcrSigningKeyFingerprint: \"\"\nselinuxState: enabled, "
+                // The firmware is taken to enforce Secure Boot where the machine was given an installer for it.
+                $"secureBoot: {Bool(!node.Info.Hardware.Bios && NodeImage.NamesSecureBoot(node.Booted.Image ?? ""))}\n"
+                    + "ukiSigningKeyFingerprint: \"\"\npcrSigningKeyFingerprint: \"\"\nselinuxState: enabled, "
                     + $"permissive\nbootedWithUKI: {Bool(!node.Info.Hardware.Bios)}\nmoduleSignatureEnforced: true\n"
             ),
         ];

@@ -36,6 +36,7 @@ public sealed class BootFacts(TalosConnection connection)
             Installing =
                 await install is { } status && (status.Text("phase") ?? FirstPhase) is FirstPhase or "installing" or "waiting-for-reboot",
             Uki = (await security)?.Flag("bootedWithUKI"),
+            SecureBoot = (await security)?.Flag("secureBoot") == true,
             Entry = (await entry)?.Text("bootedEntry") is { Length: > 0 } name ? name : null,
             SchematicId = schematic?.Text("metadata", "version"),
             Schematic = schematic?.Text("metadata", "extraInfo") is { } text ? SchematicReader.Read(text) : null,

@@ -225,6 +225,18 @@ public sealed class ExtensionInstallerTests : IDisposable
     }
 
     [Fact]
+    public async Task What_a_factorys_installer_has_beyond_the_spec_is_not_left_out_silently()
+    {
+        await BuildAsync();
+        Change(Named, "");
+        Change("{version: v1.13.9}", $"{{version: v1.13.9, installer: 'factory.talos.dev/metal-installer/{new string('a', 64)}:v1.13.9'}}");
+        Assert.Contains("does not tell all that is in", (await RunAsync(null, "--print")).Error, StringComparison.Ordinal);
+
+        Change("metal-installer/", "metal-installer-secureboot/");
+        Assert.Contains("talos.secureBoot: true", await FailAsync("--print"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_printed_commands_build_the_installer_in_any_mode_and_leave_the_spec_alone()
     {
         await BuildAsync();

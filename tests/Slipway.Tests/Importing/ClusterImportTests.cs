@@ -333,6 +333,26 @@ public sealed class ClusterImportTests
         }
     }
 
+    [Fact]
+    public void Secure_Boot_and_the_content_of_a_running_image_get_into_the_spec()
+    {
+        var living = Create("v1.13.9").Living;
+        var schematic = new Schematic { KernelArguments = ["net.ifnames=0"], Extensions = ["siderolabs/nvme-cli"] };
+        var boot = new BootObservation
+        {
+            SecureBoot = true,
+            SchematicId = schematic.Id,
+            Schematic = schematic,
+        };
+        var nodes = living.Nodes.Select(node => new LiveNode(node.Seen with { Boot = boot }, node.Address, node.Registered));
+
+        var spec = SpecReader.Read("cluster.yaml", ClusterImport.Create(new([.. nodes], living.Secrets, living.Cluster)).Text).Spec!;
+
+        var image = NodeImage.Select(spec, spec.Nodes[0]);
+        Assert.Equal((true, $"factory.talos.dev/metal-installer-secureboot/{schematic.Id}:v1.13.9"), (image.SecureBoot, image.Reference));
+        Assert.Equal(["net.ifnames=0", "siderolabs/nvme-cli"], image.KernelArguments.Concat(image.ListedExtensions));
+    }
+
     private static (ClusterSpec Spec, LiveCluster Living) Create(string talos, string nodes = "", bool hasFirewall = true)
     {
         var text = Spec.Replace("TALOS", talos, StringComparison.Ordinal) + nodes;

@@ -54,6 +54,29 @@ public sealed partial class ToolImportTests
         Assert.Equal(["imageFactory.installerURLTmpl has no place in a spec"], imported.LeftOut);
     }
 
+    [Theory]
+    [InlineData("talconfig.yaml")]
+    [InlineData("topf.yaml")]
+    public void The_next_installer_of_a_node_gets_what_its_schematic_has(string file)
+    {
+        const string Content =
+            "{customization: {extraKernelArgs: [net.ifnames=0, isolcpus=2-7, -selinux], systemExtensions: {officialExtensions: [a/z]}}}";
+        var imported =
+            file == "topf.yaml"
+                ? ToolImport.Create(
+                    file,
+                    Topf.Replace("role: control-plane", "role: control-plane, secureboot: true, schematicId: '@s.yaml'", StringComparison.Ordinal),
+                    new FakeFolder { ["s.yaml"] = Content, ["all/disk.yaml"] = "machine: {install: {disk: /dev/sda}}" }
+                )
+                : Import($$"""nodes: [{ {{First}}, machineSpec: {secureboot: true}, schematic: {{Content}} }, { {{Second}} }]""");
+
+        var spec = Read(imported.Text);
+        var (first, second) = (NodeImage.Select(spec, spec.Nodes[0]), NodeImage.Select(spec, spec.Nodes[1]));
+
+        Assert.Equal(["net.ifnames=0", "isolcpus=2-7", "a/z"], first.KernelArguments.Concat(first.ListedExtensions));
+        Assert.Equal((true, false), (first.SecureBoot, second.SecureBoot));
+    }
+
     [Fact]
     public void Named_files_give_their_content_or_a_note()
     {

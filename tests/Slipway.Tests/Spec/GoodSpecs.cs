@@ -26,6 +26,7 @@ public static class GoodSpecs
           secureBoot: true
           extensions: [siderolabs/nvme-cli]
           dropExtensions: [iscsi-tools]
+          dropKernelArgs: [net.ifnames]
         kubernetes:
           version: 1.30.9
         maintenanceWindows: ["Sat,Sun 02:00-06:00 Europe/Berlin"]
@@ -88,6 +89,7 @@ public static class GoodSpecs
             privateInterface: {name: eth1, addresses: [10.0.7.13/24], routes: [{destination: 10.0.8.0/24, gateway: 10.0.7.1}]}
             talos:
               version: v1.11.6
+              kernelArgs: [iommu=pt]
               installer: "factory.talos.dev/metal-installer/376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba:v1.11.6"
           - name: sol-1
             address: 10.0.0.21

@@ -152,7 +152,7 @@ public sealed class SpecReaderTests
                     + "hint: the Kubernetes API only speaks https",
                 "cluster.yaml:3:8: error: talos: key 'version' is missing; expected a version; hint: such as version: v1.13.9",
                 "cluster.yaml:3:9: error: talos: unknown key 'verison'; expected one of version, installer, installerArchive, "
-                    + "factory, secureBoot, extensions, dropExtensions; hint: did you mean 'version'?",
+                    + "factory, secureBoot, extensions, dropExtensions, dropKernelArgs; hint: did you mean 'version'?",
                 "cluster.yaml:4:23: error: kubernetes.version: found the number '1.30'; expected a version with three numbers such "
                     + "as v1.13.9; hint: add the patch release, such as 1.30.0",
                 "cluster.yaml:5:22: error: network.podCIDRs[0]: '10.244.1.0/16' is not a network; "

@@ -148,6 +148,7 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
             );
         }
 
+        CheckFormerInstallers(context, input.File, spec, nodes);
         var push = context.Parsed.GetResult(_push) is null ? null : context.Get(_push) ?? "";
         var sources = ExtensionSources.Read(context, spec, context.Get(_extensions) ?? [], AppContext.BaseDirectory, context.Get(_print));
         var requests = new List<InstallerRequest>();
@@ -172,6 +173,39 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         ThrowIfUndeliverable(input.File, requests, context.Get(_print));
         return requests;
     }
+
+    /// <summary>The new installer gets only what the spec lists. 'up' compares it with the nodes, but only after it was built.</summary>
+    private static void CheckFormerInstallers(CommandContext context, string file, ClusterSpec spec, IEnumerable<NodeSpec> nodes)
+    {
+        foreach (var same in nodes.GroupBy(node => NodeImage.Select(spec, node).Reference))
+        {
+            var unsigned = same.Where(node => !NodeImage.Select(spec, node).SecureBoot).Select(node => node.Name).ToList();
+            if (NodeImage.NamesSecureBoot(same.Key) && unsigned.Count > 0)
+            {
+                throw TextFiles.Bad(
+                    file,
+                    $"{ShortList.Names(unsigned, 3)}: the installer {same.Key} is for Secure Boot, and the new one would not be signed",
+                    "talos.secureBoot: true",
+                    "set secureBoot under 'talos' of the cluster or of the node: with Secure Boot, an unsigned installer boots no system"
+                );
+            }
+
+            var unlisted = same.Where(node => HasUnlistedSchematic(spec, node)).Select(node => node.Name).ToList();
+            if (unlisted.Count > 0)
+            {
+                context.Output.Warn(
+                    $"{ShortList.Names(unlisted, 3)}: the spec does not tell all that is in {same.Key}; list its extensions and kernel "
+                        + "arguments under the node's 'talos', or 'slipway up' will refuse the new installer"
+                );
+            }
+        }
+    }
+
+    private static bool HasUnlistedSchematic(ClusterSpec spec, NodeSpec node) =>
+        NodeImage.Select(spec, node) is { SchematicId: { } id } image
+        && id != Schematic.Empty.Id
+        && id != new Schematic { KernelArguments = image.KernelArguments, Extensions = image.ListedExtensions }.Id
+        && id != new Schematic { KernelArguments = node.KernelArgs, Extensions = node.Extensions }.Id;
 
     private static void ThrowIfUndeliverable(string file, List<InstallerRequest> requests, bool isPrinted)
     {

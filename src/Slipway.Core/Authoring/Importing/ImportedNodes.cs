@@ -110,9 +110,7 @@ internal sealed partial class ImportedNodes(LiveCluster cluster, SpecChoices cho
             installer = null;
         }
 
-        return node.Talos == talos && installer is null
-            ? null
-            : Tree.Map(("version", Tree.Text(node.Talos.ToString())), ("installer", installer is null ? null : Tree.Text(installer)));
+        return ImportedImage.OfRunning(installer, node.Seen.Boot).Write(node.Talos.ToString(), hasOwnVersion: node.Talos != talos);
     }
 
     /// <summary>The image in the config, unless the node was upgraded to another one since.</summary>
@@ -121,9 +119,10 @@ internal sealed partial class ImportedNodes(LiveCluster cluster, SpecChoices cho
         var image = InstallImages.In(node.Config);
         var retagged = image is null ? null : Images.Retag(image, node.Talos);
         var isStock = retagged is null || retagged == TalosRelease.DefaultInstaller(node.Talos);
+        var kind = node.Seen.Boot?.SecureBoot == true ? "metal-installer-secureboot" : "metal-installer";
         return node.Seen.Boot?.SchematicId is not { } id ? retagged
             : retagged is not null && NodeImage.IdIn(retagged) is { } named ? retagged.Replace(named, id, StringComparison.Ordinal)
-            : isStock && id != Schematic.Empty.Id ? $"{ClusterSpec.PublicFactory}/metal-installer/{id}:{node.Talos}"
+            : isStock && id != Schematic.Empty.Id ? $"{ClusterSpec.PublicFactory}/{kind}/{id}:{node.Talos}"
             : retagged;
     }
 

@@ -11,6 +11,9 @@ public sealed record BootObservation
     /// <summary>True for a unified kernel image, false for GRUB, null when the node does not tell.</summary>
     public bool? Uki { get; init; }
 
+    /// <summary>The firmware boots only signed images.</summary>
+    internal bool SecureBoot { get; init; }
+
     /// <summary>
     /// Name of systemd-boot's entry. From Talos 1.12 on every upgrade makes one of another name. Null for GRUB, and where the node does not
     /// tell it.

@@ -33,6 +33,10 @@ internal static class LayoutFormats
                 : null,
         };
 
+    /// <summary>With a leading '-' it is a schematic's order to delete an argument of Talos.</summary>
+    public static TextFormat KernelArgumentName { get; } =
+        new("the name of a kernel argument", "a name without a value, such as net.ifnames", "^[A-Za-z0-9_.-]{1,64}$", "net.ifnames");
+
     /// <summary>Any name of this form, as a newer kernel may have more than <see cref="Offloads"/> knows.</summary>
     public static TextFormat Feature { get; } =
         new("an offload", "a name of 'ethtool -k' such as rx-gro-hw", "^[a-z][a-z0-9_-]{1,63}$", "rx-gro-hw");

@@ -52,6 +52,13 @@ internal static class TalosKeys
                 "Extensions that an upgrade may remove. Upgrades that would remove others are refused.",
                 spec => spec.DropExtensions,
                 (spec, extensions) => spec with { DropExtensions = extensions }
+            )
+            .Key(
+                "dropKernelArgs",
+                List(Text(LayoutFormats.KernelArgumentName)),
+                "Names of kernel arguments that an upgrade may remove. Upgrades that would remove others are refused.",
+                spec => spec.DropKernelArgs,
+                (spec, names) => spec with { DropKernelArgs = names }
             );
 
     public static Mapping<NodeSpec> OfNode { get; } =
@@ -79,6 +86,12 @@ internal static class TalosKeys
                 List(Text(LayoutFormats.Extension)),
                 "System extensions for this node, in addition to those of the cluster and its profile.",
                 (node, extensions) => node with { Extensions = extensions }
+            )
+            .Key(
+                "kernelArgs",
+                List(Text(LayoutFormats.KernelArgument)),
+                "Kernel arguments for this node, in addition to those of its profile. With your own installer, list those that it has.",
+                (node, arguments) => node with { KernelArgs = arguments }
             )
             .Key("secureBoot", Flag, "Whether this node boots with Secure Boot; the default is talos.secureBoot.", (node, secureBoot) =>
                 node with

@@ -157,6 +157,9 @@ public sealed partial record NodeImage
     public static string? IdIn(string reference) =>
         FactoryPattern().Match(reference) is { Success: true } match ? match.Groups["id"].Value : null;
 
+    /// <summary>True for an image factory's reference to an installer that is signed for Secure Boot.</summary>
+    internal static bool NamesSecureBoot(string reference) => reference.Contains("installer-secureboot/", StringComparison.Ordinal);
+
     [GeneratedRegex("/(?:[a-z0-9]+-)?installer(?:-secureboot)?/(?<id>[0-9a-f]{64})[:@]", RegexOptions.CultureInvariant)]
     private static partial Regex FactoryPattern();
 }

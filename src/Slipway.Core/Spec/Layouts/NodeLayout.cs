@@ -29,10 +29,13 @@ public sealed record NodeLayout
 
     public static NodeLayout Create(NodeSpec node) =>
         node.Layout is not { } profile
-            ? None
+            ? None with
+            {
+                KernelArguments = node.KernelArgs,
+            }
             : new NodeLayout
             {
-                KernelArguments = ListArguments(profile),
+                KernelArguments = [.. ListArguments(profile).Union(node.KernelArgs)],
                 Sysfs = SysfsSettings.Create(profile, node.Interface),
                 // The network CPUs too: a pod with CPUs of its own must not get one that interrupts are steered to.
                 ReservedCpus = profile.Cpus is { } cpus ? cpus.Housekeeping.Union(cpus.Network) : null,

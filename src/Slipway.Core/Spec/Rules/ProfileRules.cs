@@ -183,10 +183,21 @@ internal static class ProfileRules
     {
         foreach (var profile in root.Find("profiles")?.Entries.Values ?? [])
         {
+            Check(profile, _ => true);
+        }
+
+        // An imported node has such arguments before a profile says them.
+        foreach (var node in root.ItemsOf("nodes"))
+        {
+            Check(node.Find("talos"), section => FindProfile(root, node)?.Find(section) is not null);
+        }
+
+        void Check(SpecValue? owner, Func<string, bool> isLeftTo)
+        {
             var seen = new HashSet<string>(StringComparer.Ordinal);
-            foreach (var argument in profile.ItemsOf("kernelArgs"))
+            foreach (var argument in owner?.ItemsOf("kernelArgs") ?? [])
             {
-                CheckArgument(argument, findings);
+                CheckArgument(argument, isLeftTo, findings);
                 if (!seen.Add(argument.Text))
                 {
                     findings.Error(argument, $"duplicate argument '{argument.Text}'", "each argument once");
@@ -195,12 +206,19 @@ internal static class ProfileRules
         }
     }
 
-    private static void CheckArgument(SpecValue argument, SpecFindings findings)
+    public static bool IsMandatory(string argument) => s_mandatory.Contains(PlainName(argument));
+
+    /// <summary>The section of a profile that the argument follows from: <c>cpus</c>, <c>hugepages</c> or null.</summary>
+    public static string? FindSection(string argument) => s_derived.GetValueOrDefault(PlainName(argument))?.Split('.')[0];
+
+    /// <summary>The kernel reads '-' and '_' in names alike (kernel/params.c, dash2underscore).</summary>
+    private static string PlainName(string argument) => argument.Split('=')[0].Replace('-', '_');
+
+    /// <param name="isLeftTo">Whether this section of the profile decides on its arguments.</param>
+    private static void CheckArgument(SpecValue argument, Func<string, bool> isLeftTo, SpecFindings findings)
     {
         var name = argument.Text.Split('=')[0];
-        // The kernel reads '-' and '_' in names alike (kernel/params.c, dash2underscore).
-        var plain = name.Replace('-', '_');
-        if (s_mandatory.Contains(plain))
+        if (IsMandatory(name))
         {
             findings.Error(
                 argument,
@@ -209,9 +227,9 @@ internal static class ProfileRules
                 "remove the argument"
             );
         }
-        else if (s_derived.TryGetValue(plain, out var key))
+        else if (FindSection(name) is { } section && isLeftTo(section))
         {
-            findings.Error(argument, $"{name} is set by the CPU layout", $"{key} of the profile");
+            findings.Error(argument, $"{name} is set by the CPU layout", $"{s_derived[PlainName(name)]} of the profile");
         }
         else if (argument.Text == "mitigations=off")
         {

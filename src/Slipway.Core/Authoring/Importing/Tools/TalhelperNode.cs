@@ -63,7 +63,7 @@ internal sealed class TalhelperNode
     /// <param name="allSecureBoot">The spec sets talos.secureBoot.</param>
     public List<YamlMappingNode> ToNodes(string talos, string factory, bool allSecureBoot, IReadOnlyList<string> patches)
     {
-        var installer = Installer(talos, factory, allSecureBoot);
+        var image = Image(talos, factory, allSecureBoot) with { SecureBoot = SecureBoot };
         var nodes = Machines()
             .Select(machine =>
                 Tree.Map(
@@ -74,7 +74,7 @@ internal sealed class TalhelperNode
                         "install",
                         _draft.Install(machine.Name, _node.TakeOver("installDiskSelector") as YamlMappingNode, _node.Text("installDisk"))
                     ),
-                    ("talos", installer is null ? null : Tree.Map(("version", Tree.Text(talos)), ("installer", Tree.Text(installer)))),
+                    ("talos", image.Write(talos, allSecureBoot: allSecureBoot)),
                     ("labels", Setting("nodeLabels")?.Copy()),
                     ("taints", Setting("nodeTaints")?.Copy()),
                     ("patches", patches.Count == 0 ? null : Tree.Texts(patches))
@@ -148,22 +148,22 @@ internal sealed class TalhelperNode
         return machines;
     }
 
-    /// <summary>Null when the spec's own choice fits, or with a note.</summary>
-    private string? Installer(string talos, string factory, bool allSecureBoot)
+    /// <summary>Without an installer when the spec's own choice fits, or with a note.</summary>
+    private ImportedImage Image(string talos, string factory, bool allSecureBoot)
     {
         var (image, given) = (Setting("talosImageURL").Text(), Setting("schematic") as YamlMappingNode);
         if (image is { Length: > 0 })
         {
-            return $"{image}:{talos}";
+            return new($"{image}:{talos}");
         }
 
         if (given is null && _platform == "metal" && SecureBoot == allSecureBoot)
         {
-            return null;
+            return new(Installer: null);
         }
 
         return _draft.ReadSchematic(_name, given) is { } made
-            ? $"{factory}/{_platform}-installer{(SecureBoot ? "-secureboot" : "")}/{made.Id}:{talos}"
-            : null;
+            ? new($"{factory}/{_platform}-installer{(SecureBoot ? "-secureboot" : "")}/{made.Id}:{talos}", made)
+            : new(Installer: null);
     }
 }

@@ -57,7 +57,7 @@ internal static class TopfSpec
         var patched = Setting(node.Patches, "image", draft).Text();
         var given = ToolDraft.Version(node.Entry.Text("talosVersion"));
         var version = Version(patched) ?? given;
-        var installer = patched ?? Installer(node, root, version ?? talos, draft);
+        var image = patched is null ? Image(node, root, version ?? talos, draft) : new ImportedImage(patched);
         var hostname = node
             .Patches.SelectMany(draft.Documents)
             .Select(document =>
@@ -80,12 +80,7 @@ internal static class TopfSpec
             ("address", Tree.Text(node.Entry.Text("ip") ?? node.Host)),
             ("role", Tree.Text(node.IsControlPlane ? "controlplane" : "worker")),
             ("install", draft.Install(name, selector, Setting(node.Patches, "disk", draft).Text())),
-            (
-                "talos",
-                version is null && installer is null
-                    ? null
-                    : Tree.Map(("version", Tree.Text(version ?? talos)), ("installer", installer is null ? null : Tree.Text(installer)))
-            ),
+            ("talos", image.Write(version ?? talos, hasOwnVersion: version is not null)),
             ("patches", listed.Count == 0 ? null : Tree.Texts(listed))
         );
         // Templates use the data, and an image in a patch overrides the others.
@@ -94,27 +89,31 @@ internal static class TopfSpec
         return stanza;
     }
 
-    /// <summary>Null when the spec's own choice fits, or with a note.</summary>
-    private static string? Installer(Node node, ForeignMap root, string talos, ToolDraft draft)
+    /// <summary>Without an installer when the spec's own choice fits, or with a note.</summary>
+    private static ImportedImage Image(Node node, ForeignMap root, string talos, ToolDraft draft)
     {
         var (factory, platform, id) = (Text("factory") ?? ClusterSpec.PublicFactory, Text("platform") ?? "metal", Text("schematicId"));
         var suffix = node.Entry.IsTrue("secureboot") || root.IsTrue("secureboot") ? "-secureboot" : "";
         if ((factory, platform, id, suffix) is (ClusterSpec.PublicFactory, "metal", null, ""))
         {
-            return null;
+            return new(Installer: null);
         }
 
-        var schematic = id is ['@', .. var file] ? SchematicId(node.Host, file, draft) : id ?? Schematic.Empty.Id;
-        return schematic is null ? null : $"{factory}/{platform}-installer{suffix}/{schematic}:{talos}";
+        var content = id is ['@', .. var file] ? ReadSchematic(node.Host, file, draft) : null;
+        var schematic = id is ['@', ..] ? content?.Id : id ?? Schematic.Empty.Id;
+        return new(schematic is null ? null : $"{factory}/{platform}-installer{suffix}/{schematic}:{talos}", content)
+        {
+            SecureBoot = suffix.Length > 0,
+        };
 
         string? Text(string key) => node.Entry.Text(key) ?? root.Text(key);
     }
 
-    private static string? SchematicId(string node, string file, ToolDraft draft)
+    private static Schematic? ReadSchematic(string node, string file, ToolDraft draft)
     {
         if (!file.EndsWith(".tpl", StringComparison.Ordinal) && draft.Documents(file).ToList() is [var schematic])
         {
-            return draft.ReadSchematic(node, schematic)?.Id;
+            return draft.ReadSchematic(node, schematic);
         }
 
         draft.Output.LeaveOut($"{node}: name the installer of @{file} under talos.installer; 'topf schematic-ids' prints it");

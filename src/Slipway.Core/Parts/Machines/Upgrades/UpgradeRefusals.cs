@@ -32,39 +32,22 @@ public static class UpgradeRefusals
         }
 
         var image = NodeImage.Select(spec, node);
-        return Lost(spec, node, image, boot) is { Count: > 0 } lost
-                ? new ChangeRefusal(
-                    [node.Name],
-                    $"the upgrade to {image.Name} would remove {(lost.Count == 1 ? "the extension" : "the extensions")} "
-                        + $"{string.Join(", ", lost)}",
-                    $"an image with {string.Join(", ", lost)}",
-                    image.Name,
-                    "add them to talos.extensions (or to your own installer); list those that may be removed in talos.dropExtensions"
-                )
-            : image.Archive is not null && !runs.IsAtLeast(1, 13)
-                ? new ChangeRefusal(
-                    [node.Name],
-                    $"Talos {runs} does not support installer archives",
-                    "a node with Talos 1.13 or later",
-                    $"Talos {runs}",
-                    "first upgrade it to 1.13 with an installer from a registry: use 'installer' instead of 'installerArchive' for that "
-                        + $"run; '{InstallerTag.Command} --push REGISTRY/NAME' does that"
-                )
+        if (ImageLosses.Find(spec, node, seen, boot) is { } losses)
+        {
+            return losses;
+        }
+
+        return image.Archive is not null && !runs.IsAtLeast(1, 13)
+            ? new ChangeRefusal(
+                [node.Name],
+                $"Talos {runs} does not support installer archives",
+                "a node with Talos 1.13 or later",
+                $"Talos {runs}",
+                "first upgrade it to 1.13 with an installer from a registry: use 'installer' instead of 'installerArchive' for that "
+                    + $"run; '{InstallerTag.Command} --push REGISTRY/NAME' does that"
+            )
             : Versions(node, runs, image.Talos) ?? Kubernetes(node, seen, runs, image.Talos);
     }
-
-    /// <summary>Extensions that the node has and that the image, by all that is known of it, has not.</summary>
-    private static List<string> Lost(ClusterSpec spec, NodeSpec node, NodeImage image, BootObservation boot) =>
-        boot.SchematicId is { } id && id == image.SchematicId
-            ? []
-            :
-            [
-                .. boot
-                    .Extensions.Select(extension => extension.Name)
-                    .Except(image.Extensions)
-                    .Except(NodeImage.Droppable(spec, node))
-                    .Order(StringComparer.Ordinal),
-            ];
 
     /// <summary>
     /// Talos takes hosts up to two lines older (pkg/machinery/compatibility, MinimumHostUpgradeVersion of talos110 to talos114).

@@ -1,0 +1,47 @@
+using Slipway.Core.Configs.Generation;
+using Slipway.Core.Installers;
+using Slipway.Core.Observing;
+using Slipway.Core.Spec.Formats;
+using Slipway.Core.Spec.Rules;
+using Slipway.Core.Upgrades;
+using YamlDotNet.RepresentationModel;
+
+namespace Slipway.Core.Importing;
+
+/// <summary>
+/// A node's installer, and what is in it. The name alone would do for today, but the next installer is made from what the spec lists.
+/// </summary>
+/// <param name="Installer">Null when the spec's own choice fits.</param>
+/// <param name="Content">Null when it is not known.</param>
+internal sealed record ImportedImage(string? Installer, Schematic? Content = null)
+{
+    public bool SecureBoot
+    {
+        get => field || (Installer is not null && NodeImage.NamesSecureBoot(Installer));
+        init;
+    }
+
+    public static ImportedImage OfRunning(string? installer, BootObservation? boot) =>
+        new(installer, boot is null ? null : boot.Schematic ?? new() { KernelArguments = [.. ImageLosses.FindAddedArguments(boot)] })
+        {
+            SecureBoot = boot?.SecureBoot == true,
+        };
+
+    /// <summary>The node's 'talos' in the spec; null when it has nothing of its own.</summary>
+    /// <param name="allSecureBoot">The spec sets talos.secureBoot.</param>
+    public YamlMappingNode? Write(string version, bool hasOwnVersion = false, bool allSecureBoot = false)
+    {
+        // Without a named installer the lists would ask for another image. What the spec cannot say is refused when it would be lost.
+        var content = (Installer is null ? null : Content) ?? Schematic.Empty;
+        var arguments = content.KernelArguments.Where(word => LayoutFormats.KernelArgument.IsValid(word) && !ProfileRules.IsMandatory(word));
+        return Tree.Section(
+            ("version", hasOwnVersion || Installer is not null ? Tree.Text(version) : null),
+            ("installer", Installer is null ? null : Tree.Text(Installer)),
+            ("secureBoot", SecureBoot && !allSecureBoot ? Tree.True : null),
+            ("extensions", List(content.Extensions.Where(LayoutFormats.Extension.IsValid))),
+            ("kernelArgs", List(arguments))
+        );
+
+        static YamlSequenceNode? List(IEnumerable<string> texts) => texts.Distinct().ToList() is { Count: > 0 } all ? Tree.Texts(all) : null;
+    }
+}

@@ -1,0 +1,173 @@
+using System.Text.RegularExpressions;
+using Slipway.Core.Doctor;
+using Slipway.Core.Installers;
+using Slipway.Core.Observing;
+using Slipway.Core.Policies;
+using Slipway.Core.Refusals;
+using Slipway.Core.Spec;
+using Slipway.Core.Spec.Rules;
+using Slipway.MachineConfig.Comparing;
+
+namespace Slipway.Core.Upgrades;
+
+/// <summary>
+/// A new image loses nothing unasked: compares all that a machine booted with to what its next image has. Of an installer that the operator
+/// made, only what the spec lists is known.
+/// </summary>
+internal static partial class ImageLosses
+{
+    private const string Platform = "talos.platform";
+
+    /// <summary>Talos gives them to every image, or did in some release (pkg/machinery/kernel, DefaultArgs; platform/metal).</summary>
+    private static readonly string[] s_defaults =
+    [
+        $"{Platform}=metal",
+        "console=tty0",
+        "console=ttyS0",
+        "console=ttyAMA0",
+        "init_on_alloc=1",
+        "slab_nomerge",
+        "pti=on",
+        "consoleblank=0",
+        "nvme_core.io_timeout=4294967295",
+        "printk.devkmsg=on",
+        "ima_template=ima-ng",
+        "ima_appraise=fix",
+        "ima_hash=sha512",
+        "selinux=1",
+        "module.sig_enforce=1",
+        "proc_mem.force_override=never",
+        "lockdown=confidentiality",
+    ];
+
+    /// <summary>Names that come from a boot loader or a boot medium. An installed machine has no use for them.</summary>
+    private static readonly string[] s_ofLoader = ["BOOT_IMAGE", "BOOTIF", "initrd", "talos.config", "talos.halt_if_installed"];
+
+    /// <summary>Names that the installer copies into GRUB's next entry (Talos: internal/pkg/install/install.go).</summary>
+    private static readonly string[] s_preserved =
+    [
+        "siderolink.api",
+        "talos.events.sink",
+        "talos.logging.kernel",
+        "em.events_url",
+        "talos.auditd.disabled",
+        "talos.dashboard.disabled",
+        "net.ifnames",
+    ];
+
+    /// <summary>One refusal with all losses; null for none.</summary>
+    public static ChangeRefusal? Find(ClusterSpec spec, NodeSpec node, NodeObservation seen, BootObservation boot)
+    {
+        var image = NodeImage.Select(spec, node);
+        (string Kind, List<string> Items, string Hint)[] all =
+        [
+            (
+                "",
+                boot.SecureBoot && !HasSecureBoot(image) ? ["Secure Boot"] : [],
+                "with an unsigned installer the machine would boot neither the new system nor the former one: set talos.secureBoot and use "
+                    + "a signed installer, or first turn Secure Boot off in the machine's firmware"
+            ),
+            (
+                "extension",
+                FindExtensions(spec, node, image, boot),
+                "add extensions to talos.extensions (and to your own installer); list those that may be removed in talos.dropExtensions"
+            ),
+            (
+                "kernel argument",
+                FindArguments(spec, node, image, seen, boot),
+                "add kernel arguments to kernelArgs of the profile or of the node's talos (and to your own installer); list the names of "
+                    + "those that may be removed in talos.dropKernelArgs"
+            ),
+        ];
+        var lost = Array.FindAll(all, loss => loss.Items.Count > 0);
+        return lost.Length == 0
+            ? null
+            : new ChangeRefusal(
+                [node.Name],
+                $"the upgrade to {image.Name} would remove {string.Join(" and ", lost.Select(loss => Describe(loss.Kind, loss.Items)))}",
+                $"an image with {string.Join(", ", lost.SelectMany(loss => loss.Items))}",
+                image.Name,
+                string.Join("; ", lost.Select(loss => loss.Hint))
+            );
+
+        static string Describe(string kind, List<string> items) =>
+            (kind.Length == 0 ? "" : $"the {kind}{(items.Count == 1 ? "" : "s")} ") + string.Join(", ", items);
+    }
+
+    /// <summary>Kernel arguments that somebody added to the running system.</summary>
+    public static IEnumerable<string> FindAddedArguments(BootObservation boot)
+    {
+        var words = boot.Cmdline?.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) ?? [];
+        var platform = Array.Find(words, word => NameOf(word) == Platform);
+        // Other platforms have arguments of their own, which stay with the platform.
+        var added =
+            platform is null or $"{Platform}=metal"
+                ? words.Except(s_defaults).Where(word => !s_ofLoader.Contains(NameOf(word)))
+                : [platform];
+        return (boot.Schematic?.KernelArguments ?? []).Union(added);
+    }
+
+    /// <summary>The name of an image factory's installer tells, whatever the spec says. An archive replaces that installer.</summary>
+    private static bool HasSecureBoot(NodeImage image) =>
+        image is { Archive: null, IsOwn: false } ? NodeImage.NamesSecureBoot(image.Reference) : image.SecureBoot;
+
+    private static List<string> FindExtensions(ClusterSpec spec, NodeSpec node, NodeImage image, BootObservation boot) =>
+        KeepsSchematic(image, boot)
+            ? []
+            :
+            [
+                .. boot
+                    .Extensions.Select(extension => extension.Name)
+                    .Except(image.Extensions)
+                    .Except(NodeImage.Droppable(spec, node))
+                    .Order(StringComparer.Ordinal),
+            ];
+
+    /// <summary>By name: an argument that gets another value is not lost.</summary>
+    private static List<string> FindArguments(ClusterSpec spec, NodeSpec node, NodeImage image, NodeObservation seen, BootObservation boot)
+    {
+        List<string> kept =
+        [
+            .. image.KernelArguments,
+            .. spec.DropKernelArgs,
+            .. KeepsSchematic(image, boot) ? ArgumentsOfSchematic(boot) : [],
+            .. KeptByGrub(seen, boot),
+        ];
+        var names = kept.Select(NameOf).ToHashSet(StringComparer.Ordinal);
+        var platform = image.Archive is null ? $"{Platform}={FactoryPlatform().Match(image.Reference).Groups[1].Value}" : null;
+        return
+        [
+            .. FindAddedArguments(boot)
+                .Where(word => word != platform && !names.Contains(NameOf(word)) && !FollowsLayout(node, NameOf(word)))
+                .Select(KernelArgumentText.Mask),
+        ];
+    }
+
+    private static bool KeepsSchematic(NodeImage image, BootObservation boot) => boot.SchematicId is { } id && id == image.SchematicId;
+
+    /// <summary>Where the node does not tell the schematic's content, it is what the node booted with.</summary>
+    private static IEnumerable<string> ArgumentsOfSchematic(BootObservation boot) =>
+        boot.Schematic?.KernelArguments ?? FindAddedArguments(boot).Where(word => NameOf(word) != Platform);
+
+    /// <summary>
+    /// An upgrade that Talos up to 1.12 runs writes GRUB's entry from the machine config, unless that says that the image counts
+    /// (Talos: cmd/installer/cmd/installer/install.go).
+    /// </summary>
+    private static IEnumerable<string> KeptByGrub(NodeObservation seen, BootObservation boot) =>
+        boot.Uki != true
+        && seen.Talos?.IsAtLeast(1, 13) == false
+        && seen.Config?.Reveal() is { } config
+        && !config.Contains("grubUseUKICmdline: true", StringComparison.Ordinal)
+            ? [Platform, .. s_preserved, .. NodeIntentReader.Read(config).KernelArguments]
+            : [];
+
+    /// <summary>The keys of a CPU layout decide on its arguments. Like the packet filter, they are of use to a validator only.</summary>
+    private static bool FollowsLayout(NodeSpec node, string name) =>
+        ProfileRules.FindSection(name) is { } section
+        && (!ValidatorNodes.Contains(node) || (section == "cpus" && node.Layout?.Cpus is not null));
+
+    private static string NameOf(string argument) => argument.Split('=')[0];
+
+    [GeneratedRegex("/([a-z0-9-]+)-installer(?:-secureboot)?/[0-9a-f]{64}[:@]", RegexOptions.CultureInvariant)]
+    private static partial Regex FactoryPlatform();
+}
