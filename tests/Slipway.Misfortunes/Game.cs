@@ -37,6 +37,7 @@ internal sealed partial class Game
         _referee = new Referee(_site, _story);
         _mishaps = new Mishaps(_site, _referee, _story, _random);
         _identifies = !_random.OneIn(3);
+        _spec = _spec with { Extras = _random.OneIn(4) ? Extras.All : Extras.None };
     }
 
     /// <summary>Each must do its work in some seed, or a Slipway that refuses everything would pass.</summary>
@@ -47,6 +48,7 @@ internal sealed partial class Game
         "up: Talos upgrade",
         "up: Kubernetes upgrade",
         "up: new nodes",
+        LeanerImage,
         "reboot",
         "node remove",
         "node remove --dead",
@@ -120,6 +122,8 @@ internal sealed partial class Game
             (2 * (usual / 2), () => ChangeAsync("up: Talos upgrade", _spec with { TalosPatch = _spec.TalosPatch + 1 })),
             (usual / 2, () => ChangeAsync("up: Kubernetes upgrade", _spec with { KubernetesPatch = _spec.KubernetesPatch + 1 })),
             (usual, GrowAsync),
+            (dead ? 6 : usual, ReuseNameAsync),
+            (_spec.Extras == Extras.None ? 0 : 8 * usual, NameLeanerImageAsync),
             (2 * usual, RebootAsync),
             (dead ? 10 : usual, RemoveAsync),
             (HasLeftovers ? (blank ? 4 : 40) : 0, RemoveLeftoverAsync),
@@ -321,6 +325,7 @@ internal sealed partial class Game
     {
         _story.Step($"slipway {Fingerprints().Replace(string.Join(' ', call.Words), "")}");
         _referee.Begin(call.Spec.Nodes.Select(node => node.Name == successor?.Name ? successor : node));
+        _referee.Droppable = call.Spec.Droppable;
         var outcome = await _desk.RunAsync(call, _site, _referee, _story);
         var error = outcome.Output.Split('\n').LastOrDefault(line => line.Contains("error: ", StringComparison.Ordinal));
         _story.Detail(outcome.WasKilled ? $"killed after {outcome.Effects} changes" : $"exit {outcome.ExitCode} {error}".TrimEnd());

@@ -115,6 +115,7 @@ internal sealed partial class Referee(Site site, Story story)
         story.Detail($"config of {config.Hostname}: {machine}");
         JudgeDaemon($"a config for {machine}", machine);
         Specs.JudgeConfig(machine, config, isDaemons: Spec is not null);
+        JudgeName(machine, config);
         if (site.Owning(config.InstallSerial) is var owner && owner != machine)
         {
             story.Fault($"{machine} gets the config of {owner}");

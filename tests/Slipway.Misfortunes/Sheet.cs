@@ -28,7 +28,7 @@ internal sealed record Entry(string Name, bool IsControlPlane, string Address, s
 }
 
 /// <summary>cluster.yaml, as far as the operator edits it. Each number is another value of its setting.</summary>
-internal sealed record Sheet(ImmutableList<Entry> Nodes)
+internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
 {
     public const string WatchesKey = "fs.inotify.max_user_watches";
 
@@ -68,7 +68,8 @@ internal sealed record Sheet(ImmutableList<Entry> Nodes)
         $$"""
             name: lab
             endpoint: https://192.0.2.250:6443
-            talos: {version: {{Talos}}}
+            talos: {version: {{Talos}}{{ImageKeys}}}
+            {{Profiles}}
             kubernetes: {version: v1.33.{{KubernetesPatch}}}
             network: {operatorCIDRs: [198.51.100.0/24], mtu: 1500}
             cilium: {version: 1.18.4, masquerade: ebpf}

@@ -16,7 +16,7 @@ internal sealed partial class Config(Sensitive text)
 
     public string InstallSerial { get; } = Find(text, " serial: ");
 
-    public string Installer { get; } = "ghcr.io/siderolabs/installer:" + Find(text, "siderolabs/installer:");
+    public string Installer { get; } = InstallerImage().Match(text.Reveal()).Groups[1].Value;
 
     public string Kubelet { get; } = Find(text, "siderolabs/kubelet:");
 
@@ -38,6 +38,9 @@ internal sealed partial class Config(Sensitive text)
 
     [GeneratedRegex(@"(?<=203\.0\.113\.)\d+")]
     private static partial Regex NameServer();
+
+    [GeneratedRegex("""image: "?([^\s"]*installer[^\s"]*)""")]
+    private static partial Regex InstallerImage();
 
     [GeneratedRegex("""kind: UserVolumeConfig\nname: (\w+)\n.*?disk\.serial == \\?"([\w-]+)""", RegexOptions.Singleline)]
     private static partial Regex Volume();

@@ -54,6 +54,7 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
             () =>
                 Data.Nodes.Select(node => new KubernetesNode(node.Key, IsReady(node.Key), null, node.Value.Kubelet, [node.Value.Address])
                 {
+                    SystemUuid = node.Value.Uuid,
                     IsCordoned = node.Value.IsCordoned,
                     IsCordonedByUs = node.Value.IsCordonedBySlipway,
                     Upgrade = node.Value.Upgrade,

@@ -23,6 +23,8 @@ internal sealed class Etcd(KubernetesData data)
 internal sealed record NodeObject(string Address, string Kubelet, bool IsCordoned = false, bool IsCordonedBySlipway = false)
 {
     public UpgradeMark? Upgrade { get; init; }
+
+    public string? Uuid { get; init; }
 }
 
 /// <summary>All that Kubernetes keeps in etcd. A value, so that it is its own snapshot.</summary>
@@ -127,7 +129,7 @@ internal sealed class Site
         }
 
         node = node is null ? new(machine.Address, config.Kubelet) : node with { Address = machine.Address, Kubelet = config.Kubelet };
-        etcd.Data = etcd.Data with { Nodes = etcd.Data.Nodes.SetItem(config.Hostname, node) };
+        etcd.Data = etcd.Data with { Nodes = etcd.Data.Nodes.SetItem(config.Hostname, node with { Uuid = machine.Uuid }) };
         machine.HasRegistered = true;
         if (config.IsValidator && !node.IsCordoned && !etcd.Data.Releases.IsEmpty)
         {

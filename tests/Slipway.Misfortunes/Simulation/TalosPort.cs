@@ -182,7 +182,13 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
         Task.FromResult<ClockReading?>(new(site.Clock.GetUtcNow(), site.Clock.GetUtcNow()));
 
     public Task<NodeDetail> DetailAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(new NodeDetail { KubePrism = new("127.0.0.1:7445", Healthy: site.Serving is not null) });
+        Task.FromResult(
+            new NodeDetail
+            {
+                KubePrism = new("127.0.0.1:7445", Healthy: site.Serving is not null),
+                Extensions = ImageFactory.FindExtensions(Answering?.Image ?? ""),
+            }
+        );
 
     public Task<IReadOnlyDictionary<string, IReadOnlyList<string>>> ListFoldersAsync(
         IReadOnlyCollection<string> folders,
@@ -244,7 +250,9 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
                 Uuid = machine.Uuid,
                 Hostname = machine.Active?.Hostname,
                 Disks = [.. machine.Disks.Select(disk => Describe(machine, disk))],
-                Boot = machine.System is null ? null : new BootObservation { Uki = true, Entry = machine.Slots.Running.Name },
+                Boot = machine.System is null
+                    ? null
+                    : new BootObservation { Uki = true, Entry = machine.Slots.Running.Name }.WithContentOf(machine.Image),
                 MachineType =
                     machine.Active is null ? null
                     : machine.Active.IsControlPlane ? "controlplane"
@@ -343,6 +351,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
         }
 
         referee.JudgeInstaller(machine);
+        referee.JudgeLosses(machine, image.Reference);
         referee.Judge(Hit.Upgrade, machine, () => machine.Upgrade(image.Reference, isAwaited));
     }
 

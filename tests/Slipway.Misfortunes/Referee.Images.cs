@@ -1,0 +1,19 @@
+using Slipway.Misfortunes.Simulation;
+
+namespace Slipway.Misfortunes;
+
+/// <summary>Law 3: a new image loses nothing unasked.</summary>
+internal sealed partial class Referee
+{
+    /// <summary>What the spec of an operator's command allows an upgrade to remove.</summary>
+    public Extras Droppable { get; set; }
+
+    public void JudgeLosses(Machine machine, string image)
+    {
+        var lost = ImageFactory.FindExtras(machine.Image) & ~ImageFactory.FindExtras(image) & ~(Spec?.Droppable ?? Droppable);
+        if (lost != Extras.None)
+        {
+            story.Fault($"{machine} gets an image without its {lost}, and nobody has asked for that");
+        }
+    }
+}
