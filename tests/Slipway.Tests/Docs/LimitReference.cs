@@ -64,7 +64,10 @@ internal static class LimitReference
             ["a chart with a `digest`", Size(typeof(PinnedChart), "Largest")],
             ["addresses in `xdp.stake.file`", Count(typeof(StakeList), "MostEntries")],
             ["ports in one entry of a network policy", Count(typeof(PortChecks), "MaxPorts")],
-            ["characters of a CEL expression in a machine config; only Talos checks a longer one", Count(typeof(CelExpressions), "LongestText")],
+            [
+                "characters of a CEL expression in a machine config; only Talos checks a longer one",
+                Count(typeof(CelExpressions), "LongestText"),
+            ],
         ];
 
     private static string[][] CommandLine() =>

@@ -40,7 +40,10 @@ public sealed class LimitTests : IDisposable
 
         YamlText.Load("f", text.Replace("LONG", new string('x', 250), StringComparison.Ordinal), findings, new() { Characters = 1000 });
 
-        Assert.Equal(Enumerable.Repeat("more than 1,000 characters, aliases followed", errors), findings.Select(finding => finding.Message));
+        Assert.Equal(
+            Enumerable.Repeat("more than 1,000 characters, aliases followed", errors),
+            findings.Select(finding => finding.Message)
+        );
     }
 
     [Fact]
@@ -48,7 +51,7 @@ public sealed class LimitTests : IDisposable
     {
         var patch = $"machine: {{certSANs: [&a {new string('x', 32 * 1024)}{Repeat(",*a", 1024)}]}}";
 
-        var result = ConfigPatcher.Apply("config", "version: v1alpha1\n", [new("p.yaml", patch)]);
+        var result = ConfigPatcher.Apply("config", "version: v1alpha1\nmachine: {type: worker}\n", [new("p.yaml", patch)]);
 
         AssertSays("more than 33,554,432 characters", result.Findings);
     }

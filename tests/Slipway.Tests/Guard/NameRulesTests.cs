@@ -36,17 +36,17 @@ public sealed class NameRulesTests : RunTests
     [InlineData(false, "192.0.2.5", null, true, "w1 was last seen at 192.0.2.5, and may still run")]
     public void A_blank_machine_does_not_get_the_name_of_another(bool ready, string address, string? uuid, bool votes, string? found)
     {
-        var desired = Change(Sample.Desired(), node =>
-            node with
-            {
-                Profile = votes ? "agave" : null,
-                PrivateInterface = new InterfaceSpec { Name = "eth1", Addresses = [$"{Private}/24"] },
-            }
-        );
+        var desired = Change(Sample.Desired(), node => node with { Profile = votes ? "agave" : null, PrivateInterface = new InterfaceSpec
+                {
+                    Name = "eth1",
+                    Addresses = [$"{Private}/24"],
+                } });
         var seen = Blank(desired, "w1");
         var cluster = seen.Cluster with { Nodes = [new("w1", ready, null, "v1.34.1", [address]) { SystemUuid = uuid }] };
 
-        Assert.Equal(found, ChangeRefusals.Find(desired, seen with { Cluster = cluster }).SingleOrDefault()?.Found);
+        var refusals = ChangeRefusals.Find(desired, seen with { Cluster = cluster });
+
+        Assert.Equal(found, refusals.SingleOrDefault(refusal => refusal.Expected == $"w1 at {Here}")?.Found);
     }
 
     [Fact]

@@ -65,7 +65,11 @@ public sealed partial class ToolImportTests
             file == "topf.yaml"
                 ? ToolImport.Create(
                     file,
-                    Topf.Replace("role: control-plane", "role: control-plane, secureboot: true, schematicId: '@s.yaml'", StringComparison.Ordinal),
+                    Topf.Replace(
+                        "role: control-plane",
+                        "role: control-plane, secureboot: true, schematicId: '@s.yaml'",
+                        StringComparison.Ordinal
+                    ),
                     new FakeFolder { ["s.yaml"] = Content, ["all/disk.yaml"] = "machine: {install: {disk: /dev/sda}}" }
                 )
                 : Import($$"""nodes: [{ {{First}}, machineSpec: {secureboot: true}, schematic: {{Content}} }, { {{Second}} }]""");

@@ -21,7 +21,10 @@ public sealed class ImageLossesTests
     [InlineData("talos: {secureBoot: true}", null)]
     [InlineData($"talos: {{installer: 'factory.talos.dev/metal-installer-secureboot/{Id}:v1.13.9'}}", null)]
     [InlineData($"talos: {{installer: 'factory.talos.dev/metal-installer/{Id}:v1.13.9', secureBoot: true}}", "Secure Boot")]
-    [InlineData($"talos: {{installer: 'factory.talos.dev/metal-installer-secureboot/{Id}:v1.13.9', installerArchive: a.tar}}", "Secure Boot")]
+    [InlineData(
+        $"talos: {{installer: 'factory.talos.dev/metal-installer-secureboot/{Id}:v1.13.9', installerArchive: a.tar}}",
+        "Secure Boot"
+    )]
     [InlineData("talos: {installer: 'r.example/mine:v1.13.9'}", "Secure Boot")]
     [InlineData("talos: {installer: 'r.example/mine:v1.13.9', secureBoot: true}", null)]
     public void Secure_Boot_stays(string node, string? lost) =>

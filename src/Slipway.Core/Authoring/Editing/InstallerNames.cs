@@ -66,7 +66,15 @@ public static class InstallerNames
             .All(other => installers.TryGetValue(other.Name, out var name) && (HasOwnSettings(other) || name == installers[node.Name]));
 
     private static bool HasOwnSettings(NodeSpec node) =>
-        node is not { Talos: null, SecureBoot: null, Extensions.Count: 0, KernelArgs.Count: 0, InstallerImage: null, InstallerArchive: null };
+        node
+            is not {
+                Talos: null,
+                SecureBoot: null,
+                Extensions.Count: 0,
+                KernelArgs.Count: 0,
+                InstallerImage: null,
+                InstallerArchive: null
+            };
 
     /// <param name="place">A profile, or else the index of a node.</param>
     private static string? Write(string file, string text, (string? Profile, int Node) place, InstallerName name)

@@ -33,7 +33,9 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
     {
         // Without a named installer the lists would ask for another image. What the spec cannot say is refused when it would be lost.
         var content = (Installer is null ? null : Content) ?? Schematic.Empty;
-        var arguments = content.KernelArguments.Where(word => LayoutFormats.KernelArgument.IsValid(word) && !ProfileRules.IsMandatory(word));
+        var arguments = content.KernelArguments.Where(word =>
+            LayoutFormats.KernelArgument.IsValid(word) && !ProfileRules.IsMandatory(word)
+        );
         return Tree.Section(
             ("version", hasOwnVersion || Installer is not null ? Tree.Text(version) : null),
             ("installer", Installer is null ? null : Tree.Text(Installer)),
@@ -42,6 +44,7 @@ internal sealed record ImportedImage(string? Installer, Schematic? Content = nul
             ("kernelArgs", List(arguments))
         );
 
-        static YamlSequenceNode? List(IEnumerable<string> texts) => texts.Distinct().ToList() is { Count: > 0 } all ? Tree.Texts(all) : null;
+        static YamlSequenceNode? List(IEnumerable<string> texts) =>
+            texts.Distinct().ToList() is { Count: > 0 } all ? Tree.Texts(all) : null;
     }
 }

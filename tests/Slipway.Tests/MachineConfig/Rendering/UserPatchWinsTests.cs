@@ -73,20 +73,12 @@ public sealed class UserPatchWinsTests
         result.Findings.Where(finding => finding.Message.StartsWith("this has no effect", StringComparison.Ordinal));
 
     private static ConfigResult Render(string talos, string patch) =>
-        NodeRenderer.Render(
-            Rendered.Request(talos, NodeRole.Worker, node =>
-                node with
-                {
-                    Interface = new InterfaceSpec { Name = "eth0" },
-                    Layout = new ProfileSpec
+        NodeRenderer.Render(Rendered.Request(talos, NodeRole.Worker, node => node with { Interface = new InterfaceSpec
+                    {
+                        Name = "eth0",
+                    }, Layout = new ProfileSpec
                     {
                         Name = "agave",
                         HugePages = new() { Gigantic = 1, Huge = 1 },
-                    },
-                }
-            ) with
-            {
-                Patches = [new PatchSource("patch.yaml", patch)],
-            }
-        );
+                    } }) with { Patches = [new PatchSource("patch.yaml", patch)] });
 }

@@ -100,10 +100,9 @@ internal static partial class ImageLosses
         var words = boot.Cmdline?.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) ?? [];
         var platform = Array.Find(words, word => NameOf(word) == Platform);
         // Other platforms have arguments of their own, which stay with the platform.
-        var added =
-            platform is null or $"{Platform}=metal"
-                ? words.Except(s_defaults).Where(word => !s_ofLoader.Contains(NameOf(word)))
-                : [platform];
+        var added = platform is null or $"{Platform}=metal"
+            ? words.Except(s_defaults).Where(word => !s_ofLoader.Contains(NameOf(word)))
+            : [platform];
         return (boot.Schematic?.KernelArguments ?? []).Union(added);
     }
 

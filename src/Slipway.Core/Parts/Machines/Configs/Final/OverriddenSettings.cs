@@ -62,7 +62,13 @@ internal static class OverriddenSettings
                 var overrides = ours is null ? old != "mtu" : config.IsGenerated(ours);
                 if (overrides && link.FindPath(old) is { } value && value.Text() != ours.Text())
                 {
-                    Warn(config, value, $"{path}.{old}", document, $"set it in the node's interface in the spec, or {field} in that document");
+                    Warn(
+                        config,
+                        value,
+                        $"{path}.{old}",
+                        document,
+                        $"set it in the node's interface in the spec, or {field} in that document"
+                    );
                 }
             }
 
@@ -77,7 +83,12 @@ internal static class OverriddenSettings
     {
         if (!config.IsGenerated(value))
         {
-            config.Warning(value, path, $"this has no effect: on Talos {config.Talos} the document {winner.Label} overrides it", hint: hint);
+            config.Warning(
+                value,
+                path,
+                $"this has no effect: on Talos {config.Talos} the document {winner.Label} overrides it",
+                hint: hint
+            );
         }
     }
 }

@@ -22,7 +22,10 @@ internal static class PatchedKernelSettings
             var patched = new Dictionary<string, YamlNode>(StringComparer.Ordinal);
             foreach (var (placeKind, path) in places)
             {
-                if (config.Find(document => document.Kind == placeKind) is not { } found || found.Root.FindPath(path) is not YamlMappingNode map)
+                if (
+                    config.Find(document => document.Kind == placeKind) is not { } found
+                    || found.Root.FindPath(path) is not YamlMappingNode map
+                )
                 {
                     continue;
                 }
@@ -40,7 +43,9 @@ internal static class PatchedKernelSettings
             }
 
             YamlNode? FindWinner(YamlNode key, YamlNode value) =>
-                !sources.Has(value) && patched.GetValueOrDefault(FileOf(key)) is { } winner && winner.Text() != value.Text() ? winner : null;
+                !sources.Has(value) && patched.GetValueOrDefault(FileOf(key)) is { } winner && winner.Text() != value.Text()
+                    ? winner
+                    : null;
         }
     }
 
