@@ -90,6 +90,17 @@ public sealed partial class VirtualClock
             return untouched >= QuietBeforeFarLeap;
         }
 
+        if (_users is { AreRunning: true })
+        {
+            // A user may also be blocked until a timer fires.
+            return untouched >= QuietBeforeFarLeap;
+        }
+
+        if (_users?.Rested >= Quiet && ThreadPool.PendingWorkItemCount == 0)
+        {
+            return true;
+        }
+
         var idle = Stopwatch.GetElapsedTime(Math.Max(_touched, _poolChanged));
         ThreadPool.GetMaxThreads(out var most, out _);
         ThreadPool.GetAvailableThreads(out var free, out _);

@@ -17,6 +17,7 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
     private readonly object _gate = new();
     private readonly SortedSet<VirtualTimer> _timers = new(VirtualTimer.Order);
     private readonly DateTimeOffset _start;
+    private readonly ClockUsers? _users;
     private long _now;
     private long _sequence;
     private long _leaps;
@@ -24,14 +25,23 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
     private int _busy;
     private bool _stopped;
 
-    private VirtualClock(DateTimeOffset start)
+    private VirtualClock(DateTimeOffset start, ClockUsers? users = null)
     {
         _start = start;
-        new Thread(Drive) { IsBackground = true, Name = "virtual clock" }.Start();
+        _users = users;
+        _users?.Join();
+        // Outside the caller's flow, or this thread would count as a user that never rests.
+        new Thread(Drive) { IsBackground = true, Name = "virtual clock" }.UnsafeStart();
     }
 
     /// <summary>A clock that jumps to the next timer whenever nobody works. Starts at the real present, in whole seconds.</summary>
     public static VirtualClock Leaping(DateTimeOffset? start = null) => new(start ?? Present());
+
+    /// <summary>
+    /// A clock for a simulation without sockets or other processes. It watches the threads of its own users and not the whole thread pool,
+    /// so other work in this process neither slows it down nor makes it jump too early.
+    /// </summary>
+    internal static VirtualClock InMemory() => new(Present(), new ClockUsers());
 
     /// <summary>Virtual time since the clock was made.</summary>
     public TimeSpan Elapsed
@@ -59,6 +69,7 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         ArgumentNullException.ThrowIfNull(callback);
+        _users?.Join();
         var timer = new VirtualTimer(this, callback, state, passive: false);
         Schedule(timer, dueTime, period);
         return timer;

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Slipway.Rehearsal;
 
 namespace Slipway.Tests.Rehearsal;
@@ -13,6 +14,22 @@ public sealed class VirtualClockTests
             .WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
         Assert.InRange(clock.GetElapsedTime(before), TimeSpan.FromHours(1), TimeSpan.FromHours(1) + TimeSpan.FromSeconds(1));
         Assert.Equal(clock.Start + clock.Elapsed, clock.GetUtcNow());
+    }
+
+    [Fact]
+    public async Task An_in_memory_clock_waits_for_a_thread_that_runs_its_users_code()
+    {
+        using var clock = VirtualClock.InMemory();
+        var deadline = Task.Delay(TimeSpan.FromSeconds(10), clock, TestContext.Current.CancellationToken);
+
+        // Longer than a leaping clock waits for a busy thread pool.
+        var work = Stopwatch.StartNew();
+        Thread.Sleep(150);
+        var (passed, worked) = (clock.Elapsed, work.Elapsed);
+        await deadline;
+
+        // After a second the clock takes the thread for blocked.
+        Assert.True(passed == TimeSpan.Zero || worked > TimeSpan.FromSeconds(0.5), $"{passed} passed in {worked}");
     }
 
     [Fact]

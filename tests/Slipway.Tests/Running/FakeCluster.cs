@@ -33,7 +33,7 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
         Nodes = Desired.Spec.Nodes.ToDictionary(node => node.Name, node => new FakeNode(node, this));
     }
 
-    public VirtualClock Time { get; } = VirtualClock.Leaping();
+    public VirtualClock Time { get; } = VirtualClock.InMemory();
 
     public StateFolder Folder { get; }
 

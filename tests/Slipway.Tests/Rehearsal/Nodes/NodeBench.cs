@@ -14,7 +14,7 @@ internal sealed class NodeBench : IDisposable
 
     public NodeBench(string talos, int nodes = 1, params Fault[] faults)
     {
-        Clock = VirtualClock.Leaping();
+        Clock = VirtualClock.InMemory();
         _ledger = new LedgerState(Clock, null);
         Simulation = new SimulationState(Clock, _ledger, new FaultsState(faults), () => Kubernetes);
         Nodes =
