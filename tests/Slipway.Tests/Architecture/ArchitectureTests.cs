@@ -37,20 +37,6 @@ public sealed class ArchitectureTests
     }
 
     [Fact]
-    public void The_rehearsal_sees_only_public_parts_of_the_product()
-    {
-        var rehearsal = typeof(Slipway.Rehearsal.RehearsalHost).Assembly;
-        var product = rehearsal
-            .GetReferencedAssemblies()
-            .Where(name => name.Name!.StartsWith("slipway", StringComparison.OrdinalIgnoreCase));
-
-        var friends = product.SelectMany(name => Assembly.Load(name).GetCustomAttributes<InternalsVisibleToAttribute>()).ToList();
-
-        Assert.NotEmpty(friends);
-        Assert.DoesNotContain(friends, friend => friend.AssemblyName == rehearsal.GetName().Name);
-    }
-
-    [Fact]
     public void No_source_file_is_longer_than_anyone_wants_to_open_on_a_bad_day()
     {
         var files = SourceTree.Files(Sources).ToList();

@@ -10,19 +10,27 @@ public sealed class PublicApiTests
     public static TheoryData<string> Projects =>
         [.. SourceTree.References(Path.Combine(SourceTree.Root, "src")).Keys.Where(project => project != "Slipway.Probe")];
 
+    public static TheoryData<string> ProjectsThatAreNoLibraries =>
+        [.. Projects.Select(row => row.Data).Where(project => !IsLibrary(project))];
+
     [Theory]
     [MemberData(nameof(Projects))]
     public void The_public_api_is_the_recorded_one(string project)
     {
-        var assembly = project switch
-        {
-            "Slipway.Agent" => "xdp-agent",
-            "Slipway.Cli" => "slipway",
-            "Slipway.Rehearsal" => "slipway-rehearsal",
-            _ => project,
-        };
+        var recorded = RecordedTypes(project);
+        // Recording must not be a way around the next test.
+        var lines = PublicApi.Lines(Load(project)).Where(line => IsLibrary(project) || recorded.Contains(Snapshot.Owner(line)));
 
-        Snapshot.AssertHolds($"Api/{project}.txt", PublicApi.Lines(Assembly.Load(assembly)));
+        Snapshot.AssertHolds($"Api/{project}.txt", lines);
+    }
+
+    [Theory]
+    [MemberData(nameof(ProjectsThatAreNoLibraries))]
+    public void Only_the_two_libraries_get_new_public_types(string project)
+    {
+        var added = PublicApi.Lines(Load(project)).Select(Snapshot.Owner).Except(RecordedTypes(project)).ToList();
+
+        Assert.True(added.Count == 0, $"Make these internal; all projects see each other's internals: {string.Join(", ", added)}");
     }
 
     [Theory]
@@ -48,6 +56,22 @@ public sealed class PublicApiTests
 
     [Fact]
     public void A_new_type_may_require_members() => Assert.Empty(Snapshot.Compare([], Lines(typeof(NowRequired))).Breaks);
+
+    private static bool IsLibrary(string project) => project is "Slipway.Talos" or "Slipway.MachineConfig";
+
+    private static Assembly Load(string project) =>
+        Assembly.Load(
+            project switch
+            {
+                "Slipway.Agent" => "xdp-agent",
+                "Slipway.Cli" => "slipway",
+                "Slipway.Rehearsal" => "slipway-rehearsal",
+                _ => project,
+            }
+        );
+
+    private static HashSet<string> RecordedTypes(string project) =>
+        [.. File.ReadLines(Path.Combine(Snapshot.Folder, "Api", $"{project}.txt")).Select(Snapshot.Owner)];
 
     private static List<string> Lines(Type type) => [.. new PublicApi(type).Facts().Select(fact => $"T: {fact}")];
 

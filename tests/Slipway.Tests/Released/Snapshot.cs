@@ -41,7 +41,7 @@ internal static class Snapshot
         return ([.. gone.Select(line => $"gone: {line}"), .. added[true].Select(line => $"new demand: {line}")], [.. added[false]]);
     }
 
-    private static string Owner(string line) => line.Split(": ", 2)[0];
+    public static string Owner(string line) => line.Split(": ", 2)[0];
 
     private static bool IsDemand(string line) => line.Contains(": requires ", StringComparison.Ordinal);
 
