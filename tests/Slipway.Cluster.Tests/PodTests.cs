@@ -8,6 +8,9 @@ namespace Slipway.Cluster.Tests;
 [Collection(nameof(RealCluster))]
 public sealed class PodTests(RealCluster cluster)
 {
+    /// <summary>Without a probe, a container that crashes is ready for a moment at each start.</summary>
+    private const string NeverReady = ", readinessProbe: {tcpSocket: {port: 1}}";
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -37,15 +40,25 @@ public sealed class PodTests(RealCluster cluster)
     [Fact]
     public async Task A_pod_that_does_not_start_gives_its_own_reason()
     {
-        await using var ns = await cluster.ScratchAsync(
-            Pod("crashing", "echo no route; exit 7", ", terminationMessagePolicy: FallbackToLogsOnError")
-        );
-        await cluster.WaitAsync(ns.Name, "pod/crashing", "jsonpath={.status.containerStatuses[0].state.waiting.reason}=CrashLoopBackOff");
+        // Not by the log: the kubelet may read that before it is written, or after the container was removed.
+        await using var ns = await cluster.ScratchAsync(Pod("crashing", "echo no route >/dev/termination-log; exit 7", NeverReady));
+        await cluster.WaitAsync(ns.Name, "pod/crashing", "jsonpath={.status.containerStatuses[0].lastState.terminated.exitCode}=7");
 
         var pod = Assert.Single(await cluster.Api.FindPodsAsync(ns.Name, "", Cancel));
 
         Assert.Matches("^container main: .*exit code 7.*: no route$", pod.Problem);
-        // The kubelet's answer, which only an upgraded request gets.
+    }
+
+    [Fact]
+    public async Task A_command_for_a_container_that_never_started_gets_the_kubelets_answer()
+    {
+        var manifest = Pod("waiting", "true", ", imagePullPolicy: Never").Replace(TestCluster.Image, "absent", StringComparison.Ordinal);
+        await using var ns = await cluster.ScratchAsync(manifest);
+        await cluster.WaitAsync(ns.Name, "pod/waiting", "jsonpath={.status.containerStatuses[0].state.waiting.reason}=ErrImageNeverPull");
+
+        var pod = Assert.Single(await cluster.Api.FindPodsAsync(ns.Name, "", Cancel));
+
+        // Only an upgraded request gets this answer.
         await RefusedAsync("container not found", cluster.Api.ExecAsync(pod, "main", ["true"], default, TimeSpan.FromMinutes(1), Cancel));
     }
 
