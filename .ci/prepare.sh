@@ -115,27 +115,35 @@ RELEASE_NEEDS=(
   "dpkg-shlibdeps dpkg-dev to find what the .deb depends on"
 )
 
-KERNEL_TEST_NEEDS=(
-  "${RELEASE_NEEDS[@]}"
-  "ip iproute2 by the tests of the XDP filter"
-  "nft nftables to track connections on the flooded node"
-  "dnsmasq dnsmasq-base to answer the DNS questions of probes"
+# What the suites that run without root need.
+TEST_NEEDS=(
   "chromium chromium to look at the status page"
   "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf fonts-dejavu-core to look at the status page"
-  "strace strace to kill the node agent at every step"
   "promtool prometheus to judge the node agent's metrics"
-  "runc runc to run the extension's service as a node does"
   "skopeo skopeo to read the extension's image as others do"
   "umoci umoci to unpack the extension's image as others do"
   "/usr/share/zoneinfo/UTC tzdata by the container image and the .deb"
+  "git git to clone the sources of the release"
+)
+
+KERNEL_TEST_NEEDS=(
+  "${RELEASE_NEEDS[@]}"
+  "${TEST_NEEDS[@]}"
+  "ip iproute2 by the tests of the XDP filter"
+  "nft nftables to track connections on the flooded node"
+  "dnsmasq dnsmasq-base to answer the DNS questions of probes"
+  "strace strace to kill the node agent at every step"
+  "runc runc to run the extension's service as a node does"
   "/etc/ssl/certs/ca-certificates.crt ca-certificates by the container image and the .deb"
   "pkill procps to stop programs under test"
-  "git git to clone the sources of the release"
   "/usr/lib/podman/netavark netavark by buildah, also for an image in which nothing runs"
 )
 
+prepare_test_programs() { need_all "${TEST_NEEDS[@]}"; }
+
 prepare_kernel_tests() {
-  [[ $(id -u) == 0 ]] || die "the filter's tests load programs into the kernel and make network namespaces: run ./test as root"
+  [[ $(id -u) == 0 ]] || die "the filter's tests load programs into the kernel and make network namespaces: run this as root" \
+    "'./test quick' needs no root"
   need_all "${KERNEL_TEST_NEEDS[@]}"
 }
 

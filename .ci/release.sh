@@ -1,19 +1,24 @@
 # shellcheck shell=bash
-# Sourced after prepare.sh: builds the release that the tests install and run, and gets buildah for its container image.
+# Sourced after prepare.sh: builds the release that the tests install and run, and gets buildah and actionlint.
 
 export SLIPWAY_RELEASE="$SLIPWAY_ROOT/artifacts/release"
 export SLIPWAY_IMAGE="${SLIPWAY_IMAGE:-$SLIPWAY_ROOT/artifacts/image/slipway.tar}"
 BUILDAH="$SLIPWAY_ROOT/.tools/buildah"
-BUILDAH_CONDA=buildah=1.43.0
+ACTIONLINT="$SLIPWAY_ROOT/.tools/actionlint/bin/actionlint"
 
-prepare_buildah() {
-  [[ "$(cat "$BUILDAH/packages" 2>/dev/null)" != "$BUILDAH_CONDA" ]] || return 0
-  say "fetching buildah into .tools/buildah (220 MB on disk, once) ..."
-  rm -rf "$BUILDAH"
-  micromamba create -qy -p "$BUILDAH" --override-channels -c conda-forge "$BUILDAH_CONDA" >&2 ||
-    die "could not fetch from conda-forge: $BUILDAH_CONDA" "is micromamba missing, or this machine offline?"
-  printf '%s\n' "$BUILDAH_CONDA" >"$BUILDAH/packages"
+# prepare_conda_package NAME=VERSION: installs it into .tools/NAME.
+prepare_conda_package() {
+  local folder="$SLIPWAY_ROOT/.tools/${1%=*}"
+  [[ "$(cat "$folder/packages" 2>/dev/null)" != "$1" ]] || return 0
+  say "fetching ${1%=*} into .tools (once) ..."
+  rm -rf "$folder"
+  micromamba create -qy -p "$folder" --override-channels -c conda-forge "$1" >&2 ||
+    die "could not fetch from conda-forge: $1" "is micromamba missing, or this machine offline?"
+  printf '%s\n' "$1" >"$folder/packages"
 }
+
+prepare_buildah() { prepare_conda_package buildah=1.43.0; }
+prepare_actionlint() { prepare_conda_package actionlint=1.7.12; }
 
 # clone_working_tree FOLDER: commits the working tree as it is to FOLDER/origin.git, and clones that to FOLDER/clone.
 # Neither the checkout's repository nor the user's settings of git have a part in it.

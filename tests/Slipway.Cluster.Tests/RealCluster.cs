@@ -2,6 +2,8 @@ using Slipway.Cluster.Tests.Real;
 using Slipway.EndToEnd.Tests;
 using Slipway.Rehearsal.Clusters;
 
+[assembly: Trait("Needs", "root")]
+
 namespace Slipway.Cluster.Tests;
 
 /// <summary>The one real Kubernetes of the tests.</summary>

@@ -1,0 +1,70 @@
+# shellcheck shell=bash
+# Sourced by ./test after prepare.sh: runs its stages, some of them side by side, and reports their times and the results of the tests.
+
+# Times of the stages, and each suite's results as XML.
+RESULTS="$SLIPWAY_ROOT/artifacts/results"
+declare -A running_stages=()
+first_failure=0
+
+begin_stages() {
+  rm -rf "$RESULTS"
+  mkdir -p "$RESULTS"
+  trap 'for job in "${running_stages[@]}"; do kill -- "-$job" 2>/dev/null || true; done' EXIT
+}
+
+as_minutes() { printf '%d:%02d' $(($1 / 60)) $(($1 % 60)); }
+
+# stage NAME COMMAND...: a failure ends the run, unless keep_going stands before it.
+stage() {
+  local began=$SECONDS
+  say "[$(as_minutes "$began")] $1 ..."
+  "${@:2}"
+  local ended=$?
+  printf '  %-12s %6s   from %s\n' "$1" "$(as_minutes $((SECONDS - began)))" "$(as_minutes "$began")" >>"$RESULTS/stages"
+  return "$ended"
+}
+
+# start_stage NAME COMMAND...: runs it in the background, in a process group of its own, so that an interrupted run can end all of it.
+start_stage() {
+  set -m
+  stage "$@" </dev/null > >(cat) 2>&1 &
+  running_stages[$1]=$!
+  set +m
+}
+
+# finish_stage NAME: waits for it, and returns its exit code.
+finish_stage() {
+  local ended=0
+  wait "${running_stages[$1]}" || ended=$?
+  unset "running_stages[$1]"
+  return "$ended"
+}
+
+# keep_going COMMAND...: a failure ends nothing, and the first one gives the exit code. Bash ignores 'set -e' inside the command.
+keep_going() { "$@" || first_failure=$((first_failure ? first_failure : $?)); }
+
+# count_tests NAME RUNNER ARGUMENT...: runs a suite so that end_stages counts it. Without a single test the runner ends with 8.
+count_tests() {
+  "${@:2}" --progress off --results-directory "$RESULTS" --report-xunit-xml --report-xunit-xml-filename "$1.xml"
+}
+
+# list_results: a line for each test, with its result, its seconds and its name.
+list_results() {
+  cat "$RESULTS"/*.xml 2>/dev/null | grep -o '<test [^>]*>' | awk '
+    function value(name) { return match($0, " " name "=\"[^\"]*\"") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4) : "" }
+    { class = value("type"); sub(/.*\./, "", class); print value("result"), value("time"), class "." value("method") }' || true
+}
+
+end_stages() {
+  local results
+  results="$(list_results)"
+  printf '\nstages, in minutes; some run side by side:\n'
+  cat "$RESULTS/stages"
+  printf '  %-12s %6s\n\nslowest tests:\n' all "$(as_minutes "$SECONDS")"
+  LC_ALL=C sort -k 2,2gr <<<"$results" | awk 'NF && NR <= 20 { printf "  %4.0f s  %s\n", $2, $3 }'
+  awk '
+    $1 == "Fail" { print (count["Fail"] ? "" : "\nfailed:\n") "  " $3 }
+    { count[$1]++ }
+    END { printf "\n%d passed, %d failed, %d skipped\n", count["Pass"], count["Fail"], count["Skip"] }' <<<"$results"
+  exit "$first_failure"
+}
