@@ -53,7 +53,7 @@ internal sealed class KubernetesApiClient : IDisposable
 
     private readonly HttpClient _http;
     private readonly HttpMessageInvoker _sockets;
-    private readonly X509Certificate2 _client;
+    private readonly X509Certificate2? _client;
     private readonly TimeProvider _time;
     private readonly TimeSpan _requestTimeout;
     private readonly TimeSpan _connectTimeout;
@@ -64,7 +64,7 @@ internal sealed class KubernetesApiClient : IDisposable
         Servers = new ApiServers(access, (server, token) =>
             SendToAsync(server, HttpMethod.Get, "/readyz", Json, null, KubernetesDeadlines.Ready, token)
         );
-        _client = X509Certificate2.CreateFromPem(access.Client.Certificate, access.Client.Key!.Reveal());
+        _client = access.Token is null ? X509Certificate2.CreateFromPem(access.Client.Certificate, access.Client.Key!.Reveal()) : null;
         _time = time;
         _requestTimeout = requestTimeout;
         _connectTimeout = requestTimeout / 2 > KubernetesDeadlines.Connect ? requestTimeout / 2 : KubernetesDeadlines.Connect;
@@ -92,6 +92,7 @@ internal sealed class KubernetesApiClient : IDisposable
             // Tells Slipway's requests from those of a person in the audit log.
             DefaultRequestHeaders = { { "User-Agent", "slipway" } },
         };
+        _http.DefaultRequestHeaders.Authorization = access.Token is { } bearer ? new("Bearer", bearer.Reveal()) : null;
     }
 
     public ApiServers Servers { get; }
@@ -238,10 +239,10 @@ internal sealed class KubernetesApiClient : IDisposable
     {
         _sockets.Dispose();
         _http.Dispose();
-        _client.Dispose();
+        _client?.Dispose();
     }
 
-    private static SslClientAuthenticationOptions Tls(string ca, X509Certificate2 client)
+    private static SslClientAuthenticationOptions Tls(string ca, X509Certificate2? client)
     {
         var policy = new X509ChainPolicy
         {
@@ -262,7 +263,7 @@ internal sealed class KubernetesApiClient : IDisposable
                     && server is X509Certificate2 certificate
                     && certificate.MatchesHostname(ServiceName)
                 ),
-            ClientCertificateContext = SslStreamCertificateContext.Create(client, additionalCertificates: null, offline: true),
+            ClientCertificateContext = client is null ? null : SslStreamCertificateContext.Create(client, additionalCertificates: null, offline: true),
         };
     }
 }

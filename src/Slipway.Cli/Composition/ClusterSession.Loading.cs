@@ -138,15 +138,15 @@ public sealed partial record ClusterSession
         DiagnosticsView.Write(context, findings);
         // A key like talosctl's: .NET's own TLS reads the system's whole trust store before its first handshake.
         var identity = ClientIdentity.MintForTalosconfig(secrets.Os, [TalosRoles.Admin], RunIdentity, request.Time.GetUtcNow()).Pair;
-        return (spec, CreateFleet(request, spec, secrets, identity));
+        return (spec, CreateFleet(request, spec, secrets.Os.Certificate, identity));
     }
 
     /// <summary>The path of an RPC URL may contain an API key.</summary>
     private static Sensitive[] SecretsBeside(ClusterSpec spec, SpecInput request) =>
         [new Sensitive(spec.Xdp.Stake?.Rpc?.PathAndQuery ?? ""), request.Proxy.Login];
 
-    private static TalosFleet CreateFleet(SpecInput request, ClusterSpec spec, SecretsBundle secrets, PemPair identity) =>
-        new(request.Time, secrets.Os.Certificate, () => identity, TalosChannelFactory.Create(request.RequestTimeout, request.Proxy))
+    private static TalosFleet CreateFleet(SpecInput request, ClusterSpec spec, string ca, PemPair identity) =>
+        new(request.Time, ca, () => identity, TalosChannelFactory.Create(request.RequestTimeout, request.Proxy))
         {
             Endpoints = new TalosEndpoints(
                 request.Endpoints.Count > 0
@@ -170,7 +170,7 @@ public sealed partial record ClusterSession
         {
             Desired = desired,
             Folder = folder,
-            Fleet = CreateFleet(request, desired.Spec, secrets, identity),
+            Fleet = CreateFleet(request, desired.Spec, secrets.Os.Certificate, identity),
             // Network calls use the system clock, also in a rehearsal: virtual time could skip their deadlines.
             Clusters = new KubernetesConnector(TimeProvider.System) { RequestTimeout = request.RequestTimeout, Proxy = request.Proxy },
             Helm = new HelmCli(program: null, folder.HelmHome, request.Time) { Proxy = request.Proxy },

@@ -4,7 +4,6 @@ using Slipway.Cli.Output;
 using Slipway.Core.Identity;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Serving;
 
@@ -93,7 +92,7 @@ internal sealed partial class DriftWatcher(
             Problem = null;
             if (_known.Count == 0 && !matchedBefore)
             {
-                LogMatches(seen.Cluster);
+                LogMatches(seen.Cluster, seen.NotChecked is { } parts ? $"; not checked without its keys: {parts}" : "");
             }
         }
 #pragma warning disable CA1031 // Any error may be temporary; try again at the next check.
@@ -102,7 +101,7 @@ internal sealed partial class DriftWatcher(
         {
             Metrics.ForgetReadyNodes();
             _validators.Suspend();
-            Fail(timeout.IsCancellationRequested ? $"the check timed out after {TimeoutMinutes} min" : Describe(error));
+            Fail(timeout.IsCancellationRequested ? $"the check timed out after {TimeoutMinutes} min" : error.Message);
         }
     }
 
@@ -141,12 +140,6 @@ internal sealed partial class DriftWatcher(
             Metrics.Set(null, time.GetUtcNow());
         }
     }
-
-    /// <summary>Leaves out the warnings of a spec, which would come before its errors.</summary>
-    private static string Describe(Exception error) =>
-        error is BadInputException bad && bad.Diagnostics.Where(one => one.Severity == Severity.Error).ToList() is [_, ..] errors
-            ? string.Join('\n', errors)
-            : error.Message;
 
     private void Fail(string reason)
     {
@@ -198,8 +191,8 @@ internal sealed partial class DriftWatcher(
     [LoggerMessage(Level = LogLevel.Information, Message = "no longer differs from the spec: {Target}: {Drift} ({Kind})")]
     private partial void DriftEnded(string target, string drift, string kind);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "cluster {Cluster} matches the spec")]
-    private partial void LogMatches(string cluster);
+    [LoggerMessage(Level = LogLevel.Information, Message = "cluster {Cluster} matches the spec{Limits}")]
+    private partial void LogMatches(string cluster, string limits);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "could not read the journal of the last run: {Problem}")]
     private partial void LogJournalUnread(string problem);

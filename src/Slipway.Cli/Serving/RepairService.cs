@@ -109,7 +109,7 @@ internal sealed partial class RepairService(
     /// <summary>On a session of its own: those of checks end when the spec changes, and a node that reboots has to come back.</summary>
     private async Task RepairAsync(CancellationToken cancellationToken)
     {
-        await using var session = context.Environment.Sessions(await SpecInput.ReadAsync(context, cancellationToken));
+        await using var session = new DaemonSessions(context).Load(await SpecInput.ReadAsync(context, cancellationToken));
         context.Output.Redactor.Register(session.Secrets);
         var runner = session.Operations(context, this) with
         {

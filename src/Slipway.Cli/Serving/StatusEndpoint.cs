@@ -61,7 +61,7 @@ internal sealed class StatusEndpoint(
     private async Task<IReadOnlyList<NodeFilterReport>?> ReadFiltersAsync()
     {
         await using var lease = cluster.Borrow();
-        if (lease?.Session is not { } session)
+        if (!cluster.HasKeys || lease?.Session is not { } session)
         {
             return null;
         }

@@ -146,6 +146,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
                 "warn",
                 $"{Count(count, "filter has", "filters have")} a problem"
             ),
+            _ when status.View.Status.NotChecked is not null => ("good", "The checked parts match the spec"),
             _ => ("good", "The cluster matches its spec"),
         };
 
@@ -155,6 +156,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
             : Repairs.Blocked is { } blocked ? $"No repairs now: {blocked}"
             : null,
             status.OtherLeader is { } leader ? $"On standby. Repairs are made, and their progress is shown, by {leader}." : null,
+            status.View?.Status.NotChecked is { } parts ? $"This daemon has no keys of the cluster, so it does not check {parts}." : null,
         ];
 
     private string Checked() =>

@@ -25,7 +25,7 @@ internal interface IWatchedCluster
 }
 
 /// <summary>Keeps one session open with its watches, and replaces it when a file of the spec changes.</summary>
-internal sealed class WatchedCluster(CommandContext context, CheckSchedule schedule, WatchKeeper watches)
+internal sealed class WatchedCluster(CommandContext context, DaemonSessions sessions, CheckSchedule schedule, WatchKeeper watches)
     : BackgroundService,
         IWatchedCluster
 {
@@ -51,6 +51,8 @@ internal sealed class WatchedCluster(CommandContext context, CheckSchedule sched
 
     /// <summary>Gets the result of each check, with the context that holds its facts.</summary>
     public Func<RunContext, ClusterStatus, CancellationToken, Task>? Review { get; set; }
+
+    public bool HasKeys => sessions.HasKeys;
 
     /// <summary>Lends the open session; the caller must dispose the lease. Null while the spec is being loaded or has errors.</summary>
     public SessionLease? Borrow()
@@ -94,6 +96,11 @@ internal sealed class WatchedCluster(CommandContext context, CheckSchedule sched
 
     public async Task<IReadOnlyList<ValidatorReport>?> AskValidatorsAsync(IReadOnlySet<string>? nodes, CancellationToken cancellationToken)
     {
+        if (!HasKeys)
+        {
+            return [];
+        }
+
         await using var lease = Borrow();
         if (lease is null || _last is not { } last || !ReferenceEquals(last.Session, lease.Session))
         {
@@ -142,7 +149,7 @@ internal sealed class WatchedCluster(CommandContext context, CheckSchedule sched
         (_files, _mustReload) = (files, false);
         files.Add(context.FullPath(context.Settings.File ?? GlobalOptions.DefaultFile));
         var input = await SpecInput.ReadAsync(context, cancellationToken);
-        var session = context.Environment.Sessions(
+        var session = sessions.Load(
             input with
             {
                 OnFile = files.Add,
@@ -154,7 +161,7 @@ internal sealed class WatchedCluster(CommandContext context, CheckSchedule sched
         {
             // A check that hung on a file has timed out, and the next one may have loaded the spec.
             cancellationToken.ThrowIfCancellationRequested();
-            (_open, _folder) = (new(lease.Share(), new ClusterWatches(), _time.GetUtcNow()), session.Folder);
+            (_open, _folder) = (new(lease.Share(), new ClusterWatches { IsKeyless = !HasKeys }, _time.GetUtcNow()), session.Folder);
             _sessions.RemoveAll(other => !other.IsSessionOpen);
             _sessions.Add(lease);
             context.Output.Redactor.Replace(_sessions.SelectMany(other => other.Session.Secrets));

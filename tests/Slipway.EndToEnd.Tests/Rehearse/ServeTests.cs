@@ -18,7 +18,7 @@ public sealed class ServeTests(StandingCluster cluster)
         var spec = Path.Combine(cluster.Folder, "watched.yaml");
         var good = await File.ReadAllTextAsync(Path.Combine(cluster.Folder, "cluster.yaml"), Cancel);
         await File.WriteAllTextAsync(spec, good, Cancel);
-        var listen = DaemonAddress.Next();
+        var (listen, password) = (DaemonAddress.Next(), $"Z{Guid.NewGuid():N}");
         using var http = new HttpClient { BaseAddress = new Uri($"http://{listen}") };
         // As a service of systemd, in a folder where somebody else left settings that never end.
         using var folder = new TemporaryFolder();
@@ -47,8 +47,14 @@ public sealed class ServeTests(StandingCluster cluster)
         await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 0", StringComparison.Ordinal));
         await File.WriteAllTextAsync(spec, good.Replace("mtu: 9000", "mtu: 8000", StringComparison.Ordinal), Cancel);
         await UntilAsync(http, "metrics", text => text.Contains("slipway_drift{kind=\"pending\"} 6", StringComparison.Ordinal));
-        await File.WriteAllTextAsync(spec, "nodes: [", Cancel);
-        await UntilAsync(http, "readyz", text => text.Contains("not valid YAML", StringComparison.Ordinal));
+        await File.WriteAllTextAsync(spec, $"{good}patches: {{all: [{{machine: {{mistyped:{password}}}}}]}}\n", Cancel);
+        await UntilAsync(http, "readyz", text => text.Contains("'slipway validate' shows it", StringComparison.Ordinal));
+        using (var refused = await http.GetAsync("readyz", Cancel))
+        {
+            var shown = await refused.Content.ReadAsStringAsync(Cancel) + await http.GetStringAsync("", Cancel);
+            Assert.DoesNotContain(password, shown, StringComparison.Ordinal);
+        }
+
         await File.WriteAllTextAsync(spec, good, Cancel);
         await UntilAsync(http, "readyz", text => text == "ok");
         await UntilAsync(http, "metrics", text => text.Contains("slipway_node_ready{node=\"w1\"} 1", StringComparison.Ordinal));
@@ -60,6 +66,7 @@ public sealed class ServeTests(StandingCluster cluster)
         await daemon.WaitForExitAsync(Cancel);
 
         Assert.Equal(0, daemon.ExitCode);
+        Assert.DoesNotContain(password, await log, StringComparison.Ordinal);
         Assert.Contains("differs from the spec: w1: change 1 setting of the machine config", await log, StringComparison.Ordinal);
         Assert.All((await log).Split('\n', StringSplitOptions.RemoveEmptyEntries), line =>
             Assert.StartsWith("{\"Timestamp\":", line, StringComparison.Ordinal)

@@ -13,6 +13,7 @@ using Microsoft.Extensions.Logging.Console;
 using Prometheus;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
+using Slipway.Cli.Output.Views;
 using Slipway.Cli.Serving;
 using Slipway.Core.Daemon.Effects;
 using Slipway.Core.Failures;
@@ -49,6 +50,12 @@ internal sealed class ServeCommand : SlipwayCommand
         HelpName = "name,address",
     };
 
+    private readonly Option<string?> _serviceAccounts = new("--service-accounts")
+    {
+        Description = "observe by a pod's service accounts of Talos and Kubernetes, without the cluster's keys",
+        HelpName = "/var/run/secrets",
+    };
+
     public ServeCommand()
         : base("serve", "Watch a cluster until stopped: report differences from the spec, and repair them if daemon.policy allows it")
     {
@@ -62,7 +69,7 @@ internal sealed class ServeCommand : SlipwayCommand
             }
         });
         Options.Add(_listen);
-        AddOptions(_interval, _lease, _runsOn);
+        AddOptions(_interval, _lease, _runsOn, _serviceAccounts);
         Subcommands.Add(new ServeManifestCommand());
     }
 
@@ -80,8 +87,12 @@ internal sealed class ServeCommand : SlipwayCommand
         }
 
         // Report errors in the spec at start, as other commands do.
-        await using (var session = await ClusterSession.OpenAsync(context, cancellationToken))
+        var sessions = new DaemonSessions(context, context.Get(_serviceAccounts) is { } folder ? context.FullPath(folder) : null);
+        var input = await SpecInput.ReadAsync(context, cancellationToken);
+        await using (var session = sessions.Load(input, mayQuote: context.Environment.ErrorIsTerminal))
         {
+            context.Output.Redactor.Register(session.Secrets);
+            DiagnosticsView.Write(context, session.Warnings);
             ThrowIfGoneOnceRead(context.Settings.File ?? "", "-f");
             ThrowIfGoneOnceRead(session.Spec.SecretsFile, "secrets");
         }
@@ -109,7 +120,7 @@ internal sealed class ServeCommand : SlipwayCommand
             time,
             provider.GetRequiredService<ILogger<WatchKeeper>>()
         ));
-        builder.Services.AddSingleton(provider => new WatchedCluster(context, schedule, provider.GetRequiredService<WatchKeeper>()));
+        builder.Services.AddSingleton(provider => new WatchedCluster(context, sessions, schedule, provider.GetRequiredService<WatchKeeper>()));
         builder.Services.AddSingleton(provider => new DriftWatcher(
             provider.GetRequiredService<WatchedCluster>(),
             schedule,

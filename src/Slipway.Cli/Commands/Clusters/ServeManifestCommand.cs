@@ -1,10 +1,13 @@
 using System.CommandLine;
+using System.Text;
 using System.Text.Json.Nodes;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output;
 using Slipway.Core.Daemon;
 using Slipway.Core.Daemon.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
 using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
@@ -31,9 +34,14 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         Description = "also print the Secret with all keys of the cluster; for a pipe into kubectl",
     };
 
+    private readonly Option<bool> _withoutKeys = new("--without-keys")
+    {
+        Description = "only observe, by read-only service accounts; the pods get no key of the cluster, and check less",
+    };
+
     public ServeManifestCommand()
         : base("manifest", "Print the Kubernetes objects that run 'slipway serve' in the cluster; contacts no cluster") =>
-        AddOptions(_image, _nodes, _withSecrets);
+        AddOptions(_image, _nodes, _withSecrets, _withoutKeys);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
@@ -53,12 +61,21 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         var read = SpecReader.Read(input.File, input.Text);
         await using var session = ClusterSession.Open(context, input with { Read = read });
+        var isKeyless = context.Get(_withoutKeys);
         var files = new DaemonFiles(read.Spec!, new SpecFolder(input.File, input.Folder), text =>
             context.Output.Redactor.Redact(text) != text
-        );
+        )
+        {
+            IsKeyless = isKeyless,
+        };
         var name = context.Settings.File is null or TextFiles.StandardInput ? GlobalOptions.DefaultFile : Path.GetFileName(input.File);
         var nodes = ChosenNodes.Select(session.Spec, [], context.Get(_nodes) ?? []);
-        var manifest = new DaemonManifest(session.Spec, image, files.Read(name, input.Text), nodes);
+        var manifest = new DaemonManifest(session.Spec, image, files.Read(name, input.Text), nodes) { IsKeyless = isKeyless };
+        if (isKeyless)
+        {
+            ThrowIfKeysAreNeeded(input.File, session.Desired, manifest.Files);
+        }
+
         if (manifest.IsCutOff)
         {
             throw TextFiles.Bad(
@@ -74,12 +91,37 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
+    private static void ThrowIfKeysAreNeeded(string file, DesiredState desired, IReadOnlyList<DaemonFile> files)
+    {
+        if (desired.Spec.Daemon.Policy != DaemonPolicy.Observe)
+        {
+            throw TextFiles.Bad(file, "repairs need the cluster's keys", "daemon.policy: observe", "or leave out --without-keys");
+        }
+
+        var keys = new Redactor();
+        keys.Register(desired.SecretsYaml);
+        if (files.FirstOrDefault(one => Encoding.UTF8.GetString(one.Content.Span) is var text && keys.Redact(text) != text) is { } found)
+        {
+            throw TextFiles.Bad(file, $"the daemon needs {found.Path}, which holds keys of the cluster", null, "leave out --without-keys");
+        }
+
+        if (ReaderAccounts.FindWithoutTalosAccess(desired).FirstOrDefault() is { } node)
+        {
+            throw TextFiles.Bad(
+                file,
+                $"Talos on {node.Name} gives the daemon's pods no certificate",
+                "kubernetesTalosAPIAccess on all control planes",
+                $"add this under patches.controlPlane, and run 'slipway up': {ReaderAccounts.Patch}"
+            );
+        }
+    }
+
     private void Print(CommandContext context, DaemonManifest manifest)
     {
         var objects = manifest.Create(context.Get(_withSecrets));
         var text =
             context.Settings.Format == OutputFormat.Table
-                ? ManifestText.Write(objects.Select(item => (Describe(item.Id.Kind), item.Content)))
+                ? ManifestText.Write(objects.Select(item => (manifest.IsKeyless ? DescribeKeyless(item.Id) : Describe(item.Id.Kind), item.Content)))
                 : context.Output.Render(Json.Document("DaemonManifest", new Rendering([.. objects.Select(item => item.Content)])));
         if (context.Get(_withSecrets))
         {
@@ -101,20 +143,36 @@ internal sealed class ServeManifestCommand : SlipwayCommand
             _ => "The status page and the metrics. They ask for no login.",
         };
 
+    private static string DescribeKeyless(ManifestId id) =>
+        id.Kind switch
+        {
+            "Namespace" => "Whoever may read Secrets or create pods here can read the state and the logs of every node.",
+            "ServiceAccount" when id.ApiVersion != "v1" => "Talos puts a talosconfig with this role into a Secret of the same name.",
+            "Secret" => "Files of the spec that may hold passwords. Keep this out of git and logs.",
+            "ConfigMap" => "The daemon compares the cluster with this copy of the spec. A change reaches it within about a minute.",
+            "Deployment" => "It has no key of the cluster, and changes nothing.",
+            "Service" => Describe(id.Kind),
+            _ => "The daemon may read these objects, and no Secret.",
+        };
+
     private void Advise(CommandContext context, DaemonManifest manifest, IReadOnlyList<NodeSpec> withArchive)
     {
         var output = context.Output;
-        if (manifest.Replicas == 1)
+        if (manifest.IsKeyless)
+        {
+            output.Warn($"without the cluster's keys the daemon does not check {KeylessCheck.LeftOut}");
+        }
+        else if (manifest.Replicas == 1)
         {
             output.Warn("only one node may run the daemon, so it never reboots or upgrades that node; name two with --node");
         }
 
-        foreach (var node in manifest.Nodes.Where(node => node.Role == NodeRole.Worker))
+        foreach (var node in manifest.Nodes.Where(node => node.Role == NodeRole.Worker && !manifest.IsKeyless))
         {
             output.Warn($"{node.Name} is a worker: whoever controls that machine, or takes its place, gets all keys of the cluster");
         }
 
-        if (withArchive.Count > 0)
+        if (withArchive.Count > 0 && !manifest.IsKeyless)
         {
             output.Warn("installer archives are too large for the pods: upgrades and installations from them are left to 'slipway up'");
         }
@@ -129,9 +187,8 @@ internal sealed class ServeManifestCommand : SlipwayCommand
             output.Hint("this document is for scripts; without -o the objects are printed as kubectl takes them");
         }
 
-        if (!context.Get(_withSecrets))
+        if (!context.Get(_withSecrets) && manifest.Files.Where(file => file.IsSecret).ToList() is [_, ..] secret)
         {
-            var secret = manifest.Files.Where(file => file.IsSecret).ToList();
             output.Warn($"not printed, because they may hold secrets: {string.Join(", ", secret.Select(file => file.Path))}");
             var sources = secret.Select(file => ShellText.Quote($"--from-file={file.Key}={file.Source}"));
             output.Hint(

@@ -18,6 +18,9 @@ public sealed record KubernetesAccess(string Cluster, string Server, string Ca, 
     /// <summary>The control planes' own API servers, for the time in which <see cref="Server"/> is silent. In no kubeconfig.</summary>
     internal IReadOnlyList<Uri> Fallbacks { get; init; } = [];
 
+    /// <summary>A service account's token, which takes the place of <see cref="Client"/>. In no kubeconfig.</summary>
+    internal Sensitive? Token { get; init; }
+
     public static KubernetesAccess To(ClusterSpec spec, string ca, PemPair client) =>
         new KubernetesAccess(spec.Name, FormatEndpoint(spec.Endpoint), ca, client).WithFallbacks(
             spec.ControlPlanes.Select(node => node.Address)

@@ -14,8 +14,8 @@ namespace Slipway.Core.Daemon;
 public sealed record DaemonFile(string Path, string Key, string Source, ReadOnlyMemory<byte> Content, bool IsSecret);
 
 /// <summary>
-/// The Kubernetes objects that run 'slipway serve' in its own cluster. There is no Role and no token: the daemon signs its own
-/// certificates with the cluster's secrets, as every command does.
+/// The Kubernetes objects that run 'slipway serve' in its own cluster. Unless it only observes by service accounts, the daemon signs
+/// its own certificates with the cluster's secrets, as every command does.
 /// </summary>
 /// <param name="Files">The spec first.</param>
 /// <param name="Nodes">The nodes that may run it; empty for the control planes, which have the cluster's keys anyway.</param>
@@ -31,6 +31,9 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
     private const string SpecFolder = "/etc/slipway";
     private const string StateVolume = "/var/lib/slipway";
 
+    /// <summary>True for a daemon that has <see cref="ReaderAccounts"/> in place of the cluster's keys.</summary>
+    internal bool IsKeyless { get; init; }
+
     /// <summary>A second replica on the same node would be of no use.</summary>
     public int Replicas => Math.Min(2, Nodes.Count > 0 ? Nodes.Count : Spec.ControlPlanes.Count());
 
@@ -45,7 +48,14 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
 
     /// <summary>In the order in which they have to be applied.</summary>
     public IReadOnlyList<Manifest> Create(bool withSecret) =>
-        [CreateNamespace(), .. withSecret ? [CreateSecret()] : (Manifest[])[], CreateConfigMap(), CreateDeployment(), CreateService()];
+        [
+            CreateNamespace(),
+            .. IsKeyless ? ReaderAccounts.Create().Select(Unmanaged) : [],
+            .. withSecret ? [CreateSecret()] : (Manifest[])[],
+            CreateConfigMap(),
+            CreateDeployment(),
+            CreateService(),
+        ];
 
     private static Manifest CreateNamespace()
     {
@@ -82,7 +92,7 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
                 ["template"] = new JsonObject
                 {
                     ["metadata"] = new JsonObject { ["labels"] = Labels() },
-                    ["spec"] = CreatePod(),
+                    ["spec"] = IsKeyless ? WithReaderAccounts(CreatePod()) : CreatePod(),
                 },
             }
         );
@@ -158,6 +168,18 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
             ),
         };
 
+    private static JsonObject WithReaderAccounts(JsonObject pod)
+    {
+        (pod["serviceAccountName"], pod["automountServiceAccountToken"]) = (Name, true);
+        var container = pod["containers"]![0]!;
+        container["args"]!.AsArray().Add((JsonNode)$"--service-accounts={ReaderAccounts.Folder}");
+        container["volumeMounts"]!
+            .AsArray()
+            .Add(Parse($$"""{"name": "talos", "mountPath": "{{ReaderAccounts.Folder}}/{{ReaderAccounts.TalosFolder}}", "readOnly": true}"""));
+        pod["volumes"]!.AsArray().Add(Parse($$"""{"name": "talos", "secret": {"secretName": "{{ReaderAccounts.TalosAccount}}"} }"""));
+        return pod;
+    }
+
     private JsonObject CreateContainer() =>
         new()
         {
@@ -225,10 +247,12 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
             """
         );
 
-    private static Manifest Create(string apiVersion, string kind, string key, JsonObject content)
+    private static Manifest Create(string apiVersion, string kind, string key, JsonObject content) =>
+        Unmanaged(PolicyJson.Object(apiVersion, kind, Namespace, Name, key, content));
+
+    /// <summary>The operator applies these objects: no run manages them.</summary>
+    private static Manifest Unmanaged(Manifest manifest)
     {
-        var manifest = PolicyJson.Object(apiVersion, kind, Namespace, Name, key, content);
-        // The operator applies these: no run manages them.
         manifest.Content["metadata"]!["labels"] = Labels();
         return manifest;
     }

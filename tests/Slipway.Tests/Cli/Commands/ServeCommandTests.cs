@@ -25,6 +25,24 @@ public sealed class ServeCommandTests
         Assert.DoesNotContain("defect", run.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("{username: u, password:PASSWORD}")]
+    [InlineData("{username: u, password: first,PASSWORD}")]
+    public async Task An_error_in_the_spec_is_logged_with_its_place_and_without_its_text(string login)
+    {
+        var password = $"Z{Guid.NewGuid():N}";
+        var auth = login.Replace("PASSWORD", password, StringComparison.Ordinal);
+        using var folder = new CommandFolder(
+            CommandFolder.Spec + "\npatches: {all: [{machine: {registries: {config: {r.example: {auth: " + auth + "}}}}}]}\n"
+        );
+
+        var run = await folder.Run("serve");
+
+        Assert.Equal(ExitCodes.BadInput, run.ExitCode);
+        Assert.Matches(@"cluster\.yaml:\d+:\d+: error", run.Error);
+        Assert.DoesNotContain(password, run.Out + run.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Secrets_that_can_be_read_only_once_are_refused()
     {

@@ -18,7 +18,7 @@ public sealed class ServeManifestCommandTests
     private static readonly string[] s_manifest = ["serve", "manifest", "--image", "registry.example/slipway:1"];
 
     [Theory]
-    [InlineData("patches: {all: [a/b.yaml]}", "# Ünusual\r\nmachine: {sysctls: {vm.swappiness: '1'}}\t\n", "secrets.yaml")]
+    [InlineData("patches: {all: [a/b.yaml]}", "\r\nmachine: {sysctls: {vm.swappiness: '1'}}\t\n", "secrets.yaml")]
     [InlineData("patches: {all: [a/b.yaml]}", "machine: {sysctls: {vm.swappiness: '1'}}\n", "secrets.yaml")]
     [InlineData("patches: {all: [a/b.yaml]}", "machine: {env: {https_proxy: 'http://me:PASSWORD@proxy'}}\n", "secrets.yaml a_b.yaml")]
     [InlineData("patches: {all: [{machine: {env: {LOGIN: PASSWORD}}}]}", "", "cluster.yaml secrets.yaml")]
@@ -31,7 +31,7 @@ public sealed class ServeManifestCommandTests
     {
         var password = Guid.NewGuid().ToString("N");
         using var folder = new CommandFolder(
-            $"# A comment\n{CommandFolder.Spec}\n{keys.Replace("PASSWORD", password, StringComparison.Ordinal)}\n"
+            $"{CommandFolder.Spec}\n{keys.Replace("PASSWORD", password, StringComparison.Ordinal)}\n"
         );
         PrivateFiles.Write(folder.At("a/b.yaml"), patch.Replace("PASSWORD", password, StringComparison.Ordinal));
 
@@ -42,6 +42,60 @@ public sealed class ServeManifestCommandTests
         Assert.Equal(["Namespace", "ConfigMap", "Deployment", "Service"], Objects(plain).Keys);
         Assert.Equal(secret, string.Join(' ', Objects(whole)["Secret"]["data"]!.AsObject().Select(file => file.Key)));
         Assert.All(Mount(whole), file => Assert.Equal(File.ReadAllBytes(folder.At(file.Key)), file.Value));
+    }
+
+    [Theory]
+    [InlineData("# the old login was PASSWORD", "ConfigMap")]
+    [InlineData("daemon: {policy: observe}  #PASSWORD", "ConfigMap")]
+    [InlineData("patches:\n  all:\n  - |\n    # PASSWORD\n    machine: {sysctls: {vm.swappiness: '1'}}", "Secret")]
+    [InlineData("cilium: {chart: {folder: chart}}", "ConfigMap")]
+    public async Task No_comment_and_no_file_of_a_chart_goes_into_the_ConfigMap(string keys, string holdsSpec)
+    {
+        var password = Guid.NewGuid().ToString("N");
+        var spec = $"# Ünusual\n{CommandFolder.Spec}\n{keys.Replace("PASSWORD", password, StringComparison.Ordinal)}\n";
+        using var folder = new CommandFolder(spec);
+        PrivateFiles.Write(folder.At("chart/Chart.yaml"), $"description: {password}\n");
+
+        var (plain, whole) = (await folder.Run(s_manifest), await folder.Run([.. s_manifest, "--with-secrets"]));
+
+        Assert.True(plain.ExitCode == 0, plain.Error);
+        Assert.DoesNotContain(password, plain.Out, StringComparison.Ordinal);
+        Assert.NotNull(Objects(whole)[holdsSpec].Text("data", "cluster.yaml"));
+        // The daemon's errors name lines of the operator's file.
+        Assert.Equal(spec.Count('\n'), Mount(whole)["cluster.yaml"].Count((byte)'\n'));
+    }
+
+    [Fact]
+    public async Task Without_keys_the_pods_get_service_accounts_and_no_key()
+    {
+        using var folder = new CommandFolder($"{CommandFolder.Spec}\npatches: {{controlPlane: [{Core.Daemon.ReaderAccounts.Patch}]}}\n");
+
+        var run = await folder.Run([.. s_manifest, "--without-keys", "--with-secrets"]);
+
+        Assert.True(run.ExitCode == 0, run.Error);
+        Assert.DoesNotContain("secrets.yaml", run.Out, StringComparison.Ordinal);
+        var objects = YamlValues.ReadAll("manifest", run.Out, []);
+        var talos = objects.Single(one => one.Text("apiVersion") == "talos.dev/v1alpha1");
+        Assert.Equal("os:reader", $"{Assert.Single(talos["spec"]!["roles"]!.AsArray())}");
+        var volumes = objects.Single(one => one.Text("kind") == "Deployment").Items("spec", "template", "spec", "volumes");
+        Assert.Contains(volumes, volume => volume.Text("secret", "secretName") == talos.Text("metadata", "name"));
+        Assert.Contains("does not check machine configs", run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "add this under patches.controlPlane")]
+    [InlineData("daemon: {policy: repair}", "repairs need the cluster's keys")]
+    [InlineData("configs: {controlPlane: base.yaml}", "base.yaml, which holds keys of the cluster")]
+    public async Task Without_keys_a_spec_that_needs_them_or_lacks_the_access_to_Talos_is_refused(string keys, string reason)
+    {
+        using var folder = new CommandFolder();
+        PrivateFiles.Write(folder.At("base.yaml"), (await folder.Run("config", "render", "--node", "cp1", "--show-secrets")).Out);
+        File.AppendAllText(folder.At("cluster.yaml"), $"\n{keys}\n");
+
+        var run = await folder.Run([.. s_manifest, "--without-keys"]);
+
+        Assert.Equal((ExitCodes.BadInput, ""), (run.ExitCode, run.Out));
+        Assert.Contains(reason, run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

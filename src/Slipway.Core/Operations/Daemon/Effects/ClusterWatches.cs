@@ -19,11 +19,14 @@ public sealed class ClusterWatches
 {
     private readonly ConcurrentDictionary<string, NodeObservation> _away = [];
 
+    /// <summary>Without the cluster's keys no node is watched, because that reads its config. Its Node tells of an outage.</summary>
+    internal bool IsKeyless { get; init; }
+
     /// <summary>Does not wait for nodes that their watch cannot reach: one dead machine would delay the news of every edit.</summary>
     public Task<ClusterStatus> CheckAsync(RunContext check, CancellationToken cancellationToken)
     {
         check.AwayNodes = _away;
-        return ClusterStatus.JudgeAsync(check, checkups: false, cancellationToken);
+        return IsKeyless ? KeylessCheck.JudgeAsync(check, cancellationToken) : ClusterStatus.JudgeAsync(check, checkups: false, cancellationToken);
     }
 
     /// <param name="check">Has gathered its facts, which name the objects of helm's release.</param>
@@ -32,10 +35,9 @@ public sealed class ClusterWatches
         var kubernetes = check.Kubernetes;
         return
         [
-            .. check
-                .Wanted.Spec.Nodes.Select(check.Ports.Fleet.Node)
+            .. (IsKeyless ? [] : check.Wanted.Spec.Nodes).Select(check.Ports.Fleet.Node)
                 .Select(node => new Watch($"node {node.Spec.Name}", token => WatchNodeAsync(node, token))),
-            .. ListObjects(check)
+            .. (IsKeyless ? KeylessCheck.Watched : ListObjects(check))
                 .Distinct()
                 .Select(objects => new Watch($"{objects}", token => kubernetes.WatchChangesAsync(objects, token))),
         ];

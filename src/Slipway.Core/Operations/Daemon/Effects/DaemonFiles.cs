@@ -16,6 +16,9 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     /// <summary>Kubernetes takes 1 MiB in a ConfigMap, and as much in a Secret.</summary>
     private const int MostBytes = 1000 * 1024;
 
+    /// <summary>True leaves out the secrets and the chart.</summary>
+    internal bool IsKeyless { get; init; }
+
     private IEnumerable<PatchRef> Patches =>
         [.. spec.Patches, .. spec.ControlPlanePatches, .. spec.WorkerPatches, .. spec.Nodes.SelectMany(node => node.Patches)];
 
@@ -29,7 +32,7 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     {
         List<(string Source, byte[] Content, bool IsSecret)> files =
         [
-            (Path.Combine(folder.Path, specName), Encoding.UTF8.GetBytes(specText), HasSecrets(specText) || HasInlineSecrets()),
+            Classify(Path.Combine(folder.Path, specName), Encoding.UTF8.GetBytes(specText), text => HasSecrets(text) || HasInlineSecrets()),
             .. Named()
                 .Select(named => (Source: Locate(named.Path), named.IsSecret))
                 .DistinctBy(named => named.Source)
@@ -65,7 +68,7 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
 
     private IEnumerable<(string Path, Func<string, bool> IsSecret)> Named()
     {
-        foreach (var path in new[] { spec.SecretsFile, spec.Configs.ControlPlane, spec.Configs.Worker }.OfType<string>())
+        foreach (var path in new[] { IsKeyless ? null : spec.SecretsFile, spec.Configs.ControlPlane, spec.Configs.Worker }.OfType<string>())
         {
             yield return (path, _ => true);
         }
@@ -76,8 +79,9 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
         }
 
         var chart = spec.Cilium.Chart;
-        IEnumerable<string?> others = chart.Kind switch
+        IEnumerable<string> chartFiles = chart.Kind switch
         {
+            _ when IsKeyless => [],
             ChartSourceKind.Archive => [chart.Location],
             ChartSourceKind.Folder => Directory
                 .EnumerateFiles(Locate(chart.Location), "*", SearchOption.AllDirectories)
@@ -85,9 +89,15 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
                 .Select(path => $"./{Path.GetRelativePath(folder.Path, path)}"),
             _ => [],
         };
-        foreach (var path in others.Append(spec.Xdp.Stake?.File).OfType<string>())
+        // Nothing tells what somebody has put into a chart of their own.
+        foreach (var path in chartFiles)
         {
-            yield return (path, hasKeys);
+            yield return (path, _ => true);
+        }
+
+        if (spec.Xdp.Stake?.File is { } stake)
+        {
+            yield return (stake, HasSecrets);
         }
     }
 
@@ -104,13 +114,21 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     {
         try
         {
-            var content = RegularFile.ReadBytes(source);
-            return (source, content, isSecret(Encoding.UTF8.GetString(content)));
+            return Classify(source, RegularFile.ReadBytes(source), isSecret);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw Bad(error.Message, "the files of a cluster that runs", "the daemon creates no cluster: run 'slipway up' first");
         }
+    }
+
+    /// <summary>A comment may hold anything, such as last year's password, so no comment goes into a ConfigMap.</summary>
+    private static (string, byte[], bool) Classify(string source, byte[] content, Func<string, bool> isSecret)
+    {
+        var text = Encoding.UTF8.GetString(content);
+        return !isSecret(text) && YamlComments.TryRemove(text) is { } plain
+            ? (source, plain == text ? content : Encoding.UTF8.GetBytes(plain), false)
+            : (source, content, true);
     }
 
     private bool HasSecrets(string text) => hasKeys(text) || ConfigRedactor.RedactMessage(text) != text;

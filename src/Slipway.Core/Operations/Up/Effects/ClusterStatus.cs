@@ -61,6 +61,9 @@ public sealed record ClusterStatus
     [JsonIgnore]
     public IReadOnlySet<string> Checked { get; init; } = new HashSet<string>();
 
+    /// <summary>The parts that a check without the cluster's keys left out; null after a whole check.</summary>
+    internal string? NotChecked { get; init; }
+
     /// <summary>Empty until <see cref="WithValidatorsAsync"/>, and before there is a cluster.</summary>
     public IReadOnlyList<ValidatorReport> Validators { get; init; } = [];
 
@@ -148,6 +151,12 @@ public sealed record ClusterStatus
         var desired = run.Wanted;
         await DayZero.Gatherer(run).ObserveAllAsync(cancellationToken);
         var observed = WrongMachines.Exclude(desired, run.Facts.Snapshot());
+        return From(run, observed, Planner.Plan(desired, observed));
+    }
+
+    internal static ClusterStatus From(RunContext run, ObservedState observed, Plan pending)
+    {
+        var desired = run.Wanted;
         return new ClusterStatus
         {
             Cluster = desired.Spec.Name,
@@ -186,7 +195,7 @@ public sealed record ClusterStatus
             Bootstrapped = EtcdBootstrap.HasHappened(desired.Spec, observed) != false,
             PoliciesPresent = observed.Cluster.Objects.Keys.Count(PolicySet.IsPolicy),
             PoliciesWanted = desired.Policies.Count(manifest => PolicySet.IsPolicy(manifest.Id)),
-            Pending = Planner.Plan(desired, observed),
+            Pending = pending,
             Certificates =
             [
                 .. ReadAuthorities(desired, run.Ports.Time.GetUtcNow()),

@@ -1,0 +1,38 @@
+using Slipway.Cli.Commands;
+using Slipway.Cli.Composition;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Cli.Serving;
+
+/// <summary>The one way by which the daemon loads its spec.</summary>
+/// <param name="serviceAccounts">The folder with the files of two service accounts; null to use the cluster's keys.</param>
+internal sealed class DaemonSessions(CommandContext context, string? serviceAccounts = null)
+{
+    private const string Hint = "'slipway validate' shows it; the daemon quotes no file, because the text may be a password";
+
+    public bool HasKeys => serviceAccounts is null;
+
+    /// <summary>Keeps only the place of a finding. Log and port have readers who may not see the files.</summary>
+    private static Diagnostic WithoutText(Diagnostic finding) =>
+        Diagnostic.AtLine(finding.File, finding.Line, finding.Column, "something is wrong here", hint: Hint) with
+        {
+            Severity = finding.Severity,
+        };
+
+    /// <param name="mayQuote">True when only the operator at a terminal reads the findings.</param>
+    /// <exception cref="BadInputException">A file has errors.</exception>
+    public ClusterSession Load(SpecInput input, bool mayQuote = false)
+    {
+        try
+        {
+            var session = serviceAccounts is null
+                ? context.Environment.Sessions(input)
+                : ClusterSession.LoadWithoutKeys(input, serviceAccounts);
+            return mayQuote ? session : session with { Warnings = [.. session.Warnings.Select(WithoutText).Distinct()] };
+        }
+        catch (BadInputException error) when (!mayQuote)
+        {
+            throw new BadInputException([.. error.Diagnostics.Where(one => one.Severity == Severity.Error).Select(WithoutText).Distinct()]);
+        }
+    }
+}

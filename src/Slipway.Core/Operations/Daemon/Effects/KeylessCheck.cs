@@ -1,0 +1,101 @@
+using Slipway.Core.Cilium.Effects;
+using Slipway.Core.Doctor.Effects;
+using Slipway.Core.Etcd.Effects;
+using Slipway.Core.Identity;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Policies.Effects;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Validators;
+using Slipway.Core.Validators.Effects;
+
+namespace Slipway.Core.Daemon;
+
+/// <summary>Compares a cluster with its spec as far as Talos' role os:reader and the Roles of <see cref="ReaderAccounts"/> allow.</summary>
+internal static class KeylessCheck
+{
+    /// <summary>Machine configs and helm's release hold keys. The rest needs a command in a pod, or a file of a node.</summary>
+    public const string LeftOut =
+        "machine configs, images, Cilium's values and objects, whether policies are in force, the packet filter, and the validators' RPC";
+
+    public static IReadOnlyList<ObjectQuery> Watched { get; } =
+    [
+        new("v1", "Node"),
+        new("apps/v1", "StatefulSet"),
+        new("apps/v1", "DaemonSet") { Namespace = Cilium.CiliumPlanner.ReleaseNamespace },
+        .. PolicySet.Kinds.Select(policies => new ObjectQuery(policies.ApiVersion, policies.Kind)),
+    ];
+
+    public static async Task<ClusterStatus> JudgeAsync(RunContext run, CancellationToken cancellationToken)
+    {
+        var (desired, nodes) = (run.Wanted, NodeFacts.For(run));
+        await nodes.ObserveAsync(desired.Spec.Nodes, ObservationDepth.Full, cancellationToken);
+        await nodes.ObserveEtcdAsync(cancellationToken);
+        await KubernetesFacts.For(run).ObserveAsync(cancellationToken);
+        await PolicyFacts.For(run).TryObserveAsync(cancellationToken);
+        // The nodes' CA is known, so a node of another cluster is not blamed on a missing secrets.yaml.
+        var observed = WrongMachines.Exclude(desired, run.Facts.Snapshot() with { Local = new() { HasSecrets = true } });
+        var conditions = observed.Cluster.ApiReady ? ListConditions(run, observed).ToList() : [];
+        var unmet = await Task.WhenAll(conditions.Select(one => SingleCheck.CheckAsync(one.Phase, one.Condition, cancellationToken)));
+        var leftovers = Leftovers.Describe(desired.Spec, observed.Cluster).Distinct().ToList();
+        var pending = new Plan([.. PolicyPlanner.Plan(desired, observed).Select(action => action with { Phase = PhaseIds.Policies })], [])
+        {
+            Unknown = [.. UnknownParts.Find(desired, observed).Where(part => !IsUnreadConfig(part))],
+            Problems = [.. unmet.OfType<UnmetVerification>()],
+            Leftovers = [.. leftovers.Select(found => found.Text)],
+            LeftoverNames = leftovers.ToDictionary(found => found.Text, found => found.Name),
+        };
+        return ClusterStatus.From(run, observed, pending) with
+        {
+            Checked = conditions.Select(one => one.Condition.Description).ToHashSet(),
+            NotChecked = LeftOut,
+        };
+
+        bool IsUnreadConfig(UnknownPart part) => part.Node is { } name && observed.Nodes[name].Mode == NodeMode.Configured;
+    }
+
+    private static IEnumerable<(string Phase, Condition Condition)> ListConditions(RunContext run, ObservedState observed) =>
+        [
+            .. EtcdPhase.For(run).Verify().Conditions.Select(condition => (PhaseIds.Etcd, condition)),
+            .. CiliumStatus.For(run).Verify().Conditions.Select(condition => (PhaseIds.Cilium, condition)),
+            .. NodesPhase.For(run).Verify().Conditions.Select(condition => (PhaseIds.Nodes, condition)),
+            .. from node in run.Wanted.Spec.Nodes
+            where observed.Nodes[node.Name].Mode != NodeMode.Unreachable
+            select (
+                PhaseIds.Verify,
+                new Condition($"{node.Name} is ready, with the versions of the spec", node.Name, _ =>
+                    Task.FromResult(JudgeNode(run.Wanted.Spec, node, observed))
+                )
+            ),
+            (PhaseIds.Verify, new Condition("the validators' pods are ready", null, token => JudgeValidatorsAsync(run, token))),
+        ];
+
+    private static Verdict JudgeNode(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
+        (observed.Nodes[node.Name], observed.Cluster.NodeFor(node)?.KubeletVersion) switch
+        {
+            ({ Mode: NodeMode.Maintenance }, _) => Verdict.Waiting("it is in maintenance mode"),
+            ({ Ready: false }, _) => Verdict.Waiting("Talos does not report it ready"),
+            ({ Talos: { } talos }, _) when talos != spec.TalosOf(node) => Verdict.Waiting($"Talos {talos}, not {spec.TalosOf(node)}"),
+            (_, { } kubelet) when kubelet.TrimStart('v') != $"{spec.Kubernetes}".TrimStart('v') => Verdict.Waiting(
+                $"kubelet {kubelet}, not {spec.Kubernetes}"
+            ),
+            _ => Verdict.Met,
+        };
+
+    /// <summary>A validator's pod is ready only while the validator keeps up with its cluster.</summary>
+    private static async Task<Verdict> JudgeValidatorsAsync(RunContext run, CancellationToken cancellationToken)
+    {
+        var sets = await ValidatorFacts.StatefulSetsAsync(run.Kubernetes, cancellationToken);
+        var behind = run
+            .Wanted.Spec.Nodes.Where(node =>
+                DeployedValidator.FindWanted(node, sets).Any(set => (int?)set.Content["status"]?["readyReplicas"] is null or 0)
+            )
+            .Select(node => node.Name)
+            .ToList();
+        return behind.Count == 0 ? Verdict.Met : Verdict.Waiting($"not ready on {string.Join(", ", behind)}", behind[0]);
+    }
+}

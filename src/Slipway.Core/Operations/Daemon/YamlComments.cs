@@ -1,0 +1,33 @@
+using System.Text;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Tokens;
+
+namespace Slipway.Core.Daemon;
+
+internal static class YamlComments
+{
+    /// <summary>Removes the comments and keeps everything else on its line.</summary>
+    /// <returns>Null for a text that is no YAML, or that seems to have a comment inside a value, as a patch in a block has.</returns>
+    public static string? TryRemove(string yaml)
+    {
+        var (plain, next) = (new StringBuilder(), 0);
+        try
+        {
+            for (var scanner = new Scanner(new StringReader(yaml), skipComments: false); scanner.MoveNext(); )
+            {
+                if (scanner.Current is Comment { Start.Index: var start } && start >= next && start < yaml.Length && yaml[(int)start] == '#')
+                {
+                    plain.Append(yaml.AsSpan(next, (int)start - next).TrimEnd(" \t"));
+                    next = yaml.IndexOfAny(['\r', '\n'], (int)start) is >= 0 and var end ? end : yaml.Length;
+                }
+            }
+        }
+        catch (Exception error) when (error is YamlException or InvalidOperationException)
+        {
+            return null;
+        }
+
+        var text = plain.Append(yaml.AsSpan(next)).ToString();
+        return text.Index().Any(at => at.Item == '#' && (at.Index == 0 || !char.IsLetterOrDigit(text[at.Index - 1]))) ? null : text;
+    }
+}
