@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Cilium;
@@ -6,6 +7,7 @@ namespace Slipway.Core.Cilium;
 /// <param name="Line"><c>1.16</c></param>
 /// <param name="TestedKubernetesFirst">The oldest Kubernetes minor that Cilium's end-to-end tests ran on; null when we do not know.</param>
 /// <param name="TestedKubernetesLast">The newest.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CiliumRelease(string Line, int? TestedKubernetesFirst, int? TestedKubernetesLast)
 {
     /// <summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Spec;
 
 /// <summary>Source NAT for pod traffic that leaves the cluster (Cilium's masquerading).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum MasqueradeProfile
 {
     /// <summary>Nobody: pods leave with their pod address. No NAT rule in iptables; needs a router that knows the way back.</summary>
@@ -16,6 +18,7 @@ public enum MasqueradeProfile
 }
 
 /// <summary>The source of the chart values that no key of the spec decides.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CiliumDefaults
 {
     /// <summary>Slipway's values for Talos and validators: metrics, Hubble's relay, the bandwidth manager and more.</summary>
@@ -26,6 +29,7 @@ public enum CiliumDefaults
 }
 
 /// <summary>Selects the user of the NIC's XDP hook for load balancing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum AccelerationProfile
 {
     /// <summary>Not Cilium: the hook is left to Slipway's own program, or to the validator.</summary>
@@ -37,6 +41,7 @@ public enum AccelerationProfile
 }
 
 /// <summary>Where a node keeps Hubble's log of refused connections.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum FlowLogPlace
 {
     /// <summary>In memory: /var/run is no disk on Talos. Gone after a reboot.</summary>
@@ -45,6 +50,7 @@ public enum FlowLogPlace
     Disk,
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ChartSourceKind
 {
     Repository,
@@ -57,12 +63,14 @@ public enum ChartSourceKind
 }
 
 /// <param name="Location">Repository URL, oci:// reference or path.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ChartSource(ChartSourceKind Kind, string Location)
 {
     /// <summary><c>sha256:</c> and the hexadecimal digits, over the chart's archive; null takes what comes.</summary>
     public string? Digest { get; init; }
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CiliumSpec
 {
     public static ReleaseVersion DefaultVersion { get; } = new(1, 16, 19);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using Slipway.Core.Configs.Generation;
 using Slipway.MachineConfig.Formats;
@@ -6,6 +7,7 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Core.Spec;
 
 /// <summary>The desired state of one cluster: cluster.yaml, read and checked, with every default filled in.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterSpec
 {
     /// <summary>A DNS label; names the cluster in Talos, the talosconfig context and Cilium.</summary>
@@ -146,6 +148,7 @@ public sealed record ClusterSpec
 }
 
 /// <summary>Where machine configs start from: null generates, else a path to a config that the user already has.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BaseConfigSpec
 {
     public string? ControlPlane { get; init; }
@@ -155,6 +158,7 @@ public sealed record BaseConfigSpec
 
 /// <summary>A patch in a file (path relative to cluster.yaml) or written out in the spec; exactly one is set.</summary>
 /// <param name="Line">Where in cluster.yaml it stands, for findings.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PatchRef(string? Path, string? Inline, int Line)
 {
     /// <summary>The inline patch with each value at its line and column of cluster.yaml; null when it was not read from one.</summary>

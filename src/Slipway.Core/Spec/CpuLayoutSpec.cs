@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Spec;
 
 /// <summary>Which CPUs do what. The sets do not overlap, except that the network may be left to the housekeeping CPUs.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CpuLayoutSpec
 {
     /// <summary>Kernel threads, kubelet, container runtime and every pod that has no CPUs of its own.</summary>
@@ -43,6 +46,7 @@ public sealed record CpuLayoutSpec
 }
 
 /// <summary>How far the kernel keeps its own work off the workload CPUs.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CpuIsolation
 {
     None,
@@ -59,4 +63,5 @@ public enum CpuIsolation
 
 /// <param name="Vendor">amd or intel.</param>
 /// <param name="Mode">active, guided or passive.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FrequencyDriver(string Vendor, string Mode);

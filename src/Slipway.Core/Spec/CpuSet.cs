@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
@@ -13,6 +14,7 @@ namespace Slipway.Core.Spec;
 /// A set of logical CPUs by their numbers in the kernel. As text it has the kernel's list form (<c>0-3,8</c>), and as a
 /// mask its bitmap form (<c>1,0000000f</c>: Documentation/core-api/printk-formats.rst, "%*pb[l]").
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CpuSet : IEquatable<CpuSet>
 {
     /// <summary>No kernel is built for more (x86 Kconfig, NR_CPUS_RANGE_END).</summary>

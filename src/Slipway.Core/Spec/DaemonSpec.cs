@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Spec;
 
 /// <summary>What 'slipway serve' may change by itself.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonSpec
 {
     public DaemonPolicy Policy { get; init; } = DaemonPolicy.Observe;
@@ -12,6 +15,7 @@ public sealed record DaemonSpec
 }
 
 /// <summary>Each allows all that the one before it allows.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum DaemonPolicy
 {
     /// <summary>Reports drift, and changes nothing.</summary>
@@ -25,6 +29,7 @@ public enum DaemonPolicy
 }
 
 /// <summary>When a wiped worker is installed again. A control plane always waits for approval.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum WorkerReinstall
 {
     AfterApproval,

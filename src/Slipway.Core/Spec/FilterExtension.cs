@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Filter;
 
 /// <summary>The filter extension's name on a node, and where its agent writes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FilterExtension
 {
     /// <summary>As the extension's manifest calls itself, and the service in it.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Spec;
 
 /// <summary>The keys that a link and its VLAN both have.</summary>
@@ -13,6 +15,7 @@ internal interface ILinkAddressing
 }
 
 /// <summary>A network interface of a node.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InterfaceSpec : ILinkAddressing
 {
     /// <summary>Link name such as <c>enp1s0</c>.</summary>
@@ -45,6 +48,7 @@ public sealed record InterfaceSpec : ILinkAddressing
 
 /// <summary>A tagged VLAN on the interface, which then carries the node's addresses.</summary>
 /// <param name="Id">1 to 4094.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VlanSpec(int Id, IReadOnlyList<string> Addresses, string? Gateway) : ILinkAddressing
 {
     /// <summary>Default gateway for IPv6, beside one for IPv4.</summary>
@@ -56,9 +60,11 @@ public sealed record VlanSpec(int Id, IReadOnlyList<string> Addresses, string? G
 /// <summary>A static route.</summary>
 /// <param name="Destination">A CIDR with zero host bits.</param>
 /// <param name="Gateway">Null when the destination is on the link.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RouteSpec(string Destination, string? Gateway);
 
 /// <summary>Several NICs that work as one link (Linux: Documentation/networking/bonding.rst).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BondSpec
 {
     public const string DefaultMode = "802.3ad";
@@ -81,6 +87,7 @@ public sealed record BondSpec
 /// <summary>A NIC by exactly one of its marks.</summary>
 /// <param name="Mac">Permanent address, lower case.</param>
 /// <param name="Pci">Address on the bus, such as <c>0000:81:00.0</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BondMember(string? Name, string? Mac, string? Pci)
 {
     public override string ToString() => Name ?? Mac ?? Pci ?? "";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.RegularExpressions;
 
@@ -6,6 +7,7 @@ namespace Slipway.Core.Spec;
 /// <summary>
 /// A time that returns every week, as <c>Sat,Sun 02:00-06:00 Europe/Berlin</c>. One that ends before it begins ends the next day.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class MaintenanceWindow
 {
     private const string Day = "(Mon|Tue|Wed|Thu|Fri|Sat|Sun)";

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Net;
 
 namespace Slipway.Core.Spec;
 
 /// <summary>Encapsulation of the packets of pods between nodes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum TunnelProtocol
 {
     /// <summary>Native routing: packets keep their pod addresses on the wire.</summary>
@@ -16,6 +18,7 @@ public enum TunnelProtocol
 }
 
 /// <summary>Address ranges, each in CIDR form with the host bits zero.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NetworkSpec
 {
     /// <summary>Talos' default pod CIDR (its constants, DefaultIPv4PodNet).</summary>

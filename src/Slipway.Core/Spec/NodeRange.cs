@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using Slipway.Core.Failures;
@@ -11,6 +12,7 @@ namespace Slipway.Core.Spec;
 /// Nodes as a person types them: <c>10.0.0.11-13,10.0.0.21,cp4.example.org,fd00::11</c>. A range goes over the last part of an
 /// IPv4 address (<c>10.0.0.11-13</c>) or from one whole address to another (<c>10.0.0.250-10.0.1.5</c>).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeRange
 {
     /// <summary>More in one command is a slip of the finger.</summary>

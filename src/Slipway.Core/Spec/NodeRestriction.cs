@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Spec;
 
 /// <summary>
 /// Labels that Kubernetes' admission plugin NodeRestriction lets no node give itself (Kubernetes: plugin/pkg/admission/noderestriction). On
 /// a worker Talos sets labels as the node; on a control plane as an administrator.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeRestriction
 {
     internal const string Expected = "a prefix of your own, or node.kubernetes.io/";

@@ -1,7 +1,9 @@
+using System.ComponentModel;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Spec;
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum NodeRole
 {
     ControlPlane,
@@ -89,6 +91,7 @@ public sealed record NodeSpec
 /// Marks by which a machine is known. Those given must all match (SMBIOS SystemInformation and LinkStatus of the node);
 /// with none, the address alone is trusted.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeIdentity
 {
     /// <summary>SMBIOS system UUID, lower case.</summary>
@@ -104,6 +107,7 @@ public sealed record NodeIdentity
 }
 
 /// <summary>Marks by which a disk is known. They stay the same over reboots and installs.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record DiskMark
 {
     /// <summary>Folder of udev's links to disks. Talos lists them as a disk's symlinks.</summary>
@@ -121,6 +125,7 @@ public abstract record DiskMark
 }
 
 /// <summary>The disk that Talos is installed on: exactly one of serial, WWID and device is given.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstallSpec : DiskMark
 {
     /// <summary>Such as <c>/dev/nvme0n1</c>, which can change between boots, or a link in <c>/dev/disk/by-id</c>.</summary>
@@ -131,6 +136,7 @@ public sealed record InstallSpec : DiskMark
 }
 
 /// <summary>A disk that Talos formats once, and whose volume it mounts: exactly one of serial, WWID and link is given.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DataDiskSpec : DiskMark
 {
     /// <summary>Folder of the node that has a folder for each volume.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec.Formats;
@@ -5,6 +6,7 @@ using Slipway.Core.Spec.Formats;
 namespace Slipway.Core.Spec;
 
 /// <summary>An entry of <c>policies.open</c>, as it is written.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OpeningSpec
 {
     /// <summary>Such as <c>9898/udp</c>, <c>9000-9010/tcp</c> or <c>gre</c>. Empty for those of the preset with the entry's name.</summary>

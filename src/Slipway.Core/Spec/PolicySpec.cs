@@ -1,8 +1,10 @@
 using System.Collections.ObjectModel;
+using System.ComponentModel;
 
 namespace Slipway.Core.Spec;
 
 /// <summary>Allowed clients of a validator's RPC besides the Jupiter API pods.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RpcClient
 {
     Operators,
@@ -11,6 +13,7 @@ public enum RpcClient
     Nodes,
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PolicySpec
 {
     /// <summary>
@@ -62,6 +65,7 @@ public sealed record PolicySpec
 }
 
 /// <summary>Both ends included.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PortRange(int First, int Last)
 {
     /// <summary><c>8000-8002</c>, or a single port.</summary>

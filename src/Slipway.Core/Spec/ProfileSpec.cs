@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Spec;
 
 /// <summary>
 /// Settings shared by nodes of one kind: client, boot, CPUs, memory and NIC. All other settings derive from them.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProfileSpec
 {
     private readonly ValidatorClient? _client;
@@ -63,6 +66,7 @@ internal static class XdpSlots
 }
 
 /// <summary>How a machine starts Talos, which decides where kernel arguments have to stand.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum BootLoader
 {
     /// <summary>
@@ -75,6 +79,7 @@ public enum BootLoader
 }
 
 /// <summary>Numbers of huge pages that are set aside at boot.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HugePagesSpec
 {
     /// <summary>Number of pages of 1 GiB.</summary>
@@ -85,6 +90,7 @@ public sealed record HugePagesSpec
 }
 
 /// <summary>How the node's main NIC is set. Null, everywhere here, leaves what the driver chose.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NicLayoutSpec
 {
     /// <summary>Combined RX/TX queues ("channels"); 1 on a NIC that has but one.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Slipway.Core.Spec.Keys;
 using Slipway.Core.Spec.Reading;
@@ -9,6 +10,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec;
 
 /// <summary>Reads from cluster.yaml only how to reach the cluster, for the emergency switches: no mistake in the rest stops it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class SpecAccess
 {
     private static readonly string[] s_keys = ["name", "endpoint", "secrets"];

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Spec.Keys;
 using Slipway.Core.Spec.Reading;
 using Slipway.Core.Spec.Rules;
@@ -8,6 +9,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec;
 
 /// <summary>Reads cluster.yaml: strictly, and with every finding at once, each with its line and column.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpecReader
 {
     /// <summary>A spec of 5,000 nodes with much to say of each has some 200,000 values; more is not a spec.</summary>
@@ -77,6 +79,7 @@ public static class SpecReader
 /// <summary>A spec that can be used, and everything that was found in it.</summary>
 /// <param name="Spec">Null when <paramref name="Findings"/> has an error.</param>
 /// <param name="Findings">In the order of the file; warnings too.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpecResult(ClusterSpec? Spec, IReadOnlyList<Diagnostic> Findings)
 {
     public bool HasErrors => Findings.Any(finding => finding.Severity == Severity.Error);

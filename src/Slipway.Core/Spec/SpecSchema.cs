@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -7,6 +8,7 @@ using Slipway.Core.Spec.Shapes;
 namespace Slipway.Core.Spec;
 
 /// <summary>The JSON Schema of cluster.yaml (draft 2020-12), for editors; made from the same table that the reader uses.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpecSchema
 {
     private static readonly JsonSerializerOptions Indented = new()

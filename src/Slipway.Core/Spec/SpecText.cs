@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Spec.Keys;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
@@ -6,6 +7,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec;
 
 /// <summary>Changes one value in the text of a cluster.yaml and leaves everything else, comments included, as it was written.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpecText
 {
     /// <summary>The same spec with another mode of the filter.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Spec;
 
 /// <summary>The names of the clients, as cluster.yaml and talos-patches write them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValidatorClients
 {
     private static readonly (ValidatorClient Client, string Name)[] s_names =
@@ -25,6 +28,7 @@ public static class ValidatorClients
 }
 
 /// <summary>The Solana client that a node is for: what it needs of kernel and container runtime follows from it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ValidatorClient
 {
     /// <summary>None that Slipway knows: a database, a bare control plane.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies;
@@ -10,6 +11,7 @@ namespace Slipway.Core.Policies;
 /// The label must not be under kubernetes.io: Cilium's default label filter drops those from a host's identity, and a
 /// nodeSelector on <c>kubernetes.io/hostname</c> would select no node and protect nothing, without an error.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValidatorNodes
 {
     public const string LabelKey = "slipway/role";

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Spec;
 
 /// <summary>The XDP filter on validator nodes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record XdpSpec
 {
     public FilterMode Mode { get; init; } = FilterMode.Off;
@@ -20,6 +22,7 @@ public sealed record XdpSpec
     public LimitsSpec? Limits { get; init; }
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum FilterMode
 {
     Off,
@@ -34,6 +37,7 @@ public enum FilterMode
 }
 
 /// <summary>Changes to the filter's rate limits. Null keeps the default.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LimitsSpec
 {
     public GroupLimitsSpec? Unknown { get; init; }
@@ -47,6 +51,7 @@ public sealed record LimitsSpec
 }
 
 /// <summary>The limits of one group of senders.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GroupLimitsSpec
 {
     /// <summary>For each sender.</summary>
@@ -60,6 +65,7 @@ public sealed record GroupLimitsSpec
 }
 
 /// <summary>A token bucket.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RateSpec
 {
     /// <summary>Null for no limit.</summary>
@@ -70,6 +76,7 @@ public sealed record RateSpec
 }
 
 /// <summary>Where the filter's agents learn who has stake. Exactly one of the two.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StakeSpec
 {
     /// <summary>A Solana RPC: by https, or the validator's own on the node by http.</summary>

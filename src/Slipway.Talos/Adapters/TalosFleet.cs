@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using Slipway.Core.Doctor;
 using Slipway.Core.Ports;
 using Slipway.Core.Secrets;
@@ -8,6 +9,7 @@ using Slipway.Talos.Connections;
 namespace Slipway.Talos.Adapters;
 
 /// <summary>The nodes of one cluster, each contacted directly or through one of the <see cref="Endpoints"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TalosFleet : ITalosFleet
 {
     // A name may stand for another machine within one command: 'node replace' gives it another address, a wipe another fingerprint.

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Reflection;
 using Slipway.Tests.Architecture;
 
@@ -31,6 +32,17 @@ public sealed class PublicApiTests
         var added = PublicApi.Lines(Load(project)).Select(Snapshot.Owner).Except(RecordedTypes(project)).ToList();
 
         Assert.True(added.Count == 0, $"Make these internal; all projects see each other's internals: {string.Join(", ", added)}");
+    }
+
+    [Fact]
+    public void Editors_offer_a_user_of_the_Talos_client_the_types_that_it_returns_and_not_the_plumbing_of_the_core()
+    {
+        var types = Load("Slipway.Core").GetExportedTypes().Where(type => !type.IsNested).ToList();
+
+        var offered = types.Where(type => !type.IsDefined(typeof(EditorBrowsableAttribute), inherit: false)).Select(type => type.Name);
+
+        Assert.Superset(new HashSet<string> { "SlipwayException", "FailureReason", "SecretsBundle", "EtcdMember" }, offered.ToHashSet());
+        Assert.InRange(offered.Count(), 0, types.Count / 10);
     }
 
     [Theory]

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Net;
 using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Spec.Drafting;
 
 /// <summary>Chooses an entry of network.operatorCIDRs from the address that the operator's computer sends from.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DraftOperators
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec.Formats;
@@ -7,6 +8,7 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Spec.Drafting;
 
 /// <summary>Drafts machines for a cluster.yaml that exists already.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeDraft
 {
     /// <summary>The nodes as items of the list <c>nodes</c>, with the dash in column 3.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Doctor;
 using Slipway.Core.Observing;
 using Slipway.MachineConfig.Versions;
@@ -5,6 +6,7 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Core.Spec.Drafting;
 
 /// <summary>Input from which <see cref="SpecWriter"/> writes a cluster.yaml: the operator's choices and the nodes' facts.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpecDraft
 {
     /// <summary>Name of the cluster.</summary>
@@ -27,6 +29,7 @@ public sealed record SpecDraft
 }
 
 /// <summary>One node of a drafted spec.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DraftNode
 {
     /// <summary>Where its Talos API answered: IP address or DNS name.</summary>

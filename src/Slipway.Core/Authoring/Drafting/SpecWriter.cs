@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using Slipway.Core.Cilium;
@@ -11,6 +12,7 @@ namespace Slipway.Core.Spec.Drafting;
 /// Writes the commented cluster.yaml that an operator starts from. Everything in it that the nodes said is checked first:
 /// what <see cref="SpecReader"/> would refuse is left out, with a comment.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpecWriter
 {
     private static readonly string[] PodRanges = [NetworkSpec.DefaultPodCidr, "10.128.0.0/11", "172.16.0.0/12", "100.64.0.0/11"];

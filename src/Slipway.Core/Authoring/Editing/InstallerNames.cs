@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Installers;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
@@ -8,6 +9,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Spec.Editing;
 
 /// <summary>An installer as cluster.yaml names it: an image reference, or the path of an archive.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstallerName(string Value, bool IsArchive)
 {
     public string Key => IsArchive ? InstallerNames.ArchiveKey : "installer";
@@ -16,6 +18,7 @@ public sealed record InstallerName(string Value, bool IsArchive)
 }
 
 /// <summary>Writes the installers of nodes into the text of a cluster.yaml. Everything else stays as it was written.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstallerNames
 {
     internal const string ArchiveKey = "installerArchive";

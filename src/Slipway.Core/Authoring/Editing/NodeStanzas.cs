@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
@@ -10,6 +11,7 @@ namespace Slipway.Core.Spec.Editing;
 /// Adds, changes and removes single nodes in the text of a cluster.yaml. Everything else stays as it was written, byte for byte. Where the
 /// text has a form that this does not know, the answer is null, and the operator has to edit it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeStanzas
 {
     /// <summary>The text without these nodes. Comments beside them go with them; those above them stay.</summary>

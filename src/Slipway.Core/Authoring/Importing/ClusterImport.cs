@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Cilium;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
@@ -11,6 +12,7 @@ namespace Slipway.Core.Importing;
 /// Makes a spec of a living cluster, such that a plan against it changes nothing that runs. Settings without a spec key become patches,
 /// found by rendering each node's config from the spec and comparing it with the living one.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClusterImport
 {
     private const string All = "all";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
@@ -8,6 +9,7 @@ namespace Slipway.Core.Importing;
 /// <param name="Text">The cluster.yaml. It has no secrets but those among Cilium's values.</param>
 /// <param name="Files">Patches and lists that it names, by their paths relative to it. They may hold secrets.</param>
 /// <param name="Notes">All that the operator must know before the first run, one sentence each.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ImportedSpec(string Text, IReadOnlyDictionary<string, Sensitive> Files, IReadOnlyList<string> Notes)
 {
     /// <summary>The notes about nodes and settings that the spec lacks; empty when it is complete.</summary>

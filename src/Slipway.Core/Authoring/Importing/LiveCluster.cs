@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Rendering;
@@ -16,6 +17,7 @@ namespace Slipway.Core.Importing;
 /// <param name="Nodes">Those that answered, control planes first.</param>
 /// <param name="Secrets">From the config of a control plane.</param>
 /// <param name="Cluster">Facts from Kubernetes and helm; nothing when the API does not answer.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LiveCluster(IReadOnlyList<LiveNode> Nodes, SecretsBundle Secrets, ClusterObservation Cluster)
 {
     /// <summary>Nodes and APIs that did not answer, one sentence each.</summary>
@@ -33,6 +35,7 @@ public sealed record LiveCluster(IReadOnlyList<LiveNode> Nodes, SecretsBundle Se
 /// <summary>A node that has its config.</summary>
 /// <param name="Address">Where its Talos API answered.</param>
 /// <param name="Registered">Its name in Kubernetes; null when Kubernetes did not tell.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LiveNode(NodeObservation Seen, string Address, string? Registered)
 {
     internal ReleaseVersion Talos { get; } = Seen.Talos ?? throw new ArgumentException("a node without a version", nameof(Seen));

@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Benchmarks;
 
 /// <summary>One measured value and its target.</summary>
 /// <param name="Id">Stays the same over versions: runs are compared by it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BenchFigure(string Id, string Title, string Unit)
 {
     /// <summary>Null when it could not be measured.</summary>

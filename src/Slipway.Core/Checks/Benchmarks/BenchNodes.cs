@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Benchmarks;
 
 /// <summary>Chooses two nodes to measure between, where the operator names none.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BenchNodes
 {
     /// <summary>A validator answers, and its nearest kin asks. In a cluster of one node it asks itself.</summary>

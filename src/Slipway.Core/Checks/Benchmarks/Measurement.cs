@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Probes.Reports;
 
 namespace Slipway.Core.Benchmarks;
 
 /// <summary>A probe's report, or the reason why there is none.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Measurement(ProbeReport? Report, string? Problem)
 {
     public static Measurement From(ProbeReport report) => new(report.Problem is null ? report : null, report.Problem);
@@ -11,6 +13,7 @@ public sealed record Measurement(ProbeReport? Report, string? Problem)
 }
 
 /// <summary>All measurements of one 'slipway bench network'.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NetworkMeasurements
 {
     public required GossipMeasurements Gossip { get; init; }
@@ -31,6 +34,7 @@ public sealed record NetworkMeasurements
 /// <param name="Steady">At the target's rate.</param>
 /// <param name="Receiving">BPF programs of the receiving node at the steady rate.</param>
 /// <param name="Sending">Those of the sending node, where Cilium may cost more.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GossipMeasurements(Measurement Flood, Measurement Steady, Measurement Receiving, Measurement Sending)
 {
     public static GossipMeasurements Missing(Measurement reason) => new(reason, reason, reason, reason);

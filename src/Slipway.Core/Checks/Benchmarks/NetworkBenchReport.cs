@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Benchmarks;
 
 /// <param name="From">The node that sent.</param>
 /// <param name="To">The node that answered.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NetworkBenchReport(DateTimeOffset Time, string From, string To, IReadOnlyList<BenchFigure> Figures)
 {
     /// <summary>True for a run on a simulated cluster.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Probes.Reports;
 
 namespace Slipway.Core.Benchmarks;
 
 /// <summary>Turns measurements into figures, each beside its target.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NetworkFigures
 {
     /// <summary>Packets a second that a validator's gossip port has to take.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Doctor;
 
 /// <summary>One line of a checkup. A value, free of secrets; its names are those of the JSON that <c>doctor -o json</c> prints.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CheckLine
 {
     /// <summary>The check's id, such as <c>link.mtu</c>; stable, for scripts.</summary>
@@ -70,6 +72,7 @@ public sealed record CheckLine
 }
 
 /// <summary>How one line of a checkup ended.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CheckOutcome
 {
     Pass,

@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Doctor;
 
 /// <summary>When a check has something to say.</summary>
 [Flags]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CheckStages
 {
     None = 0,

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Doctor;
 
 /// <summary>The checkup of some nodes: what <c>slipway doctor</c> tells.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DoctorReport
 {
     /// <summary>Null when nodes were looked at without a spec.</summary>
@@ -26,6 +29,7 @@ public sealed record DoctorReport
 }
 
 /// <summary>Check results for one node.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeCheckup
 {
     public required string Node { get; init; }

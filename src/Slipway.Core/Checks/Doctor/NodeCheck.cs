@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Doctor;
@@ -6,6 +7,7 @@ namespace Slipway.Core.Doctor;
 /// One thing that is looked at on a node. A check is pure: it names the files that it needs, somebody fetches them, and it judges
 /// what is there. To add one: put it into the list of its subject, in the folder Checks.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class NodeCheck
 {
     /// <summary>Such as <c>link.mtu</c>; stable, for scripts.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Doctor.Checks;
 
 namespace Slipway.Core.Doctor;
 
 /// <summary>All that is looked at on a node, in the order in which it is told. The preflight of a run is the same list.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeChecks
 {
     public static IReadOnlyList<NodeCheck> All { get; } =

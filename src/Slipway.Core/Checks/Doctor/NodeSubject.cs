@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Filter;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
@@ -10,6 +11,7 @@ namespace Slipway.Core.Doctor;
 /// <summary>
 /// One node as a check sees it: what is wanted of it and what was seen. Checks are functions of this and of nothing else.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeSubject
 {
     /// <summary>Null when nodes are looked at without a spec.</summary>

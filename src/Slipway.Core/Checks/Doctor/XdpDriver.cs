@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Doctor;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace Slipway.Core.Doctor;
 /// <param name="Frags">Takes frames that span pages, which an MTU above <paramref name="MaxMtu"/> needs.</param>
 /// <param name="MaxMtu">Largest MTU of a program without fragments; 0 when it is not known.</param>
 /// <param name="Note">Extra note for the operator; null when there is nothing.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record XdpDriver(string Name, bool Frags, int MaxMtu, string? Note = null)
 {
     private static readonly Dictionary<string, XdpDriver> Known = new XdpDriver[]

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Benchmarks;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Observing;
@@ -7,6 +8,7 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Evidence;
 
 /// <summary>All that was asked, beside what was wanted: what criteria judge by.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterAnswers
 {
     public required DesiredState Desired { get; init; }
@@ -44,7 +46,9 @@ public sealed record ClusterAnswers
 /// <summary>A DaemonSet or Deployment.</summary>
 /// <param name="Ready">Pods ready, of <paramref name="Desired"/>.</param>
 /// <param name="IsCurrent">Whether these pods are of its newest version.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Component(string Name, int Desired, int Ready, bool IsCurrent);
 
 /// <param name="Summary">The last line that the tests printed.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SuiteResult(bool HasPassed, string Summary);

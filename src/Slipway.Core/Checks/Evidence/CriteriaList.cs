@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Evidence.Criteria;
 
 namespace Slipway.Core.Evidence;
 
 /// <summary>Everything that a cluster has to prove, in the order in which it is told.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CriteriaList
 {
     private static readonly (string Area, IReadOnlyList<Criterion> Criteria)[] s_areas =

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Evidence;
 
 /// <summary>A criterion and what became of it. Its names are those of the JSON that <c>verify -o json</c> prints.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EvidenceLine
 {
     /// <summary>Such as <c>policies.in-force</c>; stable, for scripts.</summary>
@@ -21,6 +24,7 @@ public sealed record EvidenceLine
 }
 
 /// <summary>How a criterion ended. The order is that in which one of them decides a line: the last wins.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum EvidenceOutcome
 {
     /// <summary>The spec does not ask for it, this cluster cannot show it, or it was skipped.</summary>

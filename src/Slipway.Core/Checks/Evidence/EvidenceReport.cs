@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Slipway.Core.Evidence.Criteria;
 
 namespace Slipway.Core.Evidence;
 
 /// <summary>Results of <c>slipway verify</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EvidenceReport
 {
     public required string Cluster { get; init; }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence;
@@ -5,6 +6,7 @@ namespace Slipway.Core.Evidence;
 /// <summary>A <see cref="Verdict"/> on one answer, in the words of <c>verify</c>.</summary>
 /// <param name="Value">The part of the answer that shows it.</param>
 /// <param name="Fix">Suggested fix; null when nothing is to be done.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Finding(EvidenceOutcome Outcome, string Value, string? Fix = null)
 {
     /// <summary>How many of what the value names; null when it is no number. It differs between nodes that are otherwise alike.</summary>

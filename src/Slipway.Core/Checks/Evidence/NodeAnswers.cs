@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Doctor;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Filter;
@@ -6,6 +7,7 @@ using Slipway.Core.Flows;
 namespace Slipway.Core.Evidence;
 
 /// <summary>All that was asked on one node: of its Cilium agent, of its packet filter and of Talos.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeAnswers
 {
     /// <summary>Its name in the spec.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Flows;
 using Slipway.Core.Probes.Reports;
@@ -5,6 +6,7 @@ using Slipway.Core.Probes.Reports;
 namespace Slipway.Core.Evidence;
 
 /// <summary>Results of network tests by short-lived pods.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProbeAnswers
 {
     /// <summary>An external host that validators and Jupiter pods need.</summary>

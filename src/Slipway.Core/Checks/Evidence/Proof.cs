@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Running;
@@ -5,6 +6,7 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Evidence;
 
 /// <summary>A finding with the command that anybody can repeat to see the same.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Proof
 {
     public required EvidenceOutcome Outcome { get; init; }

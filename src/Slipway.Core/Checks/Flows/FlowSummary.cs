@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Flows;
 
 /// <summary>Refused packets in rows: source, destination, count and reason.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FlowSummary
 {
     /// <summary>Flows that passed only because of audit mode, the most frequent first.</summary>
@@ -106,6 +109,7 @@ public sealed record FlowSummary
 }
 
 /// <summary>Packets that were refused for the same reason on their way from one peer to another.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FlowRow
 {
     /// <summary>Whatever is neither pod nor node and has no known name; <see cref="Addresses"/> tell more.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
@@ -15,6 +16,7 @@ namespace Slipway.Core.Refusals;
 /// Finds changes that a running cluster cannot take. Talos calls most of them "live", which is what happens to the machine and not to
 /// Kubernetes. Unobserved parts are not checked here.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ChangeRefusals
 {
     public static IReadOnlyList<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>

@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Support;
 
 /// <summary>The last lines of a log of any length: as many as a bundle may hold, and no more in memory.</summary>
 /// <param name="most">Characters that may stay.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogEnd(long most)
 {
     private readonly Queue<string> _lines = new();

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.MachineConfig;
 
 namespace Slipway.Core.Support;
 
 /// <summary>Takes out of Kubernetes objects what may hold secrets under any name, and what only takes room.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ObjectCleaner
 {
     private static readonly string[] s_dropped = ["managedFields", "kubectl.kubernetes.io/last-applied-configuration"];

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Comparing;
 using Slipway.MachineConfig.Diagnostics;
@@ -7,6 +8,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Support;
 
 /// <summary>An operator's files may hold secrets of any form: in chart values, patches and files of a node.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OperatorFiles
 {
     /// <summary>

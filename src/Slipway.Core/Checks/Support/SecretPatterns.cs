@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Comparing;
@@ -8,6 +9,7 @@ namespace Slipway.Core.Support;
 /// Masks whatever looks like a key, a token or a password, in text of any kind. Secrets that nobody knows beforehand, such as a pod's own,
 /// are found by their form. It rather masks a harmless identifier than shows a secret.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class SecretPatterns
 {
     /// <summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Support;
 
 /// <summary>Makes a text fit for a bundle: bounded, and without secrets.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SupportText
 {
     /// <summary>Characters of one file.</summary>
@@ -45,4 +48,5 @@ public static class SupportText
 /// <param name="Path">Inside the bundle, such as <c>nodes/w1/cilium-agent.log</c>.</param>
 /// <param name="Text">Null when it could not be had.</param>
 /// <param name="Problem">Why not, or what was cut off; null when all is there.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SupportItem(string Path, string? Text, string? Problem);

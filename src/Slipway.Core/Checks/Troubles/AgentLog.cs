@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Slipway.Core.Doctor;
 using Slipway.Core.Running;
@@ -5,6 +6,7 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Troubles;
 
 /// <summary>Finds known failures in the log of Cilium's agent, from its last start to now.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class AgentLog
 {
     /// <summary>Kernel logs inside an error can be long; the cause comes first.</summary>

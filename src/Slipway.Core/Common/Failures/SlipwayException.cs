@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Failures;
 
 /// <summary>
@@ -34,6 +36,7 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
 }
 
 /// <summary>The only advice for a machine that did not answer in time: it may be slow, so nothing that destroys is suggested.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LateAnswer
 {
     public const string Hint = "it may only be slow: try again, or wait longer with a larger --request-timeout";
@@ -46,6 +49,7 @@ public static class LateAnswer
 }
 
 /// <summary>Says in an operator's words what ended a connection: .NET tells it in terms of its own classes and settings.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConnectionText
 {
     public static string Describe(Exception error)

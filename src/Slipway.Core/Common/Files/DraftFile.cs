@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 #if XDP_AGENT // The node agent compiles this file too, and tests see both.
 namespace Slipway.Agent.Files;
 
@@ -10,6 +12,7 @@ namespace Slipway.Core.Files;
 /// A file that is written under a hidden name and renamed when it is complete: a crash leaves the old content or the new. A draft that
 /// was not renamed is deleted at the end. All members throw the errors of the file system.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DraftFile : IDisposable
 {
     public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
@@ -6,6 +7,7 @@ namespace Slipway.Core.Files;
 
 /// <summary>Owner, group and type of a file, which .NET does not report. Source: statx(2), and stat(2) of macOS.</summary>
 /// <param name="IsRegular">False for a folder, device, pipe or socket, and for a link that was not followed.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record FileStatus(uint Owner, uint Group, bool IsRegular)
 {
     /// <returns>Null when the file does not exist, and on systems other than Linux and macOS.</returns>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Slipway.Core.Failures;
 
@@ -7,6 +8,7 @@ namespace Slipway.Core.Files;
 /// Tells whether others on this machine could have put something into a folder. A state folder's content decides what Slipway does
 /// with a cluster, so one that others may write to is refused, as ssh refuses its own files.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class FolderOwner
 {
     private const UnixFileMode OthersMayWrite = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;

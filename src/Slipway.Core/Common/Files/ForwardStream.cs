@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Files;
 
 /// <summary>Base of streams that are read once from start to end: no seeking, no writing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ForwardStream : Stream
 {
     /// <summary>Bytes read so far.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Slipway.Core.Files;
 
 /// <summary>Keeps files with secrets out of git, by the <c>.gitignore</c> beside them. That file is the user's: its lines stay.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GitIgnore
 {
     private const string FileName = ".gitignore";

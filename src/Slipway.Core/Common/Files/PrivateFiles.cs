@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text;
 using Slipway.Core.Failures;
 
 namespace Slipway.Core.Files;
 
 /// <summary>Files and folders for their owner only, written so that a crash leaves the old content or the new, never half.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PrivateFiles
 {
     /// <summary>Makes the folder, and those above it that are missing, each with mode 0700.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
@@ -8,6 +9,7 @@ namespace Slipway.Core.Files;
 /// Reads files that somebody names, whatever they turn out to be: a pipe without a writer, a device without an end or a disk image
 /// must neither hang the program nor fill its memory.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class RegularFile
 {
     /// <summary>For specs, patches, configs and secrets: a thousand times what they have.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Slipway.Core.Failures;
 using Slipway.MachineConfig;
@@ -9,6 +10,7 @@ namespace Slipway.Core.Files;
 /// Files that hold secrets: mode 0600, in a folder of mode 0700 when the folder is ours to make, named in a
 /// <c>.gitignore</c> beside them, whole or not there at all, and never overwritten unasked.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SecretFiles
 {
     private const UnixFileMode OthersMayRead = UnixFileMode.GroupRead | UnixFileMode.OtherRead;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
@@ -10,6 +11,7 @@ namespace Slipway.Core.Files;
 /// A file with secrets for a program that is started next. It is deleted with this object, or by the next run when this process is killed.
 /// The kernel keeps it locked until both this process and the program have ended, however they end.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class TemporarySecretFile : IDisposable
 {
     private readonly FileStream _file;

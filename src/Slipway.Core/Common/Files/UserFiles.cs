@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Slipway.Core.Files;
@@ -6,6 +7,7 @@ namespace Slipway.Core.Files;
 /// Writes files that belong to the user and hold no keys, such as the spec or a report. A file that exists keeps its mode, owner and
 /// group, and keeps its content when the write fails. All members throw the errors of the file system.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UserFiles
 {
     /// <summary>Changes a file that exists. A link to it stays a link.</summary>

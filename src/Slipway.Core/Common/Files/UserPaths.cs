@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Files;
 
 /// <summary>Paths as people write them. No shell expands the <c>~</c> in a file or in <c>--file=~/x</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UserPaths
 {
     /// <summary>Returns the absolute path, with a leading <c>~</c> as the home folder.</summary>

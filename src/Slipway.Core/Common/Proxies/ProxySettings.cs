@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using Slipway.MachineConfig;
@@ -113,6 +114,7 @@ internal sealed record ProxyServer(string Scheme, string Host, int Port, string 
     public override string ToString() => $"the proxy {Scheme}://{JoinHostPort(Host, Port)} ({Source})";
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ProxyFailure
 {
     /// <summary>The URL or the login is wrong: waiting does not help.</summary>
@@ -126,6 +128,7 @@ public enum ProxyFailure
 }
 
 /// <summary>A connection through a proxy failed. The message names the proxy without its login.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ProxyException(ProxyFailure failure, string message) : IOException(message)
 {
     public ProxyFailure Failure { get; } = failure;

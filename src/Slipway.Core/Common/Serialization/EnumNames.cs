@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -8,6 +9,7 @@ namespace Slipway.Core.Serialization;
 /// Writes every enum by its names, in the spelling of <paramref name="policy"/>. <see cref="JsonStringEnumConverter"/> does the same with
 /// code that it makes at run time, which a program that is compiled ahead of time cannot.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public class EnumNames(JsonNamingPolicy policy) : JsonConverterFactory
 {
     public override bool CanConvert(Type typeToConvert) => Underlying(typeToConvert).IsEnum;

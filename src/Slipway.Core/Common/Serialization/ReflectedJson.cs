@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -8,6 +9,7 @@ namespace Slipway.Core.Serialization;
 /// For public functions that write a caller's own type as JSON. Slipway's types are listed in generated contexts instead, because the
 /// program is compiled ahead of time.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReflectedJson
 {
     /// <summary>Knows every type, or none where reflection is off: in slipway, and in every trimmed program.</summary>

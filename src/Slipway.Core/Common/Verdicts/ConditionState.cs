@@ -1,5 +1,8 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Reporting;
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ConditionState
 {
     Waiting,

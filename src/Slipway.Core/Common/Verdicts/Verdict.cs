@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Reporting;
 
@@ -7,6 +8,7 @@ namespace Slipway.Core.Running;
 /// <param name="Reason">What was found, or why nothing was, in the words that an operator needs; null for a condition that is met.</param>
 /// <param name="Node">The node that holds up a condition of the whole cluster, by its name in the spec.</param>
 /// <param name="Cause">Why that node does not answer us; of what failed, what to call it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Verdict(ConditionState State, string? Reason, string? Node = null, FailureReason? Cause = null)
 {
     public static Verdict Met { get; } = new(Outcome.Passed, null);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -7,6 +8,7 @@ namespace Slipway.Core.Observing;
 
 /// <summary>When a certificate expires, and from when it is to be renewed.</summary>
 /// <param name="Name">Its file in the state folder, its Secret, or <c>talos-ca</c> and <c>kubernetes-ca</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CertificateLife(string Name, DateTimeOffset RenewFrom, DateTimeOffset Expires)
 {
     /// <summary>An operator who runs Slipway once a month never meets an expired certificate.</summary>

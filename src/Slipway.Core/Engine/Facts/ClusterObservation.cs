@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Slipway.Core.Cilium;
@@ -9,6 +10,7 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Observing;
 
 /// <summary>Cluster-wide facts. Facts that could not be queried yet are null, not empty.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterObservation
 {
     public static ClusterObservation Nothing { get; } = new();
@@ -93,6 +95,7 @@ public sealed record ClusterObservation
 }
 
 /// <summary>Why parts of a cluster could not be looked at; null for those that could, and for those that are not there yet.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterGaps
 {
     internal const string ReleaseTarget = "release/cilium";
@@ -124,6 +127,7 @@ public sealed record EtcdMember(string Id, string Hostname, IReadOnlyList<string
 }
 
 /// <param name="InternalAddresses">InternalIP entries of the node's status.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KubernetesNode(
     string Name,
     bool Ready,
@@ -161,6 +165,7 @@ public sealed record KubernetesNode(
 /// <param name="Status"><c>deployed</c>, <c>failed</c>, <c>pending-install</c> …</param>
 /// <param name="Chart">Name and version, such as <c>cilium-1.16.19</c>.</param>
 /// <param name="Values">The values that a user supplied at the last upgrade.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReleaseObservation(string Name, string Namespace, int Revision, string Status, string Chart, JsonObject Values)
 {
     /// <summary>The rendered objects as YAML documents, Secrets included.</summary>
@@ -172,6 +177,7 @@ public sealed record ReleaseObservation(string Name, string Namespace, int Revis
 
 /// <summary>Something that could not be looked at, so that a plan says nothing about it.</summary>
 /// <param name="Target">A node's name, <c>etcd</c>, <c>the Kubernetes API</c> …</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UnknownPart(string Target, string Reason)
 {
     /// <summary>The node that did not answer; null when the part is no node.</summary>

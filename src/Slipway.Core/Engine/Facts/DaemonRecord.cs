@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Daemon;
 
 /// <summary>What the daemon and the commands of operators tell each other. It outlives the daemon's process and its machine.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonRecord
 {
     /// <summary>The part of a spec whose checksum is <see cref="Policies"/>.</summary>
@@ -122,6 +124,7 @@ public sealed record DaemonRecord
 
 /// <summary>A reason for the daemon to change nothing.</summary>
 /// <param name="By">user@machine</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonHold(string Reason, string By, DateTimeOffset Since)
 {
     public override string ToString() => FormattableString.Invariant($"{Reason} ({By}, {Since.UtcDateTime:yyyy-MM-dd HH:mm}Z)");
@@ -129,9 +132,11 @@ public sealed record DaemonHold(string Reason, string By, DateTimeOffset Since)
 
 /// <param name="Checksum">Of all that the spec renders.</param>
 /// <param name="Folder">Machine and state folder of the run.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AppliedSpec(string Checksum, string Folder, DaemonHold Hold);
 
 /// <param name="Id">Phase and target.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DoneRepair(string Id, DateTimeOffset Time)
 {
     /// <summary>Checksums of the names of the first settings that it changed.</summary>
@@ -143,6 +148,7 @@ public sealed record DoneRepair(string Id, DateTimeOffset Time)
 }
 
 /// <summary>An action that the daemon waits with, or has given up.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairFailure
 {
     public required string Phase { get; init; }

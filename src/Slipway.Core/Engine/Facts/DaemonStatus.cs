@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Daemon;
@@ -5,6 +6,7 @@ namespace Slipway.Core.Daemon;
 /// <summary>What keeps the daemon from repairing, as far as the cluster knows.</summary>
 /// <param name="Holds">Work of operators that it waits for.</param>
 /// <param name="Stopped">Actions that it has given up.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonStatus(DaemonHold? Pause, IReadOnlyList<DaemonHold> Holds, IReadOnlyList<RepairFailure> Stopped)
 {
     /// <summary>Why the record could not be read; null when it was.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
@@ -8,6 +9,7 @@ namespace Slipway.Core.Etcd;
 /// Whether etcd is yet to be bootstrapped, and where. It happens once in a cluster's life: a second time would begin an empty cluster
 /// beside the data of the first.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EtcdBootstrap
 {
     /// <summary>

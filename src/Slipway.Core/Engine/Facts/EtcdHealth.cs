@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 
@@ -6,6 +7,7 @@ namespace Slipway.Core.Etcd;
 /// <summary>etcd as its members see it.</summary>
 /// <param name="Nodes">One for each control plane of the spec.</param>
 /// <param name="Members">Null when no member could list them, which takes a quorum.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<EtcdMember>? Members)
 {
     public int Voters => Members?.Count(member => !member.IsLearner) ?? 0;
@@ -89,6 +91,7 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
 
 /// <param name="Status">Null when the node's etcd does not answer.</param>
 /// <param name="Problem">Why not.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdNode(string Node, EtcdStatus? Status, string? Problem)
 {
     /// <summary>Kind of the <see cref="Problem"/>; TimedOut for every answer that did not come in time.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Configs;
 
 /// <summary>The disk that a spec means, among those that a node has.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstallDisk
 {
     /// <summary>Null when none, or more than one, matches.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
@@ -13,6 +14,7 @@ namespace Slipway.Core.Access;
 /// <param name="Server">Such as <c>https://10.0.0.10:6443</c>.</param>
 /// <param name="Ca">The Kubernetes CA's certificate as PEM: by it the server is known.</param>
 /// <param name="Client">O=system:masters.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KubernetesAccess(string Cluster, string Server, string Ca, PemPair Client)
 {
     /// <summary>The control planes' own API servers, for the time in which <see cref="Server"/> is silent. In no kubeconfig.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Observing;
 
 /// <summary>Records that earlier runs left on this machine, and the marks of their upgrades on the Nodes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LocalObservation
 {
     /// <summary>True when the secrets file is there. Without it nothing on any node can be ours.</summary>
@@ -59,10 +61,12 @@ public sealed record LocalObservation
 /// <param name="Digest"><c>sha256:</c> and 64 hexadecimal digits, over the file; null when it cannot be used.</param>
 /// <param name="Bytes">Size of the file.</param>
 /// <param name="Problem">Why it cannot be used.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ArchiveObservation(string? Digest, long Bytes, string? Problem);
 
 /// <param name="Image">The image that the node was last upgraded to: its reference, or the digest of its archive.</param>
 /// <param name="WrittenIn">Id of the boot in which it was written and which it was not seen to come back from; null once it was.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UpgradeRecord(string Image, string? WrittenIn)
 {
     /// <summary>In the place of an image: the node did not boot the new one.</summary>
@@ -108,6 +112,7 @@ public sealed record UpgradeRecord(string Image, string? WrittenIn)
 /// </summary>
 /// <param name="Node">Null until one was asked: a run found every machine blank, so nobody can have bootstrapped them.</param>
 /// <param name="Confirmed">True once etcd answered with a member.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BootstrapRecord(string? Node, bool Confirmed)
 {
     /// <summary>True from the bootstrap until a run of this folder has brought Cilium and the policies into the new cluster.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Policies;
 
 /// <summary>Which Kubernetes object: <c>cilium.io/v2 CiliumNetworkPolicy ns/name</c>. The namespace is empty for cluster scope.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ManifestId(string ApiVersion, string Kind, string Namespace, string Name)
 {
     internal bool IsPolicy => this is { ApiVersion: "cilium.io/v2", Kind: "CiliumClusterwideNetworkPolicy" or "CiliumNetworkPolicy" };
@@ -12,6 +14,7 @@ public sealed record ManifestId(string ApiVersion, string Kind, string Namespace
 
 /// <summary>A Kubernetes object that Slipway wants to be there, to be applied server-side.</summary>
 /// <param name="Content">The whole object, with apiVersion, kind and metadata.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Manifest(ManifestId Id, JsonObject Content)
 {
     /// <summary>Takes the id from the object; missing parts are empty.</summary>

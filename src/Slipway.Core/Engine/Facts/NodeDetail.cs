@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Doctor;
 
 /// <summary>Details of a running node beyond an observation. Lists are empty where the version or our role does not tell.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeDetail
 {
     public static NodeDetail Nothing { get; } = new();
@@ -60,6 +62,7 @@ public sealed record NodeDetail
 public sealed record KubePrismObservation(string Host, bool Healthy);
 
 /// <param name="Healthy">Null for a service without a health check.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ServiceObservation(string Id, string State, bool? Healthy, string Message)
 {
     /// <summary>Why it last exited or could not start, from its events; null when it was healthy since.</summary>
@@ -100,13 +103,16 @@ public sealed record EthernetObservation(
 );
 
 /// <summary>Counters of /proc/net/dev since the link came up.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CounterObservation(string Link, ulong RxPackets, ulong RxErrors, ulong RxDropped, ulong RxFifo, ulong TxErrors);
 
 /// <param name="Server">The time server that was asked.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClockObservation(string Server, DateTimeOffset Local, DateTimeOffset Remote);
 
 /// <param name="Count">Logical processors.</param>
 /// <param name="Flags">Flags of the first one, as /proc/cpuinfo has them.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProcessorObservation(int Count, string Model, IReadOnlyList<string> Flags);
 
 public sealed record SecurityObservation(bool SecureBoot, bool? BootedWithUki);
@@ -114,6 +120,7 @@ public sealed record SecurityObservation(bool SecureBoot, bool? BootedWithUki);
 /// <summary>A file of a node as far as it could be read.</summary>
 /// <param name="Text">Without the white space around it; null when there is no text to be had.</param>
 /// <param name="Problem">Why it could not be read, such as a role that is too low; null for a file that is simply not there.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct FileContent(string? Text, string? Problem)
 {
     public static FileContent Absent { get; } = new(null, null);
@@ -132,6 +139,7 @@ public readonly record struct FileContent(string? Text, string? Problem)
 /// The file behind the key of a kernel setting, by the rule of sysctl.d(5) that Talos follows (pkg/machinery/kernel/kernel.go):
 /// a first separator that is a slash leaves the rest alone, a dot swaps dots and slashes.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class KernelPath
 {
     /// <param name="root"><c>/proc/sys</c> or <c>/sys</c>.</param>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
@@ -5,6 +6,7 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Observing;
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum NodeMode
 {
     /// <summary>No answer; <see cref="NodeObservation.Failure"/> says why.</summary>
@@ -32,6 +34,7 @@ public enum NodeStage
 }
 
 /// <summary>A snapshot of one node's self-reported state. Fields that the node's mode or version does not tell are null.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeObservation
 {
     /// <summary>The SMBIOS manufacturer of simulated machines.</summary>
@@ -115,6 +118,7 @@ public sealed record NodeObservation
     internal bool IsBlank => this is { Mode: NodeMode.Maintenance } or { Mode: NodeMode.Unreachable, Fingerprint: not null };
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeFailure(FailureReason Reason, string Message)
 {
     /// <summary>The machine has a configuration, and its certificate is not from our CA.</summary>
@@ -152,6 +156,7 @@ public sealed record DiskObservation(
 
 /// <param name="SpeedMbit">0 when the link does not say.</param>
 /// <param name="Addresses">With their prefix length.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinkObservation(
     string Name,
     string Mac,
@@ -200,6 +205,7 @@ public sealed record BondObservation(string Mode, string? LacpRate, string? Xmit
 /// <summary>A route of the main table.</summary>
 /// <param name="Destination">A CIDR; <c>0.0.0.0/0</c> or <c>::/0</c> for a default route.</param>
 /// <param name="Gateway">Null when the destination is on the link.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RouteObservation(string Link, string Destination, string? Gateway);
 
 /// <summary>Status of etcd on one node. Ids are hexadecimal.</summary>

@@ -1,9 +1,11 @@
 using System.Collections.ObjectModel;
+using System.ComponentModel;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Draining;
 
 /// <summary>A pod on a node, as far as it matters to whoever wants the node empty.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodePod
 {
     public required string Namespace { get; init; }

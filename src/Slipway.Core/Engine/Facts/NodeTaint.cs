@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Observing;
 
 /// <summary>A taint of a Kubernetes Node.</summary>
 /// <param name="Value">Empty for none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeTaint(string Key, string Value, string Effect)
 {
     /// <summary>Pods that do not tolerate it must leave.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 
 namespace Slipway.Core.Daemon;
 
 /// <summary>The daemon's plan for a machine in maintenance mode, which waits for <c>slipway approve</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReinstallRequest
 {
     public required string Node { get; init; }
@@ -38,6 +40,7 @@ public sealed record ReinstallRequest
 }
 
 /// <summary>An operator's consent to one <see cref="ReinstallRequest"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReinstallApproval(string Node, string Digest, string By, DateTimeOffset Given)
 {
     /// <summary>Long enough for a repair in progress to end, and short enough that the operator is still there.</summary>

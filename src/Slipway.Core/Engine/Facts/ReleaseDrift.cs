@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Policies;
 using Slipway.MachineConfig;
 
@@ -6,6 +7,7 @@ namespace Slipway.Core.Cilium;
 /// <summary>Changes of a release's objects that were made outside helm.</summary>
 /// <param name="Edits">From helm's version to the live one; the document is the object. Secrets are masked.</param>
 /// <param name="Gap">Why an object could not be compared; null when all were.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReleaseDrift(IReadOnlyList<ConfigChange> Edits, IReadOnlyList<ManifestId> Deleted, string? Gap)
 {
     /// <summary>An annotation of a live object; "true" accepts all its edits. Not for cilium-config, which switches policies.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Leaving;
@@ -5,6 +6,7 @@ namespace Slipway.Core.Leaving;
 /// <summary>A machine that Slipway itself told to forget its cluster.</summary>
 /// <param name="Fingerprint">The spec's old fingerprint: no machine shows it any more. Null when the spec had none.</param>
 /// <param name="Wiped">When the machine was seen to be blank; null before that, and once it is a node again.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ResetRecord(string? Fingerprint, DateTimeOffset? Wiped)
 {
     /// <summary>

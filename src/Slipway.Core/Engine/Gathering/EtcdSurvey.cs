@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
@@ -7,6 +8,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>Asks the etcd of every control plane how it is, each by itself.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EtcdSurvey
 {
     public static async Task<EtcdHealth> AskAsync(

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Formats.Tar;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -7,6 +8,7 @@ using Slipway.Core.Files;
 namespace Slipway.Core.Installers.Effects;
 
 /// <summary>An image in one tar, as the imager writes it and containers' tools load it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ImageArchive
 {
     /// <summary>Manifest file of an archive by docker's rules.</summary>

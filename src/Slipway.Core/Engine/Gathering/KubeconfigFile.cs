@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -9,6 +10,7 @@ using Slipway.Core.Observing;
 namespace Slipway.Core.Access.Effects;
 
 /// <summary>The kubeconfig that a run leaves for the operator. Slipway itself never goes by what stands in it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class KubeconfigFile
 {
     /// <summary>Certificates are renewed when this is left: an operator who runs Slipway once a month never meets an expired one.</summary>

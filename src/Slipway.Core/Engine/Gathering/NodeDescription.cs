@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>Where a node stands, in a few words.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeDescription
 {
     internal const string Silent = "not answering";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -8,6 +9,7 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Access.Effects;
 
 /// <summary>The talosconfig that a run leaves for the operator. Slipway itself never uses it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class OwnTalosconfig
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
 
@@ -6,6 +7,7 @@ namespace Slipway.Core.Observing.Effects;
 
 /// <summary>A desired state and observations. Slipway does not use it; it stays for programs that do.</summary>
 [Obsolete("Use DesiredState and ObservedState.")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RunState
 {
     public RunState(DesiredState desired)

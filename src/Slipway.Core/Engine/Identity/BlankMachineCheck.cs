@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Slipway.Core.Etcd;
 using Slipway.Core.Observing;
@@ -10,6 +11,7 @@ namespace Slipway.Core.Identity;
 /// Decides whether a machine in maintenance mode may get the config of a node. Anybody can answer at an address, with any UUID and
 /// serial number; only the key behind a fingerprint that somebody compared with the console cannot be copied.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class BlankMachineCheck
 {
     /// <summary>
@@ -72,6 +74,7 @@ public static partial class BlankMachineCheck
 }
 
 /// <param name="Fingerprint">The fingerprint that the machine presents.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UnprovenMachine(NodeSpec Node, string Fingerprint, string Reason)
 {
     public override string ToString() =>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -5,6 +6,7 @@ using Slipway.Core.Planning;
 namespace Slipway.Core.Identity;
 
 /// <summary>A machine that is not the one which the spec names tells nothing about the node: of that one nothing was seen.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WrongMachines
 {
     /// <summary>The same observation, in which nodes whose address another machine answers at are unreachable, with the reason.</summary>

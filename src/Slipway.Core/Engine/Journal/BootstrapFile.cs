@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using Slipway.Core.Files;
 using Slipway.Core.Journal;
@@ -6,6 +7,7 @@ using Slipway.Core.Observing;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>bootstrap.json: on which node etcd was, or may have been, bootstrapped.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BootstrapFile(StateFolder folder)
 {
     public string Path => folder.BootstrapRecord;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using Slipway.Core.Files;
@@ -8,6 +9,7 @@ using Slipway.Core.Serialization;
 namespace Slipway.Core.Journal;
 
 /// <summary>A run's folder: journal.ndjson and the files kept beside it. Effects are flushed to disk before the call returns.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileJournal : IJournal, IDisposable
 {
     public const string FileName = "journal.ndjson";

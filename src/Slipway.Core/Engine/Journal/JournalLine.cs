@@ -1,5 +1,8 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Journal;
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum JournalLineKind
 {
     Intend,
@@ -9,6 +12,7 @@ public enum JournalLineKind
 }
 
 /// <summary>One line of journal.ndjson.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record JournalLine
 {
     public required DateTimeOffset Time { get; init; }

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace Slipway.Core.Journal;
 
 /// <summary>Reads what earlier runs recorded. A line that was cut off by a crash is left out and counted, never an error.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class JournalReader
 {
     /// <summary>A file in the folder of a change that took no lock, such as an emergency switch.</summary>

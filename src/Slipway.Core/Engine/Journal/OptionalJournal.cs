@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Ports;
@@ -5,6 +6,7 @@ using Slipway.Core.Ports;
 namespace Slipway.Core.Journal;
 
 /// <summary>Journal for changes that must not wait for a disk: where it cannot be written, the change is made without it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OptionalJournal : IJournal, IDisposable
 {
     private readonly FileJournal? _journal;

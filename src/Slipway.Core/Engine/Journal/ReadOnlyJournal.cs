@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Ports;
 
 namespace Slipway.Core.Journal;
 
 /// <summary>Journal for read-only commands; throws if one tries to change something.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReadOnlyJournal(string folder) : IJournal
 {
     public string Folder { get; } = folder;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Journal;
 using Slipway.Core.Spec;
 
@@ -7,6 +8,7 @@ namespace Slipway.Core.Leaving.Effects;
 /// resets.json: machines that Slipway wiped. Without it, a run that was cut off after the wipe could not tell them from strangers, and one
 /// that was cut off later would wipe them again.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ResetFile(StateFolder folder)
 {
     /// <summary>A reset that began longer ago is not resumed.</summary>

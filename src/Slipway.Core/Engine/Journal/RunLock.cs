@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 
 namespace Slipway.Core.Journal;
 
 /// <summary>One run at a time for one state folder. The kernel frees the lock when the process dies, however it dies.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RunLock : IDisposable
 {
     private readonly FileStream _file;

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Reporting;
 
 /// <summary>Writes every event of a run into its journal, beside the effects.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JournalReporter(IJournal journal) : IReporter
 {
     /// <summary>The kind of the note that marks a run as ended, well or not.</summary>
@@ -16,6 +18,7 @@ public sealed class JournalReporter(IJournal journal) : IReporter
 }
 
 /// <summary>Several reporters as one, in order.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CompositeReporter(params IReadOnlyList<IReporter> reporters) : IReporter
 {
     public void Report(RunEvent runEvent)

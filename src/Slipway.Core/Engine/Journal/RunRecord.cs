@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Journal;
@@ -6,6 +7,7 @@ namespace Slipway.Core.Journal;
 /// <param name="Unfinished">Effects that were intended and neither done nor failed: the run was cut off in them.</param>
 /// <param name="Finished">False when the run was killed.</param>
 /// <param name="DamagedLines">Lines that could not be read.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunRecord(string Folder, int Effects, IReadOnlyList<JournalLine> Unfinished, bool Finished, int DamagedLines)
 {
     /// <summary>False also for a run that goes on.</summary>

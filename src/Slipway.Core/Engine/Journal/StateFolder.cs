@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Journal;
 
 /// <summary>Where everything that Slipway keeps of one cluster lies on this machine. The folder has mode 0700.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StateFolder(string path)
 {
     public string Path { get; } = System.IO.Path.GetFullPath(path);

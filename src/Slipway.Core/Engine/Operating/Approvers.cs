@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Planning;
 
 namespace Slipway.Core.Operating;
 
 /// <summary>Decides whether a plan is carried out.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IApprover
 {
     /// <summary>True when a person reads the plan, and can so confirm a fingerprint or that a machine is switched off.</summary>
@@ -18,6 +20,7 @@ public interface IApprover
 }
 
 /// <summary>Approves every plan, as <c>--yes</c> does.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class YesApprover : IApprover
 {
     public bool ApprovesUnplanned { get; init; }
@@ -29,6 +32,7 @@ public sealed class YesApprover : IApprover
 /// Approves a plan whose actions all have one of the allowed costs. No cost allows an action that destroys data or starts a new etcd.
 /// </summary>
 /// <param name="allowed">A set and not a limit: an upgrade disturbs a node as much as a reboot, but is another decision.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CostPolicy(params IReadOnlyList<ActionCost> allowed) : IApprover
 {
     public Task ApproveAsync(Proposal proposal, CancellationToken cancellationToken) =>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
@@ -14,6 +15,7 @@ namespace Slipway.Core.Operating;
 /// The one way to change a cluster: lock, plan, refuse or approve, run and journal. The state folder is locked from before the plan;
 /// the cluster's lease is taken before the first change (<see cref="PhaseRunner"/>), so that a plan on a screen blocks no colleague.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOptions Options, StateFolder Folder, IApprover Approver)
 {
     /// <summary>The most plans for one operation. If its plan changes more often, somebody else is changing the cluster.</summary>

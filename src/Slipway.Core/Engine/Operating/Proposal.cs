@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
@@ -6,9 +7,11 @@ namespace Slipway.Core.Operating;
 
 /// <summary>Looks at the cluster and proposes a run. It is asked again when the run finds more to do than was approved.</summary>
 /// <param name="readOnly">Has no facts yet, and throws on any change of the cluster.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public delegate Task<Proposal> Operation(RunContext readOnly, CancellationToken cancellationToken);
 
 /// <summary>A plan that waits for approval, and the phases that carry it out.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Proposal(Plan Plan, RunPhases Phases)
 {
     /// <summary>Why the plan cannot be carried out; null when it can.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 
@@ -22,6 +23,7 @@ internal abstract class Phase
     public virtual Verification Verify() => Verification.None;
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Verification(IReadOnlyList<Condition> Conditions, TimeSpan Timeout)
 {
     public static Verification None { get; } = new([], TimeSpan.Zero);

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 
 namespace Slipway.Core.Running;
 
 /// <summary>The phases of an operation, in their order.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RunPhases
 {
     internal RunPhases(params IReadOnlyList<PhaseDefinition> all) => All = all;

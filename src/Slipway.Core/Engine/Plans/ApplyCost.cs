@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Planning;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
@@ -8,6 +9,7 @@ namespace Slipway.Core.Configs;
 /// Whether a config change takes effect while the node runs. Up to 1.13 Talos refuses to change some fields live
 /// (v1alpha1_runtime.go, CanApplyImmediate). In every version it accepts changes that it reads only when it boots or starts a service.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ApplyCost
 {
     /// <summary>Parts of the v1alpha1 document that take effect without a reboot up to Talos 1.13.</summary>

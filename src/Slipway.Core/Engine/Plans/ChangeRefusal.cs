@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Refusals;
 
 /// <summary>A change that Talos or helm would carry out, and that the cluster would not survive.</summary>
@@ -6,6 +8,7 @@ namespace Slipway.Core.Refusals;
 /// <param name="Expected">The acceptable value.</param>
 /// <param name="Found">The value in the spec.</param>
 /// <param name="Hint">The way out.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ChangeRefusal(IReadOnlyList<string> Nodes, string Message, string Expected, string Found, string Hint)
 {
     public override string ToString() => Nodes.Count == 0 ? Message : $"{string.Join(", ", Nodes)}: {Message}";

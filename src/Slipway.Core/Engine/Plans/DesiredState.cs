@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
 using Slipway.Core.Policies;
@@ -7,6 +8,7 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Planning;
 
 /// <summary>The spec with everything that follows from it worked out: what the planner compares with what is observed.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DesiredState
 {
     public required ClusterSpec Spec { get; init; }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Draining;
@@ -5,6 +6,7 @@ namespace Slipway.Core.Draining;
 /// <summary>
 /// How nodes are drained before they reboot. Names and meanings are those of kubectl drain, which ignores DaemonSets here.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DrainOptions
 {
     /// <summary>Nodes reboot with whatever runs on them.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.MachineConfig.Diagnostics;
@@ -5,6 +6,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Secrets;
 
 /// <summary>Tells that the secrets are missing, or another cluster's: then every node refuses us, and all for that one reason.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ForeignSecrets
 {
     /// <summary>Null when the secrets are those of the nodes, or when no node can tell.</summary>

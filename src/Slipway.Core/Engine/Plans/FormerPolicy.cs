@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Policies;
 
 namespace Slipway.Core.Rollbacks;
 
 /// <summary>A live policy as it can be applied again.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FormerPolicy
 {
     private static readonly string[] s_kept = ["name", "namespace", "labels", "annotations"];

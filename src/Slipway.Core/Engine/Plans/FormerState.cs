@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
@@ -7,6 +8,7 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Core.Rollbacks;
 
 /// <summary>How things were before a run changed them. Unchanged items are omitted.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FormerState
 {
     /// <summary>Machine configs by node.</summary>
@@ -45,6 +47,7 @@ public sealed record FormerState
 
 /// <summary>A revision of the Cilium release.</summary>
 /// <param name="Chart">Name and version, such as <c>cilium-1.16.19</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FormerRelease(int Revision, string Chart, JsonObject Values)
 {
     /// <summary>Null when the chart has no version that Slipway can read.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Observing;
 
 /// <summary>Finds nodes and etcd members that were removed from the spec. They may hold data, so Slipway keeps them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Leftovers
 {
     /// <summary>One message for each, with the commands that remove it.</summary>

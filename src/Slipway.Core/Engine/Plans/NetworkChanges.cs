@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.MachineConfig;
 
 namespace Slipway.Core.Configs;
@@ -6,6 +7,7 @@ namespace Slipway.Core.Configs;
 /// Which changes of a machine config touch the node's network, so that a mistake in them could cut the node off: links, addresses,
 /// routes, DNS, the host's firewall. Names (hostnames, hosts files) do not.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NetworkChanges
 {
     internal static readonly IReadOnlySet<string> Kinds = new HashSet<string>

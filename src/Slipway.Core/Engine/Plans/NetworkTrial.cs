@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Planning;
 using Slipway.MachineConfig;
@@ -11,6 +12,7 @@ namespace Slipway.Core.Configs;
 /// <param name="Refusal">Why it cannot be tried, as a half sentence; null when it can.</param>
 /// <param name="AheadOfReboot">True when the new network is tried and kept by itself, and what needs a reboot follows (see
 /// <see cref="NetworkFirst"/>).</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NetworkTrial(TimeSpan Length, string? Refusal, bool AheadOfReboot = false)
 {
     /// <summary>Talos' own default (constants.ConfigTryTimeout).</summary>

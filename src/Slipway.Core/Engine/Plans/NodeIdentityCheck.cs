@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Identity;
 
 /// <summary>Is the machine at a node's address the one that the spec names? Nothing is sent to one that is not.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeIdentityCheck
 {
     /// <summary>Every mark that does not match; empty when the node may be acted upon. Marks the node does not tell are no match.</summary>
@@ -46,4 +48,5 @@ public static class NodeIdentityCheck
 }
 
 /// <param name="Mark">UUID, serial number, MAC or role.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record IdentityMismatch(string Mark, string Expected, string Found);

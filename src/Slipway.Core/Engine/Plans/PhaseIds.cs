@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Planning;
 
 /// <summary>Names by which code refers to a phase. Which phases a run has, and in which order, says <see cref="DayZero"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PhaseIds
 {
     public const string Secrets = "secrets";

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Slipway.Core.Observing;
 using Slipway.MachineConfig;
@@ -6,6 +7,7 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Planning;
 
 /// <summary>All that a run would do, in the order in which it would do it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<string> Warnings)
 {
     /// <summary>Parts that could not be observed: a run may find more to do there.</summary>
@@ -63,6 +65,7 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
 /// <summary>A condition that a run verifies and that does not hold now.</summary>
 /// <param name="Expected">As the condition reads when it is met.</param>
 /// <param name="Node">The node that holds it up; null when it is the whole cluster's.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UnmetVerification(string Phase, string Expected, string? Node, string Found)
 {
     /// <summary>No answer came in time, so the condition may hold.</summary>

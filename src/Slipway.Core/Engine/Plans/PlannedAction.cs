@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Slipway.Core.Configs;
 using Slipway.Core.Leaving;
@@ -6,6 +7,7 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Planning;
 
 /// <summary>The disruption that an action causes on its node.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ActionCost
 {
     /// <summary>Takes effect while everything runs.</summary>
@@ -19,6 +21,7 @@ public enum ActionCost
     Upgrade,
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ActionKind
 {
     Create,
@@ -30,6 +33,7 @@ public enum ActionKind
 }
 
 /// <summary>What a target's name stands for. A node may have any name, also <c>etcd</c> or <c>kubeconfig</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum TargetKind
 {
     Node,
@@ -45,6 +49,7 @@ public enum TargetKind
 }
 
 /// <summary>One effect that a run would have. A value: printable, comparable, free of secrets.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PlannedAction
 {
     /// <summary>The phase that does it; set by the list of phases, not by what plans.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Configs;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
@@ -9,6 +10,7 @@ namespace Slipway.Core.Leaving;
 /// <param name="Size">Bytes.</param>
 /// <param name="Lost">The data that is deleted; null for a disk that is kept as it is.</param>
 /// <param name="Volume">The volume that the spec puts on the disk; null for none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PlannedDisk(string Device, string? Serial, ulong Size, string? Lost, string? Volume)
 {
     /// <summary>Partitions that a config may put on another disk than Talos' own.</summary>

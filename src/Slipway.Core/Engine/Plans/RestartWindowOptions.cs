@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Validators;
 
 /// <summary>When a validator may go down. Names and defaults are those of <c>agave-validator wait-for-restart-window</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RestartWindowOptions
 {
     /// <summary>Takes validators down without asking them when they are leader.</summary>

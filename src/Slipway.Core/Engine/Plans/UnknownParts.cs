@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Etcd;
 using Slipway.Core.Planning;
 using Slipway.Core.Secrets;
@@ -5,6 +6,7 @@ using Slipway.Core.Secrets;
 namespace Slipway.Core.Observing;
 
 /// <summary>Tells what is not there from what did not answer.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UnknownParts
 {
     public const string CiliumObjects = "Cilium's objects";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
 using Slipway.Core.Failures;
@@ -7,6 +8,7 @@ using Slipway.Core.Policies;
 namespace Slipway.Core.Ports;
 
 /// <summary>The Kubernetes API of one cluster. Calls fail with a <see cref="SlipwayException"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ICluster : INodeWork, ILeases, IPods, IDisposable
 {
     /// <summary>
@@ -62,6 +64,7 @@ public interface ICluster : INodeWork, ILeases, IPods, IDisposable
 }
 
 /// <summary>The objects of one kind, in all namespaces unless one is named.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ObjectQuery(string ApiVersion, string Kind)
 {
     /// <summary>Ignored for a kind without namespaces.</summary>
@@ -79,9 +82,11 @@ public sealed record ObjectQuery(string ApiVersion, string Kind)
 }
 
 /// <param name="Ready">Pods ready, of <paramref name="Desired"/>, at the current generation.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Workload(string Kind, string Name, int Desired, int Ready, bool Current);
 
 /// <summary>Owns the connections that it made.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IClusterConnector : IDisposable
 {
     ICluster Connect(KubernetesAccess access);

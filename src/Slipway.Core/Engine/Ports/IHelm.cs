@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Access;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
@@ -6,6 +7,7 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Ports;
 
 /// <summary>The helm program. Calls fail with a <see cref="Core.Failures.SlipwayException"/> that shows helm's whole stderr.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IHelm
 {
     /// <summary><c>v4.1.4</c>; fails when there is no helm to run.</summary>
@@ -30,13 +32,16 @@ public interface IHelm
     Task ClearPendingAsync(HelmTarget target, ReleaseObservation pending, CancellationToken cancellationToken);
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HelmTarget(string Release, string Namespace, KubernetesAccess Access);
 
 /// <param name="Values">YAML. The user's own may hold keys, so they lie on no disk.</param>
 /// <param name="Progress">Called for each line that helm prints.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HelmUpgrade(ChartSource Chart, string ChartVersion, Sensitive Values, TimeSpan Timeout, Action<string> Progress);
 
 /// <param name="Kubernetes">The version that the manifests are for, such as <c>1.34.1</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HelmRendering(
     string Release,
     string Namespace,

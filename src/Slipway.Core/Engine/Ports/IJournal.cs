@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Ports;
 
 /// <summary>
 /// The record of one run. Each line is on disk before the call returns, so that kill -9 at any point loses nothing that
 /// was told.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IJournal
 {
     /// <summary>The run's own folder, mode 0700.</summary>
@@ -23,4 +26,5 @@ public interface IJournal
     void Keep(string name, string content);
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct EffectId(int Number);

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Planning;
 
 namespace Slipway.Core.Ports;
 
 /// <summary>The daemon that makes a run. It may die or lose its leadership at any time, and another daemon then goes on.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ILeader
 {
     /// <summary>Differs from that of every other daemon.</summary>

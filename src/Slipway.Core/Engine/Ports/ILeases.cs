@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Ports;
 
 /// <summary>A Lease in kube-system. A cluster's own is <c>slipway</c>, by which runs on all machines know of each other.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ILeases
 {
     Task<SharedLease> LeaseAsync(CancellationToken cancellationToken);
@@ -13,6 +16,7 @@ public interface ILeases
 
 /// <param name="Holder">Null while nobody has it.</param>
 /// <param name="Version">Another one after each write; null before the first.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SharedLease(string? Holder, string? Version)
 {
     /// <summary>How long the holder asked others to wait for its next renewal; null when it did not say.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Ports;
 
 /// <summary>Services of one Talos node, and what the node writes about its work.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface INodeServices
 {
     Task<IReadOnlyList<ServiceObservation>> ServicesAsync(CancellationToken cancellationToken);
@@ -33,6 +35,7 @@ public enum ServiceCommand
 /// <param name="At">Null when the node does not tell.</param>
 /// <param name="Actor">The same for all events that one call caused; empty when none did.</param>
 /// <param name="Kind">Such as <c>sequence</c> or <c>service</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeEvent(DateTimeOffset? At, string Actor, string Kind, string Text)
 {
     /// <summary>Talos' reason, when this event says that the installation failed.</summary>

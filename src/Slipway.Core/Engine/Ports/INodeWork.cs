@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Draining;
 using Slipway.Core.Observing;
 
 namespace Slipway.Core.Ports;
 
 /// <summary>The work that Kubernetes puts on one node, and taking it away.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface INodeWork
 {
     /// <summary>
@@ -30,6 +32,7 @@ public interface INodeWork
     Task<string?> EvictAsync(NodePod pod, CancellationToken cancellationToken);
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CordonOutcome
 {
     /// <summary>By us: now, or in a run before.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Ports;
 
 /// <summary>Access to a cluster's pods through its API server. Nothing needs to reach a pod's own address.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPods
 {
     /// <param name="labels">A selector as kubectl takes it: <c>k8s-app=cilium</c>; empty for all pods.</param>
@@ -33,6 +36,7 @@ public interface IPods
 /// <param name="Node">The node that it is bound to; empty before that.</param>
 /// <param name="Address">Its IP address; empty before it has one.</param>
 /// <param name="Ready">By its own readiness probe.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterPod(string Namespace, string Name, string Node, string Address, bool Ready)
 {
     /// <summary>Its containers have started; it may still not be ready.</summary>
@@ -54,4 +58,5 @@ public sealed record ClusterPod(string Namespace, string Name, string Node, stri
 }
 
 /// <param name="ExitCode">0 to 255.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CommandResult(int ExitCode, string Output, string Error);

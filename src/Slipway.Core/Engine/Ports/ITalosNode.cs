@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.ControlPlane;
 using Slipway.Core.Doctor;
 using Slipway.Core.Observing;
@@ -10,6 +11,7 @@ namespace Slipway.Core.Ports;
 /// One Talos node, reached at its own address. Every call has a deadline of its own and fails with a
 /// <see cref="Core.Failures.SlipwayException"/> that names the node and the reason.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITalosNode : INodeServices
 {
     NodeSpec Spec { get; }
@@ -153,6 +155,7 @@ public interface ITalosNode : INodeServices
     Task ReadLinesAsync(string path, Action<string> read, CancellationToken cancellationToken);
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ObservationDepth
 {
     /// <summary>Mode, version and stage: cheap enough to poll.</summary>
@@ -163,6 +166,7 @@ public enum ObservationDepth
 }
 
 /// <summary>Modes of ApplyConfiguration. REBOOT, the wire's default, is refused by Talos 1.14 and not offered.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ApplyMode
 {
     Auto,
@@ -176,6 +180,7 @@ public enum ApplyMode
 /// Fingerprint of the key by which that machine was identified: a dry run too sends the cluster's keys, and they go to the owner of this
 /// key or to nobody.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ApplyRequest(
     Sensitive Config,
     ApplyMode Mode,
@@ -186,6 +191,7 @@ public sealed record ApplyRequest(
 );
 
 /// <param name="Details">The node's description of the change, made or (in a dry run) planned; may hold secrets.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ApplyOutcome(bool RebootsNow, IReadOnlyList<string> Warnings, Sensitive Details);
 
 /// <summary>Where a node keeps an image: Talos' containers do not see those of Kubernetes, nor the other way round.</summary>
@@ -200,17 +206,21 @@ public enum ImageStore
 
 /// <param name="Reference">As the node itself calls it.</param>
 /// <param name="DoesTheRest">True for a node that drains, installs and reboots by itself once it is asked to upgrade.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PulledImage(string Reference, bool DoesTheRest);
 
 /// <summary>
 /// The node's clock shows a time from <paramref name="Earliest"/> to <paramref name="Latest"/>: nodes only tell when they last did
 /// something.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClockReading(DateTimeOffset Earliest, DateTimeOffset Latest);
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StageObservation(NodeStage Stage, bool Ready, IReadOnlyList<UnmetCondition> Unmet);
 
 /// <summary>The nodes of one cluster. Connections are made on first use and shared.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITalosFleet : IAsyncDisposable
 {
     ITalosNode Node(NodeSpec node);

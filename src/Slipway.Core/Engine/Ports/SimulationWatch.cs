@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Ports;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Slipway.Core.Ports;
 /// The watch follows the command's asynchronous flow, so that no connection and no output can be left out by mistake.
 /// </summary>
 /// <remarks>Any server can send the header: it may change how a result is worded and filed, never what is done to a cluster.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SimulationWatch
 {
     /// <summary>Name of the HTTP header; its value does not matter.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -5,6 +6,7 @@ using System.Text;
 namespace Slipway.Core.Ports;
 
 /// <summary>The checksum that a watch reports: of a set of named texts, in any order. Keeps no text, because one may be a secret.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WatchChecksum
 {
     private readonly Dictionary<string, UInt128> _parts = [];

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Draining;
 
 /// <summary>Which pods have to leave a node before it reboots, and which must not be made to (kubectl: pkg/drain/filters.go).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DrainRules
 {
     /// <summary>Those that can run elsewhere. Pods of DaemonSets and static pods belong to the node and go down with it.</summary>
@@ -33,4 +35,5 @@ public static class DrainRules
 
 /// <param name="Why">As a half sentence about the pod.</param>
 /// <param name="Option">An option of <c>slipway up</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DrainRefusal(NodePod Pod, string Why, string Option);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.ExceptionServices;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
@@ -128,4 +129,5 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
 /// <summary>Something that must become true, and how to look. Looking changes nothing.</summary>
 /// <param name="Description">As it reads when it is met: <c>etcd has 3 members</c>.</param>
 /// <param name="Node">The node that it is about, or null.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Condition(string Description, string? Node, Func<CancellationToken, Task<Verdict>> Check);

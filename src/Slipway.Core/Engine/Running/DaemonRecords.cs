@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -9,6 +10,7 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Daemon;
 
 /// <summary>Keeps the <see cref="DaemonRecord"/> in a ConfigMap, which exists once a daemon has repaired or was paused.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DaemonRecords(ICluster kubernetes)
 {
     private const string Key = "record.json";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
@@ -16,6 +17,7 @@ namespace Slipway.Core.Rollbacks.Effects;
 /// The files in a run's folder that 'slipway rollback' goes back to. The configs in them hold keys, so they are deleted sooner than the
 /// rest of the run (<see cref="OldRuns"/>).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FormerFiles
 {
     private const string Configs = "configs";

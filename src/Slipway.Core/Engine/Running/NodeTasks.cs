@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
@@ -42,6 +43,7 @@ internal static class NodeTasks
 }
 
 /// <summary>Asks many at a time, but not all: each answer takes memory, and each node a connection.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class InParallel
 {
     public const int AtOnce = 8;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Maintenance.Effects;
@@ -11,6 +12,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Running;
 
 /// <summary>Inputs of a run: the cluster that is wanted, the ways to reach it, and where its state lies.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RunContext
 {
     public required DesiredState Desired { get; init; }
@@ -78,6 +80,7 @@ public sealed class RunContext
 }
 
 /// <summary>The outside world of a run.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunPorts
 {
     public required ITalosFleet Fleet { get; init; }

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Draining;
 
 namespace Slipway.Core.Running;
 
 /// <summary>How a run goes about its work. Times are what real machines need; a rehearsal keeps them and bends time instead.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunOptions
 {
     /// <summary>Workers that are configured, and nodes that are asked, at the same time.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Slipway.Core.Planning;
 using Slipway.Core.Reporting;
@@ -5,6 +6,7 @@ using Slipway.Core.Reporting;
 namespace Slipway.Core.Running;
 
 /// <summary>How a run ended; kept as report.json beside its journal.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunReport
 {
     public required string Cluster { get; init; }
@@ -34,6 +36,8 @@ public sealed record RunReport
     public bool Simulated { get; init; }
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PhaseReport(string Phase, string Title, PhaseOutcome Outcome, int Effects, TimeSpan Elapsed);
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeReport(string Name, string Address, string Role, string? Talos, string State);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
@@ -11,6 +12,7 @@ namespace Slipway.Core.Daemon;
 /// <param name="Path">Below the folder that has all of them.</param>
 /// <param name="Key">Its name in the ConfigMap or the Secret.</param>
 /// <param name="Source">Its full path on this machine.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonFile(string Path, string Key, string Source, ReadOnlyMemory<byte> Content, bool IsSecret);
 
 /// <summary>
@@ -19,6 +21,7 @@ public sealed record DaemonFile(string Path, string Key, string Source, ReadOnly
 /// </summary>
 /// <param name="Files">The spec first.</param>
 /// <param name="Nodes">The nodes that may run it; empty for the control planes, which have the cluster's keys anyway.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyList<DaemonFile> Files, IReadOnlyList<NodeSpec> Nodes)
 {
     public const string Name = "slipway";

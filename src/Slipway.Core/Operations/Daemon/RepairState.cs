@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Daemon;
 
 /// <summary>What the daemon does, and what it leaves undone.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairState
 {
     public DaemonPolicy Policy { get; init; }
@@ -32,9 +34,11 @@ public sealed record RepairState
     public IReadOnlyList<RepairRun> LastRuns { get; init; } = [];
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HeldRepair(string Target, string Summary, HeldKind Kind, string Reason);
 
 /// <summary>What a held repair waits for.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum HeldKind
 {
     /// <summary>No policy allows it, or an operator's work is in its way.</summary>
@@ -53,6 +57,7 @@ public enum HeldKind
 }
 
 /// <param name="Actions">Target and summary of each planned action.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairRun(DateTimeOffset Started, IReadOnlyList<string> Actions)
 {
     /// <summary>As 'slipway rollback' takes it; null until the journal is open.</summary>
@@ -69,6 +74,7 @@ public sealed record RepairRun(DateTimeOffset Started, IReadOnlyList<string> Act
     public string? Message { get; init; }
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RepairResult
 {
     Running,

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Leaving;
 
 /// <summary>A node that leaves its cluster: for good, or to join it again as a blank machine.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Departure(NodeSpec Node)
 {
     /// <summary>The machine that was the node is gone for good. Others clean up after it.</summary>

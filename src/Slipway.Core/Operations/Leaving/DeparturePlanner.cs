@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Guard;
 using Slipway.Core.Observing;
@@ -9,6 +10,7 @@ namespace Slipway.Core.Leaving;
 /// <summary>
 /// Plans the remaining steps to remove a node from its cluster. Each step is planned from what is seen, so any of them can be repeated.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DeparturePlanner
 {
     public const string DrainId = "drain";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
@@ -9,6 +10,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Leaving;
 
 /// <summary>Departures that the cluster would not survive, or that would hit another machine.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DepartureRefusals
 {
     /// <param name="spec">With all nodes that leave.</param>

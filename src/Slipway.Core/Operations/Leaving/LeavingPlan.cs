@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Doctor;
 using Slipway.Core.Guard;
 using Slipway.Core.Observing;
@@ -11,6 +12,7 @@ namespace Slipway.Core.Leaving;
 /// All that a command does with nodes that leave, and what follows from it for others: policies and filters list every node.
 /// </summary>
 /// <param name="Refusal">Why nothing of it is done; null when it can be done.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
 {
     /// <param name="desired">The cluster that is wanted afterwards.</param>

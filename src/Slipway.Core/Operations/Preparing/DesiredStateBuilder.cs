@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
 using Slipway.Core.Cilium;
@@ -18,6 +19,7 @@ using Slipway.MachineConfig.Documents;
 namespace Slipway.Core.Preparing;
 
 /// <summary>Works out what every node and the cluster should be, from the spec, the files that it names and the secrets.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
 {
     /// <summary>Nodes that one finding names.</summary>
@@ -183,6 +185,7 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
 }
 
 /// <summary>Finds charts and installers that a spec names on this machine and that a run could not use.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NamedFiles
 {
     /// <param name="spec">With full paths.</param>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Files;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
@@ -8,6 +9,7 @@ namespace Slipway.Core.Preparing;
 
 /// <summary>Where cluster.yaml lies: the paths in it are relative to that folder, not to where the user stands.</summary>
 /// <param name="file">The name of cluster.yaml in findings.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SpecFolder(string file, string folder)
 {
     public string File { get; } = file;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
@@ -15,6 +16,7 @@ namespace Slipway.Core.Planning;
 /// The whole plan, from what is desired and what is observed, and from nothing else: the same inputs give the same plan,
 /// and a converged state gives an empty one. A run asks the same functions phase by phase.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Planner
 {
     /// <summary>Sources of the warnings shown before a run, one for each part of a cluster.</summary>

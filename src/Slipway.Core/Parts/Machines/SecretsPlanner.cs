@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 
 namespace Slipway.Core.Secrets;
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SecretsPlanner
 {
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -12,6 +13,7 @@ namespace Slipway.Core.Validators;
 /// The Secret with its identity, which is never read and may not exist. Null when it is not this validator's alone: it has another name
 /// than the manifest gives it, or another workload names it too.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secret)
 {
     /// <summary>Finds them by what the manifests of all versions have in common, in any namespace and under any name.</summary>

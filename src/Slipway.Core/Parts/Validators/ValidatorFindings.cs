@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
@@ -5,6 +6,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Validators;
 
 /// <summary>Finds what a node's part of the spec lacks for a validator.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValidatorFindings
 {
     /// <summary>The findings about the node, and when it can run a validator, those about the request.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -12,6 +13,7 @@ namespace Slipway.Core.Validators;
 /// The Kubernetes objects that run a validator on its node: what the node's machine config prepares (CPUs, limits, seccomp profile, disks)
 /// and the policies expect (labels, ports). Keys are the operator's: no object here holds one.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValidatorManifest
 {
     /// <summary>Kubernetes labels each pod with its StatefulSet's name, '-' and a hash of 10 characters; a label holds 63.</summary>
@@ -103,6 +105,7 @@ public static class ValidatorManifest
 }
 
 /// <summary>Validator settings that the operator supplies outside the spec.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ValidatorRequest
 {
     /// <summary>With the program <c>agave-validator</c>, sh, bash, grep and sleep.</summary>

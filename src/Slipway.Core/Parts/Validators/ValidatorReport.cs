@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Validators;
 
 /// <summary>A validator as its pod and its RPC show it. A value that was not seen is null.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ValidatorReport
 {
     public required string Node { get; init; }
@@ -40,8 +43,10 @@ public sealed record ValidatorReport
 /// <param name="State"><c>ready</c>, <c>not ready</c>, <c>pending</c>, <c>missing</c> or <c>unknown</c>.</param>
 /// <param name="Problem">Why it is not ready, in Kubernetes' words.</param>
 /// <param name="Outdated">True when the StatefulSet has changed since the pod started.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ValidatorPodStatus(string Name, string State, string? Problem, bool Outdated);
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ValidatorState
 {
     /// <summary>None runs, and none is meant to.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -8,6 +9,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Layouts;
 
 /// <summary>The XDP agent's configuration, as far as cluster.yaml decides it; everything else keeps the agent's defaults.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AgentConfigJson
 {
     private static readonly JsonSerializerOptions s_options = new()

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -13,6 +14,7 @@ namespace Slipway.Core.Installers;
 /// </summary>
 /// <param name="Filter">Version of the filter's extension; null when the command could not look into it.</param>
 /// <param name="Settings">Checksum of the kernel arguments, extensions and Secure Boot that the spec asked for.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record InstallerTag(ReleaseVersion Talos, ReleaseVersion? Filter, string Settings)
 {
     public const string Command = "slipway extension installer";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Filter;
@@ -9,6 +10,7 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Core.Installers;
 
 /// <summary>The installer image that a node shall have been installed by.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record NodeImage
 {
     /// <summary>The reference that goes into <c>install.image</c>, and into an upgrade unless there is an <see cref="Archive"/>.</summary>

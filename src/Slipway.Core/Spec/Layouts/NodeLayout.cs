@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Spec;
 
@@ -7,6 +8,7 @@ namespace Slipway.Core.Layouts;
 /// All that follows from a node's profile, from the one declaration in cluster.yaml and from nothing else: so the kernel, the
 /// kubelet, the NIC and the XDP agent cannot be told different things.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeLayout
 {
     /// <summary>For a node without a profile, or whose profile says nothing of these things.</summary>

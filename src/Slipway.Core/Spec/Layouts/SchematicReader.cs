@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
@@ -6,6 +7,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Installers;
 
 /// <summary>Reads what a node or an image factory tells of a schematic.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SchematicReader
 {
     /// <summary>

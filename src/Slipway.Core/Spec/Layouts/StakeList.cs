@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using System.Text;
@@ -14,6 +15,7 @@ namespace Slipway.Core.Layouts;
 /// The file of <c>xdp.stake.file</c>: stake in lamports by address. Checked here, since an agent tells of a bad one only when it is on its
 /// node.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class StakeList
 {
     /// <summary>Where the machine config puts it for the agent.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using System.Text.RegularExpressions;
 using Slipway.Core.Failures;
@@ -13,6 +14,7 @@ namespace Slipway.Core.Secrets;
 /// An error about a config or chart values may quote them. Masks in a response everything that <see cref="ConfigRedactor"/> masks in the
 /// text that was sent: whole values, their lines, and those of their words that look like no word of a language.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class QuotedSecrets
 {
     /// <summary>Shorter values turn up by chance.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
@@ -6,6 +7,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Importing.Tools;
 
 /// <summary>Makes a spec of the file of another tool: talhelper's talconfig.yaml or topf's topf.yaml.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ToolImport
 {
     /// <param name="file">The name that findings carry.</param>
@@ -58,6 +60,7 @@ public static class ToolImport
 }
 
 /// <summary>The folder of another tool's file.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IToolFolder
 {
     /// <summary>Paths of the YAML files in a folder and those below, relative to the tool's file, in ordinal order.</summary>

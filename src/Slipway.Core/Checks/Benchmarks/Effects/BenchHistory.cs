@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -7,6 +8,7 @@ using Slipway.Core.Journal;
 namespace Slipway.Core.Benchmarks.Effects;
 
 /// <summary>The last runs of 'slipway bench network', one file each.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BenchHistory(StateFolder folder)
 {
     private const int Kept = 100;

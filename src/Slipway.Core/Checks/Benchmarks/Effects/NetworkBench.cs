@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using Slipway.Core.Failures;
 using Slipway.Core.Policies;
@@ -10,6 +11,7 @@ namespace Slipway.Core.Benchmarks.Effects;
 
 /// <summary>Measures the network between two nodes with short-lived pods. A measurement that fails leaves its reason.</summary>
 /// <param name="tell">Is told what is being measured.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NetworkBench(ICluster cluster, PolicySpec policies, TimeProvider time, Action<string> tell)
 {
     /// <summary>As long as Solana's packets.</summary>

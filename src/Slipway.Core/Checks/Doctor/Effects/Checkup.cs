@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
@@ -7,6 +8,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>A checkup of many nodes at a time.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Checkup
 {
     /// <summary>The nodes' checkups in the order of <paramref name="nodes"/>.</summary>

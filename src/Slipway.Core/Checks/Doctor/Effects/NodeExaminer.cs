@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity;
 using Slipway.Core.Observing;
@@ -12,6 +13,7 @@ namespace Slipway.Core.Doctor.Effects;
 /// Fetches what the checks of a stage need from one node, and lets them judge it. Nothing is changed, and whatever a node does
 /// not tell is a line of the checkup, never a failure of it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeExaminer(ITalosFleet fleet)
 {
     /// <summary>Looks at a node for its own sake.</summary>

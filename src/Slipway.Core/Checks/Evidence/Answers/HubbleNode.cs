@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>A node as Hubble's relay sees it: <c>hubble list nodes -o json</c>.</summary>
 /// <param name="Name">Without the cluster's name before it.</param>
 /// <param name="SeenFlows">Null when the relay does not tell.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HubbleNode(string Name, bool IsConnected, string? State, long? SeenFlows)
 {
     /// <summary>Null for what is no list of nodes.</summary>

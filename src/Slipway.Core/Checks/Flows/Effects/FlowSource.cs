@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
@@ -15,6 +16,7 @@ namespace Slipway.Core.Flows.Effects;
 /// </summary>
 /// <param name="nodes">Names of the nodes to ask.</param>
 /// <param name="back">How far the first call looks back, by the nodes' clocks.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan back)
 {
     /// <summary>Limit on flows from one node's buffer; 2 KB each.</summary>
@@ -185,6 +187,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
 
 /// <param name="Silent">Nodes that gave no answer.</param>
 /// <param name="Notes">Missing data, with reasons.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GatheredFlows(IReadOnlyList<Flow> Flows, int Silent, IReadOnlyList<string> Notes)
 {
     /// <summary>The same as <see cref="Notes"/>.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
@@ -7,6 +8,7 @@ using Slipway.Core.Files;
 namespace Slipway.Core.Support.Effects;
 
 /// <summary>Writes the items as a tar.gz that only its owner can read.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SupportBundle
 {
     private const string Missing = "MISSING.txt";

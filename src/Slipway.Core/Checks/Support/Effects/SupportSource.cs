@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence;
@@ -12,6 +13,7 @@ using Slipway.Core.Troubles.Effects;
 namespace Slipway.Core.Support.Effects;
 
 /// <summary>Asks nodes, Kubernetes and Cilium's agents for what somebody needs who was not there.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SupportSource(ITalosFleet fleet, ICluster cluster)
 {
     private const int LogLines = 20_000;

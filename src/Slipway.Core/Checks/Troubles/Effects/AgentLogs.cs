@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Slipway.Core.Doctor;
@@ -11,6 +12,7 @@ namespace Slipway.Core.Troubles.Effects;
 /// Reads the log of Cilium's agent through the Talos API: that works while Kubernetes does not, and keeps the words of an agent that has
 /// just died.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class AgentLogs
 {
     private const string Pods = "/var/log/pods";

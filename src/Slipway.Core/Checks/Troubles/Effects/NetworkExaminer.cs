@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Doctor;
 using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Planning;
@@ -11,6 +12,7 @@ namespace Slipway.Core.Troubles.Effects;
 /// A checkup of all that a packet meets on its way: kernel, NIC, filter, and Cilium by its log and by what its agents answer. Each part
 /// answers by itself, because the others may be what is broken.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NetworkExaminer(ITalosFleet fleet, IPods pods)
 {
     /// <summary>Beginnings of the ids of a node's checks that are about the network or about programs in the kernel.</summary>

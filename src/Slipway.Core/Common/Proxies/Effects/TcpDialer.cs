@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -8,6 +9,7 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Proxies.Effects;
 
 /// <summary>Opens TCP connections, directly or through a proxy. TLS lies above them, so a proxy can read and change nothing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TcpDialer
 {
     private const int LongestHeader = 16 * 1024;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -9,6 +10,7 @@ using Slipway.Core.Ports;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>etcd snapshots on this machine: mode 0600, and whole or not there at all. They hold every secret of Kubernetes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SnapshotFile
 {
     /// <summary>In a database's first page (etcd: bbolt, magic and its place in the meta page).</summary>
@@ -122,6 +124,7 @@ public static class SnapshotFile
 /// <param name="Sha256">Checksum of the data, hexadecimal.</param>
 /// <param name="Age">When it was taken, as far as the file tells.</param>
 /// <param name="Authorities">Kubernetes CAs of its cluster; empty when it names none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdSnapshot(string Path, long Bytes, string Sha256, string Age, IReadOnlyCollection<string> Authorities)
 {
     /// <summary>Whether it is of the cluster with this Kubernetes CA; null when the file does not tell.</summary>

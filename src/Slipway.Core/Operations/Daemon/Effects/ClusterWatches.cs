@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Slipway.Core.Cilium;
 using Slipway.Core.Observing;
@@ -12,9 +13,11 @@ namespace Slipway.Core.Daemon;
 /// <summary>Something that is watched for changes.</summary>
 /// <param name="Name">Unique within a cluster, such as <c>node w1</c>.</param>
 /// <param name="Open">Starts the watch. It yields a text for the present state, and a different one after a change.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Watch(string Name, Func<CancellationToken, IAsyncEnumerable<string>> Open);
 
 /// <summary>Checks a cluster, and names the watches that tell when the result may have changed. One for each set of connections.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterWatches
 {
     private readonly ConcurrentDictionary<string, NodeObservation> _away = [];

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Slipway.Core.Files;
 using Slipway.Core.Installers;
@@ -11,6 +12,7 @@ namespace Slipway.Core.Daemon.Effects;
 /// <summary>Collects the spec and the files that it names for the daemon's pods, and tells which of them may hold secrets.</summary>
 /// <param name="spec">With its paths as they were written.</param>
 /// <param name="hasKeys">Whether a text has one of the cluster's secrets.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string, bool> hasKeys)
 {
     /// <summary>Kubernetes takes 1 MiB in a ConfigMap, and as much in a Secret.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Ports;
 
@@ -6,6 +7,7 @@ namespace Slipway.Core.Daemon.Effects;
 /// <summary>Who leads, as one daemon sees it.</summary>
 /// <param name="Me">This daemon's name in the Lease.</param>
 /// <param name="Leader">Null while nobody leads or the Lease cannot be read, and when this daemon only observes.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeaderState(string Me, string? Leader, bool Leads)
 {
     /// <summary>A daemon on another node that could take over. Only a leader that runs on a node looks for one.</summary>

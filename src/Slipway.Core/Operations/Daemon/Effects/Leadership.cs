@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using Slipway.Core.Installers;
 using Slipway.Core.Operating;
@@ -9,6 +10,7 @@ namespace Slipway.Core.Daemon.Effects;
 
 /// <summary>One daemon among others: whether it leads, what it leaves to another, and runs that the next leader can continue.</summary>
 /// <param name="runsOn">Names and addresses of the node under this daemon; empty on a machine outside the cluster.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, TimeProvider time) : IDisposable
 {
     /// <summary>Another name at each start: a restarted daemon cannot know that its former self is dead.</summary>
@@ -117,6 +119,7 @@ public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, Tim
             : null;
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum LeaderWish
 {
     /// <summary>It only observes, cannot see the cluster, or is stopping.</summary>

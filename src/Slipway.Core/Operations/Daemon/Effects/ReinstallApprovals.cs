@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity;
@@ -10,6 +11,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Daemon;
 
 /// <summary>The operator's side of an install by the daemon. No message names the fingerprint that the daemon has seen.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReinstallApprovals(DaemonRecords records, ITalosFleet fleet, DaemonSpec daemon, TimeProvider time)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);

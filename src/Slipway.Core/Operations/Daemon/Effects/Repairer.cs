@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity;
 using Slipway.Core.Observing.Effects;
@@ -13,6 +14,7 @@ namespace Slipway.Core.Daemon;
 /// The daemon as the approver of 'up'. Each check is reviewed; when that finds something to do, a repair looks again and runs. Checks
 /// may go on during a repair, but there is only one of each at a time.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Repairer(TimeProvider time)
 {
     private const int MostRuns = 10;

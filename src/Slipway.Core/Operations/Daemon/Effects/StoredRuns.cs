@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
@@ -15,6 +16,7 @@ namespace Slipway.Core.Daemon.Effects;
 /// The daemon's state folder in the cluster: a Secret for each of its last runs, and one for what the folder remembers of nodes. The next
 /// leader goes on from them, and 'slipway rollback' finds them from any machine.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFolder folder, TimeProvider time)
 {
     /// <summary>Kubernetes takes 1 MiB in a Secret.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Guard.Effects;
 using Slipway.Core.Observing;
@@ -17,6 +18,7 @@ namespace Slipway.Core.Leaving.Effects;
 /// </summary>
 /// <param name="GoesOn">False for a command that ends when the machines are blank.</param>
 /// <param name="Edit">Of the spec; null when the spec stays as it is.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn, SpecEdit? Edit = null)
 {
     public const string SpecId = "spec";

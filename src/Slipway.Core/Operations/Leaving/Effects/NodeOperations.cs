@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Guard;
 using Slipway.Core.Identity;
@@ -16,6 +17,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Operating;
 
 /// <summary>Operations that take nodes out of their cluster: for good, or to let a machine join by the same name.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeOperations
 {
     /// <summary>'slipway node reset': the machine is blank afterwards, and stays in the spec.</summary>

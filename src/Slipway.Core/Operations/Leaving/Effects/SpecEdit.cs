@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Planning;
@@ -7,6 +8,7 @@ namespace Slipway.Core.Leaving.Effects;
 /// <summary>A change of cluster.yaml.</summary>
 /// <param name="Before">The text that was changed: one that somebody else wrote meanwhile is not overwritten.</param>
 /// <param name="Summary">One line for an operator.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpecEdit(string Path, string Before, string After, string Summary)
 {
     public PlannedAction Describe() => PlannedAction.Update(System.IO.Path.GetFileName(Path), Summary).On(TargetKind.File);

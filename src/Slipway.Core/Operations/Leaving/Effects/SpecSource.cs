@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
@@ -9,6 +10,7 @@ namespace Slipway.Core.Operating;
 /// <param name="File">As the user wrote it, for findings.</param>
 /// <param name="Path">Where the changed text is written; null for a spec that came from standard input.</param>
 /// <param name="Build">Works out the desired state of the changed spec, with the same files and secrets.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpecSource(string File, string? Path, string Text, Func<ClusterSpec, Task<DesiredState>> Build)
 {
     /// <exception cref="BadInputException">The text has errors.</exception>

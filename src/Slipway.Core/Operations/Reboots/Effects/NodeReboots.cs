@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Journal;
@@ -13,6 +14,7 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Core.Reboots.Effects;
 
 /// <summary>A run that reboots nodes and changes nothing else.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeReboots(RunPhases Phases, Plan Plan)
 {
     /// <summary>Looks at the nodes; changes nothing.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Reboots.Effects;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Operating;
 
 /// <summary>'slipway reboot' and 'slipway rollback --boot'.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RebootOperation
 {
     public static Operation Create(IReadOnlyList<NodeSpec> nodes) =>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
@@ -15,6 +16,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Operating;
 
 /// <summary>'slipway validator restart': deletes validators' pods one at a time, behind the same gate as a reboot.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValidatorRestart
 {
     public const string Phase = PhaseIds.ValidatorRestart;

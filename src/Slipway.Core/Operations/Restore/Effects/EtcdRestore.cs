@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.ControlPlane.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Guard;
@@ -18,6 +19,7 @@ namespace Slipway.Core.Etcd.Effects;
 /// <param name="Desired">
 /// The cluster without dead machines, and without blank ones: nothing of it was on them, and 'slipway up' installs them afterwards.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desired)
 {
     /// <summary>Looks at the nodes; changes nothing.</summary>

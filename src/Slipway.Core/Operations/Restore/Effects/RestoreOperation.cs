@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Etcd.Effects;
 
 namespace Slipway.Core.Operating;
 
 /// <summary>'slipway etcd restore'.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RestoreOperation
 {
     /// <param name="dead">Names of nodes that are gone for good.</param>

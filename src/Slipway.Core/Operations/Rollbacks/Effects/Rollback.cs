@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Cilium;
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Configs;
@@ -24,6 +25,7 @@ namespace Slipway.Core.Rollbacks.Effects;
 /// <summary>Undoes one run: a run towards the state that its journal kept, through the same phases and with the same care.</summary>
 /// <param name="Desired">The state before the run.</param>
 /// <param name="Plan">Its warnings say what stays as it is.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
 {
     /// <summary>Looks at the cluster; changes nothing.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Failures;
 using Slipway.Core.Filter;
@@ -8,6 +9,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Operating;
 
 /// <summary>'slipway rollback'.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RollbackOperation
 {
     /// <param name="name">The run to undo, by the name of its folder; null for the last one that changed something.</param>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
@@ -12,6 +13,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Operating;
 
 /// <summary>'slipway policy audit', the way out of policies that drop too much. It needs only the Kubernetes API.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AuditSwitch
 {
     /// <summary>Switches all nodes, whatever that opens.</summary>
@@ -55,6 +57,7 @@ public static class AuditSwitch
 /// 'slipway xdp mode observe', the way out of a filter that drops too much. It needs only the Talos API: each node gets its own config
 /// back, with another mode and no other change.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ObserveSwitch
 {
     private readonly OperationRunner _runner;
@@ -130,4 +133,5 @@ public sealed class ObserveSwitch
 
 /// <param name="Nodes">Nodes that got the new mode.</param>
 /// <param name="Problems">Errors of the other nodes.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ObservingFilters(IReadOnlyList<string> Nodes, IReadOnlyList<string> Problems);

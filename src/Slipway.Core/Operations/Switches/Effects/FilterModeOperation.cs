@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Layouts;
@@ -9,6 +10,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Operating;
 
 /// <summary>'slipway xdp mode': a run of 'up' for a spec in which only the filter's mode is new.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FilterModeOperation
 {
     /// <summary>The change of the spec, from which the runner's desired state is to be built.</summary>

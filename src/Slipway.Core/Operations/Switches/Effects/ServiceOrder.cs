@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Observing;
@@ -11,6 +12,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Operating;
 
 /// <summary>'slipway service --restart', '--start' and '--stop'. Takes no lock: a run may be waiting for that very service.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ServiceOrder
 {
     /// <summary>Asks one node after the other, and stops at the first that fails.</summary>
@@ -73,4 +75,5 @@ public static class ServiceOrder
 }
 
 /// <param name="Text">What the node answered; null when it has a <paramref name="Problem"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ServiceAnswer(string Node, string? Text, string? Problem);

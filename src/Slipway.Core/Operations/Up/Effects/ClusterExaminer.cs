@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>The cluster as a whole, in lines of a checkup: what <c>status</c> and <c>plan</c> say, the doctor says too.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClusterExaminer
 {
     private const string Why = "healthy nodes do not guarantee a working cluster";

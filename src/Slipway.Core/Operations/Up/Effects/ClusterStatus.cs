@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Daemon;
@@ -15,6 +16,7 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>A cluster's current state and its differences from the spec.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterStatus
 {
     public required string Cluster { get; init; }
@@ -225,6 +227,7 @@ public sealed record ClusterStatus
 /// <param name="State">In words.</param>
 /// <param name="KubernetesReady">Null when Kubernetes does not know the node or does not answer.</param>
 /// <param name="Ready">As Talos reports it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeStatus(string Name, string Address, string Role, string? Talos, string State, bool? KubernetesReady, bool Ready)
 {
     /// <summary>The kubelet's version; null when Kubernetes does not know the node or does not answer.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Benchmarks.Effects;
 using Slipway.Core.Cilium;
@@ -15,6 +16,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Evidence.Effects;
 
 /// <summary>Asks the whole cluster, and judges what came back. Nothing is changed but for probe pods, which are removed again.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EvidenceGatherer
 {
     private const int UiPort = 8081;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Etcd;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
@@ -11,6 +12,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Observing.Effects;
 
 /// <summary>All that an operator wants to know of a node at a glance. Unreported fields are null.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeOverview
 {
     public required string Name { get; init; }

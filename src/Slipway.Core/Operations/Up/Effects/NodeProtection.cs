@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
@@ -12,6 +13,7 @@ namespace Slipway.Core.Observing.Effects;
 /// <summary>Whether policies and filter drop packets on a node, by its agents and not by the spec.</summary>
 /// <param name="Policies"><c>enforce</c>, <c>audit</c>, <c>off</c> or <c>unknown</c>; null for a node without a host policy.</param>
 /// <param name="Filter">The filter's mode or <c>unknown</c>; null where the spec wants none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeProtection(string Node, string? Policies, string? Filter)
 {
     private const string Unknown = "unknown";

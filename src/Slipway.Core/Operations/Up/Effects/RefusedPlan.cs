@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Maintenance.Effects;
@@ -7,6 +8,7 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Refusals.Effects;
 
 /// <summary>Tells that 'up' would refuse a plan, before anybody is asked to approve it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RefusedPlan
 {
     /// <param name="run">One whose cluster was looked at.</param>

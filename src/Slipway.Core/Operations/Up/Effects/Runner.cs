@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Operating;
 
@@ -5,6 +6,7 @@ namespace Slipway.Core.Running;
 
 /// <summary>Runs phases for a caller that does the work of <see cref="OperationRunner"/> itself: lock, approval and journal.</summary>
 /// <param name="other">Phases of another kind of run; null for those of day 0.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Runner(RunContext run, RunPhases? other = null)
 {
     /// <summary>The ids of a run's phases, in order.</summary>

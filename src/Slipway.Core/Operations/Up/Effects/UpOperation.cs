@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
@@ -7,6 +8,7 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Operating;
 
 /// <summary>'slipway up': makes the cluster match its spec, as far as <see cref="DesiredState.Scope"/> allows.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpOperation
 {
     public static RunPhases Phases { get; } =

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Secrets;
 
 namespace Slipway.Core.Access;
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AccessPlanner
 {
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 
 namespace Slipway.Core.Etcd;
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BootstrapPlanner
 {
     /// <summary>

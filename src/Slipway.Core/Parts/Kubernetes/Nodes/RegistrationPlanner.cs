@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 
@@ -6,6 +7,7 @@ namespace Slipway.Core.Registration;
 /// <summary>
 /// Running machines without a Node in Kubernetes, because somebody deleted it. A kubelet registers its node only when it starts.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RegistrationPlanner
 {
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Configs;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -9,6 +10,7 @@ namespace Slipway.Core.Draining;
 /// Nodes that an earlier run cordoned and, cut off, did not give back. One that is still to go down is not among them: it is
 /// uncordoned when it is back. Nor is one that lacks kernel arguments or extensions: its cordon keeps pods off it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UncordonPlanner
 {
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Observing;
@@ -12,6 +13,7 @@ namespace Slipway.Core.KubernetesUpgrades;
 /// Which parts of Kubernetes are to run from other images, in the order of 'talosctl upgrade-k8s': all API servers, then controller
 /// managers and schedulers, then kubelets. A node that is still blank gets them with its first config.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class KubernetesPlanner
 {
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Identity;
 using Slipway.Core.KubernetesUpgrades;
@@ -12,6 +13,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Configs;
 
 /// <summary>Which nodes need their machine config sent, and what that costs each.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigPlanner
 {
     public static IReadOnlyList<PlannedAction> ControlPlanes(DesiredState desired, ObservedState observed) =>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Identity;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -14,6 +15,7 @@ namespace Slipway.Core.Configs;
 /// Talos' firewall knows nodes by their addresses. A run for some nodes adds theirs to the rules of all others, and leaves the rest of
 /// those configs alone.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FirewallPlanner
 {
     private const string Rule = "NetworkRuleConfig";

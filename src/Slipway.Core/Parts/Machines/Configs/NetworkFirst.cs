@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Spec;
@@ -13,6 +14,7 @@ namespace Slipway.Core.Configs;
 /// The first of two steps when a node's network changes together with something that needs a reboot. This config can be tested, because
 /// Talos applies it at once; the rest follows with the reboot.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NetworkFirst
 {
     /// <summary>

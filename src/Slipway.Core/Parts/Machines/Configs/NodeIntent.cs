@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Doctor;
 
 /// <summary>A node's desired settings, read from its machine config in any format.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeIntent
 {
     public static NodeIntent Nothing { get; } = new();
@@ -58,9 +60,11 @@ public sealed record NodeIntent
 }
 
 /// <param name="Path">Absolute.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KernelSetting(string Key, string Path, string Value);
 
 /// <summary>Desired settings of one link. Keys as in EthernetConfig.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinkIntent
 {
     /// <summary>Null leaves the link's own.</summary>

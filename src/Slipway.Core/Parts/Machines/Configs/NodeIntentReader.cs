@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
@@ -10,6 +11,7 @@ namespace Slipway.Core.Doctor;
 /// <summary>
 /// Reads the intent out of a machine config: fields of v1alpha1 and documents together, the document winning as in Talos.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeIntentReader
 {
     /// <summary>Empty for a text that is no machine config: it was judged when it was rendered or taken.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Configs.Generation;
 using Slipway.MachineConfig;
@@ -12,6 +13,7 @@ namespace Slipway.Core.Configs.Rendering;
 /// one, and the user's patches, in this order. Always computed from the base and never from a live config, since Talos'
 /// patches make lists grow.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeRenderer
 {
     public static ConfigResult Render(RenderRequest request)

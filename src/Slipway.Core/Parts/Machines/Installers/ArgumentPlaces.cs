@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Upgrades;
@@ -6,6 +7,7 @@ namespace Slipway.Core.Upgrades;
 /// Which of the two places counts. systemd-boot never looks into the config; GRUB does unless grubUseUKICmdline is set, which
 /// configs generated for Talos 1.12 and later have (Talos: cmd/installer/cmd/installer/install.go).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ArgumentPlaces
 {
     public static ArgumentPlace Find(ClusterSpec spec, NodeSpec node) =>
@@ -15,6 +17,7 @@ public static class ArgumentPlaces
 }
 
 /// <summary>Where kernel arguments have to stand for a node to boot with them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ArgumentPlace
 {
     /// <summary>In the installer image: in its unified kernel image, from which GRUB takes them too since Talos 1.12.</summary>

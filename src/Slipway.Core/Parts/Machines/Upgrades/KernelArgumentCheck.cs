@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
@@ -6,6 +7,7 @@ using Slipway.MachineConfig.Comparing;
 namespace Slipway.Core.Upgrades;
 
 /// <summary>Whether the kernel arguments that a profile wants are on the command line that the node booted with, and if not, why.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class KernelArgumentCheck
 {
     /// <summary>Each wanted argument that did not arrive. Empty for a node that does not tell its command line.</summary>
@@ -85,4 +87,5 @@ public static class KernelArgumentCheck
 }
 
 /// <param name="Why">In a phrase, with what to do where there is something to do.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MissingArgument(string Argument, string Why);

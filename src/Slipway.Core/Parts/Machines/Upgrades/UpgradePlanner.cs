@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
@@ -14,6 +15,7 @@ namespace Slipway.Core.Upgrades;
 /// Which installed nodes need another image: for another Talos, other kernel arguments or other extensions. Changing the
 /// image in the config alone does nothing to an installed node.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpgradePlanner
 {
     public static IReadOnlyList<PlannedAction> BeforeConfig(DesiredState desired, ObservedState observed) =>
@@ -265,6 +267,7 @@ public static class UpgradePlanner
 }
 
 /// <summary>When in a run a node is upgraded.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum UpgradeStage
 {
     /// <summary>Before its config is sent: a config is written for the version that is wanted, and an older node would refuse it.</summary>

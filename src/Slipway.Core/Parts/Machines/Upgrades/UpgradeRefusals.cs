@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -8,6 +9,7 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Core.Upgrades;
 
 /// <summary>Upgrades that would harm a node, found before the first one begins.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpgradeRefusals
 {
     /// <summary>One for each node that a run would upgrade, and must not.</summary>

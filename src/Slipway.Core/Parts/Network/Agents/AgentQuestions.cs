@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Net;
 
 namespace Slipway.Core.Evidence;
 
 /// <summary>Commands run in a Cilium agent's container. Anyone can repeat them with kubectl exec.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AgentQuestions
 {
     public const string Container = "cilium-agent";

@@ -1,12 +1,16 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>The result of a query.</summary>
 /// <param name="Command">As somebody would type it.</param>
 /// <param name="Value">Null when there was no answer, or none that could be read.</param>
 /// <param name="Problem">Why not.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Answer<T>(string Command, T? Value, string? Problem = null)
     where T : class;
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Answer
 {
     private const int ShownLength = 100;

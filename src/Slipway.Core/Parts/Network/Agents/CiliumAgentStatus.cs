@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>An agent's own status: <c>cilium-dbg status -o json</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CiliumAgentStatus
 {
     /// <summary>Name of a component.</summary>
@@ -94,6 +96,7 @@ public sealed record CiliumAgentStatus
 }
 
 /// <param name="State"><c>Ok</c>, <c>Warning</c>, <c>Failure</c> or <c>Disabled</c>; null when the agent does not tell.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ComponentState(string Name, string? State, string? Message);
 
 /// <summary>Hubble's ring of the newest flows, of all verdicts.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>
 /// Which policies hold for an endpoint, by <c>cilium-dbg endpoint list -o json</c> or <c>endpoint get</c>. An agent calls itself ready
 /// some seconds before they do.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EndpointPolicy
 {
     /// <summary>The identity of the node itself: processes in the host's network, validators among them.</summary>

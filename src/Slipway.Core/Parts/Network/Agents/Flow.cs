@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Slipway.Core.Probes;
 
 namespace Slipway.Core.Flows;
 
 /// <summary>A packet that Hubble saw, as far as somebody needs it who asks why a connection fails.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Flow
 {
     public DateTimeOffset Time { get; init; }
@@ -55,6 +57,7 @@ public sealed record Flow
 }
 
 /// <summary>One end of a flow.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FlowPeer
 {
     public string Address { get; init; } = "";
@@ -70,6 +73,7 @@ public sealed record FlowPeer
     public IReadOnlyList<string> Names { get; init; } = [];
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum FlowVerdict
 {
     /// <summary>A verdict that this version does not know.</summary>
@@ -84,6 +88,7 @@ public enum FlowVerdict
 /// <summary>
 /// The event that made Hubble report a packet. A refused packet is often reported twice: by the policy's verdict and as a drop.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum FlowEvent
 {
     Other,

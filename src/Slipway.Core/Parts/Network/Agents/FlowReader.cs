@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
 
@@ -6,6 +7,7 @@ namespace Slipway.Core.Flows;
 /// <summary>
 /// Reads what <c>hubble observe -o jsonpb</c> prints, a JSON object a line. Fields that are missing or strange are left out.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FlowReader
 {
     /// <summary>A flow has 2 KB; much longer input is not a flow.</summary>
@@ -122,4 +124,5 @@ public static class FlowReader
 
 /// <param name="Lost">Events that Hubble could not keep: the flows are not complete.</param>
 /// <param name="DamagedLines">Lines that are no flow.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FlowLog(IReadOnlyList<Flow> Flows, long Lost, int DamagedLines);

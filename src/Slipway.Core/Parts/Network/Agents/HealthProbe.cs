@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>Whether an agent reaches another node and the health endpoint on it: <c>cilium-health status -o json</c>.</summary>
 /// <param name="Node">Without the cluster's name before it.</param>
 /// <param name="Problem">The error of the first path that fails; null when all work.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HealthProbe(string Node, string? Problem)
 {
     internal const string NotProbed = "not probed yet";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Evidence.Answers;
@@ -5,6 +6,7 @@ namespace Slipway.Core.Evidence.Answers;
 /// <summary>A rule of <c>iptables-save</c>.</summary>
 /// <param name="Target">Jump target for matching packets; null when the rule only counts.</param>
 /// <param name="Comment">The rule's owner and purpose, if its creator recorded them.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record IptablesRule(string Table, string Chain, string? Target, string? Comment)
 {
     /// <summary>Whether some tables were left out, because an older kernel interface holds them.</summary>

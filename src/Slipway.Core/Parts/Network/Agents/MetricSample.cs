@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>A line of Prometheus' text format.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record MetricSample(string Name, IReadOnlyDictionary<string, string> Labels, double Value)
 {
     /// <summary>Limit on samples of those that are asked for; an agent has some thousand others.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Evidence.Answers;
 
 /// <summary>How a device queues what it sends, a line of <c>tc qdisc show</c>.</summary>
 /// <param name="Kind"><c>fq</c>, <c>mq</c>, <c>pfifo_fast</c> …</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record QueueDiscipline(string Kind, string Device)
 {
     /// <summary>Holds others, one for each queue of the NIC, and queues nothing itself.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -7,6 +8,7 @@ using Slipway.MachineConfig;
 
 namespace Slipway.Core.Cilium;
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CiliumPlanner
 {
     /// <summary>Target of the actions that change the release.</summary>

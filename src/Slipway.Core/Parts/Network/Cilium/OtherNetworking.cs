@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
@@ -5,6 +6,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Cilium;
 
 /// <summary>Finds the DaemonSets that handle the same packets as the release of Cilium.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OtherNetworking
 {
     internal const string KubeProxy = "kube-proxy";

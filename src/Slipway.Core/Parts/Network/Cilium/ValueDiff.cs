@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Comparing;
@@ -11,6 +12,7 @@ namespace Slipway.Core.Cilium;
 /// Differences between two trees of chart values, by dotted path, in ordinal order. Lists are compared whole. Values are masked by the
 /// same rule as those of a machine config.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValueDiff
 {
     public static IEnumerable<ConfigChange> Between(JsonObject before, JsonObject after) => Between("", ShownField.Untyped, before, after);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Slipway.Core.Doctor;
 using Slipway.Core.Spec;
@@ -6,6 +7,7 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Core.Filter;
 
 /// <summary>Whether a node's filter is what the spec wants, by what Talos and the agent say. Everything that is wrong, in words.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FilterJudge
 {
     /// <summary>Missed this often, it is no coincidence.</summary>

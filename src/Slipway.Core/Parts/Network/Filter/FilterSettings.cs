@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -10,6 +11,7 @@ using YamlDotNet.RepresentationModel;
 namespace Slipway.Core.Filter;
 
 /// <summary>The part of a machine config that only the filter's agent reads.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class FilterSettings
 {
     /// <summary>As a plan names it.</summary>

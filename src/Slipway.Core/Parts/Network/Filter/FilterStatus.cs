@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Slipway.Core.Evidence.Answers;
@@ -9,6 +10,7 @@ namespace Slipway.Core.Filter;
 /// The part of an agent's status file that a run judges. The file is the agent's (Slipway.Xdp, AgentStatus), of which this
 /// project knows nothing but the text.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterStatus
 {
     /// <summary>Another number means that fields mean something else.</summary>
@@ -65,10 +67,12 @@ public sealed record FilterStatus
 
 /// <param name="Missing">True when there is no file and the agent goes by its defaults.</param>
 /// <param name="Findings">Errors in the current file; the last good one is in force then.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterConfigStatus(bool Missing, IReadOnlyList<string>? Findings);
 
 /// <param name="AgeSeconds">Age of the stake table; null before the first good answer.</param>
 /// <param name="HasNode">An address of the node itself is in the table; only then do strangers have default limits.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterStake(double? AgeSeconds, bool HasNode)
 {
     /// <summary>Why mode guard cannot arm with this table; null when it can.</summary>
@@ -76,14 +80,17 @@ public sealed record FilterStake(double? AgeSeconds, bool HasNode)
 }
 
 /// <param name="Seconds">How long the agent has observed with its present configuration.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterObservation(double Seconds);
 
 /// <param name="Armed">True while the filter drops.</param>
 /// <param name="Arms">How often it armed since the agent started.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterGuard(bool Armed, long Arms);
 
 /// <param name="Slot">Requested mode: <c>own</c>, <c>follow</c>, <c>tcx</c>, <c>off</c>.</param>
 /// <param name="Attach">Actual mode; <c>none</c> when the filter is not before this interface.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterInterface(string Name, string Slot, string Attach, string? Why)
 {
     public bool IsWanted => Slot != "off";
@@ -104,6 +111,7 @@ public sealed record FilterInterface(string Name, string Slot, string Attach, st
 /// <param name="Group">Senders: <c>Staked</c>, <c>Unknown</c> …</param>
 /// <param name="Verdict"><c>Pass</c>, <c>Drop</c>, <c>WouldDrop</c> …</param>
 /// <param name="Reason">Such as <c>SourceLimit</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilterCounter(string? Group, string? Verdict, string? Reason, ulong Packets)
 {
     /// <summary>Of the port, such as <c>Gossip</c> or <c>Rpc</c>.</summary>

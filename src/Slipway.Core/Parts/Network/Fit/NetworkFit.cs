@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Cilium;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
@@ -17,6 +18,7 @@ internal sealed record NetworkProblem(string Key, string Message, string Expecte
 }
 
 /// <summary>Finds out whether the cluster's routing and endpoint fit the network between its nodes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NetworkFit
 {
     /// <summary>

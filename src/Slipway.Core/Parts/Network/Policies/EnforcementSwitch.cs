@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Slipway.Core.Policies;
@@ -6,6 +7,7 @@ namespace Slipway.Core.Policies;
 /// Commands for a Cilium agent's container that enforce the policies of its node for a while, or end that. An agent that restarts goes back
 /// to the mode of the whole cluster (Cilium: endpoint option PolicyAuditMode).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EnforcementSwitch
 {
     /// <summary>Name of the script, as the container's list of processes shows it.</summary>

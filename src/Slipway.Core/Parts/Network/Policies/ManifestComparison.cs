@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -6,6 +7,7 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Policies;
 
 /// <summary>Compares an object that we want with the one that lives in the cluster.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ManifestComparison
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Observing;
@@ -7,6 +8,7 @@ using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Policies;
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PolicyPlanner
 {
     private const int MostPaths = 3;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Slipway.Core.Policies.Simulation;
@@ -10,6 +11,7 @@ namespace Slipway.Core.Policies;
 /// Finds what the API server lets pass and the agent then refuses: such a policy exists, may even say Valid=True, and enforces
 /// nothing. Sources: the checks of Cilium 1.16's policy parser, tried one by one, and what later releases allow.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PolicyRules
 {
     /// <summary>Findings about a Cilium policy; none about objects of other kinds.</summary>

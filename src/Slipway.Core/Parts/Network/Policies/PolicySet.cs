@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Policies.Simulation;
 using Slipway.Core.Spec;
@@ -6,6 +7,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Policies;
 
 /// <summary>The network policies of a cluster, in the order in which they are applied.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PolicySet
 {
     /// <summary>Kinds of the policies that are made here. The namespace is none of them: it holds other people's work, and stays.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net.Sockets;
 using Slipway.Core.Spec;
 
@@ -7,6 +8,7 @@ namespace Slipway.Core.Policies;
 /// On which nodes Talos' own firewall is on. It works from boot on; Cilium's policies on a node do so only when its agent has them, which
 /// was measured as 27 s.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TalosFirewall
 {
     /// <summary>

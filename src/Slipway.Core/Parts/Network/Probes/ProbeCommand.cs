@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 
 namespace Slipway.Core.Probes;
 
 /// <summary>A command line of slipway-probe, and how long it may take. The program ends by itself within that time.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProbeCommand
 {
     private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(15);

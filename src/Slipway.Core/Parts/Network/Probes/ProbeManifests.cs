@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Policies;
 
@@ -207,6 +208,7 @@ internal sealed record ProbeManifests(string Run, ulong Key)
 /// <summary>A short-lived pod that runs slipway-probe.</summary>
 /// <param name="Name">The caller's name for the pod, such as "client".</param>
 /// <param name="Node">Kubernetes' name of the node. Taints and cordons do not keep the pod away.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProbePod(string Name, string Node)
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
@@ -5,6 +6,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Cilium;
 
 /// <summary>The values that Cilium's chart is installed with: generated from the spec, with the user's own laid over them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CiliumValues
 {
     /// <summary>The whole value tree, the same for the same spec.</summary>

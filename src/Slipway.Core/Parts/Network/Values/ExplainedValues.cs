@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Spec.Drafting;
 using Slipway.MachineConfig.Diagnostics;
@@ -9,9 +10,11 @@ namespace Slipway.Core.Cilium;
 
 /// <param name="Path">In dotted form, such as <c>bpf.masquerade</c>.</param>
 /// <param name="FromSpec">True for a value from <c>cilium.values</c>, which wins over Slipway's own.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ExplainedValue(string Path, JsonNode? Value, string Reason, bool FromSpec);
 
 /// <summary>The chart values of a cluster, each with its reason.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ExplainedValues
 {
     private readonly JsonObject _values;

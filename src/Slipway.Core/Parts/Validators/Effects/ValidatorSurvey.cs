@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
@@ -9,6 +10,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Asks Kubernetes for the validators' pods, and the validators how they are. Changes nothing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ValidatorSurvey
 {
     /// <summary>Each waits some seconds for slots to pass, and costs little meanwhile.</summary>

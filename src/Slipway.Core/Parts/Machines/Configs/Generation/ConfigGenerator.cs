@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Documents;
@@ -10,6 +11,7 @@ namespace Slipway.Core.Configs.Generation;
 /// The config that <c>talosctl gen config</c> would write for a role and a Talos version, without an install disk: which
 /// disk that is belongs to the node (Talos pkg/machinery/config/generate).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigGenerator
 {
     /// <summary>Several documents of YAML that hold secrets.</summary>
@@ -33,6 +35,7 @@ public static class ConfigGenerator
 }
 
 /// <summary>Inputs for generating a base config; the same for all nodes of one role.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GenerateRequest
 {
     /// <summary>The Talos version of the node, which decides the dialect: 1.10 to 1.14.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Spec;
@@ -11,6 +12,7 @@ namespace Slipway.Core.Installers;
 /// Keeps the installer of a user's base config where the spec asks for nothing but plain Talos. A plain installer in its place would
 /// take the node's extensions, firmware and, with SecureBoot, its way to start.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BaseInstallers
 {
     /// <summary>The spec in which each such node names the base config's image, with the node's own Talos version as tag.</summary>

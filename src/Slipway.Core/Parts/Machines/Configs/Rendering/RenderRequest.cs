@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
@@ -7,6 +8,7 @@ using Slipway.MachineConfig.Documents;
 namespace Slipway.Core.Configs.Rendering;
 
 /// <summary>Everything that the config of one node follows from. The same request gives the same text, always.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RenderRequest
 {
     public required ClusterSpec Spec { get; init; }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
@@ -7,6 +8,7 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Cilium.Effects;
 
 /// <summary>Compares the live objects of a release with helm's record of them. Changes nothing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReleaseComparison
 {
     /// <summary>Asks the API server in a dry run what helm's version of each object would become, as 'kubectl diff' does.</summary>

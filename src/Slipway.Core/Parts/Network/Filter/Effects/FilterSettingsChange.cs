@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
@@ -15,6 +16,7 @@ namespace Slipway.Core.Filter.Effects;
 /// Here a node gets its own live config back, in which only the agent's file is another, and the state folder gets a journal of its own.
 /// A run that began before may still send the former mode.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FilterSettingsChange
 {
     private readonly Dictionary<string, (NodeObservation Before, Sensitive Config)> _nodes;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
@@ -13,6 +14,7 @@ namespace Slipway.Core.Policies.Effects;
 /// Goes back to audit mode at once. A new release would do it node by node, as its agents restart. It is safe to repeat, and needs no Talos
 /// API: policies may have closed that.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EnforcementStop
 {
     private readonly ICluster _kubernetes;
@@ -131,4 +133,5 @@ public sealed class EnforcementStop
 
 /// <param name="Nodes">Where policies only count now.</param>
 /// <param name="Problems">The parts that are not open yet, and why.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StoppedEnforcement(IReadOnlyList<string> Nodes, IReadOnlyList<string> Problems);

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Net;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies.Simulation;
 
 /// <summary>The ends of connections that a spec knows by name.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClusterEnds
 {
     /// <summary>Public addresses for documentation (RFC 5737), and one of a public DNS server.</summary>

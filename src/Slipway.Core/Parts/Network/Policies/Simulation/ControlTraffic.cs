@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Cilium;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies.Simulation;
 
 /// <summary>Connections without which a cluster is lost, out of its operators' reach, or its validators fall silent.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ControlTraffic
 {
     /// <summary>Asks the agents of all nodes for their flows.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Policies.Simulation;
 
 /// <summary>Labels that nodes have in Kubernetes: policies select by them, whether the spec names them or not.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LiveLabels
 {
     /// <summary>The spec as policies see its nodes. Where both know a label, the spec's value counts: a run sets it.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 
 namespace Slipway.Core.Policies.Simulation;
@@ -14,6 +15,7 @@ internal enum EndKind
 }
 
 /// <summary>One end of a connection, as policies see it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NetworkEnd
 {
     private NetworkEnd() { }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.MachineConfig.Diagnostics;
@@ -6,6 +7,7 @@ using Slipway.MachineConfig.Versions;
 namespace Slipway.Core.Policies.Simulation;
 
 /// <summary>Reads Cilium policies that somebody wrote, in YAML or JSON.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PolicyFile
 {
     /// <summary>

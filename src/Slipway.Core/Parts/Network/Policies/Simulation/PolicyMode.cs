@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Text.Json.Nodes;
 using Slipway.Core.Spec;
@@ -5,6 +6,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Policies.Simulation;
 
 /// <summary>The policy mode that results from Cilium's values.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PolicyMode
 {
     private readonly Dictionary<string, IPAddress> _nodes = [];

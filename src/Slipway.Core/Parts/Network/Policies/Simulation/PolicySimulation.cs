@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -10,6 +11,7 @@ namespace Slipway.Core.Policies.Simulation;
 /// <remarks>
 /// Sources: pkg/policy (rule.go, distillery.go) and pkg/k8s/apis/cilium.io/utils of Cilium, and traffic measured on real agents.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PolicySimulation
 {
     private readonly List<(ManifestId Id, JsonObject Spec)> _policies;

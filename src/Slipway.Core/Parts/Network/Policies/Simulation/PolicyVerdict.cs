@@ -1,5 +1,8 @@
+using System.ComponentModel;
+
 namespace Slipway.Core.Policies.Simulation;
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Transport
 {
     Tcp,
@@ -7,6 +10,7 @@ public enum Transport
     Sctp,
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum PolicyOutcome
 {
     Allowed,
@@ -22,6 +26,7 @@ public enum PolicyOutcome
 
 /// <summary>Whether a new connection gets through, and why.</summary>
 /// <param name="Policy">The name of the policy that decides; null when there is none, or several close the port together.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PolicyVerdict(PolicyOutcome Outcome, string Reason, string? Policy = null)
 {
     public bool GetsThrough => Outcome is PolicyOutcome.Allowed or PolicyOutcome.Audited;

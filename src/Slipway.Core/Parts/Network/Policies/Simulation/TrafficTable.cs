@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using Slipway.Core.Cilium;
 using Slipway.Core.Spec;
@@ -6,6 +7,7 @@ namespace Slipway.Core.Policies.Simulation;
 
 /// <summary>A service, or one port of many.</summary>
 /// <param name="Name">For people, such as <c>kubelet</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrafficPort(string Name, PortRange Ports, Transport Transport)
 {
     /// <summary>Names of a port that stands for all ports, and for all that the rows above do not name.</summary>
@@ -28,9 +30,11 @@ public sealed record TrafficPort(string Name, PortRange Ports, Transport Transpo
 }
 
 /// <summary>Whether one end reaches one port of another.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrafficRow(string To, string From, TrafficPort Port, PolicyVerdict Verdict);
 
 /// <summary>Reachability between sources and destinations in a cluster.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TrafficTable
 {
     /// <summary>Where most validators listen, and the entry points of the Solana clusters.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Net;
 using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
@@ -22,6 +23,7 @@ namespace Slipway.Core.Probes.Effects;
 /// They use the Cilium agent's image, which every node has, and get the program through the API server: no registry takes part. Anything
 /// that a killed run left ends by itself after ten minutes, and a later run removes it. Pods of other runs are left alone until then.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ProbePods : IAsyncDisposable
 {
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(500);
@@ -267,6 +269,7 @@ public sealed class ProbePods : IAsyncDisposable
 }
 
 /// <summary>The file slipway-probe on this machine. Publishing slipway puts it beside slipway.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ProbeProgram
 {
     private const string Name = "slipway-probe";

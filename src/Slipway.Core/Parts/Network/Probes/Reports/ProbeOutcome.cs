@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Probes.Reports;
 
 /// <summary>How a path or a DNS server answered a probe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ProbeOutcome
 {
     /// <summary>Connected, resolved, or echoed.</summary>
