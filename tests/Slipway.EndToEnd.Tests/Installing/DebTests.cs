@@ -1,6 +1,7 @@
 namespace Slipway.EndToEnd.Tests.Installing;
 
 /// <summary>Real dpkg, in a root of its own.</summary>
+[Trait("Needs", "release")]
 public sealed class DebTests
 {
     private const string Dpkg = "dpkg --root=\"$PWD/root\" --log=/dev/null";

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 namespace Slipway.EndToEnd.Tests.Installing;
 
 /// <summary>What buildah made of the Dockerfile, in real runc.</summary>
+[Trait("Needs", "release")]
 public sealed class ImageTests
 {
     [Fact]

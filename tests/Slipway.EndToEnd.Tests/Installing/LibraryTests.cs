@@ -6,6 +6,7 @@ namespace Slipway.EndToEnd.Tests.Installing;
 
 /// <summary>The examples in the README and the doc comments of each NuGet package, compiled against that package and run.</summary>
 [Collection(nameof(StandingCluster))]
+[Trait("Needs", "release")]
 public sealed class LibraryTests(StandingCluster cluster)
 {
     /// <summary>

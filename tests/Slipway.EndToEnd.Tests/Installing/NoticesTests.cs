@@ -2,6 +2,7 @@ using System.IO.Compression;
 
 namespace Slipway.EndToEnd.Tests.Installing;
 
+[Trait("Needs", "release")]
 public sealed class NoticesTests
 {
     private static readonly string[] s_inAgent =

@@ -1,5 +1,6 @@
 namespace Slipway.EndToEnd.Tests.Installing;
 
+[Trait("Needs", "release")]
 public sealed class TarballTests
 {
     [Fact]

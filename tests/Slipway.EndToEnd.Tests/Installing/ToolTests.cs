@@ -2,6 +2,7 @@ using System.Reflection.PortableExecutable;
 
 namespace Slipway.EndToEnd.Tests.Installing;
 
+[Trait("Needs", "release")]
 public sealed class ToolTests
 {
     [Fact]

@@ -44,6 +44,7 @@ public sealed class EtcdRestoreTests : RunTests
     }
 
     [Theory]
+    [Trait("Needs", "programs")]
     [InlineData("etcd.db", "")]
     [InlineData("etcd [1]*.db ", "")]
     [InlineData("etcd.db", "*\n!*.db\n")]

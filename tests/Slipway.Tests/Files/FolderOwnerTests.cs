@@ -49,6 +49,7 @@ public sealed class FolderOwnerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "root")]
     public void A_folder_of_another_user_is_refused()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can give a folder away");

@@ -4,6 +4,7 @@ using Slipway.Tests.Extension;
 
 namespace Slipway.Tests.Files;
 
+[Trait("Needs", "programs")]
 public sealed class GitIgnoreTests : IDisposable
 {
     private readonly CommandFolder _folder = new();

@@ -133,6 +133,7 @@ public sealed class SecretFilesTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "root")]
     public void Another_users_file_is_refused()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can give a file away");

@@ -26,6 +26,7 @@ public sealed class UserFilesTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "root")]
     public void A_rewritten_file_keeps_its_owner_and_group()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can give a file away");

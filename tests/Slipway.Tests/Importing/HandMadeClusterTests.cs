@@ -4,6 +4,7 @@ using Slipway.Core.Spec;
 namespace Slipway.Tests.Importing;
 
 /// <summary>Clusters that the real talosctl and helm made are imported, and a plan then changes nothing that runs.</summary>
+[Trait("Needs", "programs")]
 public sealed class HandMadeClusterTests
 {
     private const string Spec = "imported/cluster.yaml";

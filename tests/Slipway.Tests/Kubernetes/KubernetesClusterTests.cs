@@ -69,6 +69,7 @@ public sealed class KubernetesClusterTests
     }
 
     [Fact]
+    [Trait("Needs", "programs")]
     public async Task Our_policies_pass_strict_validation_once_Cilium_runs()
     {
         await using var rehearsed = await RehearsedCluster.StartAsync();

@@ -5,6 +5,7 @@ using Slipway.Tests.Rehearsal.Kubernetes;
 
 namespace Slipway.Tests.Kubernetes;
 
+[Trait("Needs", "programs")]
 public sealed class PodsTests
 {
     private const string Pod = """

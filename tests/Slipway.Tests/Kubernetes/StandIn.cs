@@ -1,5 +1,4 @@
 using Slipway.Core.Cilium;
-using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
@@ -54,19 +53,8 @@ internal sealed class StandIn : IAsyncDisposable
         return stand;
     }
 
-    /// <summary>The real helm, or the test is skipped with the reason.</summary>
-    public static string Program()
-    {
-        try
-        {
-            return HelmLocator.Find();
-        }
-        catch (SlipwayException error)
-        {
-            Assert.Skip(error.Message);
-            throw;
-        }
-    }
+    /// <summary>The real helm.</summary>
+    public static string Program() => HelmLocator.Find();
 
     public async Task<ReleaseObservation?> FindReleaseAsync()
     {

@@ -6,6 +6,7 @@ namespace Slipway.Tests.Misfortunes;
 public sealed class MisfortunesTests
 {
     [Fact]
+    [Trait("Needs", "programs")]
     public async Task In_200_seeds_nothing_is_hit_that_the_plan_did_not_name_and_each_operation_does_its_work()
     {
         var start = new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "Slipway.Misfortunes"), ["--seeds", "200"])

@@ -7,6 +7,7 @@ using Slipway.Talos.Pki;
 namespace Slipway.Tests.Pki;
 
 /// <summary>A second opinion, by another implementation.</summary>
+[Trait("Needs", "programs")]
 public sealed class OpenSslTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("slipway-pki-").FullName;

@@ -4,6 +4,7 @@ namespace Slipway.Tests.Talosctl;
 
 /// <summary>Real talosctl on rehearsed nodes. The tests run in any order, so each leaves the cluster as it found it.</summary>
 [Collection(nameof(TalosctlLab))]
+[Trait("Needs", "programs")]
 public sealed class EverydayCommandsTests(TalosctlLab lab)
 {
     /// <summary>A command, and a pattern that its output has.</summary>

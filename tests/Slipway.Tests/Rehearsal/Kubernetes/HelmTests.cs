@@ -1,5 +1,6 @@
 namespace Slipway.Tests.Rehearsal.Kubernetes;
 
+[Trait("Needs", "programs")]
 public sealed class HelmTests
 {
     [Fact]

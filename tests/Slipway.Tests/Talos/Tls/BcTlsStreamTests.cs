@@ -250,6 +250,7 @@ public sealed class BcTlsStreamTests : IAsyncLifetime
 
     /// <summary>The nearest thing to talosctl that is at hand: another implementation with an Ed25519 client key.</summary>
     [Theory]
+    [Trait("Needs", "programs")]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
     public async Task Openssl_with_an_ed25519_client_key_gets_through(string version)
