@@ -40,7 +40,7 @@ internal sealed class CriteriaHold(
         _started ??= clock.Time.GetTimestamp();
         var waited = clock.Time.GetElapsedTime(_started.Value);
         var failed = await FindFailedAsync(cancellationToken);
-        if (failed.FindAll(failure => !OnlyWarns(failure.Id)) is [var first, ..] binding)
+        if (failed.FindAll(failure => !failure.OnlyWarns) is [var first, ..] binding)
         {
             var found = ShortList.Sentences([.. binding.Select(failure => failure.Text)], Named);
             return waited < s_patience
@@ -66,20 +66,22 @@ internal sealed class CriteriaHold(
     }
 
     /// <summary>Whether a criterion can be false in a cluster that is as its spec asks.</summary>
-    private bool OnlyWarns(string id) =>
+    private bool OnlyWarns(string id, ClusterAnswers answers) =>
         id switch
         {
             // The spec's values may choose other metrics.
             "metrics.cilium" or "metrics.hubble" => true,
             // PoliciesInForce has judged them, and knows when 'slipway policy audit' is to last.
             "policies.in-force" or "policies.blocking" => true,
+            // Every node is connected, and only flows are missing: without traces a quiet cluster has none.
+            "hubble.flows" when answers.HubbleNodes.Value?.Count(node => node.IsConnected) >= answers.Nodes.Count => true,
             // They count the pods of nodes that the run left out, and pods that wait for a node without taints.
             "cilium.installed" or "hubble.flows" or "hubble.ui" => latest.Cluster.Nodes?.Any(node => !node.Ready) == true
                 || !CiliumStatus.TakesOrdinaryPods(desired.Spec),
             _ => false,
         };
 
-    private async Task<List<(string Id, string? Node, string Text)>> FindFailedAsync(CancellationToken cancellationToken)
+    private async Task<List<(bool OnlyWarns, string? Node, string Text)>> FindFailedAsync(CancellationToken cancellationToken)
     {
         var agents = await new AgentPods(kubernetes, latest).FindAsync(desired.NodesInScope, cancellationToken);
         var answers = await EvidenceGatherer.AskAsync(kubernetes, desired, latest, agents, cancellationToken);
@@ -91,7 +93,11 @@ internal sealed class CriteriaHold(
             from proof in line.Proofs
             where proof.Outcome == EvidenceOutcome.Failed
             let nodes = proof.Nodes.Count > 0 ? $"{string.Join(", ", proof.Nodes)}: " : ""
-            select (line.Id, proof.Nodes.Count > 0 ? proof.Nodes[0] : null, $"{nodes}'{line.Asked}' is not so: {proof.Value}; {proof.Fix}"),
+            select (
+                OnlyWarns(line.Id, answers),
+                proof.Nodes.Count > 0 ? proof.Nodes[0] : null,
+                $"{nodes}'{line.Asked}' is not so: {proof.Value}; {proof.Fix}"
+            ),
         ];
     }
 }
