@@ -263,7 +263,9 @@ internal sealed class KubernetesApiClient : IDisposable
                     && server is X509Certificate2 certificate
                     && certificate.MatchesHostname(ServiceName)
                 ),
-            ClientCertificateContext = client is null ? null : SslStreamCertificateContext.Create(client, additionalCertificates: null, offline: true),
+            ClientCertificateContext = client is null
+                ? null
+                : SslStreamCertificateContext.Create(client, additionalCertificates: null, offline: true),
         };
     }
 }

@@ -1,5 +1,4 @@
 using Grpc.Core;
-using Slipway.Rehearsal.Nodes;
 using Slipway.Rehearsal.Serving;
 using Slipway.Talos.Wire.Machine;
 

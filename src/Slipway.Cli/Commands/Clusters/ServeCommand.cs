@@ -120,7 +120,12 @@ internal sealed class ServeCommand : SlipwayCommand
             time,
             provider.GetRequiredService<ILogger<WatchKeeper>>()
         ));
-        builder.Services.AddSingleton(provider => new WatchedCluster(context, sessions, schedule, provider.GetRequiredService<WatchKeeper>()));
+        builder.Services.AddSingleton(provider => new WatchedCluster(
+            context,
+            sessions,
+            schedule,
+            provider.GetRequiredService<WatchKeeper>()
+        ));
         builder.Services.AddSingleton(provider => new DriftWatcher(
             provider.GetRequiredService<WatchedCluster>(),
             schedule,

@@ -121,7 +121,9 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         var objects = manifest.Create(context.Get(_withSecrets));
         var text =
             context.Settings.Format == OutputFormat.Table
-                ? ManifestText.Write(objects.Select(item => (manifest.IsKeyless ? DescribeKeyless(item.Id) : Describe(item.Id.Kind), item.Content)))
+                ? ManifestText.Write(
+                    objects.Select(item => (manifest.IsKeyless ? DescribeKeyless(item.Id) : Describe(item.Id.Kind), item.Content))
+                )
                 : context.Output.Render(Json.Document("DaemonManifest", new Rendering([.. objects.Select(item => item.Content)])));
         if (context.Get(_withSecrets))
         {

@@ -178,7 +178,9 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
         container["args"]!.AsArray().Add((JsonNode)$"--service-accounts={ReaderAccounts.Folder}");
         container["volumeMounts"]!
             .AsArray()
-            .Add(Parse($$"""{"name": "talos", "mountPath": "{{ReaderAccounts.Folder}}/{{ReaderAccounts.TalosFolder}}", "readOnly": true}"""));
+            .Add(
+                Parse($$"""{"name": "talos", "mountPath": "{{ReaderAccounts.Folder}}/{{ReaderAccounts.TalosFolder}}", "readOnly": true}""")
+            );
         pod["volumes"]!.AsArray().Add(Parse($$"""{"name": "talos", "secret": {"secretName": "{{ReaderAccounts.TalosAccount}}"} }"""));
         return pod;
     }

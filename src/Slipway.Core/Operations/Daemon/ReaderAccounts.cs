@@ -85,10 +85,20 @@ internal static class ReaderAccounts
             ns,
             Role,
             "roleRef",
-            new JsonObject { ["apiGroup"] = Rbac, ["kind"] = kind, ["name"] = Role }
+            new JsonObject
+            {
+                ["apiGroup"] = Rbac,
+                ["kind"] = kind,
+                ["name"] = Role,
+            }
         );
         binding.Content["subjects"] = PolicyJson.List(
-            new JsonObject { ["kind"] = "ServiceAccount", ["namespace"] = DaemonPods.Namespace, ["name"] = DaemonManifest.Name }
+            new JsonObject
+            {
+                ["kind"] = "ServiceAccount",
+                ["namespace"] = DaemonPods.Namespace,
+                ["name"] = DaemonManifest.Name,
+            }
         );
         return [role, binding];
     }

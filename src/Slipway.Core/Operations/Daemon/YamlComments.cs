@@ -15,7 +15,12 @@ internal static class YamlComments
         {
             for (var scanner = new Scanner(new StringReader(yaml), skipComments: false); scanner.MoveNext(); )
             {
-                if (scanner.Current is Comment { Start.Index: var start } && start >= next && start < yaml.Length && yaml[(int)start] == '#')
+                if (
+                    scanner.Current is Comment { Start.Index: var start }
+                    && start >= next
+                    && start < yaml.Length
+                    && yaml[(int)start] == '#'
+                )
                 {
                     plain.Append(yaml.AsSpan(next, (int)start - next).TrimEnd(" \t"));
                     next = yaml.IndexOfAny(['\r', '\n'], (int)start) is >= 0 and var end ? end : yaml.Length;

@@ -30,9 +30,7 @@ public sealed class ServeManifestCommandTests
     )
     {
         var password = Guid.NewGuid().ToString("N");
-        using var folder = new CommandFolder(
-            $"{CommandFolder.Spec}\n{keys.Replace("PASSWORD", password, StringComparison.Ordinal)}\n"
-        );
+        using var folder = new CommandFolder($"{CommandFolder.Spec}\n{keys.Replace("PASSWORD", password, StringComparison.Ordinal)}\n");
         PrivateFiles.Write(folder.At("a/b.yaml"), patch.Replace("PASSWORD", password, StringComparison.Ordinal));
 
         var (plain, whole) = (await folder.Run(s_manifest), await folder.Run([.. s_manifest, "--with-secrets"]));

@@ -29,7 +29,9 @@ public sealed class ClusterWatches
     public Task<ClusterStatus> CheckAsync(RunContext check, CancellationToken cancellationToken)
     {
         check.AwayNodes = _away;
-        return IsKeyless ? KeylessCheck.JudgeAsync(check, cancellationToken) : ClusterStatus.JudgeAsync(check, checkups: false, cancellationToken);
+        return IsKeyless
+            ? KeylessCheck.JudgeAsync(check, cancellationToken)
+            : ClusterStatus.JudgeAsync(check, checkups: false, cancellationToken);
     }
 
     /// <param name="check">Has gathered its facts, which name the objects of helm's release.</param>
@@ -38,7 +40,8 @@ public sealed class ClusterWatches
         var kubernetes = check.Kubernetes;
         return
         [
-            .. (IsKeyless ? [] : check.Wanted.Spec.Nodes).Select(check.Ports.Fleet.Node)
+            .. (IsKeyless ? [] : check.Wanted.Spec.Nodes)
+                .Select(check.Ports.Fleet.Node)
                 .Select(node => new Watch($"node {node.Spec.Name}", token => WatchNodeAsync(node, token))),
             .. (IsKeyless ? KeylessCheck.Watched : ListObjects(check))
                 .Distinct()

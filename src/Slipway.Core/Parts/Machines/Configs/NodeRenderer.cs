@@ -51,7 +51,7 @@ public static class NodeRenderer
     }
 
     /// <summary>The documents; of no use when there is an error among the findings.</summary>
-    private static IReadOnlyList<ConfigDocument> Render(RenderRequest request, List<Diagnostic> findings, bool isChecked = true)
+    private static List<ConfigDocument> Render(RenderRequest request, List<Diagnostic> findings, bool isChecked = true)
     {
         var read = request.ReadBase
             ?? new ReadConfig(
