@@ -20,7 +20,7 @@ namespace Slipway.Tests.Released;
 
 /// <summary>
 /// Opens the files that each released format wrote. They come from a rehearsal of that commit: day 0, then a new installer and other
-/// values; format 2 also reprovisioned w1. Journals keep all effects and one event of each kind. Secrets are placeholders.
+/// values; later formats also reprovisioned w1. Journals keep all effects and one event of each kind. Secrets are placeholders.
 /// </summary>
 public sealed partial class StoredFilesTests
 {
@@ -29,7 +29,7 @@ public sealed partial class StoredFilesTests
     // Format 1 wrote an RSA key here, also in a rehearsal.
     private static readonly SecretsBundle Secrets = TestSecrets.Bundle with { KubernetesServiceAccountKey = NewRsaKey() };
 
-    public static TheoryData<int> Formats => [1, 2];
+    public static TheoryData<int> Formats => [1, 2, 3];
 
     [Theory]
     [MemberData(nameof(Formats))]
@@ -71,6 +71,7 @@ public sealed partial class StoredFilesTests
     [Theory]
     [InlineData(1, "observe")]
     [InlineData(2, "enforce")]
+    [InlineData(3, "enforce")]
     public async Task The_filter_enforces_only_with_a_stake_source(int format, string mode)
     {
         using var folder = Open(format);
@@ -83,6 +84,7 @@ public sealed partial class StoredFilesTests
     [Theory]
     [InlineData(1, new[] { 10, 9 })]
     [InlineData(2, new[] { 11, 6, 10 })]
+    [InlineData(3, new[] { 11, 6, 8 })]
     public void Journals_tell_what_each_run_did(int format, int[] effects)
     {
         var runs = JournalReader.Runs(State(format));
@@ -104,17 +106,20 @@ public sealed partial class StoredFilesTests
         Assert.Equal(Installer, new UpgradeFile(State(format)).Read()["w1"].Image);
     }
 
-    [Fact]
-    public void The_record_of_a_reset_names_the_fingerprint_that_is_out_of_date()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void The_record_of_a_reset_names_the_fingerprint_that_is_out_of_date(int format)
     {
-        var spec = SpecReader.Read("cluster.yaml", File.ReadAllText(At(2, "cluster.yaml"))).Spec!;
+        var spec = SpecReader.Read("cluster.yaml", File.ReadAllText(At(format, "cluster.yaml"))).Spec!;
 
-        Assert.Equal(spec.Workers.Single().MaintenanceFingerprint, new ResetFile(State(2)).Read()["w1"].Fingerprint);
+        Assert.Equal(spec.Workers.Single().MaintenanceFingerprint, new ResetFile(State(format)).Read()["w1"].Fingerprint);
     }
 
     [Theory]
     [InlineData(1, new string[0])]
     [InlineData(2, new[] { "20261226T052139Z" })]
+    [InlineData(3, new[] { "20261227T041958Z" })]
     public async Task Rollback_offers_the_runs_that_kept_a_former_state(int format, string[] offered)
     {
         using var folder = Open(format);
@@ -138,12 +143,25 @@ public sealed partial class StoredFilesTests
         Assert.Contains(former.Policies!, policy => policy.Id.Name == "slipway-validators");
     }
 
+    [Fact]
+    public void The_former_state_of_format_3_also_has_the_machine_and_what_it_had_booted()
+    {
+        using var folder = Open(3);
+
+        var former = FormerFiles.Read(folder.At(".slipway/rehearsal/runs/20261227T041958Z"));
+
+        Assert.Contains(Secrets.TrustdToken.Reveal(), former.Configs["w1"].Reveal(), StringComparison.Ordinal);
+        Assert.Equal("5117a900-0000-4000-8000-000000000001", former.Machines["w1"]);
+        Assert.Contains("Talos-v1.13.9.efi", former.Boots["w1"], StringComparison.Ordinal);
+    }
+
     // A node keeps its old file until its config is applied, which is after it has booted the new agent.
     [Theory]
     [InlineData(1, "xdp.json")]
     [InlineData(1, "xdp-all-keys.json")]
     [InlineData(2, "xdp.json")]
     [InlineData(2, "xdp-all-keys.json")]
+    [InlineData(3, "xdp.json")]
     public void The_agent_reads_its_configuration(int format, string file)
     {
         var result = ConfigReader.Read(File.ReadAllBytes(At(format, file)));
