@@ -77,6 +77,12 @@ public sealed class RehearsalHost : IAsyncDisposable
     /// <summary>Whether real agents of the filter run on the machines, not a stand-in.</summary>
     public bool RunsAgents => _simulation.Agents is not null;
 
+    /// <summary>
+    /// For clients that live on another clock than the machines. A config's trial then lasts its length on their clock: the machines' time
+    /// may leap past its end before such a client has looked.
+    /// </summary>
+    internal void ServeClientsOn(TimeProvider clock) => _simulation.ClientsClock = clock;
+
     public VirtualClock Time => _options.Time;
 
     /// <summary>

@@ -41,6 +41,8 @@ internal sealed class RehearsalSession : IAsyncDisposable
             host = await RehearsalHost.StartAsync(
                 options with
                 {
+                    // The endpoint of the user's spec is in another network.
+                    HasLoadBalancer = options.HasLoadBalancer || own is not null,
                     Factory = id => specs.Select(path => SpecSchematics.In(path)(id)).FirstOrDefault(found => found is not null),
                     Installers = image => specs.Select(path => SpecInstallers.In(path)(image)).FirstOrDefault(found => found is not null),
                     InstallerArguments = image =>

@@ -137,8 +137,6 @@ internal sealed class RehearseCommand : SlipwayCommand
             ControlPlanes = spec.ControlPlanes.Count(),
             Workers = spec.Workers.Count(),
             Names = SpecPlacement.Names(spec),
-            // The spec's own endpoint is in another network.
-            HasLoadBalancer = true,
             Talos = spec.Talos,
             TalosByNode = spec.Nodes.Where(node => node.Talos is not null).ToDictionary(node => node.Name, spec.TalosOf),
             Kubernetes = spec.Kubernetes,
@@ -237,13 +235,14 @@ internal sealed class RehearseCommand : SlipwayCommand
             );
         }
 
+        session.Host.ServeClientsOn(context.Environment.Time);
         await FlowAsync(context.Environment.Time, session.Host.Time, cancellationToken);
         return ExitCodes.Ok;
     }
 
     /// <summary>
-    /// To other processes the machines' time goes on at least as fast as their own: what a node does by itself after a while (take
-    /// back a config on trial, say) it does for them too.
+    /// To other processes the machines' time goes on at least as fast as their own: what a node does by itself after a while, it
+    /// does for them too.
     /// </summary>
     private static async Task FlowAsync(TimeProvider wall, TimeProvider machines, CancellationToken cancellationToken)
     {

@@ -202,7 +202,9 @@ internal sealed partial class RehearsedNode
         _active = config;
         ConfigChanged();
         // Time does not leap to the end of a trial by itself: checking and confirming it takes no virtual time.
-        _trial = AfterLimit(length, EndTrial);
+        var boot = _boots;
+        _trial = _simulation.ClientsClock?.CreateTimer(_ => RunIf(boot, EndTrial), null, length, Timeout.InfiniteTimeSpan)
+            ?? AfterLimit(length, EndTrial);
     }
 
     private void EndTrial()

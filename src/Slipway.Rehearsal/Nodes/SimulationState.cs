@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Slipway.Core.Installers;
 using Slipway.Rehearsal.Agents;
 using Slipway.Rehearsal.Clusters;
@@ -19,6 +20,9 @@ internal sealed class SimulationState(
 {
     private readonly Dictionary<string, RehearsedCluster> _clusters = [];
 
+    /// <summary>A factory keeps a schematic after the spec has stopped naming it.</summary>
+    private readonly ConcurrentDictionary<string, Schematic> _schematics = [];
+
     public Lock Gate { get; } = new();
 
     /// <summary>Null where a stand-in writes what the filter's agents would.</summary>
@@ -29,13 +33,20 @@ internal sealed class SimulationState(
 
     public VirtualClock Clock => clock;
 
+    /// <inheritdoc cref="RehearsalHost.ServeClientsOn"/>
+    public TimeProvider? ClientsClock { get; set; }
+
     public LedgerState Ledger => ledger;
 
     /// <summary>Those that may strike now.</summary>
     public IReadOnlyList<Fault> Faults => faults.Armed;
 
     /// <summary>The schematic registered with the image factory under an id; null for an unknown id.</summary>
-    public Schematic? SchematicOf(string id) => id == Schematic.Empty.Id ? Schematic.Empty : factory?.Invoke(id);
+    public Schematic? SchematicOf(string id) =>
+        id == Schematic.Empty.Id ? Schematic.Empty
+        : _schematics.TryGetValue(id, out var known) ? known
+        : factory?.Invoke(id) is { } found ? _schematics[id] = found
+        : null;
 
     /// <summary>Extensions in an installer that no factory made; null when nobody said.</summary>
     public IReadOnlyList<string>? ExtensionsOf(string image) => installers?.Invoke(image);

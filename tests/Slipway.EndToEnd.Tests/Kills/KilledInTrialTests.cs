@@ -27,8 +27,12 @@ public sealed class KilledInTrialTests
         var killed = await lab.UpAsync(new CrashPoint(CrashStage.Effected, 3));
         Assert.Equal(137, killed.ExitCode);
         Assert.Equal(["Try"], Applied(lab, "cp1"));
-        await lab.PassAsync(TimeSpan.FromMinutes(2), cancellationToken);
-        Assert.Equal(1, lab.Count(LedgerKind.TryReverted));
+        using var patience = new CancellationTokenSource(SlipwayProcess.Patience);
+        while (lab.Count(LedgerKind.TryReverted) == 0)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), patience.Token);
+        }
+
         Assert.Equal(2, (await lab.PlanAsync()).ExitCode);
 
         var next = await lab.UpAsync();

@@ -53,6 +53,7 @@ internal sealed class Lab : IAsyncDisposable
             },
             cancellationToken
         );
+        host.ServeClientsOn(TimeProvider.System);
         await File.WriteAllTextAsync(Path.Combine(folder, "cluster.yaml"), host.ClusterYaml(), cancellationToken);
         SharedSecrets.CopyTo(folder);
         return new Lab(clock, host, folder);
