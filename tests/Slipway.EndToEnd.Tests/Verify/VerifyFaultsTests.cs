@@ -70,12 +70,26 @@ public sealed class VerifyFaultsTests
     }
 
     [Fact]
-    public async Task A_run_fails_for_what_evidence_without_probes_would_fail()
+    public async Task A_run_fails_for_what_the_spec_asks_and_is_seen_to_be_false()
+    {
+        var run = await RehearsedRun.SmallAsync("--fault", "misconfig:hubble-unconnected@w1");
+
+        run.AssertFailed(4, null, "verify", "criteria of 'slipway verify'", "w1: NODE_UNAVAILABLE");
+    }
+
+    [Fact]
+    public async Task A_run_only_warns_of_what_can_be_false_in_a_sound_cluster()
     {
         var run = await RehearsedRun.SmallAsync("--fault", "misconfig:no-fair-queue@w1", "--fault", "misconfig:kube-proxy-rules@cp1");
 
-        run.AssertFailed(4, "cp1", "verify", "criteria of 'slipway verify'", "cp1: 'No iptables rule");
-        run.AssertFailed(4, "cp1", "verify", "criteria of 'slipway verify'", "w1: 'The bandwidth manager");
+        run.AssertConverged();
+        var warnings = run
+            .Events.Select(line => line.TryGetProperty("message", out var message) ? $"{message}" : "")
+            .Where(message => message.Contains("is not so", StringComparison.Ordinal))
+            .ToList();
+        Assert.Equal(2, warnings.Count);
+        Assert.Contains(warnings, warning => warning.StartsWith("w1: ", StringComparison.Ordinal));
+        Assert.Contains(warnings, warning => warning.StartsWith("cp1: ", StringComparison.Ordinal));
     }
 
     private static IEnumerable<Proof> Failures(EvidenceReport report, string id) =>

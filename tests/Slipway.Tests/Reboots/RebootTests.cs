@@ -140,6 +140,7 @@ public sealed class RebootTests : RunTests
         var other = await RefusedAsync(await NodeReboots.PrepareAsync(Look, [Find("w2")], Cancel));
 
         Assert.All([first, again, other], error => Assert.Equal(("w1", "pod cilium-w1: CrashLoopBackOff"), (error.Node, error.Found)));
+        Assert.DoesNotContain("uncordon", other.Hint, StringComparison.Ordinal);
         Assert.Equal(["w1 cordoned", "w1 reboots", "w1 reboots"], Fake.Work.Log);
     }
 

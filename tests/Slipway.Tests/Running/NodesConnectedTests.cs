@@ -34,6 +34,18 @@ public sealed class NodesConnectedTests : RunTests
         Assert.Equal((FailureReason.Unfit, "w1", "w1 does not reach cp2: Connection timed out"), (error.Reason, error.Node, error.Found));
     }
 
+    /// <summary>Cilium publishes an empty report at its start (pkg/health/server/server.go).</summary>
+    [Fact]
+    public async Task An_agent_that_has_no_report_yet_is_waited_for()
+    {
+        Probe((from, to) => (from, to) == ("w1", "cp2") ? TimedOut : null);
+        var later = Fake.OnExec!;
+        Fake.OnExec = (from, command) =>
+            command.SequenceEqual(AgentQuestions.Health) && Minutes < 1 ? new CommandAnswer(0, """{"nodes":null}""") : later(from, command);
+
+        Assert.Equal("w1 does not reach cp2: Connection timed out", (await Assert.ThrowsAsync<SlipwayException>(UpAsync)).Found);
+    }
+
     [Fact]
     public async Task It_fails_a_run_for_that_node_alone_too()
     {

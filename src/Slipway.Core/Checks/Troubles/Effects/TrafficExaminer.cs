@@ -77,7 +77,9 @@ internal sealed class TrafficExaminer(IPods pods, JsonObject values)
             .. status.Value is var (said, addresses)
                 ? AgentCondition.Judge(node, said, values, addresses)
                 : [Silent("cilium.status", node, status.Problem)],
-            health.Value is { } probes ? AgentCondition.Judge(node, probes) : Silent("cilium.reach", node, health.Problem),
+            health.Value is [_, ..] probes
+                ? AgentCondition.Judge(node, probes)
+                : Silent("cilium.reach", node, health.Problem ?? "the agent has not probed any node yet"),
         ];
     }
 

@@ -15,6 +15,8 @@ namespace Slipway.Core.Rollouts;
 /// </summary>
 internal sealed class AgentReturn(ICluster kubernetes, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
+    public const string Missing = "no Cilium agent runs on the node";
+
     private const string Namespace = "kube-system";
 
     private const string Labels = "k8s-app=cilium";
@@ -84,7 +86,7 @@ internal sealed class AgentReturn(ICluster kubernetes, DesiredState desired, IFa
 
     /// <returns>Why the agent is not ready; null when it is.</returns>
     public static string? Describe(ClusterPod? agent) =>
-        agent is null ? "no Cilium agent runs on the node"
+        agent is null ? Missing
         : agent.Ready ? null
         : $"pod {agent.Name}: {agent.Problem ?? "not ready"}";
 

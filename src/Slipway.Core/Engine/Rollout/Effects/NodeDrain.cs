@@ -180,9 +180,12 @@ internal sealed class NodeDrain(
                 Node = node.Name,
                 Expected = $"{node.Name} is ready again",
                 Found = reason,
-                Hint =
-                    "check its console: the same change may break the next node. If it is down for another reason, "
-                    + $"'kubectl uncordon {latest.Cluster.NodeFor(node)?.Name}' lets the run continue without it",
+                Hint = latest.Cluster.NodeFor(node) is { Ready: true }
+                    ? "the same change may break Cilium's agent on the next node; 'slipway doctor network' shows why it fails. If Cilium "
+                        + "needs another version or other values, first run 'slipway up' with a spec that reboots no node: for an "
+                        + "upgrade, give each node the talos.version that it runs now"
+                    : "check its console: the same change may break the next node. If it is down for another reason, "
+                        + $"'kubectl uncordon {latest.Cluster.NodeFor(node)?.Name}' lets the run continue without it",
             },
             cancellationToken
         );

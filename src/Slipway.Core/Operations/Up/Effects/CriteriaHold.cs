@@ -70,13 +70,19 @@ internal sealed class CriteriaHold(
         id switch
         {
             // The spec's values may choose other metrics.
-            "metrics.cilium" or "metrics.hubble" => true,
+            "metrics.cilium" or "metrics.hubble" or "cilium.programs" => true,
+            // Only a later reboot removes kube-proxy's rules, and a VPN brings NAT of its own.
+            "cilium.iptables" => true,
             // PoliciesInForce has judged them, and knows when 'slipway policy audit' is to last.
             "policies.in-force" or "policies.blocking" => true,
+            // The manager runs, and only a queue lacks fq: Cilium 1.20 puts none on a bond, and gives a NIC's new queues theirs later.
+            "performance.bandwidth-manager" => answers.Nodes.All(node => node.Status.Value is not { BandwidthDevices.Count: 0 }),
             // Every node is connected, and only flows are missing: without traces a quiet cluster has none.
             "hubble.flows" when answers.HubbleNodes.Value?.Count(node => node.IsConnected) >= answers.Nodes.Count => true,
-            // They count the pods of nodes that the run left out, and pods that wait for a node without taints.
+            // They count the pods of nodes that the run left out, pods that wait for a node without taints, and pods that somebody has
+            // scaled down by hand, which no run undoes.
             "cilium.installed" or "hubble.flows" or "hubble.ui" => latest.Cluster.Nodes?.Any(node => !node.Ready) == true
+                || latest.Cluster.ReleaseDrift is { Edits.Count: > 0 }
                 || !CiliumStatus.TakesOrdinaryPods(desired.Spec),
             _ => false,
         };

@@ -10,10 +10,10 @@ public sealed record HealthProbe(string Node, string? Problem)
 {
     internal const string NotProbed = "not probed yet";
 
-    /// <summary>Null for what is no answer of cilium-health.</summary>
+    /// <summary>Null for what is no answer of cilium-health. Empty in the first minute of an agent, which then lists no node.</summary>
     public static IReadOnlyList<HealthProbe>? Read(string text) =>
         JsonAnswer.Read<IReadOnlyList<HealthProbe>>(text, answer =>
-            answer["nodes"].IsList ? [.. answer["nodes"].Items.Select(Read)] : null
+            answer["nodes"] is { IsList: true } or { IsNull: true } ? [.. answer["nodes"].Items.Select(Read)] : null
         );
 
     private static HealthProbe Read(JsonAnswer node)
@@ -32,12 +32,8 @@ public sealed record HealthProbe(string Node, string? Problem)
             .ToList();
         return new HealthProbe(
             name[(name.LastIndexOf('/') + 1)..],
-            paths.Count == 0 || paths.Exists(results => results.Length == 0)
-                ? NotProbed
-                : paths
-                    .SelectMany(results => results)
-                    .Select(path => path["status"].Text)
-                    .FirstOrDefault(status => status is { Length: > 0 })
+            paths.SelectMany(results => results).Select(path => path["status"].Text).FirstOrDefault(status => status is { Length: > 0 })
+                ?? (paths.Count == 0 || paths.Exists(results => results.Length == 0) ? NotProbed : null)
         );
     }
 }

@@ -23,6 +23,9 @@ internal readonly struct JsonAnswer
 
     public bool IsList => _element.ValueKind == JsonValueKind.Array;
 
+    /// <summary>The field is there, as Go writes an empty list.</summary>
+    public bool IsNull => _element.ValueKind == JsonValueKind.Null;
+
     /// <summary>Cut to a sentence's length.</summary>
     public string? Text =>
         _element.ValueKind == JsonValueKind.String && _element.GetString() is { } text

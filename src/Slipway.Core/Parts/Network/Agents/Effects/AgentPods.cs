@@ -2,6 +2,7 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
+using Slipway.Core.Rollouts;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
@@ -11,7 +12,7 @@ namespace Slipway.Core.Evidence.Effects;
 internal sealed class AgentPods(IPods kubernetes, IFacts latest)
 {
     /// <summary>Why a node without an agent does not answer.</summary>
-    public const string Missing = "no Cilium agent runs on the node";
+    public const string Missing = AgentReturn.Missing;
 
     public static AgentPods For(RunContext run) => new(run.Kubernetes, run.Facts);
 
