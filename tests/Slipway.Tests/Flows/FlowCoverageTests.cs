@@ -111,6 +111,31 @@ public sealed class FlowCoverageTests : IDisposable
         Assert.All(gathered.Notes, told => Assert.Contains(note!, told, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(null, null, "only the last 0 s of 60 min are covered: the policy p is missing")]
+    [InlineData(5, "f:spec", "only the last 5 min of 60 min are covered: the policy p was last changed then")]
+    [InlineData(5, "f:status", null)]
+    [InlineData(90, "f:spec", null)]
+    public async Task Only_the_time_since_the_last_change_of_a_policy_is_covered(int? minutes, string? field, string? note)
+    {
+        var now = DateTimeOffset.UtcNow;
+        var live = minutes is null
+            ? null
+            : JsonNode
+                .Parse(
+                    $$"""
+                    {"metadata": {"creationTimestamp": "{{now.AddDays(-1):O}}",
+                      "managedFields": [{"time": "{{now.AddMinutes(-minutes.Value):O}}", "fieldsV1": {"{{field}}": {} } }] } }
+                    """
+                )!
+                .AsObject();
+
+        var gathered = await ReadAsync(judged: PolicyAge.Judge(new("cilium.io/v2", "CiliumNetworkPolicy", "", "p"), live, now));
+
+        Assert.Equal(note is null ? 0 : 1, gathered.Notes.Count);
+        Assert.All(gathered.Notes, told => Assert.Contains(note!, told, StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Verdicts_that_are_switched_off_are_told() =>
         Assert.Contains(
@@ -133,10 +158,12 @@ public sealed class FlowCoverageTests : IDisposable
             },
         }.ToJsonString() + "\n";
 
-    private Task<GatheredFlows> ReadAsync(string? own = null)
+    private Task<GatheredFlows> ReadAsync(string? own = null, FlowReach? judged = null)
     {
         var values = CiliumValues.For(own is null ? Clusters.Usual : Clusters.Usual.WithValues(own));
-        return new FlowSource(_agent, ["w1"], TimeSpan.FromHours(1)) { Values = values }.ReadAsync(TestContext.Current.CancellationToken);
+        return new FlowSource(_agent, ["w1"], TimeSpan.FromHours(1)) { Values = values, Judged = judged }.ReadAsync(
+            TestContext.Current.CancellationToken
+        );
     }
 
     private sealed class BusyAgent : IPods

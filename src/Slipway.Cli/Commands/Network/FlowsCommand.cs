@@ -45,7 +45,11 @@ internal sealed class FlowsCommand : SlipwayCommand
         var names = session.Spec.NamesByAddress();
         var since = context.Get(_since) ?? TimeSpan.FromMinutes(10);
         using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
-        var source = new FlowSource(cluster, [.. nodes.Select(node => node.Name)], since) { Values = session.Desired.CiliumValues };
+        var source = new FlowSource(cluster, [.. nodes.Select(node => node.Name)], since)
+        {
+            Values = session.Desired.CiliumValues,
+            Judged = await PolicyAge.FindAsync(cluster, session.Desired.Policies, session.Time, cancellationToken),
+        };
         if (context.Get(_follow))
         {
             await FollowAsync(context, source, names, session.Time, cancellationToken);

@@ -32,6 +32,9 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
     /// <summary>Values of Cilium's chart, which say where the flow log is.</summary>
     internal JsonObject Values { get; init; } = [];
 
+    /// <summary>For how long the policies have been as they are; null where that does not limit what is covered.</summary>
+    internal FlowReach? Judged { get; init; }
+
     public async Task<GatheredFlows> ReadAsync(CancellationToken cancellationToken)
     {
         var agents = await AgentPods.FindByNodeAsync(pods, cancellationToken);
@@ -85,7 +88,7 @@ public sealed class FlowSource(IPods pods, IReadOnlyList<string> nodes, TimeSpan
         var answers = new FlowAnswers(
             node,
             source,
-            reach,
+            new[] { reach, Judged }.MinBy(limit => limit?.Span),
             status,
             await agent.ReadMetricsAsync(AgentQuestions.AgentMetricsPort, AgentQuestions.RateLimited, cancellationToken),
             await agent.ReadMetricsAsync(AgentQuestions.HubbleMetricsPort, AgentQuestions.LostEvents, cancellationToken)
