@@ -39,6 +39,15 @@ public sealed class SilentEndpointTests
     }
 
     [Fact]
+    public void A_virtual_IP_at_which_another_server_answers_is_refused()
+    {
+        var desired = WithEndpoint("10.0.0.10", "");
+        var observed = Sample.Blank(desired) with { Cluster = new() { StrangerAtVirtualIp = "another CA" } };
+
+        Assert.Equal("another CA", Assert.Single(Core.Refusals.ChangeRefusals.Find(desired, observed)).Found);
+    }
+
+    [Fact]
     public void An_endpoint_does_not_move_to_a_silent_address_because_a_control_plane_answers()
     {
         var config = Refusals.TrustRefusalsTests.Config("1.13.9", Pki.TestSecrets.Bundle);

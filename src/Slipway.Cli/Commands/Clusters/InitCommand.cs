@@ -7,6 +7,8 @@ using Slipway.Core.Proxies;
 using Slipway.Core.Proxies.Effects;
 using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
+using Slipway.Core.Spec.Formats;
+using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Cli.Commands.Clusters;
@@ -73,6 +75,12 @@ internal sealed class InitCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var addresses = NodeRange.Expand(context.Get(_nodes)!);
+        if (context.Get(_endpoint) is { } typed && !MiscFormats.TryEndpoint(typed, out _))
+        {
+            var expected = MiscFormats.Endpoint.Hint?.Invoke(typed) is { } hint ? $"https://host:port; {hint}" : "https://host:port";
+            throw TextFiles.Bad(_endpoint.Name, $"'{PlainText.Escape(typed)}' is not an API endpoint", expected);
+        }
+
         var controlPlanes = context.Get(_controlPlanes) ?? (addresses.Count < 3 ? 1 : 3);
         if (controlPlanes != 0 && (controlPlanes < 1 || controlPlanes > addresses.Count || controlPlanes % 2 == 0))
         {
@@ -153,6 +161,12 @@ internal sealed class InitCommand : SlipwayCommand
                     : $"nothing answers at {candidate}, so it is the virtual IP; if it is a load balancer's, remove network.virtualIP"
             );
         }
+        else if (DraftVirtualIp.Choose(draft with { Endpoint = WithUsualPort(draft.Endpoint) }) is { } free)
+        {
+            context.Output.Hint(
+                $"{free} can be the virtual IP only with port {ClusterSpec.ApiServerPort}; as it is, it needs a load balancer"
+            );
+        }
 
         if (draft.OperatorCidrs.Count == 0)
         {
@@ -166,6 +180,9 @@ internal sealed class InitCommand : SlipwayCommand
 
         return ExitCodes.Ok;
     }
+
+    private static string? WithUsualPort(string? endpoint) =>
+        endpoint is null ? null : $"{endpoint[..endpoint.LastIndexOf(':')]}:{ClusterSpec.ApiServerPort}";
 
     /// <summary>A virtual IP at the address of a load balancer would take that one's packets.</summary>
     private static async Task<bool> IsTakenAsync(Uri endpoint, ProxySettings proxy, CancellationToken cancellationToken)

@@ -52,10 +52,15 @@ internal sealed class RollbackCommand : OperationCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
+        if (context.Get(_list) && context.Get(_boot) is not null)
+        {
+            throw TextFiles.Bad(_boot.Name, "reboots a node, and --list only shows runs", "only one of the two");
+        }
+
         await using var opened = await ClusterSession.OpenAsync(context, cancellationToken);
         var session = opened with { Desired = opened.Desired with { AllowsPodNetworkOutage = context.Get(_outage) } };
         session.Options = session.Options with { Drain = _drain.Read(context) };
-        if (context.Get(_list) || context.Get(_boot) is null)
+        if (context.Get(_boot) is null)
         {
             await FetchDaemonRunsAsync(context, session, cancellationToken);
         }
@@ -67,7 +72,12 @@ internal sealed class RollbackCommand : OperationCommand
         else if (context.Get(_boot) is { } name)
         {
             var node = ChosenNodes.SelectOne(session.Spec, [name], _boot.Name);
-            await RunAsync(context, session, RebootOperation.BootFormerSystem(node), cancellationToken);
+            if (await RunAsync(context, session, RebootOperation.BootFormerSystem(node), cancellationToken))
+            {
+                context.Output.Hint(
+                    "the spec was not changed: correct it before the next 'slipway up', which would upgrade the node again"
+                );
+            }
         }
         else if (await RunAsync(context, session, RollbackOperation.Create(context.Get(_run)), cancellationToken))
         {

@@ -103,6 +103,21 @@ internal static class EndpointRefusals
         }
     }
 
+    /// <summary>The control planes would take that address from a load balancer, or from another cluster.</summary>
+    public static IEnumerable<ChangeRefusal> FindTaken(DesiredState desired, ObservedState observed) =>
+        observed.Cluster.StrangerAtVirtualIp is { } answer
+            ?
+            [
+                new ChangeRefusal(
+                    [],
+                    $"another server answers at the virtual IP {desired.Spec.Network.VirtualIp}",
+                    "a free address",
+                    answer,
+                    "choose a free address as endpoint and virtualIP; if that server is your load balancer, remove network.virtualIP"
+                ),
+            ]
+            : [];
+
     /// <summary>Names a silent endpoint that is not refused: a load balancer may drop packets until it has a backend.</summary>
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
     {

@@ -30,6 +30,9 @@ public sealed record ClusterObservation
     /// <summary>Null when the endpoint answered, or was not asked. The API may be ready at a control plane's own address.</summary>
     internal EndpointSilence? EndpointSilence { get; init; }
 
+    /// <summary>Before there is a cluster: the answer of another server at the endpoint, if that is to be the virtual IP.</summary>
+    internal string? StrangerAtVirtualIp { get; init; }
+
     /// <summary>Null while the Kubernetes API does not answer.</summary>
     public IReadOnlyList<KubernetesNode>? Nodes { get; init; }
 

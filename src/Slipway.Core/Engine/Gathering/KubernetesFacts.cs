@@ -2,6 +2,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
+using Slipway.MachineConfig.Formats;
 
 namespace Slipway.Core.Observing.Effects;
 
@@ -23,18 +24,21 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
         }
     }
 
-    /// <summary>Before there is a cluster: finds out whether a load balancer has the endpoint's address, if the spec needs one.</summary>
+    /// <summary>Before there is a cluster: a load balancer must have the endpoint's address, and a virtual IP must be free.</summary>
     public async Task ObserveForeignEndpointAsync(CancellationToken cancellationToken)
     {
+        var spec = desired.Spec;
+        var isForeign = spec.FindForeignEndpoint() is not null;
+        var isVirtual = IpText.TryParse(spec.Endpoint.DnsSafeHost, out var host) && host.Equals(spec.Network.VirtualIp);
         try
         {
-            var error = desired.Spec.FindForeignEndpoint() is null ? null : await kubernetes.ProbeEndpointAsync(cancellationToken);
-            latest.Cluster = latest.Cluster with { EndpointSilence = ToSilence(error) };
+            var error = isForeign || isVirtual ? await kubernetes.ProbeEndpointAsync(cancellationToken) : null;
+            latest.Cluster = latest.Cluster with { EndpointSilence = isForeign ? ToSilence(error) : null, StrangerAtVirtualIp = null };
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.UntrustedPeer)
         {
             // A load balancer may answer with a certificate of its own until it has a backend.
-            latest.Cluster = latest.Cluster with { EndpointSilence = null };
+            latest.Cluster = latest.Cluster with { EndpointSilence = null, StrangerAtVirtualIp = isVirtual ? error.Message : null };
         }
     }
 

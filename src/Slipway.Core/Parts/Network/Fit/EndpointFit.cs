@@ -21,7 +21,10 @@ internal static class EndpointFit
             .. holders.Select(vip => Announcement(vip.Key, [.. vip.Where(holder => !holder.Link.MovesVipByApi)], paths, endpoint)),
             endpoint is not null && holders.Contains(endpoint) ? WithoutDiscovery(endpoint, paths) : null,
             spec.Network.VirtualIp is { } wanted && !holders.Contains(wanted) ? Replaced(wanted, endpoint) : null,
-            endpoint is not null && endpoint.Equals(spec.Network.VirtualIp) ? OtherPort(spec) : null,
+            endpoint is not null && endpoint.Equals(spec.Network.VirtualIp) ? OtherPort(spec, "a virtual IP") : null,
+            endpoint is not null && spec.ControlPlanes.Any(node => node.Address == $"{endpoint}")
+                ? OtherPort(spec, "a control plane")
+                : null,
         ];
         return problems.OfType<NetworkProblem>();
     }
@@ -39,12 +42,12 @@ internal static class EndpointFit
         };
 
     /// <summary>Only a warning: a patch may move the API servers to that port.</summary>
-    private static NetworkProblem? OtherPort(ClusterSpec spec) =>
+    private static NetworkProblem? OtherPort(ClusterSpec spec, string holder) =>
         spec.Endpoint.Port == ClusterSpec.ApiServerPort
             ? null
             : new(
                 "endpoint",
-                $"the endpoint has port {spec.Endpoint.Port}, and a virtual IP forwards no ports",
+                $"the endpoint has port {spec.Endpoint.Port}, and {holder} forwards no ports",
                 $"port {ClusterSpec.ApiServerPort}, where the API servers listen",
                 "correct the port, unless a patch changes that of the API servers"
             );
