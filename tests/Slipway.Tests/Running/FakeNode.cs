@@ -57,6 +57,8 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
     /// <summary>Bootstraps that the node accepts and forgets, as a reboot right after the call does.</summary>
     public int BootstrapsToForget { get; set; }
 
+    public bool NeverReady { get; set; }
+
     /// <summary>What it booted; null for a node that does not tell, which is never upgraded.</summary>
     public BootObservation? Boot { get; set; }
 
@@ -526,7 +528,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
                     world.Time.GetUtcNow() < _trial.Ends ? _trial.Config
                     : Staged is null ? null
                     : Config,
-                Ready = world.CiliumRuns,
+                Ready = world.CiliumRuns && !NeverReady,
             };
         if (world.Time.GetUtcNow() < BootsUntil)
         {

@@ -113,6 +113,20 @@ public sealed partial class RolloutTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_system_that_has_never_been_ready_counts_as_failed(bool failsAtOnce)
+    {
+        Want(node => node, "w1");
+        _world.OnReboot = node => node.NeverReady = failsAtOnce;
+        Assert.Equal(failsAtOnce, await Record.ExceptionAsync(UpAsync) is SlipwayException);
+        W1.NeverReady = true;
+        Want(node => node with { InstallerImage = Own, Extensions = ["agent"] }, "w1");
+
+        Assert.Equal(failsAtOnce, (await PlanUpgradeAsync()).LosesWayBack);
+    }
+
+    [Theory]
     [InlineData("lacks an extension", true)]
     [InlineData("does not boot", true)]
     [InlineData("never arrives", false)]

@@ -53,6 +53,9 @@ internal sealed record UpgradeMark
     /// <inheritdoc cref="UpgradeRecord.LacksArguments"/>
     public bool LacksArguments { get; init; }
 
+    /// <summary>True while a node that was ready before the upgrade has not been seen ready with the new system.</summary>
+    public bool AwaitsReady { get; init; }
+
     /// <summary>True after 'rollback --boot' to the former system. It counts only where nothing else tells the two apart.</summary>
     public bool IsLeft { get; init; }
 
@@ -144,7 +147,7 @@ internal sealed record LastUpgrade(UpgradeMark Mark, UpgradeProgress Progress, N
     /// <summary>Whether the system that runs now came from an upgrade that failed. A run that was killed left no verdict.</summary>
     public bool RunsFailed =>
         Progress == UpgradeProgress.RunsNew
-            ? Mark.New?.HasFailed ?? (LostExtensions.Count > 0 || $"{Seen.Talos}" != Mark.Talos)
+            ? (Mark.New?.HasFailed ?? (LostExtensions.Count > 0 || $"{Seen.Talos}" != Mark.Talos)) || (Mark.AwaitsReady && !Seen.Ready)
             : Mark.Former.HasFailed;
 
     /// <summary>The image was written, and the node came back without it.</summary>

@@ -1,10 +1,9 @@
-using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
+using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Reboots;
@@ -52,33 +51,27 @@ internal static class BootRollback
     /// <returns>Null when that is not known.</returns>
     public static bool? HasOlderEtcd(NodeSpec node, NodeObservation seen, OtherBootEntry other)
     {
-        if (node.Role != NodeRole.ControlPlane || seen.Talos is not { } runs || PinsEtcd(seen))
+        if (node.Role != NodeRole.ControlPlane || seen.Talos is not { } runs)
         {
             return false;
         }
 
         // An upgrade spans at most two minor versions.
         var oldest = other.Talos ?? new ReleaseVersion(runs.Major, Math.Max(runs.Minor - 2, 0), 0);
-        return EtcdMinor(oldest) >= EtcdMinor(runs) ? false
+        // A pin holds in both systems.
+        return !(EtcdVersions.FindMinor(seen.Config, oldest) < EtcdVersions.FindMinor(seen.Config, runs)) ? false
             : other.Talos is null ? null
             : true;
     }
 
-    /// <summary>
-    /// etcd moves its data to a new version once all members run that. An older etcd does not start on it (etcd.io, "Upgrade etcd from v3.5
-    /// to v3.6"; siderolabs/omni#1568).
-    /// </summary>
+    /// <summary>For a system that <see cref="HasOlderEtcd"/>.</summary>
     /// <param name="members">The other control planes.</param>
     /// <exception cref="SlipwayException">Unsafe: no member is seen to run the older etcd still.</exception>
     public static void ThrowIfEtcdMoved(NodeSpec node, NodeObservation seen, ReleaseVersion former, IEnumerable<NodeObservation> members)
     {
-        if (
-            !members.Any(other =>
-                other is { EtcdMemberId: not null, Talos: { } its } && EtcdMinor(its) <= EtcdMinor(former) && !PinsEtcd(other)
-            )
-        )
+        if (EtcdVersions.FindMinor(seen.Config, former) is { } minor && EtcdVersions.HasMovedPast(minor, members))
         {
-            var (older, newer) = ($"3.{EtcdMinor(former)}", $"3.{EtcdMinor(seen.Talos!)}");
+            var (older, newer) = ($"3.{minor}", $"3.{EtcdVersions.FindMinor(seen.Config, seen.Talos!)}");
             throw Refuse(
                 node,
                 $"Talos {former} has etcd {older}, which does not start on the data of etcd {newer}",
@@ -147,20 +140,6 @@ internal static class BootRollback
 
         return !isSame || hasEntries;
     }
-
-    /// <summary>Of etcd 3 (Talos: pkg/machinery/constants, DefaultEtcdVersion).</summary>
-    private static int EtcdMinor(ReleaseVersion talos) =>
-        talos.IsAtLeast(1, 14) ? 7
-        : talos.IsAtLeast(1, 11) ? 6
-        : 5;
-
-    private static bool PinsEtcd(NodeObservation seen) =>
-        seen is { Config: { } config, Talos: { } talos }
-        && new BaseConfig(talos, MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>())).Text(
-            ConfigDocument.LegacyKind,
-            "cluster.etcd.image"
-        )
-            is { Length: > 0 };
 
     private static SlipwayException Refuse(NodeSpec node, string why, string expected, string found, string hint) =>
         new(FailureReason.Unsafe, $"{node.Name} was not rebooted: {why}")

@@ -52,8 +52,8 @@ internal static class RebootPlanner
                 + "command brings that back";
             if (entry.Talos is null)
             {
-                yield return "a node that was never upgraded has no other system: it refuses"
-                    + (drains ? ", and its pods were evicted in vain" : "");
+                yield return "Slipway knows of no upgrade of this node. If there was none, it has no other system, and will refuse"
+                    + (drains ? " after its pods are evicted" : "");
             }
 
             if (seen is not null && BootRollback.HasOlderEtcd(node, seen, entry) is null)

@@ -32,6 +32,7 @@ internal static class WayBack
             Extensions = UpgradeResult.FindLostExtensions(spec, node, image, seen, seen with { Boot = new() }),
             IsDistinct = image.Talos != seen.Talos || (image.SchematicId is { } id && id != seen.Boot?.SchematicId),
             BootId = seen.BootId,
+            AwaitsReady = seen.Ready && !local.IsDayZero,
             Former = BootedSystem.From(seen) with { HasFailed = LastUpgrade.Find(seen, local)?.RunsFailed == true },
         };
     }

@@ -82,6 +82,10 @@ internal sealed class NodeUpgrader(
             Expected = $"the node is running {upgrade.Image.Name}",
             BootsAnotherSystem = true,
             Check = (seen, token) => CheckAsync(upgrade, seen, token),
+            AwaitServing = token =>
+                upgrade.Booted is ({ AwaitsReady: true } booted, var seen)
+                    ? marks.UpdateAsync(node, booted with { AwaitsReady = false }, seen, token)
+                    : Task.CompletedTask,
         };
     }
 
@@ -269,6 +273,7 @@ internal sealed class NodeUpgrader(
         {
             UpgradeResult.ThrowIfNotUpgraded(stage, desired.Spec, node, before, seen, latest.Local);
             mark = mark with { New = running };
+            upgrade.Booted = (mark, seen);
         }
         finally
         {
@@ -390,6 +395,9 @@ internal sealed class NodeUpgrader(
         public NodeObservation Running { get; set; } = Before;
 
         public PulledImage Pulled { get; set; }
+
+        /// <summary>Set when the new system has booted with all that it should have.</summary>
+        public (UpgradeMark Mark, NodeObservation Seen)? Booted { get; set; }
 
         /// <summary>The node is on its way to the new image, or there already.</summary>
         public bool IsUnderWay { get; set; }

@@ -1,0 +1,62 @@
+using Slipway.Core.Configs.Generation;
+using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Versions;
+
+namespace Slipway.Core.Refusals;
+
+/// <summary>
+/// etcd moves its data to a new version once all members run that. An older etcd does not start on it (etcd.io, "Upgrade etcd from v3.5 to
+/// v3.6"; siderolabs/omni#1568).
+/// </summary>
+internal static class EtcdVersions
+{
+    /// <summary>Members that would get an older etcd from another Talos, or from a pin that comes, changes or goes.</summary>
+    public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed)
+    {
+        var members = desired
+            .Spec.ControlPlanes.Select(node => observed.Nodes.GetValueOrDefault(node.Name))
+            .OfType<NodeObservation>()
+            .ToList();
+        foreach (var node in desired.Spec.ControlPlanes)
+        {
+            var (wanted, talos) = (desired.Configs[node.Name], desired.Spec.TalosOf(node));
+            if (
+                observed.Nodes.GetValueOrDefault(node.Name) is { EtcdMemberId: not null, Talos: { } runs } seen
+                && (runs > talos || seen.Config?.Reveal() != wanted.Reveal())
+                && (FindMinor(seen.Config, runs), FindMinor(wanted, seen.Boot is null ? runs : talos)) is ({ } newer, { } older)
+                && older < newer
+                && HasMovedPast(older, members)
+            )
+            {
+                yield return new ChangeRefusal(
+                    [node.Name],
+                    $"etcd 3.{older} does not start on the data of etcd 3.{newer}",
+                    $"etcd 3.{newer} or later",
+                    $"etcd 3.{older}",
+                    $"pin an image of etcd 3.{newer} with cluster.etcd.image in patches.controlPlane"
+                );
+            }
+        }
+    }
+
+    /// <summary>True unless a member is seen to run that minor version, or an older one.</summary>
+    public static bool HasMovedPast(int minor, IEnumerable<NodeObservation> members) =>
+        !members.Any(other => other is { EtcdMemberId: not null, Talos: { } talos } && FindMinor(other.Config, talos) <= minor);
+
+    /// <summary>Of etcd 3: the config's pin, or else Talos' own (pkg/machinery/constants, DefaultEtcdVersion).</summary>
+    /// <returns>Null for a pin whose tag names no version.</returns>
+    public static int? FindMinor(Sensitive? config, ReleaseVersion talos)
+    {
+        var documents = MachineConfigText.Parse("config", config?.Reveal() ?? "", new List<Diagnostic>());
+        return new BaseConfig(talos, documents).Text(ConfigDocument.LegacyKind, "cluster.etcd.image") is { Length: > 0 } pin
+                ? Images.VersionOf(pin)?.Minor
+            : talos.IsAtLeast(1, 14) ? 7
+            : talos.IsAtLeast(1, 11) ? 6
+            : 5;
+    }
+}
