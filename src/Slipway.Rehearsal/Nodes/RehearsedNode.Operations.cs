@@ -122,12 +122,15 @@ internal sealed partial class RehearsedNode
 
             if (!force && IsControlPlane && _etcd is null && Cluster is not { KubernetesBorn: true })
             {
-                throw Refusal.NotNow("failed to acquire upgrade mutex: context deadline exceeded");
+                throw new Refusal(RefusalCode.Unknown, "failed to acquire upgrade mutex: context deadline exceeded");
             }
 
             if (!force && IsControlPlane && _etcd is { Members.Count: 2 })
             {
-                throw Refusal.NotNow("error validating etcd for upgrade: etcd cluster has 2 members, upgrade would break quorum");
+                throw new Refusal(
+                    RefusalCode.Unknown,
+                    "error validating etcd for upgrade: etcd cluster has 2 members, upgrade would break quorum"
+                );
             }
 
             var actor = NewActor("upgrade");
@@ -150,7 +153,12 @@ internal sealed partial class RehearsedNode
         {
             if (_lifecycleBusy)
             {
-                throw Refusal.NotNow("another lifecycle operation is in progress");
+                throw Refusal.NotNow("another installation/upgrade is already in progress");
+            }
+
+            if (disk is null && !_disk.IsInstalled)
+            {
+                throw Refusal.NotNow("machine is not installed");
             }
 
             if (image.Length == 0)
@@ -161,11 +169,6 @@ internal sealed partial class RehearsedNode
             if (disk is not null && _disk.IsInstalled)
             {
                 throw new Refusal(RefusalCode.AlreadyExists, "Talos is already installed");
-            }
-
-            if (disk is null && !_disk.IsInstalled)
-            {
-                throw Refusal.NotNow("Talos is not installed");
             }
 
             if (disk is not null && DiskAt(disk) is null)

@@ -235,20 +235,25 @@ internal sealed partial class TalosNode(NodeSpec spec, NodeConnections connectio
         OrderAsync(
             async connection =>
             {
-                var lifecycle = new LifecycleApi(connection);
                 if (image.DoesTheRest)
                 {
                     progress($"upgrade to {image.Reference}: the node installs, drains and reboots by itself");
-                    // Talos' check needs a running etcd, which a new cluster lacks. A node that is no working member risks no quorum.
-                    var facts = new NodeResources(new ResourceState(connection));
+                    // Talos' check needs a running etcd, which a new cluster lacks. A node whose etcd does not run risks no quorum.
                     var isOutsideEtcd =
-                        await facts.MachineTypeAsync(cancellationToken) == "controlplane"
-                        && await facts.EtcdMemberIdAsync(cancellationToken) is null;
-                    await lifecycle.LegacyUpgradeAsync(image.Reference, stage: false, force: isOutsideEtcd, cancellationToken);
+                        await new NodeResources(new ResourceState(connection)).MachineTypeAsync(cancellationToken) == "controlplane"
+                        && !(await ServicesAsync(connection, cancellationToken)).Any(service =>
+                            service is { Id: "etcd", State: "Running" }
+                        );
+                    await new LifecycleApi(connection).LegacyUpgradeAsync(
+                        image.Reference,
+                        stage: false,
+                        force: isOutsideEtcd,
+                        cancellationToken
+                    );
                 }
                 else
                 {
-                    await lifecycle.UpgradeAsync(image.Reference, line => progress(line.Trim()), cancellationToken);
+                    await InstallAsync(connection, image.Reference, line => progress(line.Trim()), cancellationToken);
                 }
             },
             cancellationToken
