@@ -41,6 +41,9 @@ public sealed class ImageLossesTests
     [InlineData("isolcpus=2-7", "profile: agave, talos: {kernelArgs: [isolcpus=2-7]}", "", null)]
     [InlineData("nohz_full=2-7", "profile: divided", "", null)]
     [InlineData("isolcpus=2-7", "", "", null)]
+    [InlineData("vlan=a.1:a vlan=a.2:a", "talos: {kernelArgs: ['vlan=a.2:a']}", "", "the kernel argument vlan=***")]
+    [InlineData("vlan=a.1:a vlan=a.2:a", "talos: {kernelArgs: ['vlan=a.2:a']}", ", dropKernelArgs: [vlan]", null)]
+    [InlineData("console=ttyS0", "", "", "the kernel argument console=ttyS0")]
     public void A_kernel_argument_goes_only_when_the_spec_says_so(string added, string node, string talos, string? lost) =>
         Assert.Equal(lost, Lost(node, new() { Uki = true, Cmdline = $"{Plain} {added}" }, talos));
 
@@ -52,18 +55,40 @@ public sealed class ImageLossesTests
             lost,
             Lost(
                 $"talos: {{installer: 'factory.talos.dev/{installer}/{Id}:v1.13.9'}}",
-                new() { SchematicId = Id, Cmdline = "talos.platform=nocloud console=tty1 net.ifnames=0" }
+                new()
+                {
+                    Uki = true,
+                    SchematicId = Id,
+                    Cmdline = "talos.platform=nocloud console=tty1 net.ifnames=0",
+                }
             )
         );
 
     [Theory]
     [InlineData("1.11.6", false, null)]
     [InlineData("1.11.6", true, "the kernel arguments net.ifnames=0, iommu=pt")]
-    [InlineData("1.13.2", false, "the kernel arguments net.ifnames=0, iommu=pt")]
+    [InlineData("1.13.2", false, "the kernel argument iommu=pt")]
     public void GRUB_keeps_the_arguments_of_the_config_up_to_Talos_1_12(string runs, bool uki, string? lost) =>
         Assert.Equal(
             lost,
             Lost("", new() { Uki = uki, Cmdline = $"{Plain} net.ifnames=0 iommu=pt" }, "", runs, "install: {extraKernelArgs: [iommu=pt]}")
+        );
+
+    [Theory]
+    [InlineData("", "the kernel argument iommu=pt")]
+    [InlineData("install: {grubUseUKICmdline: false}", "the kernel argument iommu=pt")]
+    [InlineData("install: {grubUseUKICmdline: true}", "the kernel argument console=ttyS0")]
+    [InlineData("install: {\"grubUseUKICmdline\":  True}", "the kernel argument console=ttyS0")]
+    public void From_Talos_1_13_on_GRUB_takes_the_arguments_of_the_image_only_if_the_config_says_so(string machine, string lost) =>
+        Assert.Equal(
+            lost,
+            Lost(
+                "talos: {kernelArgs: [iommu=pt]}",
+                new() { Uki = false, Cmdline = $"{Plain} console=ttyS0 iommu=pt" },
+                "",
+                "1.13.2",
+                machine
+            )
         );
 
     [Fact]
@@ -71,6 +96,7 @@ public sealed class ImageLossesTests
     {
         var boot = new BootObservation
         {
+            Uki = true,
             SecureBoot = true,
             Extensions = [new("nvme-cli", "1")],
             Schematic = new Schematic { KernelArguments = ["siderolink.api=https://omni.example?jointoken=abc"] },

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Doctor;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
@@ -7,6 +8,8 @@ using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
 using Slipway.Core.Spec.Rules;
 using Slipway.MachineConfig.Comparing;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Documents;
 
 namespace Slipway.Core.Upgrades;
 
@@ -18,12 +21,13 @@ internal static partial class ImageLosses
 {
     private const string Platform = "talos.platform";
 
+    private const string UsesImage = "machine.install.grubUseUKICmdline";
+
     /// <summary>Talos gives them to every image, or did in some release (pkg/machinery/kernel, DefaultArgs; platform/metal).</summary>
     private static readonly string[] s_defaults =
     [
         $"{Platform}=metal",
         "console=tty0",
-        "console=ttyS0",
         "console=ttyAMA0",
         "init_on_alloc=1",
         "slab_nomerge",
@@ -55,6 +59,9 @@ internal static partial class ImageLosses
         "net.ifnames",
     ];
 
+    /// <summary>Names that may stand several times, each for a thing of its own.</summary>
+    private static readonly string[] s_repeatable = ["console", "vlan", "bond", "ip"];
+
     /// <summary>One refusal with all losses; null for none.</summary>
     public static ChangeRefusal? Find(ClusterSpec spec, NodeSpec node, NodeObservation seen, BootObservation boot)
     {
@@ -75,8 +82,9 @@ internal static partial class ImageLosses
             (
                 "kernel argument",
                 FindArguments(spec, node, image, seen, boot),
-                "add kernel arguments to kernelArgs of the profile or of the node's talos (and to your own installer); list the names of "
-                    + "those that may be removed in talos.dropKernelArgs"
+                (IgnoresImage(seen, boot) ? $"GRUB ignores an image's arguments: first apply a patch with {UsesImage}: true; then " : "")
+                    + "add kernel arguments to kernelArgs of the profile or of the node's talos (and to your own installer); list those "
+                    + "that may be removed in talos.dropKernelArgs, by their names without '=' and a value"
             ),
         ];
         var lost = Array.FindAll(all, loss => loss.Items.Count > 0);
@@ -122,14 +130,14 @@ internal static partial class ImageLosses
                     .Order(StringComparer.Ordinal),
             ];
 
-    /// <summary>By name: an argument that gets another value is not lost.</summary>
+    /// <summary>By name: an argument that gets another value is not lost, unless its name may repeat.</summary>
     private static List<string> FindArguments(ClusterSpec spec, NodeSpec node, NodeImage image, NodeObservation seen, BootObservation boot)
     {
         List<string> kept =
         [
-            .. image.KernelArguments,
+            .. IgnoresImage(seen, boot) ? [] : image.KernelArguments,
             .. spec.DropKernelArgs,
-            .. KeepsSchematic(image, boot) ? ArgumentsOfSchematic(boot) : [],
+            .. KeepsSchematic(image, boot) && !IgnoresImage(seen, boot) ? ArgumentsOfSchematic(boot) : [],
             .. KeptByGrub(seen, boot),
         ];
         var names = kept.Select(NameOf).ToHashSet(StringComparer.Ordinal);
@@ -137,9 +145,12 @@ internal static partial class ImageLosses
         return
         [
             .. FindAddedArguments(boot)
-                .Where(word => word != platform && !names.Contains(NameOf(word)) && !FollowsLayout(node, NameOf(word)))
+                .Where(word => word != platform && !IsKept(word) && !FollowsLayout(node, NameOf(word)))
                 .Select(KernelArgumentText.Mask),
         ];
+
+        bool IsKept(string word) =>
+            s_repeatable.Contains(NameOf(word)) ? kept.Contains(word) || kept.Contains(NameOf(word)) : names.Contains(NameOf(word));
     }
 
     private static bool KeepsSchematic(NodeImage image, BootObservation boot) => boot.SchematicId is { } id && id == image.SchematicId;
@@ -149,16 +160,31 @@ internal static partial class ImageLosses
         boot.Schematic?.KernelArguments ?? FindAddedArguments(boot).Where(word => NameOf(word) != Platform);
 
     /// <summary>
-    /// An upgrade that Talos up to 1.12 runs writes GRUB's entry from the machine config, unless that says that the image counts
-    /// (Talos: cmd/installer/cmd/installer/install.go).
+    /// The installer writes GRUB's entry itself, unless the config says that the image counts. It keeps a serial console, and up to Talos
+    /// 1.12 it adds the config's arguments (Talos: cmd/installer/pkg/install/install.go, internal/app/lifecycle/container.go).
     /// </summary>
     private static IEnumerable<string> KeptByGrub(NodeObservation seen, BootObservation boot) =>
-        boot.Uki != true
-        && seen.Talos?.IsAtLeast(1, 13) == false
-        && seen.Config?.Reveal() is { } config
-        && !config.Contains("grubUseUKICmdline: true", StringComparison.Ordinal)
-            ? [Platform, .. s_preserved, .. NodeIntentReader.Read(config).KernelArguments]
-            : [];
+        !HasOwnEntry(seen, boot) ? []
+        : seen.Talos?.IsAtLeast(1, 13) == false
+            ? [Platform, "console=ttyS0", .. s_preserved, .. NodeIntentReader.Read(seen.Config!.Reveal()).KernelArguments]
+        : [Platform, "console=ttyS0", .. s_preserved];
+
+    /// <summary>From Talos 1.13 on, such an entry gets its arguments neither from the image nor from the config.</summary>
+    private static bool IgnoresImage(NodeObservation seen, BootObservation boot) =>
+        seen.Talos?.IsAtLeast(1, 13) == true && HasOwnEntry(seen, boot);
+
+    /// <summary>Talos reports only that it booted a UKI, never that it did not.</summary>
+    private static bool HasOwnEntry(NodeObservation seen, BootObservation boot)
+    {
+        if (boot.Uki == true || seen is not { Talos: { } talos, Config: { } text })
+        {
+            return false;
+        }
+
+        var documents = MachineConfigText.Parse("config", text.Reveal(), new List<Diagnostic>());
+        return !documents.Any(document => document.Kind == "UnattendedInstallConfig")
+            && !Scalars.IsTrue(new BaseConfig(talos, documents).Find(ConfigDocument.LegacyKind, UsesImage));
+    }
 
     /// <summary>The keys of a CPU layout decide on its arguments. Like the packet filter, they are of use to a validator only.</summary>
     private static bool FollowsLayout(NodeSpec node, string name) =>
