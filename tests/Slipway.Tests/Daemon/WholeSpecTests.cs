@@ -109,6 +109,20 @@ public sealed class WholeSpecTests : DaemonTests
         Assert.Equal(!isApplied, Daemon.State.Held.Any(held => held.Reason.Contains("takes from a validator", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public async Task What_an_operator_gave_one_validator_is_not_taken_away_as_a_repair()
+    {
+        await StartAsync(DaemonPolicy.Repair);
+        MarkAsValidator("w1");
+        Restart();
+        await SettleAsync();
+        await Colleague(With(Spec, Limit, "w1") with { Scope = new HashSet<string> { "w1" } }).RunAsync(UpOperation.Create(), Cancel);
+        await ResumeAsync(all: true);
+
+        Assert.False(await SettleAsync());
+        Assert.Contains(Daemon.State.Held, held => held.Reason.Contains("takes from a validator", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("windows")]
     [InlineData("policy")]

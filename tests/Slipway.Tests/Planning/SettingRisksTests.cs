@@ -14,6 +14,8 @@ public sealed class SettingRisksTests
     [InlineData("sysctls: {net.ipv4.tcp_rmem: 1 2 9}", "sysctls: {net.ipv4.tcp_rmem: 1 3 9}", "None")]
     [InlineData("sysctls: {net.ipv4.tcp_rmem: 1 2 10}", "sysctls: {net.ipv4.tcp_rmem: 1 3 9}", "Validator")]
     [InlineData("", "sysctls: {fs.nr_open: '4096'}", "Validator")]
+    [InlineData("", "sysctls: {kernel.pid_max: '301'}", "Validator")]
+    [InlineData("", "sysctls: {net.core.netdev_budget: '600'}", "None")]
     [InlineData("", "sysctls: {net.ipv4.conf.all.rp_filter: '1'}", "Network")]
     [InlineData("", "network: {nameservers: [192.0.2.53]}", "Network")]
     [InlineData("", "network: {hostname: other}", "Data")]
@@ -47,9 +49,11 @@ public sealed class SettingRisksTests
     [InlineData("""{"mode": "enforce", "rate": 50}""", "Validator")]
     [InlineData("""{"mode": "observe", "rate": 100}""", "Validator")]
     [InlineData("""{"mode": "enforce"}""", "Validator")]
-    public void The_filter_is_judged_setting_by_setting(string after, string risks)
+    [InlineData("""{"mode": "enforce", "rate": 100, "limits": {"staked": {"total": {"packetsPerSecond": 100}}}}""", "Validator")]
+    [InlineData("""{"stake": {"rpc": "https://b.example"}}""", "Validator", """{"stake": {"rpc": "https://a.example"}}""")]
+    public void The_filter_is_judged_setting_by_setting(string after, string risks, string before = """{"mode": "enforce", "rate": 100}""")
     {
-        Assert.Equal(risks, $"{Plan(Filter("""{"mode": "enforce", "rate": 100}"""), Filter(after)).Risks}");
+        Assert.Equal(risks, $"{Plan(Filter(before), Filter(after)).Risks}");
 
         static string Filter(string json) =>
             $"{Config("")}---\napiVersion: v1alpha1\nkind: ExtensionServiceConfig\nname: slipway-xdp\nconfigFiles:\n"

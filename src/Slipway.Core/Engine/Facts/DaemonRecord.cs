@@ -93,8 +93,17 @@ public sealed record DaemonRecord
         };
 
     /// <summary>A run begins to apply these parts. Until a new one is seen in force, neither it nor the former counts as applied.</summary>
-    internal DaemonRecord BeginToApply(IReadOnlyDictionary<string, string> parts) =>
-        WithApplied(parts.ToDictionary(part => part.Key, part => FindApplied(part.Key) == part.Value ? part.Value : "changing"));
+    /// <param name="only">The parts that the run reaches; null for all.</param>
+    internal DaemonRecord BeginToApply(IReadOnlyDictionary<string, string> parts, Func<string, bool>? only = null) =>
+        WithApplied(
+            (
+                from part in parts
+                let applied = FindApplied(part.Key)
+                let next = applied == part.Value || only?.Invoke(part.Key) == false ? applied : "changing"
+                where next is not null
+                select KeyValuePair.Create(part.Key, next)
+            ).ToDictionary()
+        );
 
     internal DaemonRecord With(ReinstallApproval approval) =>
         this with

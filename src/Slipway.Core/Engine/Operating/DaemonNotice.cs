@@ -70,10 +70,7 @@ internal sealed class DaemonNotice(
     {
         lock (_once)
         {
-            return _begun ??= TryUpdateAsync(
-                record => WithSpec(work.AppliesSpec ? record.BeginToApply(SpecParts.Hash(desired)) : record).With(Hold(Unfinished)),
-                cancellationToken
-            );
+            return _begun ??= TryUpdateAsync(record => WithSpec(BeginToApply(record)).With(Hold(Unfinished)), cancellationToken);
         }
     }
 
@@ -87,6 +84,12 @@ internal sealed class DaemonNotice(
                 : WithSpec(record).Without(Unfinished),
             cancellationToken
         );
+
+    /// <summary>A run for some nodes brings them its spec, so the daemon's spec is no longer the last applied one there.</summary>
+    private DaemonRecord BeginToApply(DaemonRecord record) =>
+        work.AppliesSpec ? record.BeginToApply(SpecParts.Hash(desired))
+        : work.LeavesSpec && desired.Scope is not null ? record.BeginToApply(SpecParts.Hash(desired), only: desired.Concerns)
+        : record;
 
     private DaemonRecord WithSpec(DaemonRecord record)
     {

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using Slipway.Core.Filter;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
-using Slipway.MachineConfig;
 using Slipway.MachineConfig.Comparing;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Versions;
@@ -15,8 +14,35 @@ internal static partial class SettingRisks
 {
     private const string Filter = $"ExtensionServiceConfig/{FilterExtension.Name}";
 
-    /// <summary>Linux allows more by itself. A validator does not start with fewer (talos-patches/60-solana-sysctls.yaml).</summary>
-    private const decimal OpenFiles = 1_024_000;
+    /// <summary>
+    /// Sysctls that are harmless to raise, each with what a node has while its config does not set it: the default of Linux or of Talos,
+    /// and the least where that depends on the machine. For open files it is what a validator needs (60-solana-sysctls.yaml).
+    /// </summary>
+    private static readonly Dictionary<string, string> s_limits = new(StringComparer.Ordinal)
+    {
+        ["net.core.rmem_max"] = "212992",
+        ["net.core.rmem_default"] = "212992",
+        ["net.core.wmem_max"] = "212992",
+        ["net.core.wmem_default"] = "212992",
+        ["net.core.optmem_max"] = "131072",
+        ["net.core.somaxconn"] = "4096",
+        ["net.core.netdev_max_backlog"] = "1000",
+        ["net.core.netdev_budget"] = "300",
+        ["net.core.netdev_budget_usecs"] = "2000",
+        ["net.ipv4.tcp_rmem"] = "4096 131072 6291456",
+        ["net.ipv4.tcp_wmem"] = "4096 16384 4194304",
+        ["net.ipv4.tcp_max_syn_backlog"] = "4096",
+        ["net.ipv4.udp_rmem_min"] = "4096",
+        ["net.ipv4.udp_wmem_min"] = "4096",
+        ["vm.max_map_count"] = "65530",
+        ["fs.inotify.max_user_watches"] = "8192",
+        ["fs.inotify.max_user_instances"] = "8192",
+        ["fs.inotify.max_queued_events"] = "16384",
+        ["fs.nr_open"] = "1024000",
+        ["fs.file-max"] = "1024000",
+        ["fs.aio-max-nr"] = "1048576",
+        ["kernel.pid_max"] = "262144",
+    };
 
     /// <param name="talos">The version that gets the config; null when unknown.</param>
     public static IReadOnlyList<PlannedChange> Assess(IReadOnlyList<ChangedNode> differences, ReleaseVersion? talos)
@@ -55,7 +81,7 @@ internal static partial class SettingRisks
     private static bool IsKnown(PlannedChange change, bool isGated) =>
         change.Shown.Document == Filter
         || Harmless().IsMatch(change.Path)
-        || Limit().IsMatch(change.Path)
+        || FindDefault(change) is not null
         || Tuning().IsMatch(change.Path)
         || Runtime().IsMatch(change.Path)
         || (isGated && HarmlessAtBoot().IsMatch(change.Path));
@@ -64,18 +90,29 @@ internal static partial class SettingRisks
         change switch
         {
             { After: null } => true,
-            { Before: null } => change.Path.Split('.') is [.., "fs", "nr_open" or "file-max"]
-                && ReadNumbers(change.After).Any(n => n < OpenFiles),
-            { Shown.Document: Filter } => change.Path.EndsWith(".mode", StringComparison.Ordinal) || IsLowered(change),
-            _ => Limit().IsMatch(change.Path) && IsLowered(change),
+            { Shown.Document: Filter } => Narrows(change),
+            _ => FindDefault(change) is { } usual && IsLowered(change.Before?.Reveal() ?? usual, change.After.Reveal()),
         };
 
-    private static bool IsLowered(PlannedChange change) =>
-        ReadNumbers(change.Before).Zip(ReadNumbers(change.After)).Any(pair => pair.Second < pair.First);
+    /// <summary>A limit in the place of a default or of "none" may be lower. Another source of stake may know fewer peers.</summary>
+    private static bool Narrows(PlannedChange change) =>
+        change.Before is { } before
+            ? change.Path.EndsWith(".mode", StringComparison.Ordinal)
+                || change.Path.Contains(".stake.", StringComparison.Ordinal)
+                || before.Reveal() == "none"
+                || IsLowered(before.Reveal(), change.After!.Reveal())
+            : change.Path.Contains(".limits", StringComparison.Ordinal);
+
+    /// <summary>Null for a setting that is none of <see cref="s_limits"/>.</summary>
+    private static string? FindDefault(PlannedChange change) =>
+        Sysctl().Match(change.Path) is { Success: true } match ? s_limits.GetValueOrDefault(match.Groups["key"].Value) : null;
+
+    private static bool IsLowered(string before, string after) =>
+        ReadNumbers(before).Zip(ReadNumbers(after)).Any(pair => pair.Second < pair.First);
 
     /// <summary>A sysctl may have several, as tcp_rmem does. Other text counts as 0.</summary>
-    private static IEnumerable<decimal> ReadNumbers(Sensitive? value) =>
-        (value?.Reveal() ?? "")
+    private static IEnumerable<decimal> ReadNumbers(string value) =>
+        value
             .Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)
             .Select(word => decimal.TryParse(word, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : 0);
 
@@ -117,18 +154,8 @@ internal static partial class SettingRisks
     )]
     private static partial Regex Harmless();
 
-    /// <summary>Harmless to raise.</summary>
-    [GeneratedRegex(
-        """
-            ^(machine\.sysctls|SysctlConfig\.params)\.
-            ( net\.core\.([rw]mem_(max|default)|optmem_max|somaxconn|netdev_(max_backlog|budget|budget_usecs))
-            | net\.ipv4\.(tcp_([rw]mem|max_syn_backlog)|udp_[rw]mem_min)
-            | vm\.max_map_count | fs\.(inotify\.\w+|nr_open|file-max|aio-max-nr) | kernel\.pid_max
-            )$
-            """,
-        RegexOptions.IgnorePatternWhitespace
-    )]
-    private static partial Regex Limit();
+    [GeneratedRegex(@"^(machine\.sysctls|SysctlConfig\.params)\.(?<key>.+)$")]
+    private static partial Regex Sysctl();
 
     /// <summary>Harmless with any value.</summary>
     [GeneratedRegex(
