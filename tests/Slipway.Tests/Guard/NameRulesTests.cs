@@ -50,6 +50,19 @@ public sealed class NameRulesTests : RunTests
     }
 
     [Fact]
+    public void A_silent_validator_keeps_its_name_although_the_spec_has_lost_its_profile()
+    {
+        var desired = Change(Sample.Desired(), node => node with { Profile = null });
+        var seen = Blank(desired, "w1");
+        var labels = new Dictionary<string, string> { ["slipway/role"] = "validator" };
+        var cluster = seen.Cluster with { Nodes = [new("w1", false, null, "v1.34.1", [Here]) { SystemUuid = Other, Labels = labels }] };
+
+        Assert.Contains(ChangeRefusals.Find(desired, seen with { Cluster = cluster }), refusal =>
+            refusal.Message.EndsWith("may still run", StringComparison.Ordinal)
+        );
+    }
+
+    [Fact]
     public void A_member_of_etcd_keeps_its_name_while_Kubernetes_does_not_answer()
     {
         var desired = Sample.Desired();

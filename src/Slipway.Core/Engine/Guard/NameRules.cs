@@ -1,6 +1,7 @@
 using Slipway.Core.Etcd;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
+using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
 
@@ -50,7 +51,10 @@ internal static class NameRules
         }
 
         // Silence proves nothing: only an operator can say that a validator's machine is off. A running machine is another node anyway.
-        return (node.Client.Votes() || !seen.IsBlank) && (hasSameUuid == false || (hasSameUuid is null && isElsewhere))
+        // A spec that no longer calls the node a validator has not stopped the one that ran there.
+        var wasValidator =
+            !ValidatorNodes.Contains(node) && registered?.Labels.GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue;
+        return (node.Client.Votes() || wasValidator || !seen.IsBlank) && (hasSameUuid == false || (hasSameUuid is null && isElsewhere))
             ? Refuse(
                 $"was last seen {place}, and may still run",
                 $"If that machine is gone for good, switch it off and run 'slipway node replace {node.Name}'"
