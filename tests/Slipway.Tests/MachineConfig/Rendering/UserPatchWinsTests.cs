@@ -45,6 +45,7 @@ public sealed class UserPatchWinsTests
             """;
 
         Assert.Equal("2", new Rendered(Render("1.14.0", Patch))["SysctlConfig", "params.net~core~rmem_max"]);
+        Assert.Equal("machine.sysctls.net.core.rmem_max", Assert.Single(Overridden(Render("1.14.0", Patch))).Path);
     }
 
     [Theory]
@@ -67,6 +68,28 @@ public sealed class UserPatchWinsTests
         var warning = Assert.Single(Overridden(Render("1.14.0", $"cluster: {{acceptedCAs: [{{crt: {ca}}}]}}")));
 
         Assert.Equal((Severity.Warning, "patch.yaml", "cluster.acceptedCAs"), (warning.Severity, warning.File, warning.Path));
+    }
+
+    [Theory]
+    [InlineData("guard", 1)]
+    [InlineData("observe", 0)]
+    public void A_patch_that_freezes_another_mode_of_the_filter_is_named(string mode, int warnings)
+    {
+        var patch = $$"""
+            {apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: slipway-xdp,
+             configFiles: [{mountPath: /usr/local/etc/slipway/xdp.json, content: '{"mode": "{{mode}}"}'}]}
+            """;
+        var request = Rendered.Request("1.13.9", NodeRole.Worker, node => node with { Profile = "agave" });
+
+        var result = NodeRenderer.Render(
+            request with
+            {
+                Spec = request.Spec with { Xdp = new() { Mode = FilterMode.Observe } },
+                Patches = [new("patch.yaml", patch)],
+            }
+        );
+
+        Assert.Equal(warnings, result.Findings.Count(finding => finding.Message.Contains("stays in mode guard", StringComparison.Ordinal)));
     }
 
     private static IEnumerable<Diagnostic> Overridden(ConfigResult result) =>

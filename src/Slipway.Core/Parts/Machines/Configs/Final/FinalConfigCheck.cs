@@ -31,6 +31,7 @@ internal static class FinalConfigCheck
         FirewallRule.Check,
         AddressRules.CheckAddressFilters,
         (config, _) => OverriddenSettings.Check(config),
+        OverriddenSettings.CheckFilterMode,
     ];
 
     /// <summary>Validates the config against Talos' rules and the spec. All rules run; none stops at the first finding.</summary>

@@ -1,4 +1,7 @@
+using System.Text.RegularExpressions;
 using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Filter;
+using Slipway.Core.Layouts;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Validation;
 using YamlDotNet.RepresentationModel;
@@ -9,9 +12,11 @@ namespace Slipway.Core.Configs.Final;
 /// Names a user's settings in the old form that Talos accepts, and then overrides by a document of Slipway's. Most such pairs it refuses
 /// (old-forms.txt), and kernel settings are <see cref="PatchedKernelSettings"/>'. These are not moved: that could cut a node off.
 /// </summary>
-internal static class OverriddenSettings
+internal static partial class OverriddenSettings
 {
     private const string Links = "machine.network.interfaces";
+
+    private const string AgentConfigPath = "/usr/local/etc/slipway/xdp.json";
 
     /// <summary>
     /// A link's field in the old form, and the documents that come after it (Talos: controllers/network, link_config.go and
@@ -41,6 +46,23 @@ internal static class OverriddenSettings
             }
         }
 
+        // Both values are the user's here.
+        foreach (var (kind, old) in PatchedKernelSettings.Forms)
+        {
+            var document = config.Documents.FirstOrDefault(document => document.Kind == kind);
+            foreach (var (key, value) in (config.Find(old) as YamlMappingNode)?.Children.AsEnumerable() ?? [])
+            {
+                if (
+                    (document?.Root.Find("params") as YamlMappingNode)?.Children.Any(other =>
+                        PatchedKernelSettings.FileOf(other.Key) == PatchedKernelSettings.FileOf(key) && other.Value.Text() != value.Text()
+                    ) == true
+                )
+                {
+                    Warn(config, value, $"{old}.{key.KeyText()}", document, "set it only in that document");
+                }
+            }
+        }
+
         // Only cluster.ca conflicts with this document, which then is all that Talos reads (container.go, K8sAPIServerCAConfig).
         if (
             config.Find("cluster.acceptedCAs") is YamlSequenceNode { Children.Count: > 0 } accepted
@@ -49,6 +71,33 @@ internal static class OverriddenSettings
         {
             Warn(config, accepted, "cluster.acceptedCAs", ca, "set acceptedCAs in that document");
         }
+    }
+
+    /// <summary>The other way round: a patch replaces the agent's whole file, as an import may write one, and xdp.mode is lost.</summary>
+    public static void CheckFilterMode(ValidationContext config, RenderRequest request)
+    {
+        var content = config
+            .Documents.Where(document => document is { Kind: "ExtensionServiceConfig", Name: FilterExtension.Name })
+            .SelectMany(document => document.Root.Find("configFiles").Maps())
+            .LastOrDefault(file => file.Find("mountPath").Text() == AgentConfigPath)
+            ?.Find("content");
+        if (content is null || config.IsGenerated(content) || !AgentConfigJson.IsWanted(request.Spec, request.Node))
+        {
+            return;
+        }
+
+        var wanted = ReadMode(AgentConfigJson.Render(request.Spec, request.Node));
+        if (ReadMode(content.Text() ?? "") is { } mode && mode != wanted)
+        {
+            config.Warning(
+                content,
+                "configFiles",
+                $"this file replaces Slipway's, so the filter stays in mode {mode} although xdp.mode is {wanted}",
+                hint: "change the mode here too, or remove the file; it also keeps the spec's ports and addresses from the filter"
+            );
+        }
+
+        static string? ReadMode(string json) => Mode().Match(json) is { Success: true } match ? match.Groups[1].Value : null;
     }
 
     private static void CheckLink(ValidationContext config, YamlMappingNode link, string? name, string path)
@@ -91,4 +140,11 @@ internal static class OverriddenSettings
             );
         }
     }
+
+    [GeneratedRegex(
+        """
+            "mode"\s*:\s*"([a-z]+)"
+            """
+    )]
+    private static partial Regex Mode();
 }

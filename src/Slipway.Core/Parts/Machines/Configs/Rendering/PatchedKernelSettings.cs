@@ -10,12 +10,13 @@ namespace Slipway.Core.Configs.Rendering;
 /// </summary>
 internal static class PatchedKernelSettings
 {
-    private static readonly (string Kind, string Old)[] s_forms = [("SysctlConfig", "machine.sysctls"), ("SysfsConfig", "machine.sysfs")];
+    public static IReadOnlyList<(string Kind, string Old)> Forms { get; } =
+    [("SysctlConfig", "machine.sysctls"), ("SysfsConfig", "machine.sysfs")];
 
     /// <summary>Gives the patch's value to each setting of the same file that could override it, unless a patch wrote that too.</summary>
     public static void Enforce(List<ConfigDocument> config, SourceMap sources)
     {
-        foreach (var (kind, old) in s_forms)
+        foreach (var (kind, old) in Forms)
         {
             // In the order in which Talos merges them.
             (string Kind, string Path)[] places = [(ConfigDocument.LegacyKind, old), (kind, "params")];
@@ -49,5 +50,5 @@ internal static class PatchedKernelSettings
         }
     }
 
-    private static string FileOf(YamlNode key) => KernelPath.Combine("", key.KeyText());
+    public static string FileOf(YamlNode key) => KernelPath.Combine("", key.KeyText());
 }
