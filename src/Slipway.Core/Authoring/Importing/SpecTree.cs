@@ -126,7 +126,8 @@ internal sealed class SpecTree(LiveCluster cluster)
                 : new ReleaseVersion(1, TalosRelease.ForVersion(_lead.Talos)?.KubernetesLast ?? 34, 0)
         );
 
-    private bool HasFirewall => cluster.Nodes.Any(node => node.Read.Named("NetworkRuleConfig", "slipway-talos") is not null);
+    /// <summary>On all nodes. Without the key, validators alone get it.</summary>
+    private bool HasFirewall => cluster.Nodes.All(node => node.Read.Named("NetworkRuleConfig", "slipway-talos") is not null);
 
     /// <summary>The smallest MTU of the links for the cluster's own traffic.</summary>
     private int Mtu(SpecChoices choices) =>

@@ -12,7 +12,21 @@ public static class OtherNetworking
     internal const string KubeProxy = "kube-proxy";
 
     /// <summary>Names in the manifests of Talos and of each plugin.</summary>
-    private static readonly string[] s_names = ["kube-flannel", "kube-flannel-ds", "calico-node", "canal", "cilium", KubeProxy];
+    private static readonly string[] s_names =
+    [
+        "kube-flannel",
+        "kube-flannel-ds",
+        "calico-node",
+        "canal",
+        "cilium",
+        "kube-router",
+        "kube-ovn-cni",
+        "ovnkube-node",
+        "antrea-agent",
+        "weave-net",
+        "kindnet",
+        KubeProxy,
+    ];
 
     /// <param name="daemonSets">Of all namespaces.</param>
     public static IReadOnlyList<ManifestId> Find(IEnumerable<Manifest> daemonSets) =>
