@@ -36,8 +36,9 @@ internal sealed class PoliciesInForce(ICluster kubernetes, DesiredState desired,
         // Policies select nodes by their labels.
         var relabelled = pending
             .Actions.Where(action =>
-                action.Changes.Any(change =>
-                    change.Document == "KubeNodeConfig" || change.Path.StartsWith("machine.nodeLabels", StringComparison.Ordinal)
+                action.Settings.Any(setting =>
+                    setting.Path.StartsWith("KubeNodeConfig", StringComparison.Ordinal)
+                    || setting.Path.StartsWith("machine.nodeLabels", StringComparison.Ordinal)
                 )
             )
             .Select(action => action.Target)

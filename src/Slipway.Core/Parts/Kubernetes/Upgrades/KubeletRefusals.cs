@@ -18,7 +18,7 @@ internal static class KubeletRefusals
         var actions = KubernetesPlanner.Plan(desired, observed);
         var behind = actions
             .Where(action => KubernetesStep.ApiServers.Contains(action) && !desired.Concerns(action.Target))
-            .Select(action => (action.Target, Version: Images.VersionOf(action.Changes[0].Before)))
+            .Select(action => (action.Target, Version: Images.VersionOf(action.Settings[0].Before?.Reveal())))
             .FirstOrDefault(other => other.Version is not null);
         if (behind is not { Target: { } server, Version: { } old })
         {
@@ -27,7 +27,7 @@ internal static class KubeletRefusals
 
         var upgraded = actions
             .Where(KubernetesStep.Kubelets.Contains)
-            .Select(action => (Node: action.Target, Version: Images.VersionOf(action.Changes[0].After)));
+            .Select(action => (Node: action.Target, Version: Images.VersionOf(action.Settings[0].After?.Reveal())));
         var installed = desired
             .Spec.Nodes.Where(node => observed.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Maintenance })
             .Select(node => (Node: node.Name, Version: (ReleaseVersion?)desired.Spec.Kubernetes));

@@ -40,28 +40,31 @@ public static class KubernetesPlanner
     private static PlannedAction? ForNode(ClusterSpec spec, KubernetesStep step, NodeSpec node, IReadOnlyList<KubernetesImageChange> images)
     {
         var changes = images.Where(image => step.Parts.Contains(image.Part)).ToList();
-        return changes.Count == 0
-            ? null
-            : PlannedAction.Update(node.Name, $"upgrade the {step.Title} to Kubernetes {spec.Kubernetes}") with
-            {
-                Consequences =
-                [
-                    .. changes.Where(change => change.Part == KubernetesPart.ApiServer).SelectMany(Consequences),
-                    .. step == KubernetesStep.Kubelets ? [] : ApiServerRestarts.Describe(spec, node),
-                ],
-                Changes =
-                [
-                    .. changes.Select(change => new ConfigChange
-                    {
-                        Kind = change.Before is null ? ChangeKind.Added : ChangeKind.Changed,
-                        Document = "image",
-                        Path = change.Part.Name,
-                        Before = change.Before,
-                        After = change.After,
-                    }),
-                ],
-            };
+        if (changes.Count == 0)
+        {
+            return null;
+        }
+
+        var action = PlannedAction.Update(node.Name, $"upgrade the {step.Title} to Kubernetes {spec.Kubernetes}") with
+        {
+            Consequences =
+            [
+                .. changes.Where(change => change.Part == KubernetesPart.ApiServer).SelectMany(Consequences),
+                .. step == KubernetesStep.Kubelets ? [] : ApiServerRestarts.Describe(spec, node),
+            ],
+        };
+        return action.With([.. changes.Select(change => PlannedChange.From(Show(change), Risks.None))]);
     }
+
+    private static ConfigChange Show(KubernetesImageChange change) =>
+        new()
+        {
+            Kind = change.Before is null ? ChangeKind.Added : ChangeKind.Changed,
+            Document = "image",
+            Path = change.Part.Name,
+            Before = change.Before,
+            After = change.After,
+        };
 
     /// <summary>A new minor version of the API server writes objects that the old one cannot read.</summary>
     private static IEnumerable<string> Consequences(KubernetesImageChange change)

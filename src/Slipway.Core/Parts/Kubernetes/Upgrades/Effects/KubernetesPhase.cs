@@ -87,7 +87,7 @@ internal sealed class KubernetesPhase(
                 node,
                 KubernetesStep.Kubelets,
                 action,
-                () => kubelets.WaitAsync(node, before, action.Changes[0].After!, cancellationToken),
+                () => kubelets.WaitAsync(node, before, action.Settings[0].After!.Reveal(), cancellationToken),
                 cancellationToken
             );
         }
