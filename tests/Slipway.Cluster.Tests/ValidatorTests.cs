@@ -79,6 +79,7 @@ public sealed class ValidatorTests(RealCluster cluster)
         await using var ns = new TestCluster.Scratch(cluster, "open-rpc");
         await cluster.ApplyAsync(await ManifestAsync("w1", "--namespace", ns.Name, "--", "--rpc-bind-address", "0.0.0.0"));
         await cluster.KubectlAsync($"wait -n {ns} pod/w1-0 --for=create {TestCluster.Timeout}");
+        await cluster.WaitAsync(ns.Name, "pod/w1-0", "condition=PodScheduled");
         await cluster.ApplyAsync(await ManifestAsync("w1", "--namespace", ns.Name));
 
         var plan = await cluster.MustAsync("plan");

@@ -57,7 +57,8 @@ public sealed class StatusPageTests(Browser browser) : IClassFixture<Browser>
             Assert.Contains("pending since", await browser.TextAsync("#drift"), StringComparison.Ordinal);
 
             await lab.ChangeSpecAsync(spec => $"{spec}\"{Markup}\": 1\n", Cancel);
-            await UntilShownAsync("main", Markup);
+            await UntilShownAsync("main", "something is wrong here");
+            Assert.DoesNotContain(Markup, await browser.TextAsync("body"), StringComparison.Ordinal);
             Assert.Equal("State unknown", await browser.TextAsync("#headline"));
             Assert.Equal("0", await browser.AskAsync("document.images.length"));
             Assert.Contains("as last seen", await browser.TextAsync("#nodes"), StringComparison.Ordinal);

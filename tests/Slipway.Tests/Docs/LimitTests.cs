@@ -60,7 +60,7 @@ public sealed class LimitTests : IDisposable
     [InlineData("characters", "at most 8,388,608")]
     [InlineData("values", "more than 250,000 values")]
     [InlineData("levels", "more than 100 levels")]
-    [InlineData("nodes", "5000")]
+    [InlineData("nodes", "at most 5000")]
     [InlineData("text", "secrets")]
     public void A_spec_with_too_many(string what, string words)
     {

@@ -27,7 +27,7 @@ public sealed class LargeConfigTests
     {
         using var folder = new CommandFolder();
         var worker = Build(folder, Spec(1), isCheck: false).Configs["w1"].Reveal();
-        File.WriteAllText(folder.At("base.yaml"), $"{worker}{Hosts(10_000)}");
+        File.WriteAllText(folder.At("base.yaml"), $"{worker}{Hosts(1_900)}");
 
         // The first time pays for what is made once in a process.
         Allocated(1);

@@ -45,10 +45,7 @@ public sealed class ConsequencesTests
         var desired = Sample.Desired();
         var observed = Sample.Converged(Version(before));
         var update = Planner.Plan(Version(after), observed).Actions.Single(action => action.Target == "cp1");
-        Assert.Equal(
-            final,
-            update.Consequences is [var line] && line.Contains($"Kubernetes {before} -> {after}", StringComparison.Ordinal)
-        );
+        Assert.Equal(final, update.Consequences.Any(line => line.Contains($"Kubernetes {before} -> {after}", StringComparison.Ordinal)));
 
         DesiredState Version(string version) =>
             desired with

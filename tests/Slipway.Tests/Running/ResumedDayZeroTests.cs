@@ -69,8 +69,11 @@ public sealed class ResumedDayZeroTests : RunTests
 #pragma warning restore CA1852
     {
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-            targetMethod!.Name == nameof(IClusterConnector.Connect)
-                ? Create<ICluster, SilentApi>()
-                : Task.FromResult<string?>("connection refused");
+            targetMethod!.Name switch
+            {
+                nameof(IClusterConnector.Connect) => Create<ICluster, SilentApi>(),
+                $"get_{nameof(ICluster.EndpointFailure)}" => null,
+                _ => Task.FromResult<string?>("connection refused"),
+            };
     }
 }

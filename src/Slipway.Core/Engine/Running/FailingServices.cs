@@ -39,7 +39,7 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
         }
     }
 
-    /// <summary>The same timeout, with the services that are not well on its node and on the control planes, and their API servers.</summary>
+    /// <summary>The same timeout, with the unwell services of its node and of the control planes, and their API servers.</summary>
     public async Task<SlipwayException> ExplainAsync(SlipwayException timeout, CancellationToken cancellationToken)
     {
         var found = await InParallel.SelectAsync(

@@ -45,7 +45,10 @@ public sealed class ServeManifestCommandTests
     [Theory]
     [InlineData("# the old login was PASSWORD", "ConfigMap")]
     [InlineData("daemon: {policy: observe}  #PASSWORD", "ConfigMap")]
-    [InlineData("patches:\n  all:\n  - |\n    # PASSWORD\n    machine: {sysctls: {vm.swappiness: '1'}}", "Secret")]
+    [InlineData(
+        "patches:\n  all:\n  - machine:\n      sysctls:\n        kernel.domainname: |\n          # PASSWORD\n          text",
+        "Secret"
+    )]
     [InlineData("cilium: {chart: {folder: chart}}", "ConfigMap")]
     public async Task No_comment_and_no_file_of_a_chart_goes_into_the_ConfigMap(string keys, string holdsSpec)
     {
