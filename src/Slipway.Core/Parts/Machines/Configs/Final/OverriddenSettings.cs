@@ -49,17 +49,9 @@ internal static partial class OverriddenSettings
         // Both values are the user's here.
         foreach (var (kind, old) in PatchedKernelSettings.Forms)
         {
-            var document = config.Documents.FirstOrDefault(document => document.Kind == kind);
-            foreach (var (key, value) in (config.Find(old) as YamlMappingNode)?.Children.AsEnumerable() ?? [])
+            if (config.Find(old) is YamlMappingNode settings && config.Documents.FirstOrDefault(one => one.Kind == kind) is { } document)
             {
-                if (
-                    (document?.Root.Find("params") as YamlMappingNode)?.Children.Any(other =>
-                        PatchedKernelSettings.FileOf(other.Key) == PatchedKernelSettings.FileOf(key) && other.Value.Text() != value.Text()
-                    ) == true
-                )
-                {
-                    Warn(config, value, $"{old}.{key.KeyText()}", document, "set it only in that document");
-                }
+                CheckKernelSettings(config, settings, old, document);
             }
         }
 
@@ -98,6 +90,21 @@ internal static partial class OverriddenSettings
         }
 
         static string? ReadMode(string json) => Mode().Match(json) is { Success: true } match ? match.Groups[1].Value : null;
+    }
+
+    private static void CheckKernelSettings(ValidationContext config, YamlMappingNode settings, string path, ConfigDocument document)
+    {
+        var winners = (document.Root.Find("params") as YamlMappingNode ?? []).Children.ToLookup(
+            setting => PatchedKernelSettings.FileOf(setting.Key),
+            setting => setting.Value.Text()
+        );
+        foreach (var (key, value) in settings.Children)
+        {
+            if (winners[PatchedKernelSettings.FileOf(key)].Any(winner => winner != value.Text()))
+            {
+                Warn(config, value, $"{path}.{key.KeyText()}", document, "set it only in that document");
+            }
+        }
     }
 
     private static void CheckLink(ValidationContext config, YamlMappingNode link, string? name, string path)
