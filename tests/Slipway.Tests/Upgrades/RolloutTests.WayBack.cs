@@ -42,6 +42,7 @@ public sealed partial class RolloutTests
     {
         Want(node => node, "w1");
         (W1.UpgradeRepliesToLose, W1.UpgradesToLose) = hasArrived ? (1, 0) : (0, 1);
+        _world.Agent = pod => pod with { Started = $"after {RebootsOfW1} reboots" };
 
         await UpAsync();
 

@@ -146,6 +146,7 @@ internal sealed class Rollout(
         guardsEtcd &= node.Role == NodeRole.ControlPlane && (ranEtcd || turn.IsUpgrade);
         var held = BootLosses.FindHeld(node, latest.Snapshot());
         var agent = await agents.FindAsync(node, anyFailed);
+        (ClusterPod Pod, string? BootId)? restarted = null;
         var isResumed = latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true };
         await AwaitQuorumAsync(anyFailed);
         await effects.EffectAsync(action, async () =>
@@ -162,7 +163,8 @@ internal sealed class Rollout(
 
             try
             {
-                await AwaitBackAsync(node, before, change, ranEtcd, held, cancellationToken);
+                var booted = await AwaitBackAsync(node, before, change, ranEtcd, held, cancellationToken);
+                agent = restarted is var (pod, boot) && boot != booted.BootId ? pod : agent;
 
                 // An agent that was broken before any run took its node down may need a later phase of this very run.
                 if (agent is not null && (agent.Ready || isResumed))
@@ -190,8 +192,16 @@ internal sealed class Rollout(
 
         async Task ActAsync(CancellationToken token)
         {
-            // The agent may have restarted during the hours that a gate can take, and would then pass for one of the next boot.
-            agent = await agents.FindAsync(node, token) is { Ready: true } now ? now : agent;
+            // The agent may have restarted during the hours that a gate can take, and would then pass for one of the next boot. An earlier
+            // step may also have rebooted the node for the last time, which the boot's ID tells.
+            if (
+                await agents.FindAsync(node, token) is { Ready: true } now
+                && (agent is not { Ready: true } || now.Started != agent.Started)
+            )
+            {
+                restarted = (now, (await fleet.Node(node).ObserveAsync(ObservationDepth.Full, token)).BootId);
+            }
+
             await change.Act(token);
         }
 
@@ -215,7 +225,7 @@ internal sealed class Rollout(
         }
     }
 
-    private async Task AwaitBackAsync(
+    private async Task<NodeObservation> AwaitBackAsync(
         NodeSpec node,
         NodeObservation before,
         NodeChange change,
@@ -241,6 +251,7 @@ internal sealed class Rollout(
             cancellationToken
         );
         await (change.AwaitServing?.Invoke(cancellationToken) ?? Task.CompletedTask);
+        return booted;
 
         bool HasRebooted(NodeObservation seen) => IsUp(seen) && seen.BootId != before.BootId;
     }

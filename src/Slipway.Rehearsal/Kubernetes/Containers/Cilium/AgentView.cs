@@ -36,7 +36,7 @@ internal sealed class AgentView
             .SelectMany(type => store.List(type).Items)
             .ToList();
         var selecting = policies.FindAll(policy => !policy.IsDeleting && Selects(policy.Json, own));
-        (Revision, HostRevision) = (CountChanges(policies), CountChanges(selecting));
+        (Revision, HostRevision) = (CountChanges(policies), CountChanges(selecting) + policies.Count - selecting.Count);
         Policies = [.. selecting.Select(policy => policy.Name)];
     }
 
@@ -55,7 +55,7 @@ internal sealed class AgentView
     /// <summary>Revision of all policies; it grows with each change.</summary>
     public long Revision { get; }
 
-    /// <summary>The revision that the node's own rules were last computed for. Policies for others leave it behind.</summary>
+    /// <summary>The revision that the node's own rules were last computed for. A change of a policy for others leaves it behind.</summary>
     public long HostRevision { get; }
 
     /// <summary>Names of those that select this node.</summary>

@@ -1,0 +1,88 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Upgrades.Effects;
+
+/// <content>Finds out what became of an installer's call whose answer was lost, or whose run was killed.</content>
+internal sealed partial class NodeUpgrader
+{
+    /// <summary>Brings a node whose installer was called in this boot through a reboot, unless it is known to have the image.</summary>
+    /// <returns>False when the image is written, or runs.</returns>
+    private async Task<bool> NeedsInstallerAsync(Upgrade upgrade, CancellationToken cancellationToken)
+    {
+        var (node, mark) = (upgrade.Node, upgrade.Mark);
+        if (await marks.ReadAsync(upgrade.Running, cancellationToken) is not { Progress: UpgradeProgress.AwaitsReboot } last)
+        {
+            // An older release wrote no mark.
+            return mark.BootId is null || latest.Local.Upgraded.GetValueOrDefault(node.Name) != new UpgradeRecord(mark.Image, mark.BootId);
+        }
+
+        if (last.Mark.IsWritten && mark.Repeats(last))
+        {
+            return false;
+        }
+
+        upgrade.Running = await RebootAndLookAsync(node, last, cancellationToken);
+        switch (last.Mark.FindProgress(upgrade.Running))
+        {
+            case UpgradeProgress.RunsFormer:
+                // The pulled image may not have outlasted the reboot.
+                await PullAsync(upgrade, cancellationToken);
+                return !upgrade.IsUnderWay;
+            case UpgradeProgress.RunsNew when mark.Repeats(last):
+                upgrade.IsUnderWay = true;
+                return false;
+            case var progress:
+                throw new SlipwayException(
+                    FailureReason.Unsafe,
+                    $"{node.Name} ({node.Address}): {upgrade.Image.Name} was not installed again"
+                )
+                {
+                    Node = node.Name,
+                    Expected = "the system from before the interrupted upgrade",
+                    Found =
+                        progress == UpgradeProgress.Unknown
+                            ? "the node tells nothing in which that system and the new one differ"
+                            : $"Talos {upgrade.Running.Talos} from another image",
+                    Hint = "run the same command again: its plan says whether the former system is overwritten",
+                };
+        }
+    }
+
+    private async Task<NodeObservation> RebootAndLookAsync(NodeSpec node, LastUpgrade last, CancellationToken cancellationToken)
+    {
+        var talos = fleet.Node(node);
+        await clock.RetryUntilAsync(
+            clock.Options.UpgradeTimeout,
+            async token =>
+            {
+                try
+                {
+                    return await talos.RunsInstallerAsync(token) ? "an installer runs" : null;
+                }
+                catch (SlipwayException error) when (error.Reason is FailureReason.Unreachable or FailureReason.TimedOut)
+                {
+                    return error.Message;
+                }
+            },
+            found =>
+                new(FailureReason.TimedOut, $"{node.Name} ({node.Address}): the installer of an earlier call does not end")
+                {
+                    Node = node.Name,
+                    Expected = "the installer ends",
+                    Found = found,
+                    Hint = $"check 'talosctl -n {node.Address} logs machined', then run the same command to continue",
+                },
+            cancellationToken
+        );
+        await (last.Seen.EtcdMemberId is null ? Task.CompletedTask : quorum.AwaitAsync(node, cancellationToken));
+
+        // An image that is written and no longer wanted need not boot at all.
+        var (step, ask) = last.Mark.IsWritten
+            ? ("boot the running system again, in the place of an image that is no longer wanted", talos.RollbackAsync)
+            : ("reboot to see whether the image was written", (Func<CancellationToken, Task>)talos.RebootAsync);
+        await request.StepAsync(node, last.Seen, step, () => ask(CancellationToken.None), cancellationToken);
+        return await AwaitBootAsync(node, last.Seen, cancellationToken);
+    }
+}
