@@ -97,6 +97,20 @@ public sealed class NameRulesTests : RunTests
     }
 
     [Fact]
+    public async Task No_restore_spares_a_member_whose_entry_describes_a_blank_machine()
+    {
+        await UpAsync();
+        (Fake.Nodes["cp1"].Config, Fake.RegisteredAs["cp1"]) = (null, null);
+        var run = Fake.Context(new ReadOnlyJournal(""));
+        await DayZero.Gatherer(run).ObserveAllAsync(Cancel);
+        EtcdMember[] members = [new("1", "cp1", ["https://192.0.2.5:2380"], false)];
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => DataGuard.For(run).CheckMembersAsync(new([], members), Cancel));
+
+        Assert.Equal("cp1 is a member of etcd at https://192.0.2.5:2380", error.Found);
+    }
+
+    [Fact]
     public async Task A_validator_gets_no_name_while_nobody_can_tell_who_has_it()
     {
         var error = await InstallAfterAsync(() => Fake.ApiProblem = "connection refused");
