@@ -1,5 +1,6 @@
 using Slipway.Core;
 using Slipway.Core.Configs;
+using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Guard.Effects;
 using Slipway.Core.Journal;
@@ -100,12 +101,14 @@ public sealed class NameRulesTests : RunTests
     public async Task No_restore_spares_a_member_whose_entry_describes_a_blank_machine()
     {
         await UpAsync();
-        (Fake.Nodes["cp1"].Config, Fake.RegisteredAs["cp1"]) = (null, null);
-        var run = Fake.Context(new ReadOnlyJournal(""));
-        await DayZero.Gatherer(run).ObserveAllAsync(Cancel);
-        EtcdMember[] members = [new("1", "cp1", ["https://192.0.2.5:2380"], false)];
+        var path = Path.Combine(Fake.Folder.Path, "etcd.db");
+        await SnapshotFile.SaveAsync(Fake.Nodes["cp1"], path, replace: false, Cancel);
+        var snapshot = await SnapshotFile.CheckAsync(path, Cancel);
+        (Fake.Nodes["cp1"].Config, Fake.Nodes["cp1"].HidesMemberId, Fake.Nodes["cp1"].PeerUrls) = (null, true, ["https://192.0.2.5:2380"]);
 
-        var error = await Assert.ThrowsAsync<SlipwayException>(() => DataGuard.For(run).CheckMembersAsync(new([], members), Cancel));
+        var error = await Assert.ThrowsAsync<SlipwayException>(() =>
+            EtcdRestore.PrepareAsync(Fake.Context(new ReadOnlyJournal("")), snapshot, [], Cancel)
+        );
 
         Assert.Equal("cp1 is a member of etcd at https://192.0.2.5:2380", error.Found);
     }

@@ -59,6 +59,8 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 
     public bool NeverReady { get; set; }
 
+    public IReadOnlyList<string> PeerUrls { get; set; } = [];
+
     /// <summary>What it booted; null for a node that does not tell, which is never upgraded.</summary>
     public BootObservation? Boot { get; set; }
 
@@ -207,7 +209,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         return Task.FromResult<IReadOnlyList<EtcdMember>>([
             .. world
                 .Nodes.Values.Where(node => node.EtcdMember || node.StillListed)
-                .Select(node => new EtcdMember("1", node.Spec.Name, [], false)),
+                .Select(node => new EtcdMember("1", node.Spec.Name, node.PeerUrls, false)),
         ]);
     }
 

@@ -167,11 +167,7 @@ internal sealed class DataGuard(
     /// <summary>Before a restore, and for its plan: a member that the spec lacks would keep the old etcd.</summary>
     public async Task CheckMembersAsync(EtcdHealth health, CancellationToken cancellationToken)
     {
-        var observed = latest.Snapshot();
-        observed = observed with { Cluster = observed.Cluster with { Etcd = health.Members } };
-        // So would a member whose entry now describes a blank machine.
-        var refusal = DataLossRules.FindUnknownMembers(spec, health.Members ?? [], latest.Nodes)
-            ?? spec.ControlPlanes.Select(node => NameRules.FindHolder(node, observed)).FirstOrDefault(found => found is not null);
+        var refusal = DataLossRules.FindUnknownMembers(spec, health.Members ?? [], latest.Nodes);
         if (health.Members is null)
         {
             var running = spec.ControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured).ToList();

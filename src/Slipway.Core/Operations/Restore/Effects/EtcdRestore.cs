@@ -37,7 +37,8 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         ThrowIfOfOther(run.Desired, snapshot);
         await NodeFacts.For(run).ObserveAsync(run.Wanted.Spec.Nodes, ObservationDepth.Full, cancellationToken);
         var gone = run.Wanted.Spec.Nodes.Where(node => dead.Contains(node.Name)).ToList();
-        ThrowIfAlive(gone, run.Facts.Snapshot());
+        var seen = run.Facts.Snapshot();
+        ThrowIfAlive(gone, seen);
         var blank = run.Wanted.Spec.Nodes.Except(gone).Where(node => DeparturePlanner.IsBlank(run.Facts.Nodes[node.Name])).ToList();
         run.LeaveOut([.. gone, .. blank]);
         if (!run.Wanted.Spec.ControlPlanes.Any())
@@ -62,6 +63,13 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         }
 
         var health = await EtcdSurvey.AskAsync(run.Ports.Fleet, [.. run.Wanted.Spec.ControlPlanes], cancellationToken);
+        seen = seen with { Cluster = seen.Cluster with { Etcd = health.Members } };
+        foreach (var node in blank)
+        {
+            // The entry may describe another machine than the member of that name, which would keep the old etcd.
+            DataGuard.ThrowIfRefused(NameRules.FindHolder(node, seen), "nothing was changed");
+        }
+
         var whole = run.Desired.Spec;
         foreach (
             var name in dead.Except(whole.Nodes.Select(node => node.Name)).Except(health.Members?.Select(member => member.Hostname) ?? [])
