@@ -13,16 +13,16 @@ internal sealed partial class Game
         Extras[] all = [Extras.Extension, Extras.Argument, Extras.SecureBoot];
         var lost = _random.Pick(Array.FindAll(all, extra => _spec.Extras.HasFlag(extra)));
         var spec = _spec with { Extras = _spec.Extras & ~lost, TalosPatch = _spec.TalosPatch + _random.Next(2) };
-        if (lost != Extras.SecureBoot && _random.OneIn(2))
-        {
-            await ChangeAsync(LeanerImage, spec with { Droppable = spec.Droppable | lost });
-            return;
-        }
-
         _story.Step($"spec: an image without the {lost}");
-        string[] words = _random.OneIn(3) ? ["reprovision", PickNode().Name] : ["up"];
+        string[] words = _random.OneIn(4) ? ["reprovision", PickNode().Name] : ["up"];
         await ExecuteAsync(new Call(spec, [.. words, .. Trust(spec)]));
         _former.Add(spec);
+
+        // The operator follows the hint of the refusal.
+        if (lost != Extras.SecureBoot && _story.Faults.Count == 0 && words is ["up"] && _random.OneIn(2))
+        {
+            await ChangeAsync(LeanerImage, spec with { Droppable = spec.Droppable | lost });
+        }
     }
 }
 
