@@ -89,8 +89,9 @@ internal static class Messages
             await stream.WriteAsync(message, cancellationToken);
             return true;
         }
-        catch (Exception error) when (error is RpcException or InvalidOperationException)
+        catch (Exception error) when (error is RpcException or InvalidOperationException or NullReferenceException)
         {
+            // .NET's Http2Stream.SendDataAsync throws the last when the node resets the stream while a write waits for its window.
             cancellationToken.ThrowIfCancellationRequested();
             return false;
         }
