@@ -215,10 +215,9 @@ public abstract class ContractTests(TestCluster cluster)
         );
         await cluster.WaitAsync("default", "crd/things.example.org", "condition=Established");
         // Another controller adds the kind to the list of APIs.
-        for (var tries = 0; tries < 100 && !(await cluster.TryKubectlAsync("", "get", "--raw", "/apis/example.org/v1")).IsSuccess; tries++)
-        {
-            await Task.Delay(300, Cancel);
-        }
+        await TestCluster.UntilAsync("the kind is listed", async () =>
+            (await cluster.TryKubectlAsync("", "get", "--raw", "/apis/example.org/v1")).IsSuccess
+        );
 
         Assert.True(ManifestComparison.Covers(thing.Content, await api.ApplyAsync(thing, Cancel)));
         var error = await FailsAsync(api.ApplyAsync(Thing("sise"), Cancel));
@@ -359,17 +358,12 @@ public abstract class ContractTests(TestCluster cluster)
 
     private static async Task<SlipwayException> UntilFailsAsync(Func<int, Task> call)
     {
-        for (var attempt = 0; attempt < 100; attempt++)
-        {
-            if (await Record.ExceptionAsync(() => call(attempt)) is { } error)
-            {
-                return Assert.IsType<SlipwayException>(error);
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(100), Cancel);
-        }
-
-        throw new TimeoutException("the call never failed");
+        var attempt = 0;
+        Exception? error = null;
+        await TestCluster.UntilAsync("the call fails", async () =>
+            (error = await Record.ExceptionAsync(() => call(attempt++))) is not null
+        );
+        return Assert.IsType<SlipwayException>(error);
     }
 
     private static Manifest ConfigMap(string ns, string name, string data, bool ours = false) =>

@@ -45,6 +45,10 @@ public sealed class KeylessServeTests(RealCluster cluster)
             var asked = "auth can-i list secrets -n kube-system --as system:serviceaccount:slipway-system:slipway".Split(' ');
             Assert.Equal("no", (await cluster.TryKubectlAsync("", asked)).StandardOutput.Trim());
         }
+        catch (Exception error)
+        {
+            throw new InvalidOperationException($"{error.Message}\n{await File.ReadAllTextAsync(pod.At("serve.log"), Cancel)}", error);
+        }
         finally
         {
             await cluster.UpAsync();
@@ -56,17 +60,12 @@ public sealed class KeylessServeTests(RealCluster cluster)
             await File.WriteAllTextAsync(pod.At(path), text, Cancel);
         }
 
-        async Task UntilThePageSaysAsync(params string[] texts)
-        {
-            var (end, page) = (DateTimeOffset.UtcNow.AddMinutes(4), "");
-            while (!texts.All(text => page.Contains(text, StringComparison.Ordinal)))
+        Task UntilThePageSaysAsync(params string[] texts) => TestCluster.UntilAsync($"the page says '{texts[0]}'", async () =>
             {
                 daemon.ThrowIfEnded();
-                Assert.True(DateTimeOffset.UtcNow < end, $"no '{texts[0]}':\n{await File.ReadAllTextAsync(pod.At("serve.log"), Cancel)}");
-                await Task.Delay(300, Cancel);
-                page = await TryGetAsync(http);
-            }
-        }
+                var page = await TryGetAsync(http);
+                return texts.All(text => page.Contains(text, StringComparison.Ordinal));
+            });
     }
 
     private static bool IsAccountOrRole(JsonObject one) =>

@@ -80,13 +80,10 @@ public sealed class ProbeTests(RealCluster cluster)
     /// <summary>Slipway does not wait long for a kubelet to finish a deletion.</summary>
     private async Task AssertNoPodIsLeftAsync()
     {
-        var end = DateTimeOffset.UtcNow.AddMinutes(3);
-        while (await cluster.Api.OwnedAsync("v1", "Pod", Cancel) is [var pod, ..])
-        {
-            Assert.NotNull(pod.Live.Text("metadata", "deletionTimestamp"));
-            Assert.True(DateTimeOffset.UtcNow < end, "a deleted pod does not go");
-            await Task.Delay(500, Cancel);
-        }
+        Assert.All(await cluster.Api.OwnedAsync("v1", "Pod", Cancel), pod =>
+            Assert.NotNull(pod.Live.Text("metadata", "deletionTimestamp"))
+        );
+        await TestCluster.UntilAsync("the deleted pods are gone", async () => await cluster.Api.OwnedAsync("v1", "Pod", Cancel) is []);
     }
 
     private async Task<ProbePods> PlaceAsync(params ProbePod[] pods) =>

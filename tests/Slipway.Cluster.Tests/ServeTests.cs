@@ -47,13 +47,13 @@ public sealed class ServeTests(RealCluster cluster)
             {
                 Assert.True(tries <= 2 * Kills, $"only {kills} of {2 * Kills} kills hit a leader in a repair");
                 // Both have seen the edits, so both would repair them.
-                await UntilAsync("both daemons are ready", async () =>
+                await TestCluster.UntilAsync("both daemons are ready", async () =>
                     await replicas[0].IsReadyAsync() && await replicas[1].IsReadyAsync()
                 );
                 // In turn as soon as the run has taken its lease, and between the two changes.
                 string[] marks = kills % 2 == 0 ? ["slipway", s_laterPolicy.Name] : [s_laterPolicy.Name];
                 AuditedWrite? write = null;
-                await UntilAsync(
+                await TestCluster.UntilAsync(
                     "a daemon repairs",
                     () =>
                     {
@@ -78,11 +78,11 @@ public sealed class ServeTests(RealCluster cluster)
             }
 
             await Api.PatchAsync(s_laterPolicy, Finalizers(), dryRun: false, Cancel);
-            await UntilAsync("the repair ends", async () =>
+            await TestCluster.UntilAsync("the repair ends", async () =>
                 await Api.GetAsync(s_laterPolicy, Cancel) is not null && await HolderAsync("slipway") is null
             );
             var last = await EditPolicyAsync();
-            await UntilAsync("the last edit is repaired", async () =>
+            await TestCluster.UntilAsync("the last edit is repaired", async () =>
                 await DescriptionAsync() != last && await HolderAsync("slipway") is null
             );
             Array.ForEach(replicas, replica => replica.Dispose());
@@ -134,9 +134,11 @@ public sealed class ServeTests(RealCluster cluster)
             // The replica on cp1 cannot start yet, so the one on w2 leads.
             cluster.HostOf("w2").Import(archive);
             Assert.Equal("", await ApplyManifestAsync("--with-secrets"));
-            await UntilAsync("w2 leads", async () => await HolderAsync(Election) is [.., '@', 'w', '2']);
+            await TestCluster.UntilAsync("w2 leads", async () => await HolderAsync(Election) is [.., '@', 'w', '2']);
             var pod = (await HolderAsync(Election))!.Split('_')[0];
-            await UntilAsync("the repair ends", async () => await DescriptionAsync() != edit && await HolderAsync("slipway") is null);
+            await TestCluster.UntilAsync("the repair ends", async () =>
+                await DescriptionAsync() != edit && await HolderAsync("slipway") is null
+            );
             await cluster.WaitAsync("kube-system", "deploy/hubble-relay", "condition=Available");
             Assert.DoesNotContain(
                 "other users of this machine",
@@ -149,7 +151,7 @@ public sealed class ServeTests(RealCluster cluster)
             await ApplyManifestAsync();
             // The kubelet updates a pod's files once a minute, and when the pod changes.
             await cluster.KubectlAsync($"annotate {Pods} pods --all --overwrite synced=now");
-            await UntilAsync("it says why it waits", async () =>
+            await TestCluster.UntilAsync("it says why it waits", async () =>
                 (await cluster.KubectlAsync($"logs {Pods} {pod}")).Contains(
                     "no other daemon is ready to take over",
                     StringComparison.Ordinal
@@ -159,7 +161,7 @@ public sealed class ServeTests(RealCluster cluster)
 
             cluster.HostOf("cp1").Import(archive);
             await cluster.KubectlAsync($"delete {Pods} pods --field-selector spec.nodeName=cp1");
-            await UntilAsync("w2 is back", async () => Boots() > boots && await HolderAsync("slipway") is null);
+            await TestCluster.UntilAsync("w2 is back", async () => Boots() > boots && await HolderAsync("slipway") is null);
 
             var writes = audit.Read();
             var handedOver = writes.First(write => write is { Name: Election, Holder: [.., '@', 'c', 'p', '1'] });
@@ -216,15 +218,6 @@ public sealed class ServeTests(RealCluster cluster)
 
     private static JsonObject Finalizers(params string[] names) =>
         new() { ["metadata"] = new JsonObject { ["finalizers"] = new JsonArray([.. names.Select(name => (JsonNode)name)]) } };
-
-    private static async Task UntilAsync(string what, Func<Task<bool>> holds, int pauseMilliseconds = 300)
-    {
-        for (var end = DateTimeOffset.UtcNow + TimeSpan.FromMinutes(4); !await holds(); )
-        {
-            Assert.True(DateTimeOffset.UtcNow < end, $"timed out waiting until {what}");
-            await Task.Delay(pauseMilliseconds, Cancel);
-        }
-    }
 
     /// <returns>The warnings of the API server, such as those of Pod Security.</returns>
     private async Task<string> ApplyManifestAsync(params string[] flags)

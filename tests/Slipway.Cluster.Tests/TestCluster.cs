@@ -190,6 +190,16 @@ public abstract class TestCluster : IAsyncLifetime
         );
     }
 
+    /// <summary>Waits for what kubectl cannot wait for.</summary>
+    internal static async Task UntilAsync(string what, Func<Task<bool>> holds, int pauseMilliseconds = 300)
+    {
+        for (var end = DateTimeOffset.UtcNow + TimeSpan.FromMinutes(4); !await holds(); )
+        {
+            Assert.True(DateTimeOffset.UtcNow < end, $"timed out waiting until {what}");
+            await Task.Delay(pauseMilliseconds, Cancel);
+        }
+    }
+
     private protected abstract IRehearsalSite? CreateSite();
 
     private static BufferedCommandResult Succeeded(string what, BufferedCommandResult result)

@@ -2,6 +2,7 @@ using System.Net;
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Kernel.Tests.Recorded;
 using Slipway.Xdp;
+using Slipway.Xdp.Status;
 
 namespace Slipway.Kernel.Tests.Agent;
 
@@ -49,14 +50,15 @@ public sealed class PortLimitTests
         }
 
         // A datagram that finds the link's queue full is lost without an error.
-        home.Until(status => status.Counters.Where(cell => cell.Role == PortRole.Guarded).Sum(cell => (long)cell.Packets) == 3 * Flood);
+        home.Until(status => CountGuarded(status) == 3 * Flood);
         votes.Send(Votes);
 
         Assert.Equal(Votes, votes.Receive(Votes));
-        var counted = home.Until(status =>
-            status.Counters.Where(cell => cell.Role == PortRole.Guarded).Sum(cell => (long)cell.Packets) == 3 * Flood + Votes
-        );
+        var counted = home.Until(status => CountGuarded(status) == 3 * Flood + Votes);
         var passed = counted.Counters.Single(cell => cell is { Role: PortRole.Guarded, Verdict: Verdict.Pass }).Packets - Votes;
         Assert.Equal(allowances, (int)Math.Round(passed / (double)Burst));
     }
+
+    private static long CountGuarded(AgentStatus status) =>
+        status.Counters.Where(cell => cell.Role == PortRole.Guarded).Sum(cell => (long)cell.Packets);
 }
