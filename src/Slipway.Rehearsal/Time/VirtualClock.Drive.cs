@@ -22,6 +22,9 @@ public sealed partial class VirtualClock
 
     private static readonly TimeSpan QuietBeforeFarLeap = TimeSpan.FromSeconds(1);
 
+    /// <summary>A user that runs may be blocked until a timer fires. This is longer than a busy machine stalls a thread.</summary>
+    private static readonly TimeSpan QuietBesideUser = TimeSpan.FromSeconds(30);
+
     /// <summary>Raised after timers have fired, while time still stands. Watching costs no leaps, unlike polling.</summary>
     internal event Action? Fired;
 
@@ -85,14 +88,13 @@ public sealed partial class VirtualClock
         }
 
         var untouched = Stopwatch.GetElapsedTime(_touched);
-        if (leap >= FarLeap)
-        {
-            return untouched >= QuietBeforeFarLeap;
-        }
-
         if (_users is { AreRunning: true })
         {
-            // A user may also be blocked until a timer fires.
+            return untouched >= QuietBesideUser;
+        }
+
+        if (leap >= FarLeap)
+        {
             return untouched >= QuietBeforeFarLeap;
         }
 

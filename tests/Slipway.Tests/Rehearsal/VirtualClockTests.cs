@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Slipway.Rehearsal;
 
 namespace Slipway.Tests.Rehearsal;
@@ -22,14 +21,11 @@ public sealed class VirtualClockTests
         using var clock = VirtualClock.InMemory();
         var deadline = Task.Delay(TimeSpan.FromSeconds(10), clock, TestContext.Current.CancellationToken);
 
-        // Longer than a leaping clock waits for a busy thread pool.
-        var work = Stopwatch.StartNew();
-        Thread.Sleep(150);
-        var (passed, worked) = (clock.Elapsed, work.Elapsed);
-        await deadline;
+        // Longer than a leaping clock ever waits.
+        Thread.Sleep(1500);
 
-        // After a second the clock takes the thread for blocked.
-        Assert.True(passed == TimeSpan.Zero || worked > TimeSpan.FromSeconds(0.5), $"{passed} passed in {worked}");
+        Assert.Equal(TimeSpan.Zero, clock.Elapsed);
+        await deadline;
     }
 
     [Fact]
