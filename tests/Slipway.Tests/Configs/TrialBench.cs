@@ -15,6 +15,7 @@ using Slipway.Tests.Planning;
 using Slipway.Tests.Rehearsal.Nodes;
 using Slipway.Tests.Rehearsal.Serving;
 using Slipway.Tests.Running;
+using Slipway.Tests.Talos;
 
 namespace Slipway.Tests.Configs;
 
@@ -33,7 +34,7 @@ internal sealed class TrialBench : IAsyncDisposable
     {
         Bench = bench;
         var identity = ClientIdentity.Mint(ConfigText.Secrets.Os, ["os:admin"], TimeSpan.FromDays(1), TimeProvider.System.GetUtcNow()).Pair;
-        _fleet = new TalosFleet(bench.Clock, ConfigText.Secrets.Os.Certificate, () => identity);
+        _fleet = new TalosFleet(bench.Clock, ConfigText.Secrets.Os.Certificate, () => identity, TestChannels.Patient);
         var sample = Sample.Desired(talos: talos);
         _desired = sample with
         {

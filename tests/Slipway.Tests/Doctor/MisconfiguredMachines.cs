@@ -10,6 +10,7 @@ using Slipway.Talos.Pki;
 using Slipway.Tests.Planning;
 using Slipway.Tests.Rehearsal.Nodes;
 using Slipway.Tests.Rehearsal.Serving;
+using Slipway.Tests.Talos;
 
 namespace Slipway.Tests.Doctor;
 
@@ -79,7 +80,7 @@ public sealed class MisconfiguredMachines : IAsyncLifetime
         var configs = _bench.Host.Nodes.ToDictionary(node => node.Name, Config);
         await Task.WhenAll(configs.Select(pair => _bench.ConfigureAsync(pair.Key, pair.Value)));
         var identity = ClientIdentity.Mint(ConfigText.Secrets.Os, ["os:admin"], TimeSpan.FromDays(1), TimeProvider.System.GetUtcNow()).Pair;
-        _fleet = new TalosFleet(_bench.Clock, ConfigText.Secrets.Os.Certificate, () => identity);
+        _fleet = new TalosFleet(_bench.Clock, ConfigText.Secrets.Os.Certificate, () => identity, TestChannels.Patient);
         var desired = Desired(configs);
         using (_bench.Clock.Busy())
         {

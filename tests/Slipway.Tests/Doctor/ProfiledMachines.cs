@@ -5,12 +5,12 @@ using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.Rehearsal;
 using Slipway.Talos.Adapters;
-using Slipway.Talos.Connections;
 using Slipway.Talos.Pki;
 using Slipway.Tests.Cli.Commands;
 using Slipway.Tests.Planning;
 using Slipway.Tests.Rehearsal.Nodes;
 using Slipway.Tests.Rehearsal.Serving;
+using Slipway.Tests.Talos;
 
 namespace Slipway.Tests.Doctor;
 
@@ -55,12 +55,7 @@ public sealed class ProfiledMachines : IAsyncLifetime
         await Task.WhenAll(configs.Select(pair => bench.ConfigureAsync(pair.Key, pair.Value.Reveal())));
 
         var identity = ClientIdentity.Mint(ConfigText.Secrets.Os, ["os:admin"], TimeSpan.FromDays(1), TimeProvider.System.GetUtcNow()).Pair;
-        await using var fleet = new TalosFleet(
-            bench.Clock,
-            ConfigText.Secrets.Os.Certificate,
-            () => identity,
-            TalosChannelFactory.Create(TimeSpan.FromMinutes(1))
-        );
+        await using var fleet = new TalosFleet(bench.Clock, ConfigText.Secrets.Os.Certificate, () => identity, TestChannels.Patient);
         using (bench.Clock.Busy())
         {
             var report = await Checkup.RunAsync(fleet, Sample.Desired() with { Spec = spec, Configs = configs }, spec.Nodes, cancel);

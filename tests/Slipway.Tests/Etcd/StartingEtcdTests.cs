@@ -4,6 +4,7 @@ using Slipway.Talos.Pki;
 using Slipway.Tests.Planning;
 using Slipway.Tests.Rehearsal.Nodes;
 using Slipway.Tests.Rehearsal.Serving;
+using Slipway.Tests.Talos;
 
 namespace Slipway.Tests.Etcd;
 
@@ -15,7 +16,7 @@ public sealed class StartingEtcdTests
         await using var bench = await RehearsalBench.StartAsync("v1.13.2", 1, 0, []);
         await bench.ConfigureAsync("cp1", bench.ControlPlaneConfig("cp1"));
         var identity = ClientIdentity.Mint(ConfigText.Secrets.Os, ["os:admin"], TimeSpan.FromDays(1), TimeProvider.System.GetUtcNow()).Pair;
-        await using var fleet = new TalosFleet(bench.Clock, ConfigText.Secrets.Os.Certificate, () => identity);
+        await using var fleet = new TalosFleet(bench.Clock, ConfigText.Secrets.Os.Certificate, () => identity, TestChannels.Patient);
         var node = Sample.Desired().Spec.ControlPlanes.First() with { Address = bench.Host.Nodes[0].Address.ToString() };
         using var busy = bench.Clock.Busy();
 

@@ -4,6 +4,7 @@ using Slipway.Core.Spec;
 using Slipway.Talos.Connections;
 using Slipway.Talos.Cosi;
 using Slipway.Tests.Doctor;
+using Slipway.Tests.Talos;
 using Slipway.Tests.Talos.Server;
 
 namespace Slipway.Tests.Talosctl;
@@ -134,7 +135,7 @@ public sealed class RecordedReadersTests
     public async Task The_folder_of_etcd_is_not_taken_for_a_partition_to_wipe()
     {
         await using var server = await FakeTalosServer.StartAsync(WithRecordings(FakeNode.InMaintenance(), "worker"));
-        using var connection = new TalosChannelFactory().Connect(
+        using var connection = TestChannels.Patient.Connect(
             new TalosTarget
             {
                 Name = "w1",

@@ -200,7 +200,7 @@ public sealed class CallTraps(SharedControlPlanes planes)
     }
 
     private static TalosConnection Connect(FakeTalosServer server, string? node = null) =>
-        new TalosChannelFactory().Connect(
+        TestChannels.Patient.Connect(
             new TalosTarget
             {
                 Name = "cp-1",

@@ -52,7 +52,7 @@ public sealed class ControlPlaneImpostorTests
         var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
         var identity = TlsIdentity.FromPem(TestPki.Cluster.EcdsaClient("os:admin"), "the test");
         var credentials = TalosCredentials.Cluster(TestPki.Cluster.Ca.Certificate, identity, TestPki.Time);
-        using var connection = new TalosChannelFactory().Connect(
+        using var connection = TestChannels.Patient.Connect(
             new TalosTarget
             {
                 Name = "cp-1",

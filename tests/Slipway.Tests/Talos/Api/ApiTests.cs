@@ -164,7 +164,7 @@ public sealed class ApiTests
     }
 
     private static TalosConnection Connect(FakeTalosServer server, string? node = null) =>
-        new TalosChannelFactory().Connect(
+        TestChannels.Patient.Connect(
             new TalosTarget
             {
                 Name = "cp-1",

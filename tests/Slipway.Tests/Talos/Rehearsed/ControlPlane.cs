@@ -107,7 +107,7 @@ internal sealed class ControlPlane : IAsyncDisposable
     private TalosConnection Connect(TalosCredentials credentials, string name = "cp1")
     {
         var target = new TalosTarget { Name = name, Host = Bench.Node(name).Info.Address.ToString() };
-        var connection = new TalosChannelFactory { ConnectTimeout = TimeSpan.FromSeconds(30) }.Connect(target, credentials);
+        var connection = TestChannels.Patient.Connect(target, credentials);
         connection.Invoker = connection.Invoker.Intercept(new BusyCalls(Bench.Clock));
         _connections.Add(connection);
         return connection;

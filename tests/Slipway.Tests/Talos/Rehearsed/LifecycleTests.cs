@@ -74,7 +74,7 @@ public sealed class LifecycleTests
         Assert.True(plane.Node.Disk.EtcdData);
 
         var identity = ClientIdentity.Mint(ConfigText.Secrets.Os, ["os:admin"], TimeSpan.FromDays(1), TimeProvider.System.GetUtcNow()).Pair;
-        await using var fleet = new TalosFleet(plane.Bench.Clock, ConfigText.Secrets.Os.Certificate, () => identity);
+        await using var fleet = new TalosFleet(plane.Bench.Clock, ConfigText.Secrets.Os.Certificate, () => identity, TestChannels.Patient);
         var node = fleet.Node(
             new NodeSpec
             {

@@ -63,7 +63,7 @@ public sealed class RehearsedPortTests
     private static async Task WithPortAsync(RehearsalBench bench, Func<ITalosNode, Task> use)
     {
         var identity = ClientIdentity.Mint(ConfigText.Secrets.Os, ["os:admin"], TimeSpan.FromDays(1), TimeProvider.System.GetUtcNow()).Pair;
-        await using var fleet = new TalosFleet(bench.Clock, ConfigText.Secrets.Os.Certificate, () => identity);
+        await using var fleet = new TalosFleet(bench.Clock, ConfigText.Secrets.Os.Certificate, () => identity, TestChannels.Patient);
         using (bench.Clock.Busy())
         {
             await use(

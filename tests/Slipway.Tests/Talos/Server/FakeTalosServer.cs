@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Slipway.Rehearsal.Serving;
 using Slipway.Talos.Tls;
 
 namespace Slipway.Tests.Talos.Server;
@@ -61,7 +62,7 @@ internal sealed class FakeTalosServer : IAsyncDisposable
             return;
         }
 
-        var tcp = new TransportStream(connection.Transport);
+        var tcp = new DuplexPipeStream(connection.Transport);
         BcTlsStream tls;
         try
         {

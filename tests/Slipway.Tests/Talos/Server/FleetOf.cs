@@ -20,7 +20,7 @@ internal sealed class FleetOf : IAsyncDisposable
             () => pair,
             new TalosChannelFactory
             {
-                ConnectTimeout = TimeSpan.FromSeconds(30),
+                ConnectTimeout = TestChannels.Patient.ConnectTimeout,
                 Deadlines = method => deadline ?? RpcDeadlines.ForMethod(method),
             }
         );
