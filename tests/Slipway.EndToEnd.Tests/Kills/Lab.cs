@@ -76,7 +76,12 @@ internal sealed class Lab : IAsyncDisposable
     public Task<SlipwayProcess> DoctorAsync(params string[] args) => RunAsync(null, ["doctor", "-f", "cluster.yaml", .. args]);
 
     /// <summary>Any other command, in the folder of the spec.</summary>
-    public Task<SlipwayProcess> SlipwayAsync(params string[] args) => RunAsync(null, args);
+    public async Task<SlipwayProcess> SlipwayAsync(params string[] args)
+    {
+        // These read an agent's status and then the node's clock. A leap between the two would make the agent look silent.
+        using var still = args is ["xdp", not "mode", ..] ? _clock.Busy() : null;
+        return await RunAsync(null, args);
+    }
 
     /// <summary>Lets the machines' time go by.</summary>
     public Task PassAsync(TimeSpan time, CancellationToken cancellationToken) => Task.Delay(time, _clock, cancellationToken);
@@ -90,15 +95,17 @@ internal sealed class Lab : IAsyncDisposable
             await File.ReadAllTextAsync(Path.Combine(Folder, "secrets.yaml"), cancellationToken)
         );
         var identity = ClientIdentity.Mint(secrets!.Os, [TalosRoles.Admin], TimeSpan.FromDays(1), Host.Time.GetUtcNow()).Pair;
-        using var connection = new TalosChannelFactory().Connect(
-            new TalosTarget
-            {
-                Name = Host.Nodes[node].Name,
-                Host = Host.Nodes[node].Address.ToString(),
-                Port = 50000,
-            },
-            TalosCredentials.Cluster(secrets.Os.Certificate, TlsIdentity.FromPem(identity, "the operator"), Host.Time)
-        );
+        using var connection = TalosChannelFactory
+            .Create(TimeSpan.FromMinutes(1))
+            .Connect(
+                new TalosTarget
+                {
+                    Name = Host.Nodes[node].Name,
+                    Host = Host.Nodes[node].Address.ToString(),
+                    Port = 50000,
+                },
+                TalosCredentials.Cluster(secrets.Os.Certificate, TlsIdentity.FromPem(identity, "the operator"), Host.Time)
+            );
         // Or the node may go down before its answer has arrived.
         using (_clock.Busy())
         {
