@@ -43,6 +43,18 @@ start_stage() {
   set +m
 }
 
+# yielding COMMAND...: for start_stage. The stage gets less CPU time than the others.
+yielding() {
+  renice -n 5 -p "$BASHPID" >/dev/null
+  "$@"
+}
+
+# idly COMMAND...: for start_stage. The stage runs only while a CPU has nothing else to do.
+idly() {
+  chrt --idle --pid 0 "$BASHPID"
+  "$@"
+}
+
 # finish_stage NAME: waits for it, and returns its exit code.
 finish_stage() {
   local ended=0

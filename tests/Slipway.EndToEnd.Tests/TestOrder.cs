@@ -2,8 +2,8 @@ using Slipway.EndToEnd.Tests;
 using Xunit.Sdk;
 using Xunit.v3;
 
-// Runs also wait, and each has machines of its own. Eight keep two cores busy; more only starve the deadlines of connections and kubelets.
-[assembly: Parallelization(Mode = ParallelMode.All, MaxThreads = 8)]
+// Runs also wait, and each has machines of its own. Ten keep two cores busy; more only starve the deadlines of connections and kubelets.
+[assembly: Parallelization(Mode = ParallelMode.All, MaxThreads = 10)]
 [assembly: TestCollectionOrderer(typeof(TestOrder))]
 [assembly: Trait("Needs", "programs")]
 
@@ -14,9 +14,9 @@ internal sealed class TestOrder()
     : LongTestsFirst(
         ".KillInUpgrade",
         ".KillInLeaving",
+        ".UpgradePath",
         ".Faults.",
         ".Kills.",
-        ".UpgradePath",
         ".Redaction.",
         ".Installing.",
         ".Recovery.",

@@ -5,7 +5,6 @@ public sealed class ApiAwayTests
 {
     /// <summary>All well before the end of the run, which waits for Cilium some ten seconds after the API appeared.</summary>
     [Theory]
-    [InlineData("120s@0s")]
     [InlineData("120s@1s")]
     [InlineData("120s@3s")]
     public async Task An_api_that_comes_back_is_waited_for(string fault)

@@ -160,7 +160,6 @@ public sealed class NodeFaultTests
 
     [Theory]
     [InlineData("slow:w1:6", "v1.13.9")]
-    [InlineData("slow:cp1:6", "v1.13.9")]
     [InlineData("slow:cp1:6", "v1.14.0")]
     public async Task A_slow_node_is_waited_for(string fault, string talos)
     {

@@ -24,8 +24,17 @@ internal static class Release
 
     /// <summary>The same, however it ends. What the test runner was told is not for a compiler that the script starts.</summary>
     public static Task<SlipwayProcess> TryAsync(TemporaryFolder folder, string script, params string[] args) =>
+        TryAsync(folder, SlipwayProcess.Patience, script, args);
+
+    /// <inheritdoc cref="TryAsync(TemporaryFolder, string, string[])"/>
+    public static Task<SlipwayProcess> TryAsync(TemporaryFolder folder, TimeSpan patience, string script, params string[] args) =>
         SlipwayProcess.RunAsync(
-            new SlipwayProcess.Start { Program = "bash", Folder = folder.Path },
+            new SlipwayProcess.Start
+            {
+                Program = "bash",
+                Folder = folder.Path,
+                Timeout = patience,
+            },
             ["-euo", "pipefail", "-c", $"unset ${{!MSBUILD*}} ${{!MSBuild*}}\n{script}", "bash", .. args]
         );
 

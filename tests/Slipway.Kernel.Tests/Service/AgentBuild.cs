@@ -2,18 +2,9 @@ using System.Diagnostics;
 
 namespace Slipway.Kernel.Tests.Service;
 
-/// <summary>Agent and filter, built from the sources in one folder.</summary>
+/// <summary>Agent and filter, built from the sources of this checkout.</summary>
 internal sealed class AgentBuild
 {
-    private static readonly string[] s_parts =
-    [
-        "bpf",
-        "src/Slipway.Agent",
-        "src/Slipway.Xdp",
-        "src/Slipway.MachineConfig/Diagnostics",
-        "src/Slipway.Core/Common/Files",
-        "src/Slipway.Core/Spec",
-    ];
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(15);
     private static readonly Lazy<AgentBuild> s_checkout = new(InCheckout);
 
@@ -36,51 +27,6 @@ internal sealed class AgentBuild
         var checkout = new AgentBuild(Root());
         checkout.Run("bash", "-ec", ". .ci/prepare.sh; . .ci/machines.sh; prepare_agent");
         return checkout;
-    }
-
-    /// <summary>Builds a copy of the sources as image/build.sh does. No earlier build has a part in it.</summary>
-    public static AgentBuild InCopy(string folder)
-    {
-        var root = Root();
-        foreach (var file in Directory.GetFiles(Path.Combine(root, "src")).Append(Path.Combine(root, ".editorconfig")))
-        {
-            Copy(root, file, folder);
-        }
-
-        foreach (
-            var file in s_parts.SelectMany(part => Directory.EnumerateFiles(Path.Combine(root, part), "*", SearchOption.AllDirectories))
-        )
-        {
-            if (!Path.GetRelativePath(root, file).Split('/').Any(part => part is "obj" or "bin"))
-            {
-                Copy(root, file, folder);
-            }
-        }
-
-        var copy = new AgentBuild(folder);
-        copy.Run("bash", "bpf/build.sh", "artifacts/bpf");
-        copy.Run(
-            "dotnet",
-            "publish",
-            "src/Slipway.Agent",
-            "-c",
-            "Release",
-            "-o",
-            "artifacts/agent",
-            "-v",
-            "q",
-            "-nologo",
-            "-p:RunAnalyzers=false",
-            "-nodeReuse:false"
-        );
-        return copy;
-    }
-
-    private static void Copy(string root, string file, string folder)
-    {
-        var target = Path.Combine(folder, Path.GetRelativePath(root, file));
-        Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-        File.Copy(file, target);
     }
 
     private void Run(string program, params IEnumerable<string> arguments)

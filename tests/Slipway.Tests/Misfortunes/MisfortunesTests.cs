@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace Slipway.Tests.Misfortunes;
 
 /// <summary>Starts tests/Slipway.Misfortunes, which needs a process of its own.</summary>
+[Trait("Runs", "idly")]
 public sealed class MisfortunesTests
 {
     [Fact]
