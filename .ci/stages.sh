@@ -8,7 +8,7 @@ first_failure=0
 
 begin_stages() {
   rm -rf "$RESULTS"
-  mkdir -p "$RESULTS"
+  mkdir -p "$RESULTS/unfinished"
   trap stop_stages EXIT
 }
 
@@ -29,8 +29,10 @@ as_minutes() { printf '%d:%02d' $(($1 / 60)) $(($1 % 60)); }
 stage() {
   local began=$SECONDS
   say "[$(as_minutes "$began")] $1 ..."
+  touch "$RESULTS/unfinished/$1"
   "${@:2}"
   local ended=$?
+  [[ $ended != 0 ]] || rm "$RESULTS/unfinished/$1"
   printf '  %-12s %6s   from %s\n' "$1" "$(as_minutes $((SECONDS - began)))" "$(as_minutes "$began")" >>"$RESULTS/stages"
   return "$ended"
 }
@@ -38,7 +40,7 @@ stage() {
 # start_stage NAME COMMAND...: runs it in the background, in a process group of its own, so that an interrupted run can end all of it.
 start_stage() {
   set -m
-  stage "$@" </dev/null > >(cat) 2>&1 &
+  stage "$@" </dev/null > >(trap '' INT; cat) 2>&1 &
   running_stages[$1]=$!
   set +m
 }
@@ -54,6 +56,9 @@ idly() {
   chrt --idle --pid 0 "$BASHPID"
   "$@"
 }
+
+# hurry_stage NAME: gives an idle stage the usual priority again. Other work on this computer could starve it for ever.
+hurry_stage() { pgrep -g "${running_stages[$1]}" | xargs -rn 1 chrt --all-tasks --other --pid 0 2>/dev/null || true; }
 
 # finish_stage NAME: waits for it, and returns its exit code.
 finish_stage() {
@@ -97,6 +102,8 @@ end_stages() {
   cat "$RESULTS/stages"
   printf '  %-12s %6s\n\nslowest tests:\n' all "$(as_minutes "$SECONDS")"
   LC_ALL=C sort -k 2,2gr <<<"$results" | awk 'NF && NR <= 20 { printf "  %4.0f s  %s\n", $2, $3 }'
+  # Where no test has failed, a stage that did counts as one: the last line must not read as a success.
+  grep -q '^Fail' <<<"$results" || results+="$(find "$RESULTS/unfinished" -type f -printf '\nFail 0 stage:%f')"
   awk '
     $1 == "Fail" { print (count["Fail"] ? "" : "\nfailed:\n") "  " $3 }
     { count[$1]++ }
