@@ -6,43 +6,27 @@ namespace Slipway.Kernel.Tests.Service;
 internal sealed class AgentBuild
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(15);
-    private static readonly Lazy<AgentBuild> s_checkout = new(InCheckout);
+    private static readonly Lazy<AgentBuild> s_checkout = new(() => new());
 
-    private AgentBuild(string folder)
-    {
-        Folder = folder;
-    }
+    private readonly string _folder = Root();
 
-    public string Folder { get; }
+    private AgentBuild() => Build();
 
-    public string Agent => Path.Combine(Folder, "artifacts/agent/xdp-agent");
+    public string Agent => Path.Combine(_folder, "artifacts/agent/xdp-agent");
 
-    public string XdpObject => Path.Combine(Folder, "artifacts/bpf/solana_xdp.bpf.o");
+    public string XdpObject => Path.Combine(_folder, "artifacts/bpf/solana_xdp.bpf.o");
 
     /// <summary>The build that all tests run. It is made again only when a source is newer.</summary>
     public static AgentBuild Checkout => s_checkout.Value;
 
-    private static AgentBuild InCheckout()
+    private void Build()
     {
-        var checkout = new AgentBuild(Root());
-        checkout.Run("bash", "-ec", ". .ci/prepare.sh; . .ci/machines.sh; prepare_agent");
-        return checkout;
-    }
-
-    private void Run(string program, params IEnumerable<string> arguments)
-    {
-        var start = new ProcessStartInfo(program, arguments)
+        var start = new ProcessStartInfo("bash", ["-ec", ". .ci/prepare.sh; . .ci/machines.sh; prepare_agent"])
         {
-            WorkingDirectory = Folder,
+            WorkingDirectory = _folder,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        // What the test runner was told is not for the compiler that is started here.
-        foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase)).ToList())
-        {
-            start.Environment.Remove(name);
-        }
-
         using var process = Process.Start(start)!;
         var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         var ended = process.WaitForExit(s_patience);
@@ -51,10 +35,7 @@ internal sealed class AgentBuild
             process.Kill(entireProcessTree: true);
         }
 
-        Assert.True(
-            ended && process.ExitCode == 0,
-            $"{program} {string.Join(' ', arguments)} in {Folder} did not do: {output.Result}{errors.Result}"
-        );
+        Assert.True(ended && process.ExitCode == 0, $"the agent could not be built: {output.Result}{errors.Result}");
     }
 
     public static string Root()

@@ -59,7 +59,7 @@ public sealed class ShippedExtension : IAsyncLifetime
         return ValueTask.CompletedTask;
     }
 
-    internal static OciImage ImageOf(AgentBuild built) =>
+    private static OciImage ImageOf(AgentBuild built) =>
         ExtensionBuilder.Build(
             new ExtensionContent
             {
