@@ -39,7 +39,8 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
 
     /// <summary>
     /// A clock for a simulation without sockets or other processes. It watches the threads of its own users and not the whole thread pool,
-    /// so other work in this process neither slows it down nor makes it jump too early.
+    /// so other work in this process neither slows it down nor makes it jump too early. A user must await its timers: one that
+    /// blocks on a timer costs <see cref="QuietBesideUser"/> for each jump.
     /// </summary>
     internal static VirtualClock InMemory() => new(Present(), new ClockUsers());
 

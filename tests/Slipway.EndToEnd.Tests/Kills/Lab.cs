@@ -78,7 +78,7 @@ internal sealed class Lab : IAsyncDisposable
     /// <summary>Any other command, in the folder of the spec.</summary>
     public async Task<SlipwayProcess> SlipwayAsync(params string[] args)
     {
-        // These read an agent's status and then the node's clock. A leap between the two would make the agent look silent.
+        // 'xdp' reads an agent's status and then the node's clock. A leap between the two would make the agent look silent.
         using var still = args is ["xdp", not "mode", ..] ? _clock.Busy() : null;
         return await RunAsync(null, args);
     }
