@@ -1,8 +1,7 @@
-using System.Collections.Concurrent;
 using System.Text;
-using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
 using Slipway.Core.Filter;
+using Slipway.Core.Filter.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -14,12 +13,6 @@ namespace Slipway.Cli.Filter;
 internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
 {
     public const string TablesFile = "/run/slipway/xdp/tables.json";
-
-    /// <summary>
-    /// How far each node's clock is ahead of this machine's; null when unknown. Read only once, because 'xdp top' reads every few
-    /// seconds.
-    /// </summary>
-    private readonly ConcurrentDictionary<string, TimeSpan?> _ahead = new(StringComparer.Ordinal);
 
     /// <summary>One report for each node, in order; also for nodes that do not answer.</summary>
     public async Task<IReadOnlyList<NodeFilterReport>> ReadAsync(
@@ -57,23 +50,11 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
         var report = new NodeFilterReport { Node = node.Name, Address = node.Address.ToString() };
         try
         {
-            var files = await fleet
-                .Node(node)
-                .ReadFilesAsync(tables ? [FilterExtension.StatusFile, TablesFile] : [FilterExtension.StatusFile], cancellationToken);
-            if (!_ahead.TryGetValue(node.Name, out var ahead))
-            {
-                // Use the earliest possible time, so that a slow read does not make an agent look silent.
-                ahead = _ahead[node.Name] = (await fleet.Node(node).ClockAsync(cancellationToken))?.Earliest - time.GetUtcNow();
-            }
-
-            return Evaluate(
-                report with
-                {
-                    Tables = tables && files[TablesFile].Text is { } text ? AgentFiles.Tables(text) : null,
-                },
-                files[FilterExtension.StatusFile],
-                ahead
-            );
+            var began = time.GetUtcNow();
+            string[] paths = tables ? [FilterExtension.StatusFile, TablesFile] : [FilterExtension.StatusFile];
+            var read = await TimedFiles.ReadAsync(fleet.Node(node), paths, cancellationToken);
+            report = report with { Tables = tables && read.Files[TablesFile].Text is { } text ? AgentFiles.Tables(text) : null };
+            return Evaluate(report, read, new ClockReading(began, time.GetUtcNow()));
         }
         catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
         {
@@ -81,8 +62,9 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
         }
     }
 
-    private NodeFilterReport Evaluate(NodeFilterReport report, FileContent file, TimeSpan? ahead)
+    private static NodeFilterReport Evaluate(NodeFilterReport report, TimedFiles read, ClockReading byOurClock)
     {
+        var file = read.Files[FilterExtension.StatusFile];
         if (file.Text is not { } text)
         {
             return report with
@@ -101,13 +83,12 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
             return report with { Problems = [$"{FilterExtension.StatusFile} has a format that this version of slipway cannot read"] };
         }
 
-        // The agent uses the node's clock, which may differ from this machine's.
-        var now = time.GetUtcNow() + (ahead ?? TimeSpan.Zero);
-        var age = TimeSpan.FromTicks(Math.Max((now - status.WrittenAt).Ticks, 0));
+        var readAt = read.ReadAt ?? byOurClock;
+        var age = TimeSpan.FromTicks(Math.Max((readAt.Earliest - status.WrittenAt).Ticks, 0));
         var problems = new List<string>();
-        if (FilterJudge.Silence(status.WrittenAt, status.EverySeconds, now) is { } silence)
+        if ((read with { ReadAt = readAt }).Silence(status.WrittenAt, status.EverySeconds) is { } silence)
         {
-            problems.Add(ahead is null ? $"{silence} (by this machine's clock; the node's clock is unknown)" : silence);
+            problems.Add(read.ReadAt is null ? $"{silence} (by this machine's clock; the node's clock is unknown)" : silence);
         }
 
         if (status.Config.Findings.Count > 0)

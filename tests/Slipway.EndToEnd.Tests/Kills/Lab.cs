@@ -76,12 +76,7 @@ internal sealed class Lab : IAsyncDisposable
     public Task<SlipwayProcess> DoctorAsync(params string[] args) => RunAsync(null, ["doctor", "-f", "cluster.yaml", .. args]);
 
     /// <summary>Any other command, in the folder of the spec.</summary>
-    public async Task<SlipwayProcess> SlipwayAsync(params string[] args)
-    {
-        // 'xdp' reads an agent's status and then the node's clock. A leap between the two would make the agent look silent.
-        using var still = args is ["xdp", not "mode", ..] ? _clock.Busy() : null;
-        return await RunAsync(null, args);
-    }
+    public Task<SlipwayProcess> SlipwayAsync(params string[] args) => RunAsync(null, args);
 
     /// <summary>Lets the machines' time go by.</summary>
     public Task PassAsync(TimeSpan time, CancellationToken cancellationToken) => Task.Delay(time, _clock, cancellationToken);

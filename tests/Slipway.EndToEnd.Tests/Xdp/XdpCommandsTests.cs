@@ -84,11 +84,7 @@ public sealed class XdpCommandsTests
         Assert.Contains("mode: enforce # for now", await File.ReadAllTextAsync(spec, cancellationToken), StringComparison.Ordinal);
         var after = await XdpAsync(lab, "status");
         Assert.Contains("enforce", after.Out, StringComparison.Ordinal);
-        using (lab.Host.Time.Busy())
-        {
-            Assert.Matches(@"filter +enforce on w1\n", (await lab.SlipwayAsync("status")).Out);
-        }
-
+        Assert.Matches(@"filter +enforce on w1\n", (await lab.SlipwayAsync("status")).Out);
         Assert.Equal(0, (await lab.PlanAsync()).ExitCode);
 
         // The way out of a filter that drops too much needs no writable disk. No draft fits beside a file with so long a name.

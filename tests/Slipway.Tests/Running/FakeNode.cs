@@ -471,11 +471,15 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
             Folders.Where(pair => folders.Contains(pair.Key)).ToDictionary()
         );
 
+    public Action? WhileFilesAreRead { get; set; }
+
     public Task<IReadOnlyDictionary<string, FileContent>> ReadFilesAsync(
         IReadOnlyCollection<string> paths,
         CancellationToken cancellationToken
-    ) =>
-        Task.FromResult<IReadOnlyDictionary<string, FileContent>>(
+    )
+    {
+        WhileFilesAreRead?.Invoke();
+        return Task.FromResult<IReadOnlyDictionary<string, FileContent>>(
             paths.ToDictionary(
                 path => path,
                 path =>
@@ -484,6 +488,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
                         : FileContent.Unreadable("this node has no such files")
             )
         );
+    }
 
     public Task ReadLinesAsync(string path, Action<string> read, CancellationToken cancellationToken)
     {

@@ -21,7 +21,44 @@ public sealed class FilterReaderTests : IDisposable
         var node = _world.Nodes["w1"];
         var ahead = TimeSpan.FromSeconds(nodeIsAhead);
         node.ClockAhead = ahead;
-        var written = _world.Time.GetUtcNow() + ahead - TimeSpan.FromSeconds(silentFor);
+
+        var word = await ReadAsync(node, _world.Time.GetUtcNow() + ahead - TimeSpan.FromSeconds(silentFor));
+
+        Assert.Equal(problem is null ? [] : [problem], word.Problems);
+        Assert.Equal(silentFor, word.Age.TotalSeconds, tolerance: 1);
+    }
+
+    [Theory]
+    [InlineData(-20, "20 s old")]
+    [InlineData(0, null)]
+    [InlineData(300, null)]
+    [InlineData(400, "yet to come")]
+    public async Task A_status_from_any_moment_of_a_slow_read_is_fresh(int writtenAfter, string? problem)
+    {
+        var node = _world.Nodes["w1"];
+        node.WhileFilesAreRead = () => node.ClockAhead += TimeSpan.FromSeconds(300);
+
+        var word = await ReadAsync(node, _world.Time.GetUtcNow() + TimeSpan.FromSeconds(writtenAfter));
+
+        Assert.Equal(problem is null ? 0 : 1, word.Problems.Count);
+        Assert.All(word.Problems, found => Assert.Contains(problem!, found, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_node_that_tells_no_time_is_judged_by_ours()
+    {
+        var node = _world.Nodes["w1"];
+        node.ClockAhead = null;
+
+        var word = await ReadAsync(node, _world.Time.GetUtcNow() - TimeSpan.FromSeconds(20));
+
+        Assert.EndsWith("(by this machine's clock; the node's clock is unknown)", Assert.Single(word.Problems), StringComparison.Ordinal);
+    }
+
+    public void Dispose() => _world.Dispose();
+
+    private async Task<NodeFilterReport> ReadAsync(FakeNode node, DateTimeOffset written)
+    {
         node.Files[FilterExtension.StatusFile] = Encoding.UTF8.GetString(
             StatusJson.Write(
                 new AgentStatus
@@ -42,13 +79,8 @@ public sealed class FilterReaderTests : IDisposable
             )
         );
 
-        var word = Assert.Single(
+        return Assert.Single(
             await new FilterReader(_world, _world.Time).ReadAsync([node.Spec], tables: false, TestContext.Current.CancellationToken)
         );
-
-        Assert.Equal(problem is null ? [] : [problem], word.Problems);
-        Assert.Equal(silentFor, word.Age.TotalSeconds, tolerance: 1);
     }
-
-    public void Dispose() => _world.Dispose();
 }

@@ -3,6 +3,7 @@ using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Filter;
+using Slipway.Core.Filter.Effects;
 using Slipway.Core.Layouts;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
@@ -49,10 +50,10 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
     {
         try
         {
-            var files = await node.ReadFilesAsync([FilterExtension.StatusFile], cancellationToken);
-            var now = (await node.DetailAsync(cancellationToken)).Clock?.Local;
-            return FilterJudge.DescribeProblem(files[FilterExtension.StatusFile], now, out var status) is not null ? Unknown
-                : status!.Guarded.All(link => link.Attach == "none") ? "off"
+            var read = await TimedFiles.ReadAsync(node, [FilterExtension.StatusFile], cancellationToken);
+            return read.Files[FilterExtension.StatusFile].Text is not { } text || FilterStatus.Read(text) is not { } status ? Unknown
+                : read.Silence(status.WrittenAt, status.EverySeconds) is not null ? Unknown
+                : status.Guarded.All(link => link.Attach == "none") ? "off"
                 : status.Mode.ToString().ToLowerInvariant();
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
