@@ -62,7 +62,8 @@ public sealed class EndpointTests
     {
         await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
         await using var proxy = new LoopbackProxy { Route = host => host == Worker ? LoopbackProxy.Silent : host };
-        await using var fleet = CreateFleet(proxy, server);
+        // The silent address gets a head start of about a third of this time, which the test has to sit out.
+        await using var fleet = CreateFleet(proxy, TimeSpan.FromSeconds(30), server);
 
         for (var call = 0; call < 3; call++)
         {
@@ -138,7 +139,7 @@ public sealed class EndpointTests
     {
         await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
         await using var proxy = new LoopbackProxy { Route = host => host == "127.0.0.1" ? host : null };
-        await using var fleet = CreatePatientFleet(proxy, server);
+        await using var fleet = CreateFleet(proxy, server);
 
         // The endpoint would answer for the tunnel at the loopback address itself.
         var answers = await fleet.SurveyServicesAsync([At(Worker), At("192.0.2.22"), At("127.0.0.2")], Cancel);
@@ -156,18 +157,15 @@ public sealed class EndpointTests
         node = isImpostor ? node.With(CosiKinds.MachineConfig, "v1alpha1", TestPki.MachineConfig(key: null)) : node;
         await using var server = await FakeTalosServer.StartAsync(node);
         await using var proxy = new LoopbackProxy { Route = host => host == "127.0.0.1" ? host : null };
-        await using var fleet = CreatePatientFleet(proxy, server);
+        await using var fleet = CreateFleet(proxy, server);
         server.Node.ForwardingFailure = isImpostor ? null : new Status(StatusCode.Unavailable, "no route to host");
 
         Assert.Empty(await fleet.SurveyServicesAsync([At(Worker), At("192.0.2.22")], Cancel));
         Assert.DoesNotContain(server.Node.Calls, call => call.Headers.Get("node") is not null);
     }
 
-    private static TalosFleet CreatePatientFleet(LoopbackProxy proxy, FakeTalosServer endpoint) =>
-        CreateFleet(proxy, TimeSpan.FromMinutes(5), endpoint);
-
     private static TalosFleet CreateFleet(LoopbackProxy proxy, params FakeTalosServer[] endpoints) =>
-        CreateFleet(proxy, new TalosChannelFactory().ConnectTimeout, endpoints);
+        CreateFleet(proxy, TimeSpan.FromMinutes(5), endpoints);
 
     private static TalosFleet CreateFleet(LoopbackProxy proxy, TimeSpan connectTimeout, params FakeTalosServer[] endpoints)
     {
