@@ -84,11 +84,9 @@ public sealed class HelmKilledTests
     }
 
     /// <summary>The real helm; but its first install is killed as soon as its record can be seen, and later ones skip the hook.</summary>
-    private static string WriteHelm(TemporaryFolder folder)
-    {
-        var path = folder.At("helm");
-        File.WriteAllText(
-            path,
+    private static string WriteHelm(TemporaryFolder folder) =>
+        Executables.Write(
+            folder.At("helm"),
             $$"""
             #!/bin/sh
             real='{{HelmLocator.Find()}}'
@@ -115,11 +113,4 @@ public sealed class HelmKilledTests
             wait $child
             """
         );
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        }
-
-        return path;
-    }
 }

@@ -75,11 +75,9 @@ public sealed partial class PlantedSecretsTests
     private static bool IsFormer(string path) => path.Contains("/former/", StringComparison.Ordinal);
 
     /// <summary>The real helm, but it upgrades nothing, and says why with all that it was given.</summary>
-    private static string QuotingHelm(Lab lab)
-    {
-        var path = Path.Combine(lab.Folder, "helm");
-        File.WriteAllText(
-            path,
+    private static string QuotingHelm(Lab lab) =>
+        Executables.Write(
+            Path.Combine(lab.Folder, "helm"),
             $"""
             #!/bin/sh
             [ "$1" = upgrade ] || exec '{Tools.Helm}' "$@"
@@ -87,9 +85,6 @@ public sealed partial class PlantedSecretsTests
             exit 1
             """
         );
-        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        return path;
-    }
 
     /// <summary>Every secret gets another value, so that the next plan is full of them.</summary>
     private static async Task RotateAsync(Lab lab, string files)

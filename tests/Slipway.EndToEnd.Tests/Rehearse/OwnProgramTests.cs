@@ -35,7 +35,7 @@ public sealed class OwnProgramTests
             // The host looks for the rest where the program itself lies.
             if (Path.GetFileNameWithoutExtension(file) == "slipway")
             {
-                File.Copy(file, folder.At(Path.GetFileName(file)));
+                Executables.Copy(file, folder.At(Path.GetFileName(file)));
             }
             else
             {

@@ -77,13 +77,10 @@ public sealed class TroubleTests
         var up = await lab.UpAsync();
         Assert.True(up.ExitCode == 0, up.Error);
         // The rehearsed API forwards no ports: the program only shows what it is asked for.
-        var kubectl = Path.Combine(lab.Folder, "kubectl");
-        await File.WriteAllTextAsync(
-            kubectl,
-            "#!/bin/sh\necho \"$@\" >asked\necho 'Forwarding from 127.0.0.1:12345 -> 8081'\nexec sleep 600\n",
-            Cancel
+        var kubectl = Executables.Write(
+            Path.Combine(lab.Folder, "kubectl"),
+            "#!/bin/sh\necho \"$@\" >asked\necho 'Forwarding from 127.0.0.1:12345 -> 8081'\nexec sleep 600\n"
         );
-        File.SetUnixFileMode(kubectl, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         var start = new SlipwayProcess.Start
         {
             Folder = lab.Folder,

@@ -50,13 +50,7 @@ public sealed class NewerVersionTests
     public async Task A_row_in_the_table_is_all_that_a_minor_with_the_same_dialect_needs()
     {
         using var folder = new TemporaryFolder();
-        foreach (var file in Directory.EnumerateFiles(AppContext.BaseDirectory, "*", SearchOption.AllDirectories))
-        {
-            var copy = folder.At(Path.GetRelativePath(AppContext.BaseDirectory, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
-        }
-
+        Executables.Copy(AppContext.BaseDirectory, folder.At(""));
         var kubernetes = VersionTable.Known.Kubernetes.Last.Newest!;
         var row = $"{s_next.Line}  {s_next}  -  {s_last.Kubernetes!.First.Line}-{kubernetes.Line}  {s_last.Etcd}  {s_last.Linux}  made up";
         await AddRowAsync(folder.At(Path.GetFileName(typeof(VersionTable).Assembly.Location)), row);

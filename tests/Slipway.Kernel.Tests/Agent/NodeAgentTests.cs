@@ -16,8 +16,7 @@ public sealed class NodeAgentTests
         Root.Require();
         var folder = Directory.CreateTempSubdirectory("slipway-home-").FullName;
         var (program, told) = (Path.Combine(folder, "waiting"), Path.Combine(folder, "pids"));
-        File.WriteAllText(program, $"#!/bin/sh\necho $$ $PPID > {told}.new\nmv {told}.new {told}\nexec sleep 600\n");
-        File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        Executables.Write(program, $"#!/bin/sh\necho $$ $PPID > {told}.new\nmv {told}.new {told}\nexec sleep 600\n");
         using (new NodeAgent(new AgentProgram { Agent = program, Filter = "/none" }, Path.Combine(folder, "node"), ["eth0"], config: null))
         {
             Assert.True(SpinWait.SpinUntil(() => File.Exists(told), s_limit));

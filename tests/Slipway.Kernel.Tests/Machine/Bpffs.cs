@@ -36,7 +36,8 @@ internal sealed class Bpffs : IDisposable
 
     public void Dispose()
     {
-        Programs.Run("umount", [Path]);
+        // A program that a parallel test starts shares this process's descriptors for a moment, and that keeps the mount busy.
+        Programs.Run("umount", ["--lazy", Path]);
         Directory.Delete(Path);
     }
 }

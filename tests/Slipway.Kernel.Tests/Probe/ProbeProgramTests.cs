@@ -9,11 +9,14 @@ public sealed class ProbeProgramTests
 {
     private const string Server = "10.77.0.1";
 
+    /// <summary>A server reports only when its time is over, so this must outlast the clients, also on a busy machine.</summary>
+    private const int ServerSeconds = 15;
+
     [Fact]
     public async Task A_server_counts_what_clients_count()
     {
         using var veth = new VethPair();
-        var serving = Probes.Serve(veth.Node, seconds: 8);
+        var serving = Probes.Serve(veth.Node, ServerSeconds);
         var rate = Probes
             .Run(veth.World, "rate", $"{Server}:8001", "--key", "7", "--wait", "9", "--packets", "2000", "--rate", "20000")
             .Rate!;
@@ -56,7 +59,7 @@ public sealed class ProbeProgramTests
         using var veth = new VethPair();
         // Every tenth of those with 500 bytes; a UDP header has 8.
         Filter(veth.Node, "udp length 508 numgen inc mod 10 0 drop");
-        var serving = Probes.Serve(veth.Node, seconds: 5);
+        var serving = Probes.Serve(veth.Node, ServerSeconds);
         var rate = Probes
             .Run(
                 veth.World,
@@ -74,15 +77,15 @@ public sealed class ProbeProgramTests
     {
         using var veth = new VethPair();
         var began = Stopwatch.GetTimestamp();
-        var serving = Probes.Serve(veth.Node, seconds: 2);
+        var serving = Probes.Serve(veth.Node, ServerSeconds);
         Assert.Equal(ProbeOutcome.Answered, Wait(() => Probes.Ask(veth.World, "connect", $"{Server}:8001")).Outcome);
 
-        string[] datagram = ["datagram", Server, "--port", "8001", "--size", "100", "--timeout", "100"];
-        Assert.Equal(ProbeOutcome.TimedOut, Probes.Ask(veth.World, [.. datagram, "--key", "8"]).Outcome);
-        Assert.Equal(ProbeOutcome.Answered, Probes.Ask(veth.World, [.. datagram, "--key", "7"]).Outcome);
+        string[] datagram = ["datagram", Server, "--port", "8001", "--size", "100"];
+        Assert.Equal(ProbeOutcome.TimedOut, Probes.Ask(veth.World, [.. datagram, "--key", "8", "--timeout", "100"]).Outcome);
+        Assert.Equal(ProbeOutcome.Answered, Probes.Ask(veth.World, [.. datagram, "--key", "7", "--timeout", "10000"]).Outcome);
 
         Assert.Equal((0, 1), ((await serving).Served!.Packets, (await serving).Served!.Echoed));
-        Assert.InRange(Stopwatch.GetElapsedTime(began).TotalSeconds, 2, 30);
+        Assert.InRange(Stopwatch.GetElapsedTime(began).TotalSeconds, ServerSeconds, 4 * ServerSeconds);
     }
 
     [Fact]
@@ -203,7 +206,7 @@ public sealed class ProbeProgramTests
         var root = Directory.CreateTempSubdirectory("slipway-probe-");
         try
         {
-            File.Copy(Probes.File, Path.Combine(root.FullName, "slipway-probe"));
+            Executables.Copy(Probes.File, Path.Combine(root.FullName, "slipway-probe"));
             Assert.StartsWith(
                 "slipway-probe COMMAND",
                 Programs.Run("chroot", root.FullName, "/slipway-probe", "--help"),

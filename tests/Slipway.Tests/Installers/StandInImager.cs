@@ -24,11 +24,5 @@ internal static class StandInImager
         """;
 
     /// <returns>Its path.</returns>
-    public static string Write(string folder, string script = Script)
-    {
-        var path = Path.Combine(folder, "imager");
-        File.WriteAllText(path, script);
-        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        return path;
-    }
+    public static string Write(string folder, string script = Script) => Executables.Write(Path.Combine(folder, "imager"), script);
 }

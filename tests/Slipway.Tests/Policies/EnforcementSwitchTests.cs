@@ -11,11 +11,10 @@ public sealed class EnforcementSwitchTests : IDisposable
     {
         var program = Path.Combine(_folder.FullName, "cilium-dbg");
         // Busy when it is first asked to go back, as an agent that builds programs.
-        File.WriteAllText(
+        Executables.Write(
             program,
             $"#!/bin/bash\n[[ $4 == *Enabled && ! -e {Calls}.busy ]] && {{ touch {Calls}.busy; exit 1; }}\necho \"$3 $4\" >> {Calls}\n"
         );
-        File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -273,13 +273,7 @@ public sealed class HelmProcessTests : IDisposable
 
     private HelmCli Script(string body, TimeProvider? time = null)
     {
-        var path = Path.Combine(_folder.FullName, "fake-helm");
-        File.WriteAllText(path, $"#!/bin/sh\n{body}\n");
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        }
-
+        var path = Executables.Write(Path.Combine(_folder.FullName, "fake-helm"), $"#!/bin/sh\n{body}\n");
         return new HelmCli(path, Path.Combine(_folder.FullName, "work"), time ?? TimeProvider.System);
     }
 
