@@ -40,15 +40,27 @@ internal static unsafe partial class Bpf
         }
     }
 
+    /// <summary>Null when it is gone, or not there yet.</summary>
     private static FileDescriptor? OpenById(BpfCommand command, uint id, string what)
     {
+        const int MaxWaits = 100;
         var attributes = new BpfAttributes.ById { StartOrId = id };
-        return TryCall(command, &attributes, sizeof(BpfAttributes.ById), out var fd) switch
+        for (var waits = 0; ; waits++)
         {
-            0 => new FileDescriptor(fd),
-            Errno.NoEntry => null,
-            var errno => throw XdpException.FromErrno(errno, $"opening {what} {id}"),
-        };
+            switch (TryCall(command, &attributes, sizeof(BpfAttributes.ById), out var fd))
+            {
+                case 0:
+                    return new FileDescriptor(fd);
+                // A link that anybody on this machine is just making. Its program may be in the slot already, so it is worth a wait.
+                case Errno.Again when waits < MaxWaits:
+                    Thread.Sleep(1);
+                    break;
+                case Errno.NoEntry or Errno.Again:
+                    return null;
+                case var errno:
+                    throw XdpException.FromErrno(errno, $"opening {what} {id}");
+            }
+        }
     }
 
     private static void ReadInfo(FileDescriptor handle, void* info, int size, string what)
