@@ -27,7 +27,7 @@ public sealed class ChainedNodeTests : ChainedSlot
             var report = Follow(nic);
             Assert.Equal((AttachPlace.Followed, "slw_xdp_plain", SlotOwnerKind.Agave), (report.Place, report.Program, report.Owner.Kind));
             Assert.True(nic.IsSettled(Veth.Nic.Program));
-            Assert.Empty(Bpf.QueryTcx((uint)Veth.Nic.Index));
+            Assert.Empty(Veth.Node.Inside(() => Bpf.QueryTcx((uint)VethPair.NicHere().Index)));
             var before = Counted(node.Filter);
             VerdictOfSlot();
             Assert.True(Counted(node.Filter) > before);

@@ -20,7 +20,7 @@ internal sealed class Bpffs : IDisposable
             var process = mount[(mount.IndexOf(Prefix, StringComparison.Ordinal) + Prefix.Length)..].Split('-')[0];
             if (!Directory.Exists($"/proc/{process}"))
             {
-                Programs.Try("umount", [mount]);
+                Programs.Try("umount", ["--lazy", mount]);
             }
         }
     }

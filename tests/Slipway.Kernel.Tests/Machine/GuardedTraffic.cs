@@ -91,8 +91,10 @@ internal sealed class GuardedTraffic : IDisposable
     public void MustNotLeak()
     {
         Advance(100);
+        Settle();
         var before = Leaked;
         Advance(400);
+        Settle();
         var leaked = Leaked - before;
         ThrowUnless(leaked == 0, $"{leaked} datagrams of a banned source came through");
     }

@@ -56,7 +56,8 @@ internal sealed class SolanaRpc : IDisposable
             try
             {
                 var client = _listener.Accept();
-                ThreadPool.QueueUserWorkItem(_ => One(client));
+                // Parallel tests block the threads of the pool, and an agent waits only a second for its answer.
+                new Thread(() => One(client)) { IsBackground = true }.Start();
             }
             catch (SocketException)
             {
