@@ -50,11 +50,14 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
         var report = new NodeFilterReport { Node = node.Name, Address = node.Address.ToString() };
         try
         {
-            var began = time.GetUtcNow();
-            string[] paths = tables ? [FilterExtension.StatusFile, TablesFile] : [FilterExtension.StatusFile];
-            var read = await TimedFiles.ReadAsync(fleet.Node(node), paths, cancellationToken);
-            report = report with { Tables = tables && read.Files[TablesFile].Text is { } text ? AgentFiles.Tables(text) : null };
-            return Evaluate(report, read, new ClockReading(began, time.GetUtcNow()));
+            var (port, began) = (fleet.Node(node), time.GetUtcNow());
+            var read = await TimedStatus.ReadAsync(port, known: null, cancellationToken);
+            if (tables && (await port.ReadFilesAsync([TablesFile], cancellationToken))[TablesFile].Text is { } text)
+            {
+                report = report with { Tables = AgentFiles.Tables(text) };
+            }
+
+            return Evaluate(report, read, began);
         }
         catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
         {
@@ -62,9 +65,9 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
         }
     }
 
-    private static NodeFilterReport Evaluate(NodeFilterReport report, TimedFiles read, ClockReading byOurClock)
+    private static NodeFilterReport Evaluate(NodeFilterReport report, TimedStatus read, DateTimeOffset byOurClock)
     {
-        var file = read.Files[FilterExtension.StatusFile];
+        var (file, now) = (read.File, read.Now ?? byOurClock);
         if (file.Text is not { } text)
         {
             return report with
@@ -83,12 +86,11 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
             return report with { Problems = [$"{FilterExtension.StatusFile} has a format that this version of slipway cannot read"] };
         }
 
-        var readAt = read.ReadAt ?? byOurClock;
-        var age = TimeSpan.FromTicks(Math.Max((readAt.Earliest - status.WrittenAt).Ticks, 0));
+        var age = TimeSpan.FromTicks(Math.Max((now - status.WrittenAt).Ticks, 0));
         var problems = new List<string>();
-        if ((read with { ReadAt = readAt }).Silence(status.WrittenAt, status.EverySeconds) is { } silence)
+        if (FilterJudge.Silence(status.WrittenAt, status.EverySeconds, now) is { } silence)
         {
-            problems.Add(read.ReadAt is null ? $"{silence} (by this machine's clock; the node's clock is unknown)" : silence);
+            problems.Add(read.Now is null ? $"{silence} (by this machine's clock; the node's clock is unknown)" : silence);
         }
 
         if (status.Config.Findings.Count > 0)
@@ -128,7 +130,7 @@ internal sealed record NodeFilterReport
     /// <summary>Null when not requested.</summary>
     public AgentTables? Tables { get; init; }
 
-    /// <summary>Time since the agent wrote the status.</summary>
+    /// <summary>Time since the agent wrote the status, at least: the reading of a node's clock may lag by 30 seconds.</summary>
     public TimeSpan Age { get; init; }
 
     /// <summary>All problems, including those that the agent reports.</summary>

@@ -71,8 +71,8 @@ internal static class FilterFiles
         {
             ["schema"] = 1,
             ["version"] = Version,
-            ["writtenAt"] = now,
-            ["startedAt"] = node.BootedAt,
+            ["writtenAt"] = now + node.ClockError,
+            ["startedAt"] = node.BootedAt + node.ClockError,
             ["everySeconds"] = 5,
             ["mode"] = mode,
             ["guard"] = mode == "Guard" ? new JsonObject { ["armed"] = false } : null,
@@ -83,7 +83,7 @@ internal static class FilterFiles
                 ["path"] = ConfigFile,
                 ["generation"] = 1,
                 ["missing"] = config is null,
-                ["loadedAt"] = node.BootedAt,
+                ["loadedAt"] = node.BootedAt + node.ClockError,
             },
             ["interfaces"] = new JsonArray([.. Interfaces(node, config, seconds)]),
             ["counters"] = Counters(seconds, mode),
@@ -207,7 +207,7 @@ internal static class FilterFiles
         new()
         {
             ["schema"] = 1,
-            ["writtenAt"] = now,
+            ["writtenAt"] = now + node.ClockError,
             ["mode"] = mode,
             ["ownAddresses"] = new JsonArray(JsonValue.Create(node.Info.Address.ToString())),
             ["ports"] = new JsonArray(

@@ -22,7 +22,7 @@ internal sealed partial class MachineApi
         // Outside of the gate: a real agent takes its own time.
         var own =
             NodeAgent.Owns(request.Path) && node.Simulation.Agents?.Find(node.Info.Name) is { } agent
-                ? await agent.ReadAsync(request.Path, node.Simulation.Clock.GetUtcNow(), context.CancellationToken)
+                ? await agent.ReadAsync(request.Path, node.Simulation.Clock.GetUtcNow() + node.ClockError, context.CancellationToken)
                 : null;
         var text = own
             ?? NodeCall.Ask(context, _ => NodeFiles.Read(node, request.Path))

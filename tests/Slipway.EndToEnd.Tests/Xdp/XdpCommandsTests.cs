@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Slipway.Core.Journal;
 using Slipway.EndToEnd.Tests.Kills;
+using Slipway.Rehearsal;
 
 namespace Slipway.EndToEnd.Tests.Xdp;
 
@@ -19,13 +20,7 @@ public sealed class XdpCommandsTests
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var lab = await Lab.StartAsync(1, 1, cancellationToken);
         var spec = Path.Combine(lab.Folder, "cluster.yaml");
-        var text = await File.ReadAllTextAsync(spec, cancellationToken);
-        await File.WriteAllTextAsync(
-            spec,
-            text.Replace("talos:\n", "talos:\n  installer: registry.example/installer-xdp:v1.13.9\n", StringComparison.Ordinal)
-                .Replace("secrets:", "xdp:\n  mode: observe # for now\nsecrets:", StringComparison.Ordinal),
-            cancellationToken
-        );
+        await AddFilterAsync(lab);
         var up = await lab.UpAsync();
         Assert.True(up.ExitCode == 0, up.Error);
 
@@ -134,6 +129,27 @@ public sealed class XdpCommandsTests
     }
 
     [Fact]
+    public async Task An_agent_is_healthy_on_a_node_whose_clock_is_wrong_and_whose_time_server_is_silent()
+    {
+        Fault[] faults = [FaultText.Parse("misconfig:clock-hours-off@w1!verify")];
+        await using var lab = await Lab.StartAsync(1, 1, faults, TestContext.Current.CancellationToken);
+        await AddFilterAsync(lab);
+        var up = await lab.UpAsync();
+        Assert.True(up.ExitCode == 0, up.Error);
+        lab.Host.BeginPhase("verify");
+        Assert.NotEqual(TimeSpan.Zero, lab.Host.Machines[1].ClockError);
+        // The node shows the step of its clock with its next CPU statistics.
+        await lab.PassAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+
+        var status = (await lab.SlipwayAsync("status")).Out;
+
+        Assert.Matches(@"filter +observe \(drops nothing\) on w1\n", status);
+        Assert.DoesNotContain("last status of the agent", status, StringComparison.Ordinal);
+        Assert.Contains("observe", (await lab.SlipwayAsync("nodes")).Out, StringComparison.Ordinal);
+        Assert.Equal(0, (await XdpAsync(lab, "status")).ExitCode);
+    }
+
+    [Fact]
     public async Task A_node_without_the_extension_is_told_and_bad_input_is_bad_input()
     {
         await using var lab = await Lab.StartAsync(1, 1, TestContext.Current.CancellationToken);
@@ -149,6 +165,14 @@ public sealed class XdpCommandsTests
         Assert.Contains("w1 has no filter in the spec", named.Out, StringComparison.Ordinal);
         Assert.Contains("the extension is not in the node's image", named.Out, StringComparison.Ordinal);
     }
+
+    private static Task AddFilterAsync(Lab lab) =>
+        lab.ChangeSpecAsync(
+            spec =>
+                spec.Replace("talos:\n", "talos:\n  installer: registry.example/installer-xdp:v1.13.9\n", StringComparison.Ordinal)
+                    .Replace("secrets:", "xdp:\n  mode: observe # for now\nsecrets:", StringComparison.Ordinal),
+            TestContext.Current.CancellationToken
+        );
 
     private static Task<SlipwayProcess> XdpAsync(Lab lab, string command, params string[] args) =>
         lab.SlipwayAsync(["xdp", command, "-f", "cluster.yaml", .. args]);

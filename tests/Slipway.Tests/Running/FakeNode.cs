@@ -227,8 +227,11 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
     /// <summary>How far its clock is ahead; null for a node that does not tell its time.</summary>
     public TimeSpan? ClockAhead { get; set; } = TimeSpan.Zero;
 
+    /// <summary>By how much the clock may be later than it says; on Talos that is 30 seconds.</summary>
+    public TimeSpan ClockLag { get; set; }
+
     public Task<ClockReading?> ClockAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(ClockAhead is { } ahead ? new ClockReading(world.Time.GetUtcNow() + ahead, world.Time.GetUtcNow() + ahead) : null);
+        Task.FromResult(world.Time.GetUtcNow() + ClockAhead is { } now ? new ClockReading(now - ClockLag, now) : null);
 
     /// <summary>Empty: no API server whose settings could change.</summary>
     public Func<IReadOnlyList<ControlPlanePod>> Pods { get; set; } = () => [];

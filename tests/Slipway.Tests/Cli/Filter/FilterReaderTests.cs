@@ -1,6 +1,7 @@
 using System.Text;
 using Slipway.Cli.Filter;
 using Slipway.Core.Filter;
+using Slipway.Core.Filter.Effects;
 using Slipway.Tests.Running;
 using Slipway.Xdp;
 using Slipway.Xdp.Status;
@@ -42,6 +43,32 @@ public sealed class FilterReaderTests : IDisposable
 
         Assert.Equal(problem is null ? 0 : 1, word.Problems.Count);
         Assert.All(word.Problems, found => Assert.Contains(problem!, found, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(44, true)]
+    [InlineData(46, false)]
+    public async Task A_silent_agent_is_noticed_after_45_seconds_at_the_latest(int silentFor, bool healthy)
+    {
+        var node = _world.Nodes["w1"];
+        node.ClockLag = TimeSpan.FromSeconds(30);
+
+        var word = await ReadAsync(node, _world.Time.GetUtcNow() - TimeSpan.FromSeconds(silentFor));
+
+        Assert.Equal(healthy, word.Healthy);
+    }
+
+    [Fact]
+    public async Task With_the_exact_time_a_silent_agent_is_noticed_without_the_lag()
+    {
+        var node = _world.Nodes["w1"];
+        node.ClockLag = TimeSpan.FromSeconds(30);
+        Assert.True((await ReadAsync(node, _world.Time.GetUtcNow() - TimeSpan.FromSeconds(20))).Healthy);
+
+        var (file, now) = await TimedStatus.ReadAsync(node, _world.Time.GetUtcNow(), TestContext.Current.CancellationToken);
+
+        Assert.Contains("20 s old", FilterJudge.DescribeProblem(file, now, out _), StringComparison.Ordinal);
     }
 
     [Fact]

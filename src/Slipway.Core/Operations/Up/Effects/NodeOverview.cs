@@ -3,6 +3,7 @@ using Slipway.Core.Etcd;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Filter;
+using Slipway.Core.Filter.Effects;
 using Slipway.Core.Identity;
 using Slipway.Core.Layouts;
 using Slipway.Core.Ports;
@@ -128,10 +129,10 @@ public sealed record NodeOverview
 
         try
         {
-            var file = (await fleet.Node(node).ReadFilesAsync([FilterExtension.StatusFile], cancellationToken))[FilterExtension.StatusFile];
-            return file.Text is { } text && FilterStatus.Read(text) is { } status
-                ? status.Mode.ToString().ToLowerInvariant()
-                : "not active";
+            var (file, now) = await TimedStatus.ReadAsync(fleet.Node(node), known: null, cancellationToken);
+            return FilterJudge.DescribeProblem(file, now, out var status) is null ? status!.Mode.ToString().ToLowerInvariant()
+                : file is { Text: null, Problem: null } ? "not active"
+                : "unknown";
         }
         catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
         {

@@ -50,10 +50,10 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
     {
         try
         {
-            var read = await TimedFiles.ReadAsync(node, [FilterExtension.StatusFile], cancellationToken);
-            return read.Files[FilterExtension.StatusFile].Text is not { } text || FilterStatus.Read(text) is not { } status ? Unknown
-                : read.Silence(status.WrittenAt, status.EverySeconds) is not null ? Unknown
-                : status.Guarded.All(link => link.Attach == "none") ? "off"
+            var exact = (await node.DetailAsync(cancellationToken)).Clock?.Local;
+            var (file, now) = await TimedStatus.ReadAsync(node, exact, cancellationToken);
+            return FilterJudge.DescribeProblem(file, now, out var status) is not null ? Unknown
+                : status!.Guarded.All(link => link.Attach == "none") ? "off"
                 : status.Mode.ToString().ToLowerInvariant();
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)

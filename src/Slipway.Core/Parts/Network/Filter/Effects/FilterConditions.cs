@@ -68,18 +68,16 @@ internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, 
                 };
             }
 
-            var files = await port.ReadFilesAsync([FilterExtension.StatusFile], cancellationToken);
+            var (file, now) = await TimedStatus.ReadAsync(port, detail.Clock?.Local, cancellationToken);
             if (
                 desired.Spec.Xdp.Mode == FilterMode.Guard
-                && files[FilterExtension.StatusFile].Text is { } text
+                && file.Text is { } text
                 && FilterJudge.AgentTooOld(FilterStatus.Read(text)) is { } tooOld
             )
             {
                 return Verdict.Failed($"{node.Name}: {tooOld}") with { Node = node.Name };
             }
 
-            // The agent writes by the node's clock, which may be another than ours.
-            var now = detail.Clock?.Local ?? clock.Time.GetUtcNow();
             return
                 FilterJudge.Problems(
                     node,
@@ -87,8 +85,8 @@ internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, 
                     desired.Spec.Xdp.Version,
                     detail.Extensions,
                     detail.Services,
-                    files[FilterExtension.StatusFile],
-                    now
+                    file,
+                    now ?? clock.Time.GetUtcNow()
                 )
                     is [var first, ..]
                 ? Verdict.Waiting($"{node.Name}: {first}", node.Name)
