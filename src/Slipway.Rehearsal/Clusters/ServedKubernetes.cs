@@ -71,6 +71,8 @@ internal sealed class ServedKubernetes(
                 },
                 CancellationToken.None
             );
+            // It answers once its cluster says so.
+            api.Available = false;
             api.NodeReadyChanged += (node, ready) => NodeReadyChanged?.Invoke(node, ready);
             _api = api;
             _newborn = _store.Export();

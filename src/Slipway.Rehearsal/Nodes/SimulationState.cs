@@ -107,7 +107,16 @@ internal sealed class SimulationState(
 
     private void Order(RehearsedCluster cluster, Fault fault)
     {
-        clock.CreateTimer(_ => Hold(cluster, away: true), null, fault.After, Timeout.InfiniteTimeSpan);
+        if (fault.After == TimeSpan.Zero)
+        {
+            // A timer fires on the clock's own thread, and until then the API would still answer.
+            Hold(cluster, away: true);
+        }
+        else
+        {
+            clock.CreateTimer(_ => Hold(cluster, away: true), null, fault.After, Timeout.InfiniteTimeSpan);
+        }
+
         clock.CreateTimer(_ => Hold(cluster, away: false), null, fault.After + fault.Away, Timeout.InfiniteTimeSpan);
     }
 
