@@ -1,6 +1,8 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Slipway.Rehearsal.Nodes;
 using Slipway.Talos.Wire.Machine;
 
@@ -14,6 +16,9 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
 {
     /// <summary>Faults that strike a config on its way are not used up by asking whether it would be taken.</summary>
     private const string DryRun = "DryRun";
+
+    /// <summary>Real time. Kestrel drops the answer without a word when the client gives up on a call that is just completed.</summary>
+    private static readonly TimeSpan SendingTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>These wait for what happens in virtual time, so time must not wait for them.</summary>
     private static readonly string[] Waiting =
@@ -35,7 +40,7 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
         UnaryServerMethod<TRequest, TResponse> continuation
     )
     {
-        var (connection, many) = await EnterAsync(context);
+        var (connection, many) = Enter(context);
         var nameForFaults = request is ApplyConfigurationRequest { DryRun: true } ? DryRun : null;
         return await (many is null ? AskAsync(null) : ProxiedAnswers.MergeAsync(many, AskAsync));
 
@@ -48,7 +53,7 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
         ClientStreamingServerMethod<TRequest, TResponse> continuation
     )
     {
-        var (connection, many) = await EnterAsync(context);
+        var (connection, many) = Enter(context);
         return many is { Count: > 1 }
             ? throw new RpcException(new Status(StatusCode.Unimplemented, "the rehearsal takes an upload for one node at a time"))
             : await (many is null ? AskAsync(null) : ProxiedAnswers.MergeAsync(many, AskAsync));
@@ -63,7 +68,7 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
         ServerStreamingServerMethod<TRequest, TResponse> continuation
     )
     {
-        var (connection, many) = await EnterAsync(context);
+        var (connection, many) = Enter(context);
         await ProxiedAnswers.MergeStreamsAsync(
             many ?? (IReadOnlyList<string?>)[null],
             responseStream,
@@ -73,12 +78,12 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
                     {
                         await continuation(request, stream, call);
                     }
-                    catch (OperationCanceledException) when (call is ForwardedCall { IsCut: true })
+                    catch (OperationCanceledException) when (call is ServedCall { IsCut: true })
                     {
                         // Reported below, as for the handlers that end quietly.
                     }
 
-                    return call is ForwardedCall { IsCut: true }
+                    return call is ServedCall { IsCut: true }
                         ? throw new Refusal(RefusalCode.Unavailable, "error reading from server: EOF")
                         : true;
                 }),
@@ -86,7 +91,7 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
         );
     }
 
-    private static async Task<(NodeConnection Connection, IReadOnlyList<string>? Many)> EnterAsync(ServerCallContext context)
+    private static (NodeConnection Connection, IReadOnlyList<string>? Many) Enter(ServerCallContext context)
     {
         var http = context.GetHttpContext();
         var connection = http.Features.Get<NodeConnection>()
@@ -95,7 +100,8 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
         // The node's connections are closed by another thread, and a call can be faster.
         if (connection.IsStale)
         {
-            await CutAsync(connection);
+            connection.End();
+            throw ConnectionCut();
         }
 
         try
@@ -123,8 +129,7 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
         {
             var node = CallRouting.Target(connection, name, context.RequestHeaders);
             var roles = Admit(connection, node.Traits, service, method);
-            using var forwarded = name is null && node == connection.Node ? null : new ForwardedCall(context, node);
-            var call = forwarded ?? context;
+            using var call = new ServedCall(context, node);
             new NodeCall(node, roles).AttachTo(call);
             await CutIfOrdered(FaultKind.CutBefore, connection, nameForFaults ?? method);
             var answer = await serve(call);
@@ -139,18 +144,26 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
 
     private static RpcException ToStatus(Refusal refusal) => new(new Status((StatusCode)refusal.Code, refusal.Message));
 
+    /// <summary>Time stands until the answer is sent, or the node could go down before it.</summary>
     private static void Hold(NodeConnection connection, ServerCallContext context, HttpContext http)
     {
-        if (!Waiting.Contains(context.Method))
+        if (Waiting.Contains(context.Method))
         {
-            var token = connection.Node.Simulation.Clock.Busy();
-            // Until the answer is out, not only until the handler is through.
-            http.Response.OnCompleted(() =>
-            {
-                token.Dispose();
-                return Task.CompletedTask;
-            });
+            return;
         }
+
+        var sent = connection.Answers.WhenSentAsync(http.Features.GetRequiredFeature<IHttp2StreamIdFeature>().StreamId);
+        var abandoned = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, connection.Closed);
+        var busy = connection.Node.Simulation.Clock.Busy();
+        http.Response.OnCompleted(async () =>
+        {
+            using (busy)
+            using (abandoned)
+            {
+                await sent.WaitAsync(SendingTimeout, TimeProvider.System, abandoned.Token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        });
     }
 
     private static IReadOnlyList<string> Admit(NodeConnection connection, TalosTraits traits, string service, string method)
@@ -184,16 +197,12 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
                 LedgerKind.Fault,
                 $"{(kind == FaultKind.CutBefore ? "cut before" : "cut after")} {method}"
             );
-            await CutAsync(connection);
+            await connection.CutAsync();
+            throw ConnectionCut();
         }
     }
 
-    /// <summary>Always throws, so that the call ends with its connection.</summary>
-    private static async Task CutAsync(NodeConnection connection)
-    {
-        await connection.CutAsync();
-        throw new RpcException(new Status(StatusCode.Unavailable, "connection cut"));
-    }
+    private static RpcException ConnectionCut() => new(new Status(StatusCode.Unavailable, "connection cut"));
 
     private static (string Service, string Method) Split(string path)
     {
@@ -202,15 +211,15 @@ internal sealed class CallGate(CallFaultsState faults) : Interceptor
     }
 }
 
-/// <summary>The context of a call that apid passes on to a node. It ends with the caller's call, and also with that node's API.</summary>
-internal sealed class ForwardedCall : ServerCallContext, IDisposable
+/// <summary>The context of a call on the node that serves it. It ends with the caller's call, and also with that node's API.</summary>
+internal sealed class ServedCall : ServerCallContext, IDisposable
 {
     private readonly ServerCallContext _caller;
     private readonly RehearsedNode _node;
     private readonly int _generation;
     private readonly CancellationTokenSource _ended;
 
-    public ForwardedCall(ServerCallContext caller, RehearsedNode node)
+    public ServedCall(ServerCallContext caller, RehearsedNode node)
     {
         (_caller, _node) = (caller, node);
         _ended = CancellationTokenSource.CreateLinkedTokenSource(caller.CancellationToken);

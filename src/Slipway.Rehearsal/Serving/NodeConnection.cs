@@ -9,7 +9,9 @@ internal sealed class NodeConnection(
     int generation,
     ApiPresence api,
     IReadOnlyList<string> roles,
-    ConnectionContext context
+    ConnectionContext context,
+    SocketStream socket,
+    AnswerWatch answers
 )
 {
     public RehearsedNode Node => node;
@@ -17,7 +19,7 @@ internal sealed class NodeConnection(
     /// <summary>True when the node went down or restarted its API since the connection was made.</summary>
     public bool IsStale => node.ApiGeneration != generation;
 
-    /// <summary>The API that was active when the connection was made; a connection never outlives it.</summary>
+    /// <summary>The API that was active when the connection was made; a connection serves no other.</summary>
     public ApiPresence Api => api;
 
     /// <summary>From the client's certificate; empty where none was asked for.</summary>
@@ -25,7 +27,12 @@ internal sealed class NodeConnection(
 
     public CancellationToken Closed => context.ConnectionClosed;
 
-    /// <summary>Ends the connection without a word, as a power cut does, and waits until nothing can go out any more.</summary>
+    public AnswerWatch Answers => answers;
+
+    /// <inheritdoc cref="SocketStream.End"/>
+    public void End() => socket.End();
+
+    /// <summary>Resets the connection, and waits until nothing can go out any more.</summary>
     public async Task CutAsync()
     {
         context.Abort();

@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
 using Slipway.Rehearsal.Nodes;
 using Slipway.Talos.Tls;
 
@@ -12,14 +15,14 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
     /// <summary>A peer that opens a connection and says nothing may not keep it for ever. Real time: it guards real sockets.</summary>
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly ConcurrentDictionary<ConnectionContext, bool> _open = new();
+    private readonly ConcurrentDictionary<SocketStream, bool> _open = new();
 
-    /// <summary>Connections die with the node's API. Comes under the world's lock: the cutting itself is done elsewhere.</summary>
-    public void CutAll()
+    /// <summary>Connections end with the node's API.</summary>
+    public void EndAll()
     {
-        foreach (var connection in _open.Keys.Where(connection => _open.TryRemove(connection, out _)))
+        foreach (var socket in _open.Keys)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(static dying => dying.Abort(), connection, preferLocal: false);
+            socket.End();
         }
     }
 
@@ -31,11 +34,12 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
             return;
         }
 
-        _open[connection] = true;
+        var socket = new SocketStream(connection);
+        _open[socket] = true;
         var transport = connection.Transport;
         try
         {
-            if (await ShakeHandsAsync(connection, options) is not { } stream)
+            if (await ShakeHandsAsync(socket, options, connection.ConnectionClosed) is not { } stream)
             {
                 connection.Abort();
                 return;
@@ -50,8 +54,9 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
                     return;
                 }
 
-                connection.Features.Set(new NodeConnection(node, generation, api, stream.PeerRoles, connection));
-                connection.Transport = new TlsPipe(stream);
+                var answers = new AnswerWatch(stream);
+                connection.Features.Set(new NodeConnection(node, generation, api, stream.PeerRoles, connection, socket, answers));
+                connection.Transport = new TlsPipe(answers);
                 await next(connection);
                 await connection.Transport.Input.CompleteAsync();
                 await connection.Transport.Output.CompleteAsync();
@@ -63,19 +68,19 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
         }
         finally
         {
-            _open.TryRemove(connection, out _);
+            _open.TryRemove(socket, out _);
             connection.Transport = transport;
         }
     }
 
-    private async Task<BcTlsStream?> ShakeHandsAsync(ConnectionContext connection, BcTlsServerOptions options)
+    private async Task<BcTlsStream?> ShakeHandsAsync(SocketStream socket, BcTlsServerOptions options, CancellationToken cancellationToken)
     {
         using var busy = node.Simulation.Clock.Busy();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(HandshakeTimeout);
         try
         {
-            return await BcTlsStream.AuthenticateAsServerAsync(new DuplexPipeStream(connection.Transport), options, limit.Token);
+            return await BcTlsStream.AuthenticateAsServerAsync(socket, options, limit.Token);
         }
         catch (Exception error)
             when (error is IOException or OperationCanceledException or ConnectionAbortedException or ConnectionResetException)
@@ -93,19 +98,44 @@ internal sealed class NodeTls(RehearsedNode node, NodeCertificates certificates)
     }
 }
 
-/// <summary>Kestrel's transport as the stream that TLS is put on.</summary>
-internal sealed class DuplexPipeStream(IDuplexPipe pipe) : ConnectionStream
+/// <summary>A connection of Kestrel as the stream that TLS is put on. Writes bypass Kestrel's buffer: what is written is sent.</summary>
+internal sealed class SocketStream(ConnectionContext connection) : ConnectionStream
 {
-    private readonly Stream _input = pipe.Input.AsStream(leaveOpen: true);
-    private readonly Stream _output = pipe.Output.AsStream(leaveOpen: true);
+    private readonly Stream _input = connection.Transport.Input.AsStream(leaveOpen: true);
+    private readonly Socket _socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
+
+    /// <summary>
+    /// Sends nothing more, and leaves it to the client to close. A reset would fail the client's next write, and with that the answers
+    /// which it has not read yet.
+    /// </summary>
+    public void End()
+    {
+        try
+        {
+            _socket.Shutdown(SocketShutdown.Send);
+        }
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        {
+            // The client was first.
+        }
+    }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _input.ReadAsync(buffer, cancellationToken);
 
-    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
-        _output.WriteAsync(buffer, cancellationToken);
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            await _socket.SendAsync(buffer, cancellationToken);
+        }
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        {
+            // Kestrel would answer an error with a reset. It learns of the end by reading.
+        }
+    }
 
-    public override Task FlushAsync(CancellationToken cancellationToken) => _output.FlushAsync(cancellationToken);
+    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public override void Flush() => throw new NotSupportedException("asynchronous only");
+    public override void Flush() { }
 }

@@ -45,7 +45,7 @@ internal sealed class TalosHost : IAsyncDisposable
                 foreach (var (node, certificates) in nodes)
                 {
                     var tls = new NodeTls(node, certificates);
-                    node.ApiChanged += _ => tls.CutAll();
+                    node.ApiChanged += _ => tls.EndAll();
                     kestrel.Listen(node.Info.Address, LoopbackBlock.TalosPort, listen =>
                     {
                         listen.Protocols = HttpProtocols.Http2;

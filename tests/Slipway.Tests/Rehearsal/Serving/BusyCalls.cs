@@ -5,8 +5,8 @@ using Slipway.Rehearsal;
 namespace Slipway.Tests.Rehearsal.Serving;
 
 /// <summary>
-/// Holds virtual time from the start of a call until the client has its answer. A node holds it only until the answer is sent: on a loaded
-/// machine the clock then leaps to the node's reboot, and the reset of the connection overtakes the answer.
+/// Holds virtual time from the start of a call until the client has its answer. A node holds it only while it serves the call, and a
+/// test that asks about one moment of the node's life needs that moment to last.
 /// </summary>
 internal sealed class BusyCalls(VirtualClock clock) : Interceptor
 {

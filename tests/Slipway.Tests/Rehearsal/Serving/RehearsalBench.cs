@@ -119,7 +119,12 @@ internal sealed class RehearsalBench : IAsyncDisposable
         }
     }
 
-    private CallInvoker Channel(string name, IPeerTrust trust, TlsIdentity? identity)
+    private CallInvoker Channel(string name, IPeerTrust trust, TlsIdentity? identity) =>
+        Connect(name, trust, identity, stream => stream).Intercept(new BusyCalls(Clock));
+
+    /// <summary>A channel that does not hold the clock, as that of another process.</summary>
+    /// <param name="wrap">Gets the stream between HTTP and TLS.</param>
+    public GrpcChannel Connect(string name, IPeerTrust trust, TlsIdentity? identity, Func<Stream, Stream> wrap)
     {
         var address = Node(name).Info.Address;
         var handler = new SocketsHttpHandler
@@ -129,7 +134,7 @@ internal sealed class RehearsalBench : IAsyncDisposable
             {
                 var client = new System.Net.Sockets.TcpClient();
                 await client.ConnectAsync(address, 50000, cancellationToken);
-                return await BcTlsStream.AuthenticateAsClientAsync(
+                var stream = await BcTlsStream.AuthenticateAsClientAsync(
                     client.GetStream(),
                     new BcTlsClientOptions
                     {
@@ -139,6 +144,7 @@ internal sealed class RehearsalBench : IAsyncDisposable
                     },
                     cancellationToken
                 );
+                return wrap(stream);
             },
         };
         var channel = GrpcChannel.ForAddress(
@@ -146,6 +152,6 @@ internal sealed class RehearsalBench : IAsyncDisposable
             new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true }
         );
         _channels.Add(channel);
-        return channel.Intercept(new BusyCalls(Clock));
+        return channel;
     }
 }

@@ -62,7 +62,7 @@ internal sealed class FakeTalosServer : IAsyncDisposable
             return;
         }
 
-        var tcp = new DuplexPipeStream(connection.Transport);
+        var tcp = new SocketStream(connection);
         BcTlsStream tls;
         try
         {
