@@ -20,7 +20,7 @@ internal static class ProbeApplication
     private const string Usage = """
         slipway-probe COMMAND [--option value ...]: small network measurements, each one bounded. Prints one JSON object.
 
-          serve                     answers the commands below: --port 8001 --seconds 30
+          serve                     answers the commands below, and reports at its end or at SIGTERM: --port 8001 --seconds 30
           connect ADDRESS:PORT      opens a TCP connection: --timeout 3000 (ms); with --wait it tries again for so long
           resolve NAME              asks a DNS server for addresses: --server ADDRESS --timeout 3000
           datagram ADDRESS          sends one packet that must not be split: --size 1500 --port 0 (0: ICMP echo) --timeout 1000

@@ -8,4 +8,4 @@ using Xunit.v3;
 
 namespace Slipway.Kernel.Tests;
 
-internal sealed class TestOrder() : LongTestsFirst(".Killed", "Shipped", ".StakeSource", ".ProbeProgram", ".Verdicts.");
+internal sealed class TestOrder() : LongTestsFirst(".Killed", "Shipped", ".StakeSource", ".Verdicts.");

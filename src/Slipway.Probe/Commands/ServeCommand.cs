@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Slipway.Core.Probes.Reports;
 using Slipway.Probe.Serving;
 
@@ -13,11 +14,17 @@ internal static class ServeCommand
         var seconds = args.Number("--seconds", 30, 1, 600);
         var key = args.Key;
         args.End(seconds, hasTarget: false);
+        using var stop = new CancellationTokenSource();
+        using var signal = PosixSignalRegistration.Create(PosixSignal.SIGTERM, context =>
+        {
+            context.Cancel = true;
+            stop.Cancel();
+        });
         using var datagrams = new DatagramServer(port, key);
         using var connections = new ConnectionServer(port, key);
         connections.Start();
         var began = Stopwatch.GetTimestamp();
-        datagrams.Run(TimeSpan.FromSeconds(seconds));
+        datagrams.Run(TimeSpan.FromSeconds(seconds), stop.Token);
         return new ProbeReport
         {
             Command = args.Command,

@@ -40,11 +40,11 @@ internal sealed class DatagramServer : IDisposable
 
     public long Echoed { get; private set; }
 
-    public void Run(TimeSpan time)
+    public void Run(TimeSpan time, CancellationToken cancellationToken)
     {
         var sender = new SocketAddress(AddressFamily.InterNetwork);
         var buffer = new byte[OfLength];
-        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < time; )
+        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < time && !cancellationToken.IsCancellationRequested; )
         {
             try
             {

@@ -9,22 +9,19 @@ public sealed class ProbeProgramTests
 {
     private const string Server = "10.77.0.1";
 
-    /// <summary>A server reports only when its time is over, so this must outlast the clients, also on a busy machine.</summary>
-    private const int ServerSeconds = 15;
-
     [Fact]
-    public async Task A_server_counts_what_clients_count()
+    public void A_server_counts_what_clients_count()
     {
         using var veth = new VethPair();
-        var serving = Probes.Serve(veth.Node, ServerSeconds);
+        using var server = new Probes.Server(veth.Node);
         var rate = Probes
-            .Run(veth.World, "rate", $"{Server}:8001", "--key", "7", "--wait", "9", "--packets", "2000", "--rate", "20000")
+            .Run(veth.World, "rate", $"{Server}:8001", "--key", "7", "--wait", "60", "--packets", "2000", "--rate", "20000")
             .Rate!;
         var latency = Probes.Run(veth.World, "latency", $"{Server}:8001", "--key", "7", "--count", "50").Latency!;
         var throughput = Probes
             .Run(veth.World, "throughput", $"{Server}:8001", "--key", "7", "--streams", "2", "--seconds", "1")
             .Throughput!;
-        var served = (await serving).Served!;
+        var served = server.Stop();
 
         Assert.Equal((2000, 2000, 0), (rate.Sent, rate.Arrived + rate.Unread, rate.Lost));
         Assert.Equal((rate.Arrived, rate.Arrived * 1232), (served.Packets, served.Bytes));
@@ -54,38 +51,47 @@ public sealed class ProbeProgramTests
     }
 
     [Fact]
-    public async Task Packets_that_a_filter_drops_are_lost()
+    public void Packets_that_a_filter_drops_are_lost()
     {
         using var veth = new VethPair();
         // Every tenth of those with 500 bytes; a UDP header has 8.
         Filter(veth.Node, "udp length 508 numgen inc mod 10 0 drop");
-        var serving = Probes.Serve(veth.Node, ServerSeconds);
+        using var server = new Probes.Server(veth.Node);
         var rate = Probes
             .Run(
                 veth.World,
-                ["rate", $"{Server}:8001", "--key", "7", "--wait", "9", "--packets", "1000", "--rate", "10000", "--size", "500"]
+                ["rate", $"{Server}:8001", "--key", "7", "--wait", "60", "--packets", "1000", "--rate", "10000", "--size", "500"]
             )
             .Rate!;
 
         Assert.Equal((1000, 100), (rate.Sent, rate.Lost));
         Assert.Equal(900, rate.Arrived + rate.Unread);
-        Assert.Equal(rate.Arrived, (await serving).Served!.Packets);
+        Assert.Equal(rate.Arrived, server.Stop().Packets);
     }
 
     [Fact]
-    public async Task A_server_ignores_strangers_and_ends_by_itself()
+    public void A_server_ignores_strangers()
     {
         using var veth = new VethPair();
-        var began = Stopwatch.GetTimestamp();
-        var serving = Probes.Serve(veth.Node, ServerSeconds);
+        using var server = new Probes.Server(veth.Node);
         Assert.Equal(ProbeOutcome.Answered, Wait(() => Probes.Ask(veth.World, "connect", $"{Server}:8001")).Outcome);
 
         string[] datagram = ["datagram", Server, "--port", "8001", "--size", "100"];
         Assert.Equal(ProbeOutcome.TimedOut, Probes.Ask(veth.World, [.. datagram, "--key", "8", "--timeout", "100"]).Outcome);
         Assert.Equal(ProbeOutcome.Answered, Probes.Ask(veth.World, [.. datagram, "--key", "7", "--timeout", "10000"]).Outcome);
 
-        Assert.Equal((0, 1), ((await serving).Served!.Packets, (await serving).Served!.Echoed));
-        Assert.InRange(Stopwatch.GetElapsedTime(began).TotalSeconds, ServerSeconds, 4 * ServerSeconds);
+        var served = server.Stop();
+        Assert.Equal((0, 1), (served.Packets, served.Echoed));
+    }
+
+    [Fact]
+    public void A_server_ends_by_itself()
+    {
+        using var alone = new NetworkNamespace();
+        var began = Stopwatch.GetTimestamp();
+
+        Assert.NotNull(Probes.Run(alone, "serve", "--seconds", "1").Served);
+        Assert.True(Stopwatch.GetElapsedTime(began) >= TimeSpan.FromSeconds(1));
     }
 
     [Fact]
@@ -114,11 +120,11 @@ public sealed class ProbeProgramTests
         // What the far end does not take is dropped without a word, as by a switch.
         veth.Node.Ip("link", "set", VethPair.NodeLink, "mtu", "1400");
         Assert.Equal((ProbeOutcome.Answered, mtu), Pass(1400));
-        Assert.Equal((ProbeOutcome.TimedOut, mtu), Pass(mtu));
+        Assert.Equal((ProbeOutcome.TimedOut, mtu), Pass(mtu, timeout: 200));
 
-        (ProbeOutcome, int?) Pass(int size)
+        (ProbeOutcome, int?) Pass(int size, int timeout = 10_000)
         {
-            var answer = Probes.Ask(veth.World, "datagram", Server, "--size", $"{size}", "--timeout", "200");
+            var answer = Probes.Ask(veth.World, "datagram", Server, "--size", $"{size}", "--timeout", $"{timeout}");
             return (answer.Outcome, answer.PathMtu);
         }
     }

@@ -14,23 +14,30 @@ internal static class Probes
 
     public static AnswerReport Ask(NetworkNamespace home, params IEnumerable<string> words) => Run(home, words).Answer!;
 
-    /// <summary>Its report comes when it ends.</summary>
-    public static Task<ProbeReport> Serve(NetworkNamespace home, int seconds)
+    private static ProbeReport Parse(string output) => JsonSerializer.Deserialize(output, ProbeJson.Default.ProbeReport)!;
+
+    /// <summary>Serves the key 7 until it is stopped.</summary>
+    public sealed class Server(NetworkNamespace home) : IDisposable
     {
-        var process = Process.Start(
-            new ProcessStartInfo("nsenter", [$"--net={home.Path}", "--", File, "serve", "--key", "7", "--seconds", $"{seconds}"])
+        private readonly Process _process = Process.Start(
+            new ProcessStartInfo("nsenter", [$"--net={home.Path}", "--", File, "serve", "--key", "7", "--seconds", "600"])
             {
                 RedirectStandardOutput = true,
             }
         )!;
-        return Task.Run(async () =>
-        {
-            using (process)
-            {
-                return Parse(await process.StandardOutput.ReadToEndAsync());
-            }
-        });
-    }
 
-    private static ProbeReport Parse(string output) => JsonSerializer.Deserialize(output, ProbeJson.Default.ProbeReport)!;
+        public ServeReport Stop()
+        {
+            Programs.Run("kill", "-TERM", $"{_process.Id}");
+            var served = Parse(_process.StandardOutput.ReadToEnd()).Served!;
+            Assert.True(served.Seconds < 600, "the server ignored SIGTERM");
+            return served;
+        }
+
+        public void Dispose()
+        {
+            _process.Kill();
+            _process.Dispose();
+        }
+    }
 }
