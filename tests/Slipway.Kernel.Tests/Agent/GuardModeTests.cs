@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Slipway.Kernel.Tests.Machine;
@@ -15,6 +14,8 @@ public sealed class GuardModeTests : IDisposable
 {
     private const string Stranger = "10.77.0.9";
     private const int SecondPort = 8030;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
 
     private readonly VethPair _wire = new();
     private readonly AgentHome _home;
@@ -53,16 +54,16 @@ public sealed class GuardModeTests : IDisposable
             flooder.Connect(victim.LocalEndPoint!);
             Assert.Equal(FilterMode.Observe, program.Mode);
 
-            var flood = Stopwatch.StartNew();
-            TimeSpan? armedAfter = null;
+            // Counted in the pauses of the flood, so that a stall of the whole machine is not held against the agent.
+            var unarmed = TimeSpan.Zero;
             // Longer than the 10 s after which a guard that only looked at losses would stand down.
-            while (flood.Elapsed < TimeSpan.FromSeconds(13))
+            for (var flood = TimeSpan.Zero; flood < TimeSpan.FromSeconds(13); flood += s_pause)
             {
                 FloodAndRead(flooder, victim);
-                armedAfter ??= program.Mode == FilterMode.Enforce ? flood.Elapsed : null;
+                unarmed += program.Mode == FilterMode.Enforce ? TimeSpan.Zero : s_pause;
             }
 
-            Assert.InRange(armedAfter ?? TimeSpan.MaxValue, TimeSpan.Zero, TimeSpan.FromSeconds(1));
+            Assert.InRange(unarmed, TimeSpan.Zero, TimeSpan.FromSeconds(1));
             var during = _home.Status()!;
             Assert.Equal((true, 1, 0), (during.Guard!.Armed, during.Guard.Arms, during.Guard.StandDowns));
             Assert.Equal(Stranger, during.Observation!.Senders[0].Address);
@@ -157,7 +158,7 @@ public sealed class GuardModeTests : IDisposable
             flooder.Send(datagram);
         }
 
-        Thread.Sleep(20);
+        Thread.Sleep(s_pause);
         while (victim.Available > 0)
         {
             victim.Receive(datagram);

@@ -32,7 +32,7 @@ public sealed class SafetyTests : IDisposable
     }
 
     [Fact]
-    public void The_worst_configuration_locks_no_operator_out_and_guards_no_port_of_the_cluster()
+    public async Task The_worst_configuration_locks_no_operator_out_and_guards_no_port_of_the_cluster()
     {
         // Everybody is banned, every port is guarded that may be, and nobody may send anything.
         _home.Configure(
@@ -55,11 +55,11 @@ public sealed class SafetyTests : IDisposable
         _home.Until(status => RestartTests.Counted(status, Reason.Banned) == 500);
         Assert.Equal(0, enemy.Waiting);
 
-        Assert.All([50000, 50001, 6443, 2379, 2380, 10250, 4240, 4244], port =>
-            Assert.True(Connects(GuardedTraffic.Banned, port), $"port {port} is cut off")
+        await Assert.AllAsync([50000, 50001, 6443, 2379, 2380, 10250, 4240, 4244], async port =>
+            Assert.Equal(SocketError.Success, await ConnectAsync(GuardedTraffic.Banned, port))
         );
-        Assert.False(Connects(GuardedTraffic.Banned, 8899));
-        Assert.True(Connects(GuardedTraffic.Operator, 8899));
+        Assert.Equal(SocketError.TimedOut, await ConnectAsync(GuardedTraffic.Banned, 8899));
+        Assert.Equal(SocketError.Success, await ConnectAsync(GuardedTraffic.Operator, 8899));
     }
 
     [Fact]
@@ -102,24 +102,14 @@ public sealed class SafetyTests : IDisposable
         _wire.Dispose();
     }
 
-    /// <summary>Whether a connection is made, from an address of the world to a port of the node.</summary>
-    private bool Connects(string source, int port)
+    /// <summary>Connects from an address of the world to a port of the node.</summary>
+    private async Task<SocketError> ConnectAsync(string source, int port)
     {
         using var listener = _wire.Node.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
         listener.Bind(new IPEndPoint(IPAddress.Parse("10.77.0.1"), port));
         listener.Listen();
         using var client = _wire.World.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
         client.Bind(new IPEndPoint(IPAddress.Parse(source), 0));
-        // Two SYNs are sent within this time.
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(2.5));
-        try
-        {
-            client.ConnectAsync(IPAddress.Parse("10.77.0.1"), port, patience.Token).AsTask().GetAwaiter().GetResult();
-            return true;
-        }
-        catch (OperationCanceledException)
-        {
-            return false;
-        }
+        return await Handshake.TryAsync(client, "10.77.0.1", port);
     }
 }

@@ -117,10 +117,7 @@ public sealed class TalosFirewallTests : IDisposable
         server.Listen();
         using var client = _veth.Node.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
 
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        deadline.CancelAfter(TimeSpan.FromSeconds(10));
-
-        await client.ConnectAsync(server.LocalEndPoint!, deadline.Token);
+        Assert.Equal(SocketError.Success, await Handshake.TryAsync(client, Stranger, ((IPEndPoint)server.LocalEndPoint!).Port));
     }
 
     [Fact]
@@ -161,23 +158,8 @@ public sealed class TalosFirewallTests : IDisposable
             .Select(async port =>
             {
                 using var socket = Socket(from, SocketType.Stream);
-                using var deadline = new CancellationTokenSource(s_patience);
-                try
-                {
-                    await socket.ConnectAsync(
-                        new IPEndPoint(IPAddress.Parse(to), int.Parse(port, CultureInfo.InvariantCulture)),
-                        deadline.Token
-                    );
-                    return port;
-                }
-                catch (SocketException error) when (error.SocketErrorCode == SocketError.ConnectionRefused)
-                {
-                    return port;
-                }
-                catch (OperationCanceledException)
-                {
-                    return null;
-                }
+                var result = await Handshake.TryAsync(socket, to, int.Parse(port, CultureInfo.InvariantCulture));
+                return result == SocketError.TimedOut ? null : port;
             });
         return string.Join(
             ' ',

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace Slipway.Kernel.Tests.Machine;
 
-/// <summary>A steady stream of datagrams from world to node, each of which has to arrive: the buffer at the end holds them all.</summary>
+/// <summary>A steady stream of datagrams from world to node, each of which has to arrive.</summary>
 internal sealed class MustPassStream : IDisposable
 {
     private const int SocketLevel = 1; // SOL_SOCKET
@@ -17,6 +17,7 @@ internal sealed class MustPassStream : IDisposable
     private readonly Socket _receiver;
     private readonly Thread _thread;
     private long _sent;
+    private long _received;
     private volatile bool _stop;
 
     /// <param name="port">Where it goes; 0 for any free one.</param>
@@ -42,28 +43,40 @@ internal sealed class MustPassStream : IDisposable
         Assert.True(SpinWait.SpinUntil(() => Interlocked.Read(ref _sent) >= until, s_patience), "the stream stands still");
     }
 
-    /// <summary>Ends the stream and counts what arrived.</summary>
-    public (long Sent, long Received) Finish()
+    /// <summary>Ends the stream, and returns how many were sent.</summary>
+    public long Stop()
     {
         _stop = true;
         _thread.Join();
-        var received = 0L;
-        var buffer = new byte[64];
-        while (_receiver.Poll(TimeSpan.FromMilliseconds(200), SelectMode.SelectRead))
-        {
-            _receiver.Receive(buffer);
-            received++;
-        }
+        return _sent;
+    }
 
-        return (Interlocked.Read(ref _sent), received);
+    /// <summary>Ends the stream and counts what arrived.</summary>
+    public (long Sent, long Received) Finish()
+    {
+        Stop();
+        while (TryReceive(_received < _sent ? s_patience : TimeSpan.Zero)) { }
+
+        return (_sent, _received);
     }
 
     public void Dispose()
     {
-        _stop = true;
-        _thread.Join();
+        Stop();
         _sender.Dispose();
         _receiver.Dispose();
+    }
+
+    private bool TryReceive(TimeSpan wait)
+    {
+        if (!_receiver.Poll(wait, SelectMode.SelectRead))
+        {
+            return false;
+        }
+
+        _receiver.Receive(stackalloc byte[64]);
+        _received++;
+        return true;
     }
 
     private void Send()
@@ -76,6 +89,8 @@ internal sealed class MustPassStream : IDisposable
             {
                 _sender.Send(datagram);
                 Interlocked.Increment(ref _sent);
+                // So that the buffer sets no limit on how long a test may take.
+                TryReceive(TimeSpan.Zero);
             }
             else
             {

@@ -84,12 +84,16 @@ public sealed class UpgradeTests : IDisposable
             });
         }
 
-        var (sent, _) = stream.Finish();
+        var sent = stream.Stop();
         wire.Node.Inside(() =>
         {
             using var node = Open();
             // And the one by which the stream found its neighbour.
-            Assert.Equal((ulong)sent + 1, Counted(node.Filter, Reason.FromOperator) + Counted(node.Filter, Reason.Banned));
+            var all = (ulong)sent + 1;
+            SpinWait.SpinUntil(() => Seen() >= all, TimeSpan.FromSeconds(20));
+            Assert.Equal(all, Seen());
+
+            ulong Seen() => Counted(node.Filter, Reason.FromOperator) + Counted(node.Filter, Reason.Banned);
         });
     }
 

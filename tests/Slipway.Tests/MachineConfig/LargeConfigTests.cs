@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Reflection;
 using System.Text;
@@ -286,7 +285,7 @@ public sealed class LargeConfigTests
         return root;
     }
 
-    /// <summary>Compared with reading the same text, so that a busy machine slows down both.</summary>
+    /// <summary>Compared with reading the same text, in CPU time, which other work on the machine does not add to.</summary>
     [Fact]
     public void A_patch_of_many_documents_takes_as_long_as_its_length_asks()
     {
@@ -302,10 +301,17 @@ public sealed class LargeConfigTests
             .Range(0, 2)
             .Min(_ =>
             {
-                var started = Stopwatch.GetTimestamp();
+                var started = ReadThreadCpuTime();
                 action();
-                return Stopwatch.GetElapsedTime(started);
+                return ReadThreadCpuTime() - started;
             });
+
+    /// <summary>The field utime of proc_pid_stat(5), in hundredths of a second.</summary>
+    private static TimeSpan ReadThreadCpuTime()
+    {
+        var afterName = File.ReadAllText("/proc/thread-self/stat").Split(") ")[^1].Split(' ');
+        return TimeSpan.FromMilliseconds(10 * long.Parse(afterName[11], CultureInfo.InvariantCulture));
+    }
 
     private static DesiredState Build(CommandFolder folder, string spec, bool isCheck) =>
         new DesiredStateBuilder(SpecReader.Read("cluster.yaml", spec).Spec!, new SpecFolder("cluster.yaml", folder.Path))
