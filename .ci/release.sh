@@ -37,10 +37,9 @@ release_from_clone() (
   work="$(mktemp -d)"
   trap 'rm -rf "$work"' EXIT
   clone_working_tree "$work"
-  # Each native program is compiled once: the solution has built the probe, and the tests of the filter get the release's agent.
-  install -D "$SLIPWAY_ROOT/artifacts/probe/slipway-probe" "$work/clone/artifacts/probe/slipway-probe"
   "$work/clone/src/release/build.sh"
   rm -rf "$SLIPWAY_RELEASE"
   mv "$work/clone/artifacts/release" "$SLIPWAY_RELEASE"
+  # The tests of the filter get the release's agent, so that it is compiled once.
   cp -r "$work"/clone/artifacts/{agent,bpf} "$SLIPWAY_ROOT/artifacts"
 )

@@ -40,7 +40,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v4
         with:
-          global-json-file: global.json
+          # The release is built with exactly this SDK. The job above takes the newest that global.json allows.
+          dotnet-version: 10.0.401
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

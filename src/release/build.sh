@@ -13,14 +13,18 @@ umask 022
 export RunAnalyzers=false
 quiet=(-c Release -v q -nologo -nodeReuse:false)
 
-# Made beside its place and renamed, so that a build that fails leaves nothing that looks whole.
+# Made beside its place and renamed, so that a build that fails leaves the former release as it was.
 work="$SLIPWAY_ROOT/artifacts/release.new"
 folder="$work/slipway"
-rm -rf "$work" artifacts/release
+# An earlier probe may hold an older .NET or glibc, which MSBuild would not notice.
+rm -rf "$work" artifacts/{probe,build}
 trap 'rm -rf "$work"' EXIT
 
 # First, because it is quick and insists on one version of clang.
 bash bpf/build.sh artifacts/bpf >&2
+
+# A publish for one runtime cannot use the lock files. This checks its packages against them, except .NET's own compilers and runtime.
+for project in src/Slipway.{Rehearsal,Agent}; do dotnet restore "$project" --locked-mode -v q -nodeReuse:false; done
 
 say "release: the rehearsal and the probe ..."
 dotnet publish src/Slipway.Rehearsal "${quiet[@]}" -r linux-x64 --self-contained -o "$folder"
@@ -53,5 +57,6 @@ for library in Slipway.{MachineConfig,Core,Talos}; do
   rm "$notices"
 done
 src/release/pack.sh "$work"
+rm -rf artifacts/release
 mv "$work" artifacts/release
 ls -d artifacts/release/*

@@ -55,6 +55,19 @@ public sealed class LibraryTests(StandingCluster cluster)
         Assert.All([.. ofTalos, .. ofConfigs], text => Assert.Contains(text, printed, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("Slipway.Talos", "Slipway.Core")]
+    [InlineData("Slipway.Core", "Slipway.MachineConfig")]
+    public void A_library_takes_only_its_own_version_of_one_whose_internals_it_uses(string library, string used)
+    {
+        var package = Release.Find($"{library}.*.nupkg");
+        var version = Path.GetFileNameWithoutExtension(package)[$"{library}.".Length..];
+        using var archive = ZipFile.OpenRead(package);
+        using var nuspec = new StreamReader(archive.GetEntry($"{library}.nuspec")!.Open());
+
+        Assert.Contains($"<dependency id=\"{used}\" version=\"[{version}]\"", nuspec.ReadToEnd(), StringComparison.Ordinal);
+    }
+
     /// <summary>Writes a program that runs the README's example when it gets an argument, and else those of the doc comments.</summary>
     /// <param name="parts">The namespaces below the library's own that the doc comments use.</param>
     /// <returns>The comments in the examples of the doc comments: each is a part of what its line prints.</returns>
