@@ -7,6 +7,9 @@ namespace Slipway.Kubernetes;
 /// <summary>Converts failed calls to exceptions with the message and causes from the server's Status object.</summary>
 internal static class ApiErrors
 {
+    private const string Tls13OnMacOS =
+        ". From Talos 1.14 the API needs TLS 1.3: on macOS, set DOTNET_SYSTEM_NET_SECURITY_USENETWORKFRAMEWORK=1";
+
     public static SlipwayException NoAnswer(Uri server, string call, Exception error)
     {
         if (
@@ -24,7 +27,7 @@ internal static class ApiErrors
             )
             {
                 Expected = "a certificate that is valid for this address and signed by the cluster's CA",
-                Hint = "check the address: another cluster or a proxy may answer there",
+                Hint = "check the address: another cluster or a proxy may answer there" + (OperatingSystem.IsMacOS() ? Tls13OnMacOS : ""),
             };
         }
 

@@ -15,9 +15,11 @@ namespace Slipway.Cli.Failures;
 /// <summary>The report of a failed command: lines for people, or a document for programs.</summary>
 public sealed record FailureReport
 {
-    /// <summary>ENOSPC and Linux' EDQUOT: the disk is full; not a defect in Slipway.</summary>
-    private const int NoSpace = 28,
-        NoQuota = 122;
+    /// <summary>ENOSPC: the disk is full; not a defect in Slipway.</summary>
+    private const int NoSpace = 28;
+
+    /// <summary>EDQUOT.</summary>
+    private static int NoQuota => OperatingSystem.IsMacOS() ? 69 : 122;
 
     public required FailureReason Reason { get; init; }
 
@@ -90,7 +92,7 @@ public sealed record FailureReport
             _ => Unexpected(error, context),
         };
 
-    public static bool IsFullDisk(IOException error) => error.HResult is NoSpace or NoQuota;
+    public static bool IsFullDisk(IOException error) => error.HResult == NoSpace || error.HResult == NoQuota;
 
     public static FailureReport FromFullDisk(IOException error) =>
         For(FailureReason.LocalState, error.Message) with
