@@ -6,7 +6,17 @@ RESULTS="$SLIPWAY_ROOT/artifacts/results"
 declare -A running_stages=()
 first_failure=0
 
+# lock_checkout: until this script ends. A process of its own holds the lock, because the compiler's server would inherit it and stay.
+lock_checkout() {
+  mkdir -p "${RESULTS%/*}"
+  {
+    flock --wait 2 9 || die "another ./test is running in this checkout" "wait for it, or use a second checkout"
+    (trap '' INT TERM HUP; exec tail --pid=$$ --sleep-interval=0.5 --follow /dev/null) &>/dev/null &
+  } 9>"$RESULTS.lock"
+}
+
 begin_stages() {
+  lock_checkout
   rm -rf "$RESULTS"
   mkdir -p "$RESULTS/unfinished"
   trap stop_stages EXIT
@@ -47,7 +57,7 @@ start_stage() {
 
 # yielding COMMAND...: for start_stage. The stage gets less CPU time than the others.
 yielding() {
-  renice -n 5 -p "$BASHPID" >/dev/null
+  renice -n 8 -p "$BASHPID" >/dev/null
   "$@"
 }
 
@@ -81,6 +91,7 @@ keep_going() { "$@" || first_failure=$((first_failure ? first_failure : $?)); }
 count_tests() {
   local ended=0
   "${@:2}" --progress off --results-directory "$RESULTS" --report-xunit-xml --report-xunit-xml-filename "$1.xml" || ended=$?
+  [[ $ended != 8 ]] || say "error: no test of '$1' matches; a filter takes a full name, or a pattern such as '*DrainTests'"
   # A suite that hung or crashed has written no results, and the last line must not read as a success.
   if [[ $ended != 0 && ! -s $RESULTS/$1.xml ]]; then
     echo "<test result=\"Fail\" time=\"0\" type=\"$1\" method=\"ended_without_results\">" >"$RESULTS/$1.xml"

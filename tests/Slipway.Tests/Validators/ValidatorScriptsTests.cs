@@ -63,6 +63,7 @@ public sealed class ValidatorScriptsTests : IDisposable
     }
 
     [Theory]
+    [Trait("Needs", "vectors")]
     [InlineData("health-ok", 1000, 1009, 0, "4 slots behind")]
     [InlineData("health-ok", 1000, 1105, 1, "100 slots behind")]
     [InlineData("health-ok", 1000, 0, 1, "no shreds")]
