@@ -68,6 +68,9 @@ public sealed record RehearsalOptions
     /// <summary>A further spec whose images the machines can get, beside the rehearsal's own.</summary>
     internal string? OtherSpec { get; init; }
 
+    /// <summary>Real time that the rehearsed run waits for one answer; null for the defaults.</summary>
+    internal TimeSpan? RequestTimeout { get; init; }
+
     public required ReleaseVersion Kubernetes { get; init; }
 
     /// <summary>Not disposed by the rehearsal.</summary>

@@ -234,7 +234,7 @@ public sealed class PairTests(RealCluster cluster)
             Time = TimeProvider.System,
             Journal = file => journal = new(file, line),
         };
-        var code = await new CliApplication(environment).RunAsync(["validator", "switch", "--yes"], Cancel);
+        var code = await new CliApplication(environment).RunAsync(["validator", "switch", "--yes", "--request-timeout", "1m"], Cancel);
         Assert.True(code == 0 || journal?.IsDead == true, output.ToString());
         return code != 0;
     }

@@ -10,8 +10,16 @@ internal sealed record SlipwayProcess(int ExitCode, string Out, string Error)
     /// <summary>Ends a command that hangs. The longest run takes three minutes while other tests share the CPUs.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(8);
 
-    /// <summary>Variables of whoever runs the tests that would change what they see.</summary>
-    private static readonly string[] s_unset = ["NO_COLOR", "SLIPWAY_STATE_DIR"];
+    /// <summary>For one answer of a node. A busy machine can miss the default, which leaves 5 seconds to connect.</summary>
+    public static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(1);
+
+    /// <summary>These override the variables of whoever runs the tests; null unsets one.</summary>
+    private static readonly Dictionary<string, string?> s_variables = new()
+    {
+        ["NO_COLOR"] = null,
+        ["SLIPWAY_STATE_DIR"] = null,
+        [RequestTimeoutSetting.Variable] = $"{RequestTimeout.TotalSeconds}s",
+    };
 
     /// <summary>The published program that ./test names, or the one that is built beside the tests.</summary>
     public static string Program { get; } =
@@ -65,7 +73,7 @@ internal sealed record SlipwayProcess(int ExitCode, string Out, string Error)
             In = TextReader.Null,
             Out = output,
             Error = error,
-            Variable = name => s_unset.Contains(name) ? null : Environment.GetEnvironmentVariable(name),
+            Variable = name => s_variables.GetValueOrDefault(name, Environment.GetEnvironmentVariable(name)),
             WorkingFolder = folder,
             Time = time,
         };
@@ -88,9 +96,9 @@ internal sealed record SlipwayProcess(int ExitCode, string Out, string Error)
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        foreach (var name in s_unset)
+        foreach (var (name, value) in s_variables)
         {
-            info.Environment.Remove(name);
+            info.Environment[name] = value;
         }
 
         foreach (var (name, value) in start.Variables)

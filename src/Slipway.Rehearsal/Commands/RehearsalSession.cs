@@ -61,6 +61,7 @@ internal sealed class RehearsalSession : IAsyncDisposable
                     Place = spec => own is null ? spec : WithChart(SpecPlacement.Place(spec, machines, folder), chart),
                     StateFolder = Path.Combine(folder, ".slipway"),
                     Time = time,
+                    RequestTimeout = options.RequestTimeout,
                     NewSecrets = SecretsOptions.ThrowAway,
                 }
             );

@@ -116,6 +116,7 @@ internal sealed class RehearseOptions
                 && context.Get(_talos) is null or [],
             OtherSpec = context.Get(Blank) ? context.FullPath(GlobalOptions.DefaultFile) : null,
             Agent = Agent(context),
+            RequestTimeout = RequestTimeoutSetting.Read(context),
             Time = VirtualClock.Leaping(),
             LedgerPath = Path.Combine(folder, "ledger.ndjson"),
         };

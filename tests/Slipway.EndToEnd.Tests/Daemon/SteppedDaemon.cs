@@ -30,6 +30,7 @@ internal sealed class SteppedDaemon : TimeProvider
                 Text = await File.ReadAllTextAsync(Path.Combine(_lab.Folder, "cluster.yaml"), TestContext.Current.CancellationToken),
                 Folder = _lab.Folder,
                 StateFolder = Path.Combine(_lab.Folder, ".slipway"),
+                RequestTimeout = SlipwayProcess.RequestTimeout,
             }
         );
 

@@ -42,6 +42,7 @@ public sealed class IdlePhaseTests
             Talos = new ReleaseVersion(1, 13, 9),
             Kubernetes = new ReleaseVersion(1, 33, 5),
             Time = VirtualClock.Leaping(),
+            RequestTimeout = SlipwayProcess.RequestTimeout,
         };
         await using var session = await RehearsalSession.StartAsync(options, folder.Path, null, null, cancellationToken);
         var calls = new Calls();

@@ -91,7 +91,7 @@ internal sealed class Lab : IAsyncDisposable
         );
         var identity = ClientIdentity.Mint(secrets!.Os, [TalosRoles.Admin], TimeSpan.FromDays(1), Host.Time.GetUtcNow()).Pair;
         using var connection = TalosChannelFactory
-            .Create(TimeSpan.FromMinutes(1))
+            .Create(SlipwayProcess.RequestTimeout)
             .Connect(
                 new TalosTarget
                 {
@@ -101,19 +101,15 @@ internal sealed class Lab : IAsyncDisposable
                 },
                 TalosCredentials.Cluster(secrets.Os.Certificate, TlsIdentity.FromPem(identity, "the operator"), Host.Time)
             );
-        // Or the node may go down before its answer has arrived.
-        using (_clock.Busy())
-        {
-            await new LifecycleApi(connection).ResetAsync(
-                new ResetOptions
-                {
-                    Graceful = false,
-                    Reboot = true,
-                    Partitions = ["STATE", "EPHEMERAL"],
-                },
-                cancellationToken
-            );
-        }
+        await new LifecycleApi(connection).ResetAsync(
+            new ResetOptions
+            {
+                Graceful = false,
+                Reboot = true,
+                Partitions = ["STATE", "EPHEMERAL"],
+            },
+            cancellationToken
+        );
 
         while (Host.Nodes[node].MaintenanceFingerprint is null)
         {

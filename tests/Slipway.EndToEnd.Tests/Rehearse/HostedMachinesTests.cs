@@ -92,6 +92,7 @@ public sealed class HostedMachinesTests : IDisposable
             Talos = spec.Talos,
             Kubernetes = spec.Kubernetes,
             Time = VirtualClock.Leaping(),
+            RequestTimeout = SlipwayProcess.RequestTimeout,
         };
         return await RehearsalSession.StartAsync(machines, folder, input, null, cancellationToken);
     }

@@ -40,8 +40,9 @@ public sealed class LyingNodeTests
         var (files, configs) = (Files(lab), Configs(lab, node));
         lab.Host.BeginPhase(Begin);
 
-        await RunAsync(lab, node, [status], "status");
-        await RunAsync(lab, node, s_any, "doctor");
+        string[] timeout = lie == "silence" ? ["--request-timeout", "10s"] : [];
+        await RunAsync(lab, node, [status], ["status", .. timeout]);
+        await RunAsync(lab, node, s_any, ["doctor", .. timeout]);
         // For a machine that is merely silent a run waits five minutes, as for one that boots.
         if (lie != "silence")
         {

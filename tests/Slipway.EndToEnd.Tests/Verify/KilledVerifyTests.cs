@@ -28,6 +28,7 @@ public sealed class KilledVerifyTests
                     Talos = new ReleaseVersion(1, 13, 9),
                     Kubernetes = new ReleaseVersion(1, 33, 5),
                     Time = VirtualClock.Leaping(),
+                    RequestTimeout = SlipwayProcess.RequestTimeout,
                 },
                 folder.FullName,
                 null,

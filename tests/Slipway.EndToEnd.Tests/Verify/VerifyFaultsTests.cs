@@ -135,6 +135,7 @@ public sealed class VerifyFaultsTests
                 Kubernetes = new ReleaseVersion(1, 33, 5),
                 Filter = true,
                 Time = VirtualClock.Leaping(),
+                RequestTimeout = SlipwayProcess.RequestTimeout,
                 Faults =
                 [
                     .. s_faults.Select(fault => FaultText.Parse($"misconfig:{fault.Fault}@{fault.Node}!verify")),

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Slipway.Cli;
 using Slipway.Rehearsal.Commands;
+using Slipway.Tests.Talos;
 
 namespace Slipway.Tests.Cli;
 
@@ -37,7 +38,7 @@ internal sealed record CliRun(int ExitCode, string Out, string Error)
             In = stdin,
             Out = output,
             Error = error,
-            Variable = name => variables.GetValueOrDefault(name),
+            Variable = TestChannels.WithPatience(name => variables.GetValueOrDefault(name)),
             WorkingFolder = folder,
             Time = time,
         };

@@ -8,6 +8,7 @@ using Slipway.Kubernetes.Helm;
 using Slipway.Rehearsal.Commands;
 using Slipway.Tests.Cli;
 using Slipway.Tests.Extension;
+using Slipway.Tests.Talos;
 using Slipway.Tests.Talosctl;
 
 namespace Slipway.Tests.Importing;
@@ -39,7 +40,7 @@ internal sealed class HandMadeCluster : IAsyncDisposable
             In = TextReader.Null,
             Out = TextWriter.Null,
             Error = _notes,
-            Variable = Environment.GetEnvironmentVariable,
+            Variable = TestChannels.WithPatience(Environment.GetEnvironmentVariable),
             WorkingFolder = _folder.Path,
             Time = TimeProvider.System,
         };

@@ -6,6 +6,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Proxies;
 using Slipway.Talos.Talosconfig;
 using Slipway.Tests.Cli;
+using Slipway.Tests.Talos;
 
 namespace Slipway.Tests.Talosctl;
 
@@ -229,7 +230,7 @@ public sealed class ReachingNodesTests : IAsyncDisposable
             In = TextReader.Null,
             Out = output,
             Error = error,
-            Variable = name => name == "HOME" ? home : null,
+            Variable = TestChannels.WithPatience(name => name == "HOME" ? home : null),
             WorkingFolder = _lab.At("lab"),
             Time = TimeProvider.System,
             Sessions = Load,

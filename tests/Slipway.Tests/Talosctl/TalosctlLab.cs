@@ -2,6 +2,7 @@ using Slipway.Cli;
 using Slipway.Core.Spec;
 using Slipway.Rehearsal.Commands;
 using Slipway.Tests.Cli;
+using Slipway.Tests.Talos;
 
 namespace Slipway.Tests.Talosctl;
 
@@ -46,7 +47,7 @@ public sealed class TalosctlLab : IAsyncLifetime
             In = TextReader.Null,
             Out = TextWriter.Null,
             Error = notes,
-            Variable = Environment.GetEnvironmentVariable,
+            Variable = TestChannels.WithPatience(Environment.GetEnvironmentVariable),
             WorkingFolder = _folder.FullName,
             Time = TimeProvider.System,
         };

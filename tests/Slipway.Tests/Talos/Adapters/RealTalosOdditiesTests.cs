@@ -96,12 +96,14 @@ public sealed class RealTalosOdditiesTests
         Assert.True(listener.Pending(), "there was no second attempt");
     }
 
-    [Fact]
-    public async Task A_request_timeout_that_is_no_duration_is_bad_input()
+    [Theory]
+    [InlineData("status -f -")]
+    [InlineData("rehearse")]
+    public async Task A_request_timeout_that_is_no_duration_is_bad_input(string command)
     {
         var variables = new Dictionary<string, string> { ["SLIPWAY_REQUEST_TIMEOUT"] = "soon" };
 
-        var run = await Cli.CliRun.StartAsync(variables, Path.GetTempPath(), "name: lab", "status", "-f", "-");
+        var run = await Cli.CliRun.StartAsync(variables, Path.GetTempPath(), "name: lab", command.Split(' '));
 
         Assert.Equal(3, run.ExitCode);
         Assert.Contains("SLIPWAY_REQUEST_TIMEOUT", run.Error, StringComparison.Ordinal);
