@@ -39,6 +39,24 @@ public sealed class ConditionPollerTests
         );
     }
 
+    /// <summary>A check that only warns does so once its own patience is over, which it judges at the beginning of a look.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_look_that_outlasts_the_timeout_is_followed_by_one_more(bool isMetThen)
+    {
+        var looks = 0;
+        var condition = new Condition("slow", null, _ =>
+        {
+            _time.Advance(TimeSpan.FromMinutes(9));
+            return Task.FromResult(++looks == 2 && isMetThen ? Verdict.Met : Verdict.Waiting($"look {looks}"));
+        });
+
+        var error = await Record.ExceptionAsync(() => RunAsync([condition], TimeSpan.FromMinutes(8)));
+
+        Assert.Equal((2, isMetThen ? null : "look 2"), (looks, ((SlipwayException?)error)?.Found));
+    }
+
     [Fact]
     public async Task When_several_are_out_of_time_the_error_is_the_one_that_names_a_node()
     {

@@ -58,6 +58,8 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
         var backoff = new Backoff(time, options);
         while (true)
         {
+            // Only a look that begins after the timeout is the last. One that took minutes tells how things were long before it.
+            var isLast = time.GetElapsedTime(started) >= timeout;
             var verdict = await CheckAsync(condition, slots, cancellationToken);
             if (verdict != last)
             {
@@ -79,7 +81,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
                     throw Failure(verdict.Cause ?? FailureReason.Rejected, phase, condition, verdict, timeout);
             }
 
-            if (time.GetElapsedTime(started) >= timeout)
+            if (isLast)
             {
                 throw Failure(TransientFailures.OutOfTime(verdict.Cause), phase, condition, verdict, timeout);
             }
