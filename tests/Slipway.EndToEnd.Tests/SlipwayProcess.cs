@@ -67,6 +67,12 @@ internal sealed record SlipwayProcess(int ExitCode, string Out, string Error)
     public static async Task<SlipwayProcess> InMemoryAsync(TimeProvider time, string folder, params string[] args)
     {
         using var output = new StringWriter();
+        return await InMemoryAsync(time, output, folder, args);
+    }
+
+    /// <inheritdoc cref="InMemoryAsync(string, string[])"/>
+    public static async Task<SlipwayProcess> InMemoryAsync(TimeProvider time, StringWriter output, string folder, params string[] args)
+    {
         using var error = new StringWriter();
         var environment = new CliEnvironment
         {

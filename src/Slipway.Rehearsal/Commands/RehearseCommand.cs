@@ -64,7 +64,8 @@ internal sealed class RehearseCommand : SlipwayCommand
         try
         {
             PrivateFolder(folder);
-            await using var session = await StartAsync(context, folder, cancellationToken);
+            // The options make the clock. Made in this flow, it stands still while the run computes.
+            await using var session = await StartAsync(context, _options.Rehearsal(context, folder), folder, cancellationToken);
             context.Output.Redactor.Register(session.Cluster.Secrets);
             return context.Get(_options.Blank) ? await StandAsync(context, session, cancellationToken)
                 : context.Get(_options.Keep) ? await RunAndStandAsync(context, session, cancellationToken)
@@ -79,9 +80,14 @@ internal sealed class RehearseCommand : SlipwayCommand
         }
     }
 
-    private async Task<RehearsalSession> StartAsync(CommandContext context, string folder, CancellationToken cancellationToken)
+    private async Task<RehearsalSession> StartAsync(
+        CommandContext context,
+        RehearsalOptions options,
+        string folder,
+        CancellationToken cancellationToken
+    )
     {
-        var (options, secrets) = (_options.Rehearsal(context, folder), _options.Secrets(context));
+        var secrets = _options.Secrets(context);
         if (context.Settings.File is null)
         {
             BeginWith(secrets, folder);

@@ -88,7 +88,7 @@ public sealed partial class VirtualClock
         }
 
         var untouched = Stopwatch.GetElapsedTime(_touched);
-        if (_users is { AreRunning: true })
+        if (_users.Rested < Quiet)
         {
             return untouched >= QuietBesideUser;
         }
@@ -98,7 +98,7 @@ public sealed partial class VirtualClock
             return untouched >= QuietBeforeFarLeap;
         }
 
-        if (_users?.Rested >= Quiet && ThreadPool.PendingWorkItemCount == 0)
+        if (_isInMemory && ThreadPool.PendingWorkItemCount == 0)
         {
             return true;
         }

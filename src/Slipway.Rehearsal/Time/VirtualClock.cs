@@ -5,9 +5,13 @@ namespace Slipway.Rehearsal;
 /// fire in the order of their due time, then of their creation, one after the other.
 /// </summary>
 /// <remarks>
-/// "Nobody works" means: no token of <see cref="Busy"/> is held (a call being served, a helm process), and for a couple of real
-/// milliseconds the thread pool had nothing to do and nobody touched the clock. The second half is what covers bytes that are on
-/// their way through a loopback socket; it is a heuristic, and a wrong guess costs virtual time only.
+/// <para>
+/// "Nobody works" means three things. No token of <see cref="Busy"/> is held (a call being served, a helm process). No pool thread runs
+/// code of a user, which is the asynchronous flow that made the clock or one of its timers. And for a couple of real milliseconds the
+/// thread pool had nothing to do and nobody touched the clock. The last covers bytes that are on their way through a loopback socket; it
+/// is a heuristic, and a wrong guess costs one jump.
+/// </para>
+/// <para>A user must await its timers: one that blocks on a timer costs half a minute of real time for each jump.</para>
 /// </remarks>
 public sealed partial class VirtualClock : TimeProvider, IDisposable
 {
@@ -17,7 +21,8 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
     private readonly object _gate = new();
     private readonly SortedSet<VirtualTimer> _timers = new(VirtualTimer.Order);
     private readonly DateTimeOffset _start;
-    private readonly ClockUsers? _users;
+    private readonly ClockUsers _users = new();
+    private readonly bool _isInMemory;
     private long _now;
     private long _sequence;
     private long _leaps;
@@ -25,24 +30,22 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
     private int _busy;
     private bool _stopped;
 
-    private VirtualClock(DateTimeOffset start, ClockUsers? users = null)
+    private VirtualClock(DateTimeOffset start, bool isInMemory)
     {
         _start = start;
-        _users = users;
-        _users?.Join();
-        // Outside the caller's flow, or this thread would count as a user that never rests.
+        _isInMemory = isInMemory;
+        _users.Join();
         new Thread(Drive) { IsBackground = true, Name = "virtual clock" }.UnsafeStart();
     }
 
     /// <summary>A clock that jumps to the next timer whenever nobody works. Starts at the real present, in whole seconds.</summary>
-    public static VirtualClock Leaping(DateTimeOffset? start = null) => new(start ?? Present());
+    public static VirtualClock Leaping(DateTimeOffset? start = null) => new(start ?? Present(), isInMemory: false);
 
     /// <summary>
-    /// A clock for a simulation without sockets or other processes. It watches the threads of its own users and not the whole thread pool,
-    /// so other work in this process neither slows it down nor makes it jump too early. A user must await its timers: one that
-    /// blocks on a timer costs <see cref="QuietBesideUser"/> for each jump.
+    /// A clock for a simulation without sockets or other processes. It does not wait for the whole thread pool to rest, so other work in
+    /// this process does not slow it down.
     /// </summary>
-    internal static VirtualClock InMemory() => new(Present(), new ClockUsers());
+    internal static VirtualClock InMemory() => new(Present(), isInMemory: true);
 
     /// <summary>Virtual time since the clock was made.</summary>
     public TimeSpan Elapsed
@@ -70,7 +73,7 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         ArgumentNullException.ThrowIfNull(callback);
-        _users?.Join();
+        _users.Join();
         var timer = new VirtualTimer(this, callback, state, passive: false);
         Schedule(timer, dueTime, period);
         return timer;

@@ -32,7 +32,7 @@ public sealed class HostedMachinesTests : IDisposable
     public async Task It_comes_up_and_verify_expects_what_the_tunnel_gives()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
-        await using var session = await StartAsync(cancellationToken);
+        await using var session = await StartAsync(VirtualClock.Leaping(), cancellationToken);
         using (var journal = FileJournal.Start(session.Cluster.Folder, session.Cluster.Time))
         {
             await new Runner(session.Cluster.Context(journal, new NoReporter())).RunAsync(cancellationToken);
@@ -71,7 +71,7 @@ public sealed class HostedMachinesTests : IDisposable
     private static string ReadSpec() =>
         File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "hosted-machines.md")).Split("```")[1]["yaml\n".Length..];
 
-    private async Task<RehearsalSession> StartAsync(CancellationToken cancellationToken)
+    private async Task<RehearsalSession> StartAsync(VirtualClock clock, CancellationToken cancellationToken)
     {
         var (folder, text) = (_folder.FullName, ReadSpec());
         var input = new SpecInput
@@ -91,7 +91,7 @@ public sealed class HostedMachinesTests : IDisposable
             Names = SpecPlacement.Names(spec),
             Talos = spec.Talos,
             Kubernetes = spec.Kubernetes,
-            Time = VirtualClock.Leaping(),
+            Time = clock,
             RequestTimeout = SlipwayProcess.RequestTimeout,
         };
         return await RehearsalSession.StartAsync(machines, folder, input, null, cancellationToken);

@@ -33,7 +33,7 @@ public sealed class VerifyFaultsTests
         try
         {
             var cancellationToken = TestContext.Current.CancellationToken;
-            await using var session = await StartAsync(folder.FullName, cancellationToken);
+            await using var session = await StartAsync(VirtualClock.Leaping(), folder.FullName, cancellationToken);
             using (var journal = FileJournal.Start(session.Cluster.Folder, session.Cluster.Time))
             {
                 await new Runner(session.Cluster.Context(journal, new NoReporter())).RunAsync(cancellationToken);
@@ -104,7 +104,7 @@ public sealed class VerifyFaultsTests
             cancellationToken
         );
 
-    private static async Task<RehearsalSession> StartAsync(string folder, CancellationToken cancellationToken)
+    private static async Task<RehearsalSession> StartAsync(VirtualClock clock, string folder, CancellationToken cancellationToken)
     {
         const int Workers = 6;
         var spec =
@@ -134,7 +134,7 @@ public sealed class VerifyFaultsTests
                 Talos = new ReleaseVersion(1, 13, 9),
                 Kubernetes = new ReleaseVersion(1, 33, 5),
                 Filter = true,
-                Time = VirtualClock.Leaping(),
+                Time = clock,
                 RequestTimeout = SlipwayProcess.RequestTimeout,
                 Faults =
                 [

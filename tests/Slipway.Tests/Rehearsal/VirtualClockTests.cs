@@ -15,17 +15,49 @@ public sealed class VirtualClockTests
         Assert.Equal(clock.Start + clock.Elapsed, clock.GetUtcNow());
     }
 
-    [Fact]
-    public async Task An_in_memory_clock_waits_for_a_thread_that_runs_its_users_code()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Time_stands_still_while_a_thread_runs_code_of_the_clocks_user(bool inMemory)
     {
-        using var clock = VirtualClock.InMemory();
+        using var clock = inMemory ? VirtualClock.InMemory() : VirtualClock.Leaping();
         var deadline = Task.Delay(TimeSpan.FromSeconds(10), clock, TestContext.Current.CancellationToken);
 
-        // Longer than a leaping clock ever waits.
+        // Longer than a clock waits for the work of others.
         Thread.Sleep(1500);
 
         Assert.Equal(TimeSpan.Zero, clock.Elapsed);
         await deadline;
+    }
+
+    /// <summary>Kestrel starts such a thread for its heartbeat.</summary>
+    [Fact]
+    public async Task A_thread_that_a_user_has_started_for_good_does_not_hold_time()
+    {
+        using var clock = VirtualClock.Leaping();
+        using var end = new ManualResetEventSlim();
+        var thread = new Thread(() => end.Wait(CancellationToken.None));
+        thread.Start();
+        try
+        {
+            // Beside a user each of these would take half a minute.
+            await PassAsync(20).WaitAsync(TimeSpan.FromMinutes(5), TestContext.Current.CancellationToken);
+        }
+        finally
+        {
+            end.Set();
+            thread.Join();
+        }
+
+        Assert.Equal(TimeSpan.FromSeconds(20), clock.Elapsed);
+
+        async Task PassAsync(int seconds)
+        {
+            for (var i = 0; i < seconds; i++)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(1), clock, TestContext.Current.CancellationToken);
+            }
+        }
     }
 
     [Fact]
