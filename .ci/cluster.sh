@@ -1,19 +1,17 @@
 # shellcheck shell=bash
-# Sourced after prepare.sh: gets the programs of the tests' Kubernetes cluster, and talosctl, into .tools/cluster. They come out of packages
-# of conda-forge and Debian, which are unpacked there and never installed: containerd's package would start a service.
+# Sourced after prepare.sh: gets the programs of the tests' Kubernetes cluster into .tools/cluster. They come out of packages of
+# conda-forge and Debian, which are unpacked there and never installed: containerd's package would start a service.
 
 export SLIPWAY_CLUSTER_TOOLS="$SLIPWAY_ROOT/.tools/cluster"
-CLUSTER_CONDA=(kubernetes-server=1.34.3 kubernetes-node=1.34.3 etcd=3.4.16 talosctl=1.12.6)
+CLUSTER_CONDA=(kubernetes-server=1.34.3 kubernetes-node=1.34.3 etcd=3.4.16)
 CLUSTER_DEBIAN=(containerd containernetworking-plugins bash-static busybox-static)
 
-# prepare_cluster: fetches what is missing, and exports SLIPWAY_TALOSCTL.
 prepare_cluster() {
-  export SLIPWAY_TALOSCTL="$SLIPWAY_CLUSTER_TOOLS/talosctl"
   local stamp="${CLUSTER_CONDA[*]} ${CLUSTER_DEBIAN[*]}"
   [[ "$(cat "$SLIPWAY_CLUSTER_TOOLS/packages" 2>/dev/null)" != "$stamp" ]] || return 0
-  command -v micromamba >/dev/null || die "Kubernetes, etcd and talosctl come from conda-forge, and 'micromamba' is not on PATH" \
+  command -v micromamba >/dev/null || die "Kubernetes and etcd come from conda-forge, and 'micromamba' is not on PATH" \
     "install micromamba (one file; see the mamba project's installation guide), then run this again"
-  say "fetching Kubernetes, etcd, containerd and talosctl into .tools/cluster (250 MB, once) ..."
+  say "fetching Kubernetes, etcd and containerd into .tools/cluster (once) ..."
   # Made beside its place and renamed, so that an interrupted fetch leaves nothing that looks whole.
   local work="$SLIPWAY_CLUSTER_TOOLS.new" file
   rm -rf "$work"
@@ -23,7 +21,7 @@ prepare_cluster() {
   download_debian_packages "$work" 2>/dev/null || { apt-get update -qq && download_debian_packages "$work"; } ||
     die "could not fetch from Debian: ${CLUSTER_DEBIAN[*]}" "is this machine offline?"
   for file in "$work"/*.deb; do dpkg -x "$file" "$work/debian"; done
-  mv "$work"/conda/bin/{etcd,kube-{apiserver,controller-manager,scheduler,proxy},kubelet,talosctl} "$work/tools"
+  mv "$work"/conda/bin/{etcd,kube-{apiserver,controller-manager,scheduler,proxy},kubelet} "$work/tools"
   for file in bin/{containerd,containerd-shim-runc-v2,ctr,bash-static,busybox} cni/{ptp,host-local,loopback}; do
     mv "$(find "$work/debian" -type f -path "*/$file")" "$work/tools"
   done

@@ -33,9 +33,8 @@ ldconfig -p 2>/dev/null | grep -q libicuuc || export DOTNET_SYSTEM_GLOBALIZATION
 prepare_dotnet() {
   command -v dotnet >/dev/null || die ".NET SDK 10 is needed and 'dotnet' is not on PATH" \
     "install it from the .NET download page or your distribution, then run this again"
-  local version
-  version="$(cd "$SLIPWAY_ROOT" && dotnet --version 2>/dev/null)" || version="none"
-  [[ $version == 1[0-9].* ]] || die ".NET SDK 10 is needed; 'dotnet --version' says: $version"
+  (cd "$SLIPWAY_ROOT" && dotnet --version &>/dev/null) ||
+    die ".NET SDK 10.0 is needed; installed are: $(dotnet --list-sdks 2>/dev/null | cut -d ' ' -f 1 | paste -sd ' ' | grep . || echo none)"
 
   # The built program looks for the runtime at a few fixed places; tell it when dotnet lives elsewhere.
   local home
@@ -115,10 +114,12 @@ RELEASE_NEEDS=(
   "dpkg-shlibdeps dpkg-dev to find what the .deb depends on"
 )
 
-# What the suites that run without root need.
-TEST_NEEDS=(
+END_TO_END_NEEDS=(
   "chromium chromium to look at the status page"
   "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf fonts-dejavu-core to look at the status page"
+)
+
+UNIT_NEEDS=(
   "promtool prometheus to judge the node agent's metrics"
   "skopeo skopeo to read the extension's image as others do"
   "umoci umoci to unpack the extension's image as others do"
@@ -128,7 +129,7 @@ TEST_NEEDS=(
 
 KERNEL_TEST_NEEDS=(
   "${RELEASE_NEEDS[@]}"
-  "${TEST_NEEDS[@]}"
+  "${UNIT_NEEDS[@]}"
   "ip iproute2 by the tests of the XDP filter"
   "nft nftables to track connections on the flooded node"
   "dnsmasq dnsmasq-base to answer the DNS questions of probes"
@@ -139,12 +140,29 @@ KERNEL_TEST_NEEDS=(
   "/usr/lib/podman/netavark netavark by buildah, also for an image in which nothing runs"
 )
 
-prepare_test_programs() { need_all "${TEST_NEEDS[@]}"; }
+prepare_unit_tests() { need_all "${UNIT_NEEDS[@]}"; }
+prepare_end_to_end_tests() { need_all "${END_TO_END_NEEDS[@]}"; }
 
 prepare_kernel_tests() {
   [[ $(id -u) == 0 ]] || die "the filter's tests load programs into the kernel and make network namespaces: run this as root" \
     "'./test quick' needs no root"
   need_all "${KERNEL_TEST_NEEDS[@]}"
+}
+
+# prepare_conda_package NAME=VERSION: installs it into .tools/NAME.
+prepare_conda_package() {
+  local folder="$SLIPWAY_ROOT/.tools/${1%=*}"
+  [[ "$(cat "$folder/packages" 2>/dev/null)" != "$1" ]] || return 0
+  say "fetching ${1%=*} into .tools (once) ..."
+  rm -rf "$folder"
+  micromamba create -qy -p "$folder" --override-channels -c conda-forge "$1" >&2 ||
+    die "could not fetch from conda-forge: $1" "is micromamba missing, or this machine offline?"
+  printf '%s\n' "$1" >"$folder/packages"
+}
+
+prepare_talosctl() {
+  prepare_conda_package talosctl=1.12.6
+  export SLIPWAY_TALOSCTL="$SLIPWAY_ROOT/.tools/talosctl/bin/talosctl"
 }
 
 unpack_zip() {

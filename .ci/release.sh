@@ -6,17 +6,6 @@ export SLIPWAY_IMAGE="${SLIPWAY_IMAGE:-$SLIPWAY_ROOT/artifacts/image/slipway.tar
 BUILDAH="$SLIPWAY_ROOT/.tools/buildah"
 ACTIONLINT="$SLIPWAY_ROOT/.tools/actionlint/bin/actionlint"
 
-# prepare_conda_package NAME=VERSION: installs it into .tools/NAME.
-prepare_conda_package() {
-  local folder="$SLIPWAY_ROOT/.tools/${1%=*}"
-  [[ "$(cat "$folder/packages" 2>/dev/null)" != "$1" ]] || return 0
-  say "fetching ${1%=*} into .tools (once) ..."
-  rm -rf "$folder"
-  micromamba create -qy -p "$folder" --override-channels -c conda-forge "$1" >&2 ||
-    die "could not fetch from conda-forge: $1" "is micromamba missing, or this machine offline?"
-  printf '%s\n' "$1" >"$folder/packages"
-}
-
 prepare_buildah() { prepare_conda_package buildah=1.43.0; }
 prepare_actionlint() { prepare_conda_package actionlint=1.7.12; }
 

@@ -9,11 +9,11 @@ internal sealed class Daemon(string log, params string[] command) : IDisposable
 
     public int Id => _process.Id;
 
-    /// <summary>The path of a program that tests/cluster.sh has fetched.</summary>
+    /// <summary>The path of a program that ./test has fetched.</summary>
     public static string Tool(string name) =>
         Path.Combine(
             Environment.GetEnvironmentVariable("SLIPWAY_CLUSTER_TOOLS")
-                ?? throw new InvalidOperationException("the real cluster needs its programs and its own network: run tests/cluster.sh"),
+                ?? throw new InvalidOperationException("the real cluster needs its programs and its own network: run './test cluster'"),
             name
         );
 

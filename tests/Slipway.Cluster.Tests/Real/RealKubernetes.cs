@@ -49,7 +49,7 @@ internal sealed class RealKubernetes : IRehearsalSite, IAsyncDisposable
                 .All(link => link is "" || link.Contains("link/loopback") || link.Contains("@NONE"))
         )
         {
-            throw new InvalidOperationException("the real cluster needs a network of its own: run tests/cluster.sh");
+            throw new InvalidOperationException("the real cluster needs a network of its own: run './test cluster'");
         }
 
         _folder = Directory.CreateDirectory(folder).FullName;
