@@ -25,8 +25,6 @@ public sealed class TalosFirewallTests : IDisposable
     /// <summary>In the network of the validator's node, as Cilium has one there.</summary>
     private const string Proxy = "10.244.1.1";
 
-    private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(1500);
-
     private readonly VethPair _veth = new();
     private readonly ClusterSpec _spec = Spec();
 
@@ -107,7 +105,8 @@ public sealed class TalosFirewallTests : IDisposable
         using var sender = Socket(from, SocketType.Dgram);
         sender.SendTo([1], new IPEndPoint(IPAddress.Parse(Validator), port));
 
-        Assert.Equal(arrives, receiver.Poll(s_patience, SelectMode.SelectRead));
+        // A datagram that should not come gives no event to wait for.
+        Assert.Equal(arrives, receiver.Poll(TimeSpan.FromSeconds(arrives ? 60 : 1.5), SelectMode.SelectRead));
     }
 
     [Fact]
