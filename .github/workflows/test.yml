@@ -15,7 +15,8 @@ concurrency:
 jobs:
   quick:
     runs-on: ubuntu-24.04
-    timeout-minutes: 20
+    # Longer than the 25 minutes after which the suite names a test that hangs.
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@v4
         with:
@@ -40,7 +41,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v4
         with:
-          # The release is built with exactly this SDK. The job above takes the newest that global.json allows.
+          # This job builds and tests the release with exactly this SDK. The job above takes the newest that global.json allows.
           dotnet-version: 10.0.401
       - uses: mamba-org/setup-micromamba@v2
         with:
