@@ -115,7 +115,7 @@ RELEASE_NEEDS=(
 )
 
 END_TO_END_NEEDS=(
-  "chromium chromium to look at the status page"
+  "${SLIPWAY_CHROMIUM:-chromium} chromium to look at the status page"
   "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf fonts-dejavu-core to look at the status page"
 )
 
@@ -153,14 +153,20 @@ prepare_kernel_tests() {
 prepare_conda_package() {
   local folder="$SLIPWAY_ROOT/.tools/${1%=*}"
   [[ "$(cat "$folder/packages" 2>/dev/null)" != "$1" ]] || return 0
+  command -v micromamba >/dev/null || die "${1%=*} comes from conda-forge, and 'micromamba' is not on PATH" \
+    "install micromamba (one file; see the mamba project's installation guide), then run this again"
   say "fetching ${1%=*} into .tools (once) ..."
   rm -rf "$folder"
   micromamba create -qy -p "$folder" --override-channels -c conda-forge "$1" >&2 ||
-    die "could not fetch from conda-forge: $1" "is micromamba missing, or this machine offline?"
+    die "could not fetch from conda-forge: $1" "is this machine offline?"
   printf '%s\n' "$1" >"$folder/packages"
 }
 
 prepare_talosctl() {
+  if [[ -n ${SLIPWAY_TALOSCTL:-} ]]; then
+    [[ -x $SLIPWAY_TALOSCTL ]] || die "SLIPWAY_TALOSCTL=$SLIPWAY_TALOSCTL is not an executable file"
+    return
+  fi
   prepare_conda_package talosctl=1.12.6
   export SLIPWAY_TALOSCTL="$SLIPWAY_ROOT/.tools/talosctl/bin/talosctl"
 }
