@@ -58,6 +58,22 @@ public sealed class ConditionPollerTests
     }
 
     [Fact]
+    public async Task A_condition_whose_turn_comes_after_the_timeout_is_looked_at_once()
+    {
+        var slow = new TaskCompletionSource<Verdict>();
+        var looks = 0;
+        var others = Enumerable.Repeat(new Condition("slow", null, _ => slow.Task), new RunOptions().Parallelism);
+        var queued = new Condition("queued", null, _ => Task.FromResult(Verdict.Waiting($"look {++looks}")));
+        var poller = new ConditionPoller(_reporter, _time, new RunOptions());
+        var wait = poller.WaitAsync("phase", [.. others, queued], TimeSpan.FromMinutes(8), TestContext.Current.CancellationToken);
+
+        _time.Advance(TimeSpan.FromMinutes(9));
+        slow.SetResult(Verdict.Met);
+
+        Assert.Equal("look 1", (await Assert.ThrowsAsync<SlipwayException>(() => PassTimeAsync(wait))).Found);
+    }
+
+    [Fact]
     public async Task When_several_are_out_of_time_the_error_is_the_one_that_names_a_node()
     {
         var nameless = new Condition("the API answers", null, _ => Task.FromResult(Verdict.Waiting("no answer")));
@@ -118,14 +134,18 @@ public sealed class ConditionPollerTests
         }
     }
 
-    private async Task RunAsync(IReadOnlyList<Condition> conditions, TimeSpan timeout)
-    {
-        var wait = new ConditionPoller(_reporter, _time, new RunOptions()).WaitAsync(
-            "phase",
-            conditions,
-            timeout,
-            TestContext.Current.CancellationToken
+    private Task RunAsync(IReadOnlyList<Condition> conditions, TimeSpan timeout) =>
+        PassTimeAsync(
+            new ConditionPoller(_reporter, _time, new RunOptions()).WaitAsync(
+                "phase",
+                conditions,
+                timeout,
+                TestContext.Current.CancellationToken
+            )
         );
+
+    private async Task PassTimeAsync(Task wait)
+    {
         while (!wait.IsCompleted)
         {
             _time.Advance(TimeSpan.FromSeconds(1));

@@ -58,9 +58,19 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
         var backoff = new Backoff(time, options);
         while (true)
         {
+            await slots.WaitAsync(cancellationToken);
             // Only a look that begins after the timeout is the last. One that took minutes tells how things were long before it.
             var isLast = time.GetElapsedTime(started) >= timeout;
-            var verdict = await CheckAsync(condition, slots, cancellationToken);
+            Verdict verdict;
+            try
+            {
+                verdict = await CheckAsync(condition, cancellationToken);
+            }
+            finally
+            {
+                slots.Release();
+            }
+
             if (verdict != last)
             {
                 reporter.Report(
@@ -91,9 +101,8 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
         }
     }
 
-    private static async Task<Verdict> CheckAsync(Condition condition, SemaphoreSlim slots, CancellationToken cancellationToken)
+    private static async Task<Verdict> CheckAsync(Condition condition, CancellationToken cancellationToken)
     {
-        await slots.WaitAsync(cancellationToken);
         try
         {
             return await condition.Check(cancellationToken);
@@ -101,10 +110,6 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
         catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))
         {
             return Verdict.Waiting(LateAnswer.Describe(error));
-        }
-        finally
-        {
-            slots.Release();
         }
     }
 
