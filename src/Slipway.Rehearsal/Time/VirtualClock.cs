@@ -39,6 +39,10 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
     }
 
     /// <summary>A clock that jumps to the next timer whenever nobody works. Starts at the real present, in whole seconds.</summary>
+    /// <remarks>
+    /// The caller becomes a user, with all that it starts afterwards. That ends when an async method returns, so make the clock in the
+    /// method that goes on to use it, and not in an async helper.
+    /// </remarks>
     public static VirtualClock Leaping(DateTimeOffset? start = null) => new(start ?? Present(), isInMemory: false);
 
     /// <summary>

@@ -31,9 +31,12 @@ internal sealed class RehearsalBench : IAsyncDisposable
     public static Task<RehearsalBench> StartAsync(string talos, int controlPlanes = 1, int workers = 0, params Fault[] faults) =>
         StartAsync(talos, options => options with { ControlPlanes = controlPlanes, Workers = workers, Faults = faults });
 
-    public static async Task<RehearsalBench> StartAsync(string talos, Func<RehearsalOptions, RehearsalOptions> change)
+    /// <summary>Not async, so that the caller becomes a user of the clock.</summary>
+    public static Task<RehearsalBench> StartAsync(string talos, Func<RehearsalOptions, RehearsalOptions> change) =>
+        StartAsync(VirtualClock.Leaping(), talos, change);
+
+    private static async Task<RehearsalBench> StartAsync(VirtualClock clock, string talos, Func<RehearsalOptions, RehearsalOptions> change)
     {
-        var clock = VirtualClock.Leaping();
         var options = new RehearsalOptions
         {
             Talos = ReleaseVersion.Parse(talos),
