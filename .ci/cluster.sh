@@ -9,15 +9,12 @@ CLUSTER_DEBIAN=(containerd containernetworking-plugins bash-static busybox-stati
 prepare_cluster() {
   local stamp="${CLUSTER_CONDA[*]} ${CLUSTER_DEBIAN[*]}"
   [[ "$(cat "$SLIPWAY_CLUSTER_TOOLS/packages" 2>/dev/null)" != "$stamp" ]] || return 0
-  command -v micromamba >/dev/null || die "Kubernetes and etcd come from conda-forge, and 'micromamba' is not on PATH" \
-    "install micromamba (one file; see the mamba project's installation guide), then run this again"
   say "fetching Kubernetes, etcd and containerd into .tools/cluster (once) ..."
   # Made beside its place and renamed, so that an interrupted fetch leaves nothing that looks whole.
   local work="$SLIPWAY_CLUSTER_TOOLS.new" file
   rm -rf "$work"
   mkdir -p "$work/tools"
-  micromamba create -qy -p "$work/conda" --override-channels -c conda-forge "${CLUSTER_CONDA[@]}" >&2 ||
-    die "could not fetch from conda-forge: ${CLUSTER_CONDA[*]}" "is this machine offline?"
+  fetch_from_conda "$work/conda" "${CLUSTER_CONDA[@]}"
   download_debian_packages "$work" 2>/dev/null || { apt-get update -qq && download_debian_packages "$work"; } ||
     die "could not fetch from Debian: ${CLUSTER_DEBIAN[*]}" "is this machine offline?"
   for file in "$work"/*.deb; do dpkg -x "$file" "$work/debian"; done

@@ -149,16 +149,21 @@ prepare_kernel_tests() {
   need_all "${KERNEL_TEST_NEEDS[@]}"
 }
 
+# fetch_from_conda FOLDER NAME=VERSION...
+fetch_from_conda() {
+  command -v micromamba >/dev/null || die "'micromamba' is not on PATH, and is needed to fetch from conda-forge: ${*:2}" \
+    "install micromamba (one file; see the mamba project's installation guide), then run this again"
+  micromamba create -qy -p "$1" --override-channels -c conda-forge "${@:2}" >&2 ||
+    die "could not fetch from conda-forge: ${*:2}" "is this machine offline?"
+}
+
 # prepare_conda_package NAME=VERSION: installs it into .tools/NAME.
 prepare_conda_package() {
   local folder="$SLIPWAY_ROOT/.tools/${1%=*}"
   [[ "$(cat "$folder/packages" 2>/dev/null)" != "$1" ]] || return 0
-  command -v micromamba >/dev/null || die "${1%=*} comes from conda-forge, and 'micromamba' is not on PATH" \
-    "install micromamba (one file; see the mamba project's installation guide), then run this again"
   say "fetching ${1%=*} into .tools (once) ..."
   rm -rf "$folder"
-  micromamba create -qy -p "$folder" --override-channels -c conda-forge "$1" >&2 ||
-    die "could not fetch from conda-forge: $1" "is this machine offline?"
+  fetch_from_conda "$folder" "$1"
   printf '%s\n' "$1" >"$folder/packages"
 }
 
