@@ -23,9 +23,16 @@ internal sealed class RunClock(TimeProvider time, RunOptions options, RunLog? lo
     )
     {
         var (started, backoff) = (time.GetTimestamp(), StartBackoff());
-        while (await attempt(cancellationToken) is { } reason)
+        while (true)
         {
-            if (time.GetElapsedTime(started) >= timeout)
+            // Judged first: an attempt that outlasts the timeout may tell how things were long before it.
+            var isLast = time.GetElapsedTime(started) >= timeout;
+            if (await attempt(cancellationToken) is not { } reason)
+            {
+                return;
+            }
+
+            if (isLast)
             {
                 throw outOfTime(reason);
             }
