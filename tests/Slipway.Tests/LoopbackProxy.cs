@@ -29,6 +29,9 @@ internal sealed class LoopbackProxy : IAsyncDisposable
     /// <summary>Returns the address to connect to for a host, <see cref="Silent"/>, or null to refuse.</summary>
     public Func<string, string?> Route { get; set; } = host => host;
 
+    /// <summary>How long each connection takes to be made.</summary>
+    public TimeSpan Delay { get; init; }
+
     /// <summary><c>host:port</c> of each request.</summary>
     public ConcurrentQueue<string> Asked { get; } = [];
 
@@ -77,7 +80,7 @@ internal sealed class LoopbackProxy : IAsyncDisposable
 
             Asked.Enqueue($"{host}:{port}");
             var address = Route(host);
-            await Task.Delay(address == Silent ? Timeout.Infinite : 0, _stop.Token);
+            await Task.Delay(address == Silent ? Timeout.InfiniteTimeSpan : Delay, _stop.Token);
             if (!IPAddress.TryParse(address, out var ip) || !IPAddress.IsLoopback(ip))
             {
                 await WriteAsync(stream, isSocks ? [5, 2, 0, 1, 0, 0, 0, 0, 0, 0] : [.. "HTTP/1.1 403 Forbidden\r\n\r\n"u8]);

@@ -47,11 +47,13 @@ internal static class NetworkSearch
         ];
     }
 
+    /// <param name="requestTimeout">Connecting gets half of it, as in every call to a node.</param>
     /// <returns>Those that accept a connection, in the given order.</returns>
     /// <exception cref="SlipwayException">The proxy does not work, so nothing is known about the addresses.</exception>
     public static async Task<IReadOnlyList<string>> FindAsync(
         IReadOnlyList<string> addresses,
         ProxySettings proxy,
+        TimeSpan? requestTimeout,
         CancellationToken cancellationToken
     )
     {
@@ -60,7 +62,7 @@ internal static class NetworkSearch
         await Parallel.ForEachAsync(addresses, parallel, async (address, token) =>
         {
             using var enough = CancellationTokenSource.CreateLinkedTokenSource(token);
-            enough.CancelAfter(Patience);
+            enough.CancelAfter(requestTimeout / 2 ?? Patience);
             try
             {
                 await using var stream = await TcpDialer.ConnectAsync(address, TalosPort, proxy, enough.Token);

@@ -33,7 +33,7 @@ internal sealed class DiscoverCommand : SlipwayCommand
         var addresses = NetworkSearch.Expand(context.Get(_network)!);
         MaintenanceSurvey.ThrowIfEndpointsAreGiven(context);
         var proxy = ProxySettings.FromEnvironment(context.Environment.Variable);
-        var answering = await NetworkSearch.FindAsync(addresses, proxy, cancellationToken);
+        var answering = await NetworkSearch.FindAsync(addresses, proxy, RequestTimeoutSetting.Read(context), cancellationToken);
         var machines = (await MaintenanceSurvey.RunAsync(answering, context, cancellationToken)).Select(machine => machine.Seen).ToList();
         var known = await KnownNodesAsync(context, cancellationToken);
         var found = new Discovered(

@@ -22,6 +22,33 @@ public sealed class DiscoverCommandTests
         Assert.DoesNotContain("Configured", run.Out, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task With_a_longer_request_timeout_a_machine_that_is_slow_to_connect_is_not_overlooked()
+    {
+        using var block = LoopbackBlock.Claim(1, null);
+        using var listener = new TcpListener(block.Node(0), LoopbackBlock.TalosPort);
+        listener.Start();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        var serving = Record.ExceptionAsync(() => AnswerAsSshAsync(listener, stop.Token));
+        await using var proxy = new LoopbackProxy { Route = _ => $"{block.Node(0)}", Delay = TimeSpan.FromSeconds(2.5) };
+        var variables = new Dictionary<string, string> { ["HTTPS_PROXY"] = proxy.Url() };
+
+        var run = await CliRun.StartAsync(
+            TimeProvider.System,
+            variables,
+            Path.GetTempPath(),
+            "",
+            "discover",
+            "192.0.2.1",
+            "--request-timeout",
+            "2m"
+        );
+        await stop.CancelAsync();
+        await serving;
+
+        Assert.Contains("Not recognized: 192.0.2.1", run.Out, StringComparison.Ordinal);
+    }
+
     private static async Task AnswerAsSshAsync(TcpListener listener, CancellationToken cancellationToken)
     {
         while (true)
