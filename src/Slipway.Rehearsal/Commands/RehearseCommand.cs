@@ -41,7 +41,7 @@ internal sealed class RehearseCommand : SlipwayCommand
             "a cluster in the middle of an upgrade"
         ),
         new("slipway rehearse --chart ./cilium-1.16.19.tgz", "use Cilium's real chart"),
-        new("slipway secrets generate && slipway rehearse --secrets secrets.yaml", "reuse secrets, which saves generating an RSA key"),
+        new("slipway secrets generate && slipway rehearse --secrets secrets.yaml", "use the same secrets in each rehearsal"),
         new("slipway rehearse --fault never-back:w1", "simulate a machine that does not come back after a reboot"),
         new(
             "slipway rehearse --keep --dir ./lab",

@@ -48,7 +48,7 @@ internal sealed class RehearseOptions
 
     private readonly Option<string?> _secrets = new("--secrets")
     {
-        Description = "secrets file from 'slipway secrets generate' (default: new secrets, which takes a second or more)",
+        Description = "secrets file from 'slipway secrets generate' (default: new secrets)",
         HelpName = "path",
         CompletionSources = { FileCompletions.Source(".yaml", ".yml") },
     };
