@@ -2,7 +2,7 @@ using Slipway.Tests;
 using Xunit.v3;
 
 // Many tests wait for a virtual clock or for helm.
-[assembly: Parallelization(MaxThreads = 8)]
+[assembly: Parallelization(MaxThreads = 12)]
 [assembly: TestCollectionOrderer(typeof(TestOrder))]
 
 namespace Slipway.Tests;
@@ -10,7 +10,7 @@ namespace Slipway.Tests;
 internal sealed class TestOrder()
     : LongTestsFirst(
         ".Misfortunes",
-        ".RolloutTests",
+        "RolloutTests",
         ".HelmProcess",
         ".NodeLife",
         ".NetworkTrial",
@@ -20,6 +20,9 @@ internal sealed class TestOrder()
         ".EtcdRule",
         ".NodeDrain",
         ".ProbePods",
+        ".BrokenSpecs",
+        ".PatchFuzz",
+        ".Architecture.",
         ".Rehears",
         ".Daemon.",
         ".Stake."

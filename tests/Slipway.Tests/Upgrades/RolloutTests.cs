@@ -1,57 +1,16 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Failures;
-using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
-using Slipway.Core.Running;
 using Slipway.Core.Spec;
-using Slipway.Core.Validators;
 using Slipway.MachineConfig;
-using Slipway.MachineConfig.Versions;
-using Slipway.Rehearsal;
-using Slipway.Rehearsal.Kubernetes.Containers;
 using Slipway.Tests.Planning;
-using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Upgrades;
 
-/// <summary>Upgrades of four workers, of which w1 and w2 may be validators: when the next node goes down, and when it does not.</summary>
-public sealed partial class RolloutTests : IAsyncLifetime
+/// <summary>When the next node of an upgrade goes down, and when it does not.</summary>
+public sealed class RolloutTests : FourWorkers
 {
-    private static readonly ReleaseVersion Next = new(1, 14, 0);
-
-    /// <summary>From a reboot until a simulated validator votes again. It calls itself healthy two minutes earlier.</summary>
-    private static readonly TimeSpan CatchUp = TimeSpan.FromMinutes(13);
-
-    private readonly FakeCluster _world = new(controlPlanes: 1, workers: 4);
-
-    private readonly Dictionary<string, DateTimeOffset> _rebooted = [];
-
-    private readonly HashSet<string> _crashed = [];
-
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
-    private FakeNodeWork Work => _world.Work;
-
-    private IEnumerable<string> Upgraded => _world.Nodes.Values.Where(node => node.UpgradedTo.Count > 0).Select(node => node.Spec.Name);
-
-    public async ValueTask InitializeAsync()
-    {
-        await UpAsync();
-        foreach (var node in _world.Nodes.Values)
-        {
-            node.Boot = new BootObservation { Cmdline = "pti=on slab_nomerge", Uki = true };
-        }
-
-        _world.OnReboot = node => _rebooted[node.Spec.Name] = _world.Time.GetUtcNow();
-    }
-
-    public ValueTask DisposeAsync()
-    {
-        _world.Dispose();
-        return ValueTask.CompletedTask;
-    }
-
     [Theory]
     [InlineData(null)]
     [InlineData("registry.example/own:v1.14.0")]
@@ -67,7 +26,7 @@ public sealed partial class RolloutTests : IAsyncLifetime
 
         var first = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
         var second = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
-        File.Delete(_world.Folder.UpgradeRecord);
+        File.Delete(World.Folder.UpgradeRecord);
         var elsewhere = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
 
         Assert.Equal((FailureReason.Rejected, "upgrade"), (first.Reason, first.Phase));
@@ -83,10 +42,10 @@ public sealed partial class RolloutTests : IAsyncLifetime
     [Fact]
     public async Task A_node_that_lost_an_extension_stops_the_next_run_too()
     {
-        Want(node => node, [.. _world.Nodes.Keys]);
-        _world.Desired = _world.Desired with { Spec = _world.Desired.Spec with { Extensions = ["siderolabs/nvme-cli"] } };
-        _world.Nodes["cp1"].Boot = _world.Nodes["cp1"].Boot! with { Extensions = [new InstalledExtension("nvme-cli", "1")] };
-        _world.OnReboot = node => node.Boot = node.Boot! with { Extensions = [] };
+        Want(node => node, [.. World.Nodes.Keys]);
+        World.Desired = World.Desired with { Spec = World.Desired.Spec with { Extensions = ["siderolabs/nvme-cli"] } };
+        World.Nodes["cp1"].Boot = World.Nodes["cp1"].Boot! with { Extensions = [new InstalledExtension("nvme-cli", "1")] };
+        World.OnReboot = node => node.Boot = node.Boot! with { Extensions = [] };
         await Assert.ThrowsAsync<SlipwayException>(UpAsync);
 
         var second = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
@@ -99,7 +58,7 @@ public sealed partial class RolloutTests : IAsyncLifetime
     public async Task A_worker_on_which_the_image_failed_is_tried_again_alone()
     {
         Want(node => node, "w3");
-        _world.Nodes["w3"].FallsBack = true;
+        World.Nodes["w3"].FallsBack = true;
         await Assert.ThrowsAsync<SlipwayException>(UpAsync);
         Want(node => node, "w1", "w2", "w4");
 
@@ -112,7 +71,7 @@ public sealed partial class RolloutTests : IAsyncLifetime
     public async Task A_node_that_never_came_back_stops_the_next_run_until_the_operator_gives_it_up()
     {
         Want(node => node with { Profile = "rpc" }, "w1", "w2");
-        _world.OnReboot = node => node.IsDead = node.Spec.Name == "w1";
+        World.OnReboot = node => node.IsDead = node.Spec.Name == "w1";
         await Assert.ThrowsAsync<SlipwayException>(UpAsync);
 
         var second = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
@@ -128,12 +87,12 @@ public sealed partial class RolloutTests : IAsyncLifetime
     public async Task A_node_that_is_being_drained_when_another_fails_is_finished_and_no_other_is_begun()
     {
         Want(node => node, "w1", "w2", "w3", "w4");
-        _world.Nodes["w1"].FallsBack = true;
+        World.Nodes["w1"].FallsBack = true;
         Work.Put("w1", "early");
         Work.Put("w2", "late");
         Work.Denied["early"] = () => Work.IsOurs("w2") ? null : "not before w2 is being drained";
         Work.Denied["late"] = () => Since("w1") > TimeSpan.FromMinutes(10) ? null : "not before w1 has failed";
-        _world.Options = _world.Options with { Drain = new() { Timeout = TimeSpan.FromDays(2) } };
+        World.Options = World.Options with { Drain = new() { Timeout = TimeSpan.FromDays(2) } };
 
         var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
 
@@ -159,7 +118,7 @@ public sealed partial class RolloutTests : IAsyncLifetime
 
         await UpAsync();
 
-        Assert.True(_rebooted["w2"] - _rebooted["w1"] >= CatchUp, $"{_rebooted["w2"] - _rebooted["w1"]}");
+        Assert.True(Rebooted["w2"] - Rebooted["w1"] >= CatchUp, $"{Rebooted["w2"] - Rebooted["w1"]}");
         Assert.True(Since("w2") >= CatchUp);
         Assert.Empty(Work.Cordons);
     }
@@ -171,8 +130,8 @@ public sealed partial class RolloutTests : IAsyncLifetime
     public async Task A_validator_that_is_down_holds_up_the_others_until_the_operator_says_otherwise(string way)
     {
         await RunValidatorsAsync();
-        _crashed.Add("w2");
-        _world.Desired = _world.Desired with { Scope = new HashSet<string> { "w1" } };
+        Crashed.Add("w2");
+        World.Desired = World.Desired with { Scope = new HashSet<string> { "w1" } };
 
         var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
         Assert.Equal(("w1", "the validator of w2 does not run"), (error.Node, error.Found));
@@ -180,8 +139,8 @@ public sealed partial class RolloutTests : IAsyncLifetime
 
         var set = StatefulSet("w2");
         set.Content["spec"]!["replicas"] = way == "scaled to 0" ? 0 : 1;
-        await _world.ApplyAsync(set, Cancel);
-        _world.Options = _world.Options with
+        await World.ApplyAsync(set, Cancel);
+        World.Options = World.Options with
         {
             AtOnce = way == "--at-once 2" ? 2 : null,
             Drain = new() { RestartWindow = new() { SkipCatchUp = way == "--skip-catch-up" } },
@@ -194,12 +153,12 @@ public sealed partial class RolloutTests : IAsyncLifetime
     public async Task A_validator_that_is_down_already_goes_first()
     {
         await RunValidatorsAsync();
-        _crashed.Add("w2");
-        _world.OnNodeUpgrade = node => _crashed.Remove(node.Spec.Name);
+        Crashed.Add("w2");
+        World.OnNodeUpgrade = node => Crashed.Remove(node.Spec.Name);
 
         await UpAsync();
 
-        Assert.True(_rebooted["w1"] - _rebooted["w2"] >= CatchUp);
+        Assert.True(Rebooted["w1"] - Rebooted["w2"] >= CatchUp);
     }
 
     [Fact]
@@ -235,7 +194,7 @@ public sealed partial class RolloutTests : IAsyncLifetime
     {
         await RunValidatorsAsync();
         Work.Put("w1", "web");
-        Work.Denied["web"] = () => _crashed.Add("w2") ? "not yet" : null;
+        Work.Denied["web"] = () => Crashed.Add("w2") ? "not yet" : null;
 
         await Assert.ThrowsAsync<SlipwayException>(UpAsync);
 
@@ -246,7 +205,7 @@ public sealed partial class RolloutTests : IAsyncLifetime
     public async Task Plans_say_why_a_node_reboots()
     {
         Want(node => node, "w1");
-        var (desired, w2) = (_world.Desired, _world.Nodes["w2"].Spec);
+        var (desired, w2) = (World.Desired, World.Nodes["w2"].Spec);
         var config = Sample.Config(w2).Replace("    token", "    env: {A: b}\n    sysctls: {a: b}\n    token", StringComparison.Ordinal);
         var changed = desired with { Configs = new Dictionary<string, Sensitive>(desired.Configs) { ["w2"] = new(config) } };
 
@@ -255,66 +214,5 @@ public sealed partial class RolloutTests : IAsyncLifetime
 
         Assert.Equal(["reboots for Talos v1.14.0"], upgrade.Consequences);
         Assert.Equal(["reboots, because Talos applies machine.env only at boot"], reboot.Consequences);
-    }
-
-    /// <summary>Wants the next Talos on these nodes.</summary>
-    private void Want(Func<NodeSpec, NodeSpec> change, params string[] names) =>
-        _world.Desired = _world.Desired with
-        {
-            Spec = _world.Desired.Spec with
-            {
-                Nodes =
-                [
-                    .. _world.Desired.Spec.Nodes.Select(node => names.Contains(node.Name) ? change(node) with { Talos = Next } : node),
-                ],
-            },
-        };
-
-    /// <summary>A validator that was evicted starts again two minutes after its node is first seen uncordoned.</summary>
-    private async Task RunValidatorsAsync(bool hasStatefulSet = true)
-    {
-        string[] names = ["w1", "w2"];
-        Want(node => node with { Profile = "agave" }, names);
-        foreach (var name in names)
-        {
-            Work.Pods[name] = [Work.Put(name, $"{name}-0", "StatefulSet") with { Labels = _world.Desired.Spec.Policies.ValidatorPods }];
-            if (hasStatefulSet)
-            {
-                await _world.ApplyAsync(StatefulSet(name), Cancel);
-            }
-        }
-
-        var starts = new Dictionary<string, DateTimeOffset>();
-        _world.OnExec = new SimulatedValidators(
-            _world.Time,
-            (fault, node) => fault == Misconfiguration.ValidatorLeads && names.Contains(node) && !_crashed.Contains(node) && Runs(node),
-            node => _rebooted.ContainsKey(node) ? 1 : 0
-        ).Run;
-
-        // Each is seen once in its first boot.
-        Array.ForEach(names, name => _world.OnExec(name, Core.Validators.Effects.ValidatorRpc.Command(8899, "getHealth", "[]")));
-
-        bool Runs(string node) =>
-            Work.PodsOn(node).Any(pod => pod.Name == $"{node}-0")
-            || (
-                !Work.Cordons.ContainsKey(node)
-                && !starts.TryAdd(node, _world.Time.GetUtcNow().AddMinutes(2))
-                && _world.Time.GetUtcNow() >= starts[node]
-            );
-    }
-
-    private Core.Policies.Manifest StatefulSet(string node) =>
-        ValidatorManifest.Create(_world.Desired.Spec, _world.Nodes[node].Spec, new() { Image = "agave" })[^1];
-
-    private TimeSpan? Since(string node) => _rebooted.TryGetValue(node, out var at) ? _world.Time.GetUtcNow() - at : null;
-
-    private Task<RunReport> UpAsync() => _world.UpAsync(Cancel);
-
-    private async Task DieAsync(string step)
-    {
-        using var journal = FileJournal.Start(_world.Folder, _world.Time);
-        await Assert.ThrowsAsync<InterruptingJournal.KilledException>(() =>
-            new Runner(_world.Context(new InterruptingJournal(journal, step))).RunAsync(Cancel)
-        );
     }
 }

@@ -1,20 +1,16 @@
 using Slipway.Core.Failures;
-using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Reboots.Effects;
 using Slipway.Core.Reporting;
-using Slipway.Core.Running;
 using Slipway.Core.Spec;
 
 namespace Slipway.Tests.Upgrades;
 
-/// <summary>The same rules for reboots that an operator asks for.</summary>
-public sealed partial class RolloutTests
+/// <summary>Reboots that an operator asks for keep the rules of an upgrade.</summary>
+public sealed class RebootRolloutTests : FourWorkers
 {
-    private RunContext Look => _world.Context(new ReadOnlyJournal(_world.Folder.Path));
-
-    private IEnumerable<string> Warnings => _world.Reporter.Events.OfType<Notice>().Select(notice => notice.Message);
+    private IEnumerable<string> Warnings => World.Reporter.Events.OfType<Notice>().Select(notice => notice.Message);
 
     [Theory]
     [InlineData("as it is")]
@@ -26,7 +22,7 @@ public sealed partial class RolloutTests
         await Assert.ThrowsAsync<SlipwayException>(UpAsync);
         if (way == "without a record")
         {
-            File.Delete(_world.Folder.UpgradeRecord);
+            File.Delete(World.Folder.UpgradeRecord);
         }
         else if (way != "as it is")
         {
@@ -37,7 +33,7 @@ public sealed partial class RolloutTests
 
         Assert.Equal((FailureReason.Rejected, "w1"), (error.Reason, error.Node));
         Assert.Contains("nowatchdog", error.Found, StringComparison.Ordinal);
-        Assert.Equal(["w1"], _rebooted.Keys);
+        Assert.Equal(["w1"], Rebooted.Keys);
         Assert.True(Work.IsOurs("w1"));
     }
 
@@ -46,7 +42,7 @@ public sealed partial class RolloutTests
     {
         WantArgument();
         await Assert.ThrowsAsync<SlipwayException>(UpAsync);
-        _world.Desired = _world.Desired with { Scope = new HashSet<string> { "w1" } };
+        World.Desired = World.Desired with { Scope = new HashSet<string> { "w1" } };
 
         await Record.ExceptionAsync(UpAsync);
         Assert.True(Work.IsOurs("w1"));
@@ -62,8 +58,8 @@ public sealed partial class RolloutTests
     {
         WantArgument();
         var boot = new BootObservation { Cmdline = "pti=on nowatchdog", Extensions = [new("nvme-cli", "1")] };
-        _world.Nodes["w1"].Boot = boot;
-        _world.OnReboot = node => node.Boot = lost == "nvme-cli" ? boot with { Extensions = [] } : boot with { Cmdline = "pti=on" };
+        World.Nodes["w1"].Boot = boot;
+        World.OnReboot = node => node.Boot = lost == "nvme-cli" ? boot with { Extensions = [] } : boot with { Cmdline = "pti=on" };
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => RebootAsync("w1", "w2"));
 
@@ -79,7 +75,7 @@ public sealed partial class RolloutTests
 
         await RebootAsync("w1", "w2");
 
-        Assert.Equal(["w1", "w2"], _rebooted.Keys);
+        Assert.Equal(["w1", "w2"], Rebooted.Keys);
         Assert.Empty(Work.Cordons);
     }
 
@@ -89,10 +85,10 @@ public sealed partial class RolloutTests
     [InlineData(null, null, false)]
     public async Task Two_systems_that_look_alike_are_told_apart_by_their_boot_entries(string? entry, string? other, bool isSame)
     {
-        var w1 = _world.Nodes["w1"];
+        var w1 = World.Nodes["w1"];
         await UpgradeByHandAsync(w1, "registry.example/own:v1.14.0");
         var boot = w1.Boot = w1.Boot! with { Entry = entry };
-        _world.OnReboot = node => (node.Talos, node.Boot) = (Next, boot with { Entry = other });
+        World.OnReboot = node => (node.Talos, node.Boot) = (Next, boot with { Entry = other });
 
         var error = await Record.ExceptionAsync(BootFormerAsync);
 
@@ -109,20 +105,20 @@ public sealed partial class RolloutTests
     public async Task A_validator_that_only_the_cluster_knows_counts(string unknown, bool isLeftOut, bool hasStatefulSet)
     {
         await RunValidatorsAsync(hasStatefulSet);
-        _world.Nodes[unknown].Labels[ValidatorNodes.LabelKey] = hasStatefulSet ? "" : ValidatorNodes.LabelValue;
-        _rebooted["w2"] = _world.Time.GetUtcNow();
-        var behind = _rebooted["w2"];
+        World.Nodes[unknown].Labels[ValidatorNodes.LabelKey] = hasStatefulSet ? "" : ValidatorNodes.LabelValue;
+        Rebooted["w2"] = World.Time.GetUtcNow();
+        var behind = Rebooted["w2"];
         Want(node => node with { Profile = null }, unknown);
-        var spec = _world.Desired.Spec;
-        _world.Desired = _world.Desired with
+        var spec = World.Desired.Spec;
+        World.Desired = World.Desired with
         {
             Spec = spec with { Nodes = [.. spec.Nodes.Where(node => !isLeftOut || node.Name != unknown)] },
         };
-        _world.Options = _world.Options with { Drain = new() { RestartWindow = new() { Skip = true } } };
+        World.Options = World.Options with { Drain = new() { RestartWindow = new() { Skip = true } } };
 
         await RebootAsync("w1");
 
-        Assert.True(_rebooted["w1"] - behind > TimeSpan.FromMinutes(9), $"{_rebooted["w1"] - behind}");
+        Assert.True(Rebooted["w1"] - behind > TimeSpan.FromMinutes(9), $"{Rebooted["w1"] - behind}");
     }
 
     [Theory]
@@ -131,12 +127,12 @@ public sealed partial class RolloutTests
     public async Task A_healthy_validator_is_not_down_for_an_early_shred_or_for_telling_little(bool votes, string shreds)
     {
         await RunValidatorsAsync();
-        var usual = _world.OnExec!;
-        _world.OnExec = (node, words) =>
+        var usual = World.OnExec!;
+        World.OnExec = (node, words) =>
             Asks(words, "getMaxShredInsertSlot") ? new(0, $"HTTP/1.0 200 OK\r\n\r\n{shreds}")
             : !votes && Asks(words, "getVoteAccounts") ? new(0, "HTTP/1.0 200 OK\r\n\r\n" + """{"result":{"current":[],"delinquent":[]}}""")
             : usual(node, words);
-        _world.Options = _world.Options with { Drain = new() { RestartWindow = new() { Skip = true } } };
+        World.Options = World.Options with { Drain = new() { RestartWindow = new() { Skip = true } } };
 
         await RebootAsync("w1");
 
@@ -163,7 +159,7 @@ public sealed partial class RolloutTests
 
         await UpAsync();
 
-        Assert.Equal(upgrades, _world.Nodes["w1"].UpgradedTo.Count);
+        Assert.Equal(upgrades, World.Nodes["w1"].UpgradedTo.Count);
     }
 
     private void WantArgument()
@@ -179,15 +175,6 @@ public sealed partial class RolloutTests
 
     private async Task RebootAsync(params string[] names) =>
         await RunAsync(
-            await NodeReboots.PrepareAsync(Look, [.. _world.Desired.Spec.Nodes.Where(node => names.Contains(node.Name))], Cancel)
+            await NodeReboots.PrepareAsync(Look, [.. World.Desired.Spec.Nodes.Where(node => names.Contains(node.Name))], Cancel)
         );
-
-    private async Task BootFormerAsync() =>
-        await RunAsync(await NodeReboots.PrepareOtherEntryAsync(Look, _world.Desired.Spec.Nodes.First(node => node.Name == "w1"), Cancel));
-
-    private async Task RunAsync(NodeReboots reboots)
-    {
-        using var journal = FileJournal.Start(_world.Folder, _world.Time);
-        await new Runner(_world.Context(journal), reboots.Phases).RunAsync(Cancel);
-    }
 }

@@ -3,7 +3,6 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
-using Slipway.Core.Ports;
 using Slipway.Core.Reboots.Effects;
 using Slipway.Core.Upgrades.Effects;
 using Slipway.MachineConfig;
@@ -13,13 +12,9 @@ using Slipway.Tests.Running;
 namespace Slipway.Tests.Upgrades;
 
 /// <summary>A change keeps its way back.</summary>
-public sealed partial class RolloutTests
+public sealed class WayBackRolloutTests : FourWorkers
 {
-    private const string Own = "registry.example/own:v1.14.0";
-
     private static readonly ReleaseVersion Former = new(1, 13, 9);
-
-    private FakeNode W1 => _world.Nodes["w1"];
 
     private int RebootsOfW1 => Work.Log.Count(line => line == "w1 reboots");
 
@@ -28,7 +23,7 @@ public sealed partial class RolloutTests
     {
         Want(node => node, "w1");
         UpgradeMark? mark = null;
-        _world.OnNodeUpgrade = _ => mark = UpgradeMarkJson.Read(_world.UpgradeMarks.GetValueOrDefault("w1"));
+        World.OnNodeUpgrade = _ => mark = UpgradeMarkJson.Read(World.UpgradeMarks.GetValueOrDefault("w1"));
 
         await UpAsync();
 
@@ -42,7 +37,7 @@ public sealed partial class RolloutTests
     {
         Want(node => node, "w1");
         (W1.UpgradeRepliesToLose, W1.UpgradesToLose) = hasArrived ? (1, 0) : (0, 1);
-        _world.Agent = pod => pod with { Started = $"after {RebootsOfW1} reboots" };
+        World.Agent = pod => pod with { Started = $"after {RebootsOfW1} reboots" };
 
         await UpAsync();
 
@@ -85,7 +80,7 @@ public sealed partial class RolloutTests
         await FailOnW1Async();
         if (elsewhere)
         {
-            File.Delete(_world.Folder.UpgradeRecord);
+            File.Delete(World.Folder.UpgradeRecord);
         }
 
         var refused = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
@@ -134,7 +129,7 @@ public sealed partial class RolloutTests
         W1.FallsBack = true;
         await KillInInstallerAsync();
         await W1.RebootAsync(Cancel);
-        await Task.Delay(TimeSpan.FromMinutes(5), _world.Time, Cancel);
+        await Task.Delay(TimeSpan.FromMinutes(5), World.Time, Cancel);
 
         var refused = await Assert.ThrowsAsync<SlipwayException>(BootFormerAsync);
 
@@ -147,7 +142,7 @@ public sealed partial class RolloutTests
     public async Task A_system_that_has_never_been_ready_counts_as_failed(bool failsAtOnce)
     {
         Want(node => node, "w1");
-        _world.OnReboot = node => node.NeverReady = failsAtOnce;
+        World.OnReboot = node => node.NeverReady = failsAtOnce;
         Assert.Equal(failsAtOnce, await Record.ExceptionAsync(UpAsync) is SlipwayException);
         W1.NeverReady = true;
         Want(node => node with { InstallerImage = Own, Extensions = ["agent"] }, "w1");
@@ -163,7 +158,7 @@ public sealed partial class RolloutTests
     {
         (W1.FallsBack, W1.UpgradesToLose) = (how == "does not boot", how == "never arrives" ? 3 : 0);
         await FailOnW1Async();
-        var (upgrade, now) = (await PlanUpgradeAsync(), _world.Time.GetUtcNow());
+        var (upgrade, now) = (await PlanUpgradeAsync(), World.Time.GetUtcNow());
 
         var record = RepairHistory.Review(RepairHistory.Fail(new(), upgrade, hasBegun: true, how, now), new Plan([upgrade], []), now);
 
@@ -247,15 +242,9 @@ public sealed partial class RolloutTests
         W1.OnWritten = () => throw new InterruptingJournal.KilledException();
         await Assert.ThrowsAsync<InterruptingJournal.KilledException>(UpAsync);
         W1.OnWritten = null;
-        File.Delete(_world.Folder.UpgradeRecord);
+        File.Delete(World.Folder.UpgradeRecord);
     }
 
     private async Task<PlannedAction> PlanUpgradeAsync() =>
         Assert.Single((await ClusterStatus.GatherAsync(Look, Cancel)).Pending.Actions, action => action.Phase == PhaseIds.Upgrade);
-
-    private async Task UpgradeByHandAsync(FakeNode node, string image)
-    {
-        await node.UpgradeAsync(new PulledImage(image, DoesTheRest: true), _ => { }, Cancel);
-        await Task.Delay(TimeSpan.FromMinutes(5), _world.Time, Cancel);
-    }
 }
