@@ -28,7 +28,7 @@ die() {
 }
 
 # A slim Debian has no ICU, and the SDK then refuses to start; nothing of ours needs a culture.
-ldconfig -p 2>/dev/null | grep -q libicuuc || export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
+[[ "$(ldconfig -p 2>/dev/null)" == *libicuuc* ]] || export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
 
 prepare_dotnet() {
   command -v dotnet >/dev/null || die ".NET SDK 10 is needed and 'dotnet' is not on PATH" \
@@ -115,6 +115,7 @@ RELEASE_NEEDS=(
 )
 
 END_TO_END_NEEDS=(
+  "clang clang to build the library that kills slipway at a line of its journal"
   "${SLIPWAY_CHROMIUM:-chromium} chromium to look at the status page"
   "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf fonts-dejavu-core to look at the status page"
 )

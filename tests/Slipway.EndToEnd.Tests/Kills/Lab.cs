@@ -136,14 +136,21 @@ internal sealed class Lab : IAsyncDisposable
     public Task<SlipwayProcess> RunAsync(CrashPoint? crash, params string[] args) =>
         crash is null
             ? SlipwayProcess.RunQuicklyAsync(Folder, args)
-            : SlipwayProcess.RunAsync(
-                new SlipwayProcess.Start
-                {
-                    // It has slipway's commands, and dies on demand.
-                    Program = $"{SlipwayProcess.Program}-rehearsal",
-                    Folder = Folder,
-                    Variables = new Dictionary<string, string> { [CrashPoint.Variable] = crash.ToString() },
-                },
-                args
-            );
+            : SlipwayProcess.RunAsync(new SlipwayProcess.Start { Folder = Folder, Variables = VariablesToKillAt(crash) }, args);
+
+    /// <summary>An effect lies between its two lines of the journal. kill-at-write.c reads these variables.</summary>
+    private static Dictionary<string, string> VariablesToKillAt(CrashPoint crash)
+    {
+        var (variable, text) =
+            crash.Stage == CrashStage.Intended
+                ? ("KILL_AFTER_WRITING", $"\"kind\":\"intend\",\"effect\":{crash.Effect},")
+                : ("KILL_BEFORE_WRITING", $"\"kind\":\"done\",\"effect\":{crash.Effect}}}");
+        // LD_PRELOAD cannot hold a path with a space.
+        return new()
+        {
+            ["LD_LIBRARY_PATH"] = AppContext.BaseDirectory,
+            ["LD_PRELOAD"] = "kill-at-write.so",
+            [variable] = text,
+        };
+    }
 }
