@@ -41,7 +41,7 @@ public abstract class TestCluster : IAsyncLifetime
 
         """;
 
-    private readonly KubernetesConnector _connector = new(TimeProvider.System);
+    private readonly KubernetesConnector _connector = new(TimeProvider.System) { RequestTimeout = SlipwayProcess.RequestTimeout };
     private int _scratches;
 
     /// <summary>Has cluster.yaml; commands run here.</summary>

@@ -7,7 +7,7 @@ namespace Slipway.Talos.Connections;
 /// cref="System.Net.Security.SslStream"/> reports only a general I/O error.
 /// </summary>
 /// <param name="report">Called with the error, because HTTP/2 does not always report it; with null when the server has answered.</param>
-internal sealed class LateRefusalStream(Stream inner, Action<TlsFailedException?> report) : ConnectionStream
+internal sealed class LateRefusalStream(Stream inner, TimeProvider time, Action<TlsFailedException?> report) : ConnectionStream
 {
     /// <summary>Real time: it only covers the moment that another thread needs to report.</summary>
     private static readonly TimeSpan s_readerDelay = TimeSpan.FromSeconds(2);
@@ -68,7 +68,7 @@ internal sealed class LateRefusalStream(Stream inner, Action<TlsFailedException?
         catch (IOException error) when (error is not TlsFailedException && IsFromTls(error))
         {
             // Once a read has taken the alert, writes fail without a reason, and can do so before that read returns.
-            await Task.WhenAny(_alert.Task, Task.Delay(s_readerDelay, TimeProvider.System, cancellationToken));
+            await Task.WhenAny(_alert.Task, Task.Delay(s_readerDelay, time, cancellationToken));
             if (_alert.Task.IsCompleted)
             {
                 throw await _alert.Task;

@@ -62,7 +62,7 @@ internal sealed class TlsDialer(TalosTarget target, TalosCredentials credentials
                     ? await WithBouncyCastleAsync(tcp, cancellationToken)
                     : await WithSslStreamAsync(tcp, credentials.Identity, cancellationToken);
             Volatile.Write(ref _tcp, tcp);
-            return new LateRefusalStream(tls, failure => Volatile.Write(ref _lateFailure, failure));
+            return new LateRefusalStream(tls, TimeProvider.System, failure => Volatile.Write(ref _lateFailure, failure));
         }
         catch
         {

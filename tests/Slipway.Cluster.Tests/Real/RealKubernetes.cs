@@ -5,6 +5,7 @@ using System.Threading.Channels;
 using Slipway.Core.Access;
 using Slipway.Core.Cilium;
 using Slipway.Core.Failures;
+using Slipway.EndToEnd.Tests;
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Kubernetes;
 using Slipway.MachineConfig.Versions;
@@ -89,7 +90,7 @@ internal sealed class RealKubernetes : IRehearsalSite, IAsyncDisposable
         _orders.Writer.TryWrite(() =>
         {
             _controlPlane = new ControlPlane(birth, config["cluster"]!, _folder);
-            _api = new KubernetesApiClient(_controlPlane.Admin, TimeProvider.System);
+            _api = new KubernetesApiClient(_controlPlane.Admin, TimeProvider.System, SlipwayProcess.RequestTimeout);
         });
     }
 
@@ -207,7 +208,7 @@ internal sealed class RealKubernetes : IRehearsalSite, IAsyncDisposable
         if (TalosNodeUpdate.Create(node, kubelet) is var wanted && !JsonNode.DeepEquals(wanted, node))
         {
             var access = kubelet.ControlPlane ? _controlPlane!.Admin : AccessOf(kubelet.Name);
-            using var client = new KubernetesApiClient(access, TimeProvider.System);
+            using var client = new KubernetesApiClient(access, TimeProvider.System, SlipwayProcess.RequestTimeout);
             await SendAsync(HttpMethod.Put, $"/api/v1/nodes/{kubelet.Name}", wanted, client);
         }
     }

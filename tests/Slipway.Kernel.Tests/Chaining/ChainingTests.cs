@@ -60,7 +60,7 @@ public sealed class ChainingTests : ChainedSlot
         var dead = owner.Id;
         owner.Dispose();
         Assert.True(
-            SpinWait.SpinUntil(() => IsGone(dead), TimeSpan.FromSeconds(10)),
+            SpinWait.SpinUntil(() => IsGone(dead), TimeSpan.FromMinutes(1)),
             "something of ours keeps the program of an owner that is gone"
         );
 

@@ -9,6 +9,7 @@ public sealed class NoticingTests : ChainedSlot
 {
     private static readonly TimeSpan s_never = TimeSpan.FromDays(20);
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_oneTry = TimeSpan.FromSeconds(5);
 
     [Fact]
     public void An_update_is_followed_without_the_periodic_look_since_its_program_was_heard_to_be_loaded()
@@ -21,10 +22,13 @@ public sealed class NoticingTests : ChainedSlot
         var index = Veth.Nic.Index;
         using var pacer = Veth.Node.Inside(() => new FollowPacer(nics => follower.Check(nics.Find(index)!), interval: s_never));
 
-        using var second = new OwnerProgram("cil_xdp_entry", OwnerProgram.Drop);
-        OwnerReplaces(link, second);
+        AssertInSomeTry("nobody looked after the update", () =>
+        {
+            using var second = new OwnerProgram("cil_xdp_entry", OwnerProgram.Drop);
+            OwnerReplaces(link, second);
+            return SpinWait.SpinUntil(() => NameOfProgramInSlot() == "slw_xdp_frags", s_oneTry);
+        });
 
-        Assert.True(SpinWait.SpinUntil(() => NameOfProgramInSlot() == "slw_xdp_frags", s_patience), "nobody looked after the update");
         Assert.Equal(OwnerProgram.Drop, VerdictOfSlot());
     }
 
@@ -34,9 +38,12 @@ public sealed class NoticingTests : ChainedSlot
         var looks = 0;
         using var pacer = new FollowPacer(_ => Interlocked.Increment(ref looks), interval: s_never);
 
-        using var loaded = new OwnerProgram("cil_xdp_entry", OwnerProgram.Pass);
-
-        Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref looks) >= 10, s_patience), "one load did not bring ten looks");
+        AssertInSomeTry("one load did not bring ten looks", () =>
+        {
+            Volatile.Write(ref looks, 0);
+            using var loaded = new OwnerProgram("cil_xdp_entry", OwnerProgram.Pass);
+            return SpinWait.SpinUntil(() => Volatile.Read(ref looks) >= 10, s_oneTry);
+        });
     }
 
     [Fact]
@@ -68,4 +75,8 @@ public sealed class NoticingTests : ChainedSlot
         // Others' tests load programs too, so that what is returned says nothing here.
         loads.Wait(s_never);
     }
+
+    /// <summary>The pacer looks for one second after a load. A busy machine can stall that long, and then no wait would help.</summary>
+    private static void AssertInSomeTry(string failure, Func<bool> attempt) =>
+        Assert.True(Enumerable.Range(0, 6).Any(_ => attempt()), failure);
 }

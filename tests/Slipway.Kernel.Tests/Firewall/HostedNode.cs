@@ -86,9 +86,10 @@ internal sealed class HostedNode : IDisposable
     }
 
     /// <param name="size">Of the packet, from its IP header on. It must not be split.</param>
-    public bool PodReaches(HostedNode other, int size) => Arrives(_pod, other._pod, other.PodAddress, 7000, size);
+    public void AssertPodReaches(bool expected, HostedNode other, int size) =>
+        AssertArrives(expected, _pod, other._pod, other.PodAddress, 7000, size);
 
-    public static bool Arrives(NetworkNamespace from, NetworkNamespace to, string address, int port, int size = 100)
+    public static void AssertArrives(bool expected, NetworkNamespace from, NetworkNamespace to, string address, int port, int size = 100)
     {
         const int IpAndUdpHeaders = 28;
         using var receiver = to.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp));
@@ -96,7 +97,7 @@ internal sealed class HostedNode : IDisposable
         using var sender = from.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp));
         sender.DontFragment = true;
         sender.SendTo(new byte[size - IpAndUdpHeaders], receiver.LocalEndPoint!);
-        return receiver.Poll(TimeSpan.FromMilliseconds(1500), SelectMode.SelectRead);
+        Datagrams.AssertArrives(expected, receiver);
     }
 
     public void Dispose()

@@ -42,10 +42,10 @@ public sealed class RoutedNodesTests : IDisposable
 
         Assert.True((bool)values["autoDirectNodeRoutes"]!);
         Assert.Equal((works, works), (ControlPlane.TryDirectRoute(Validator), Validator.TryDirectRoute(ControlPlane)));
-        Assert.Equal(works, ControlPlane.PodReaches(Validator, PodRouting.For(spec).PodMtu));
+        ControlPlane.AssertPodReaches(works, Validator, PodRouting.For(spec).PodMtu);
         Assert.Equal(works, !NetworkFit.CheckNewCluster(spec, "cluster.yaml").Any());
         // The nodes themselves reach each other either way, which is why nothing else would show it.
-        Assert.True(HostedNode.Arrives(ControlPlane.Host, Validator.Host, Validator.Address, 8001));
+        HostedNode.AssertArrives(true, ControlPlane.Host, Validator.Host, Validator.Address, 8001);
     }
 
     [Theory]
@@ -59,9 +59,9 @@ public sealed class RoutedNodesTests : IDisposable
         StartTunnel($"{values["tunnelPort"] ?? 8472}", values);
 
         var largest = PodRouting.For(spec).PodMtu;
-        Assert.True(ControlPlane.PodReaches(Validator, largest));
-        Assert.True(Validator.PodReaches(ControlPlane, largest));
-        Assert.False(ControlPlane.PodReaches(Validator, largest + 1));
+        ControlPlane.AssertPodReaches(true, Validator, largest);
+        Validator.AssertPodReaches(true, ControlPlane, largest);
+        ControlPlane.AssertPodReaches(false, Validator, largest + 1);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class RoutedNodesTests : IDisposable
     {
         StartTunnel("4789", Build(Routed, "mtu: 1500, tunnel: vxlan").Values);
 
-        Assert.False(ControlPlane.PodReaches(Validator, 100));
+        ControlPlane.AssertPodReaches(false, Validator, 100);
     }
 
     /// <summary>Whoever reaches the port can put packets into the pods' network. VXLAN's lies among the ports of a validator.</summary>
@@ -80,9 +80,9 @@ public sealed class RoutedNodesTests : IDisposable
     {
         Build(Routed, $"mtu: 1500, tunnel: {tunnel}");
 
-        Assert.True(HostedNode.Arrives(_hoster, Validator.Host, Validator.Address, 8473));
-        Assert.False(HostedNode.Arrives(_hoster, Validator.Host, Validator.Address, port));
-        Assert.True(HostedNode.Arrives(ControlPlane.Host, Validator.Host, Validator.Address, port));
+        HostedNode.AssertArrives(true, _hoster, Validator.Host, Validator.Address, 8473);
+        HostedNode.AssertArrives(false, _hoster, Validator.Host, Validator.Address, port);
+        HostedNode.AssertArrives(true, ControlPlane.Host, Validator.Host, Validator.Address, port);
     }
 
     private void StartTunnel(string port, JsonObject values)

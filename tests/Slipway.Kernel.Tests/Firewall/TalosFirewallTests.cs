@@ -105,8 +105,7 @@ public sealed class TalosFirewallTests : IDisposable
         using var sender = Socket(from, SocketType.Dgram);
         sender.SendTo([1], new IPEndPoint(IPAddress.Parse(Validator), port));
 
-        // A datagram that should not come gives no event to wait for.
-        Assert.Equal(arrives, receiver.Poll(TimeSpan.FromSeconds(arrives ? 60 : 1.5), SelectMode.SelectRead));
+        Datagrams.AssertArrives(arrives, receiver);
     }
 
     [Fact]

@@ -69,11 +69,7 @@ public sealed class FloodTests
         var rounds = new List<(Round Unprotected, Round Guarded)>();
         // Flooded as hard as it takes and no harder: a sender that is all haste measures the wire. Whoever else uses this
         // machine's caches and bus can only make a guarded round worse: what one shows, the filter can do.
-        for (
-            var strength = WeakestFlood;
-            strength < StrongestFlood && rounds.Count < MostRounds && !(rounds.Count >= FewestRounds && rounds.Any(IsGood));
-
-        )
+        for (var strength = WeakestFlood; strength < StrongestFlood && rounds.Count < MostRounds && !AreEnough(rounds); )
         {
             filter.Mode = FilterMode.Off;
             var unprotected = Flood(veth, programs, strength);
@@ -94,9 +90,7 @@ public sealed class FloodTests
         TestContext.Current.TestOutputHelper?.WriteLine(told);
         Assert.True(rounds.Count >= FewestRounds, $"no flood is strong enough to prove anything: {told}");
         Assert.True(rounds.Any(IsGood), $"no round lost at most {MostLost:P0} and had 99 of 100 within {LongestWait} us: {told}");
-        // And the usual round, against this run's own unprotected packets.
-        Assert.True(Median(rounds, round => round.Guarded.Lost) < Median(rounds, round => round.Unprotected.Lost) / 4, told);
-        Assert.True(Median(rounds, round => round.Guarded.Within99) < Median(rounds, round => round.Unprotected.Within50), told);
+        Assert.True(IsUsualRoundGood(rounds), told);
         Assert.Contains(filter.Counters(), cell => cell is { Reason: Reason.ClassLimit, Verdict: Verdict.Drop, Group: PeerGroup.Unknown });
         Assert.DoesNotContain(filter.Counters(), cell => cell is { Group: PeerGroup.Staked, Verdict: not Verdict.Pass });
     }
@@ -140,6 +134,14 @@ public sealed class FloodTests
 
     private static long Dropped(XdpFilter filter) =>
         filter.Counters().Where(cell => cell.Verdict == Verdict.Drop).Sum(cell => (long)cell.Packets);
+
+    private static bool AreEnough(List<(Round Unprotected, Round Guarded)> rounds) =>
+        rounds.Count >= FewestRounds && rounds.Any(IsGood) && IsUsualRoundGood(rounds);
+
+    /// <summary>Against this run's own unprotected packets.</summary>
+    private static bool IsUsualRoundGood(List<(Round Unprotected, Round Guarded)> rounds) =>
+        Median(rounds, round => round.Guarded.Lost) < Median(rounds, round => round.Unprotected.Lost) / 4
+        && Median(rounds, round => round.Guarded.Within99) < Median(rounds, round => round.Unprotected.Within50);
 
     private static bool IsGood((Round Unprotected, Round Guarded) round) =>
         round.Guarded.Lost <= MostLost

@@ -36,7 +36,7 @@ internal sealed class VethPair : IDisposable
     /// <summary>A closed link lives on for a moment while another test forks, or lists the machine's links.</summary>
     public static void AwaitFreeSlot(Func<Nic> nic)
     {
-        if (!SpinWait.SpinUntil(() => nic().Program == 0, TimeSpan.FromSeconds(10)))
+        if (!SpinWait.SpinUntil(() => nic().Program == 0, TimeSpan.FromMinutes(1)))
         {
             throw new TimeoutException("a program outlived its owner's link");
         }

@@ -4,7 +4,7 @@ using Slipway.Core.Benchmarks;
 using Slipway.Core.Benchmarks.Effects;
 using Slipway.Core.Spec;
 using Slipway.Kernel.Tests.Machine;
-using Slipway.Kubernetes;
+using Slipway.Tests;
 using Slipway.Tests.Rehearsal.Kubernetes;
 
 namespace Slipway.Kernel.Tests.Probe;
@@ -62,7 +62,7 @@ public sealed class NetworkBenchTests
         );
 
         Assert.Equal(2, told);
-        Assert.Empty(await new KubernetesConnector(TimeProvider.System).Connect(rehearsed.Access).OwnedAsync("v1", "Pod", Token));
+        Assert.Empty(await PatientConnector.Create().Connect(rehearsed.Access).OwnedAsync("v1", "Pod", Token));
     }
 
     private static async Task<RehearsedCluster> StartAsync(NamespacePods containers)
@@ -79,7 +79,7 @@ public sealed class NetworkBenchTests
         CancellationToken cancellationToken
     )
     {
-        var cluster = new KubernetesConnector(TimeProvider.System).Connect(rehearsed.Access);
+        var cluster = PatientConnector.Create().Connect(rehearsed.Access);
         var program = await File.ReadAllBytesAsync(Probes.File, Token);
         var bench = new NetworkBench(cluster, new PolicySpec(), TimeProvider.System, tell);
         return NetworkFigures.Create(await bench.RunAsync("worker-1", "worker-2", program, cancellationToken));

@@ -74,7 +74,7 @@ public sealed class ProbeProgramTests
     {
         using var veth = new VethPair();
         using var server = new Probes.Server(veth.Node);
-        Assert.Equal(ProbeOutcome.Answered, Wait(() => Probes.Ask(veth.World, "connect", $"{Server}:8001")).Outcome);
+        Assert.Equal(ProbeOutcome.Answered, Wait(() => Probes.Ask(veth.World, "connect", $"{Server}:8001", "--timeout", "30000")).Outcome);
 
         string[] datagram = ["datagram", Server, "--port", "8001", "--size", "100"];
         Assert.Equal(ProbeOutcome.TimedOut, Probes.Ask(veth.World, [.. datagram, "--key", "8", "--timeout", "100"]).Outcome);
@@ -100,7 +100,7 @@ public sealed class ProbeProgramTests
         using var veth = new VethPair();
         Filter(veth.Node, "tcp dport 8899 drop");
 
-        Assert.Equal(ProbeOutcome.Refused, Probes.Ask(veth.World, "connect", $"{Server}:8900").Outcome);
+        Assert.Equal(ProbeOutcome.Refused, Probes.Ask(veth.World, "connect", $"{Server}:8900", "--timeout", "30000").Outcome);
         Assert.Equal(ProbeOutcome.Unreachable, Probes.Ask(veth.World, "connect", "192.0.2.1:8900").Outcome);
         var dropped = Probes.Ask(veth.World, "connect", $"{Server}:8899", "--timeout", "300");
         Assert.Equal(ProbeOutcome.TimedOut, dropped.Outcome);
@@ -167,7 +167,7 @@ public sealed class ProbeProgramTests
             server.WaitForExit();
         }
 
-        AnswerReport Resolve(string name) => Probes.Ask(veth.World, "resolve", name, "--server", Server);
+        AnswerReport Resolve(string name) => Probes.Ask(veth.World, "resolve", name, "--server", Server, "--timeout", "30000");
     }
 
     [Fact]

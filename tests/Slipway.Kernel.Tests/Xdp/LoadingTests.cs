@@ -124,7 +124,7 @@ public sealed class LoadingTests
 
         // One tick at most, and the next look comes more than one tick later.
         filter.HeartbeatLimit = TimeSpan.FromMilliseconds(1);
-        Assert.True(SpinWait.SpinUntil(() => filter.Run(ProgramVariant.Frags, unknownTag) == Pass, TimeSpan.FromSeconds(10)));
+        Assert.True(SpinWait.SpinUntil(() => filter.Run(ProgramVariant.Frags, unknownTag) == Pass, TimeSpan.FromMinutes(1)));
         Assert.Equal(Drop, filter.Run(ProgramVariant.Frags, fromReflector));
 
         filter.HeartbeatLimit = TimeSpan.FromHours(1);

@@ -3,7 +3,6 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
-using Slipway.Kubernetes;
 using Slipway.Tests.Rehearsal.Kubernetes;
 
 namespace Slipway.Tests.Cilium;
@@ -61,7 +60,7 @@ public sealed class ReleaseComparisonTests
     public async Task Edits_are_found_without_a_write(string data, string edit, string expected)
     {
         await using var rehearsed = await RehearsedCluster.StartAsync();
-        using var clusters = new KubernetesConnector(TimeProvider.System);
+        using var clusters = PatientConnector.Create();
         var (cluster, release) = (clusters.Connect(rehearsed.Access), Release(Head + data));
         var id = new ManifestId("v1", "ConfigMap", "kube-system", "one");
         Assert.Single((await ReleaseComparison.FindDriftAsync(cluster, release, Token)).Deleted);

@@ -21,7 +21,7 @@ public sealed class StoredRunsTests : IAsyncLifetime
     private const string Former = "former/configs/cp1.yaml";
 
     private readonly CommandFolder _folder = new();
-    private readonly KubernetesConnector _connector = new(TimeProvider.System);
+    private readonly KubernetesConnector _connector = PatientConnector.Create();
     private RehearsedCluster _cluster = null!;
     private ClusterSession _session = null!;
     private ICluster _api = null!;

@@ -12,7 +12,6 @@ using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
-using Slipway.Kubernetes;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Commands;
 using Slipway.Rehearsal.Kubernetes.Containers;
@@ -133,7 +132,7 @@ public sealed class GuardTrialTests
         using var time = VirtualClock.Leaping();
         var probes = new RecordedProbes();
         await using var rehearsed = await RehearsedCluster.StartAsync(time, containers: probes);
-        using var connector = new KubernetesConnector(TimeProvider.System);
+        using var connector = PatientConnector.Create();
         using var cluster = BusyPort.Create(connector.Connect(rehearsed.Access), time);
         await rehearsed.RunAgentAsync("worker-1");
         await rehearsed.RunAgentAsync("worker-2");

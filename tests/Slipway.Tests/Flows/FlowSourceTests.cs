@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Flows.Effects;
-using Slipway.Kubernetes;
 using Slipway.Rehearsal.Kubernetes.Containers;
 using Slipway.Tests.Rehearsal.Kubernetes;
 
@@ -21,7 +20,7 @@ public sealed class FlowSourceTests
             await rehearsed.PostAsync("/api/v1/namespaces/kube-system/pods", Agent(node));
         }
 
-        using var connector = new KubernetesConnector(TimeProvider.System);
+        using var connector = PatientConnector.Create();
         using var cluster = connector.Connect(rehearsed.Access);
         while ((await cluster.FindPodsAsync("kube-system", "k8s-app=cilium", Token)).Count(pod => pod.Ready) < 2)
         {

@@ -27,7 +27,7 @@ public sealed class FallbackTests : IDisposable
         await using var cluster = await RehearsedCluster.StartAsync();
         await using var stand = StandIn.On(cluster);
         var access = cluster.Access with { Server = Silent, Fallbacks = [new Uri(cluster.Access.Server)] };
-        using var connector = new KubernetesConnector(TimeProvider.System);
+        using var connector = PatientConnector.Create();
         var kubernetes = connector.Connect(access);
 
         await stand.Helm.UpgradeAsync(stand.Target with { Access = access }, stand.Upgrade, Cancel);
@@ -41,7 +41,7 @@ public sealed class FallbackTests : IDisposable
     public async Task When_nobody_answers_the_error_names_the_endpoint_and_the_next_call_tries_it_again()
     {
         await using var cluster = await RehearsedCluster.StartAsync();
-        using var connector = new KubernetesConnector(TimeProvider.System);
+        using var connector = PatientConnector.Create();
         var kubernetes = connector.Connect(cluster.Access with { Fallbacks = [new Uri(Silent)] });
 
         cluster.Api.Available = false;

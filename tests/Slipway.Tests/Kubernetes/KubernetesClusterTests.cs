@@ -3,7 +3,6 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
-using Slipway.Kubernetes;
 using Slipway.Tests.Cilium;
 using Slipway.Tests.Rehearsal.Kubernetes;
 
@@ -61,7 +60,7 @@ public sealed class KubernetesClusterTests
     {
         await using var rehearsed = await RehearsedCluster.StartAsync();
         using var stranger = new TestPki();
-        using var cluster = new KubernetesConnector(TimeProvider.System).Connect(stranger.Access(rehearsed.Api.EndPoint));
+        using var cluster = PatientConnector.Create().Connect(stranger.Access(rehearsed.Api.EndPoint));
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => cluster.NodesAsync(Token));
 
@@ -94,5 +93,5 @@ public sealed class KubernetesClusterTests
         Assert.Contains(workloads, workload => workload is { Kind: "Deployment", Name: "cilium-operator", Current: true });
     }
 
-    private static ICluster Connect(RehearsedCluster rehearsed) => new KubernetesConnector(TimeProvider.System).Connect(rehearsed.Access);
+    private static ICluster Connect(RehearsedCluster rehearsed) => PatientConnector.Create().Connect(rehearsed.Access);
 }

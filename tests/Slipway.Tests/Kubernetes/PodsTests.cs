@@ -33,8 +33,9 @@ public sealed class PodsTests
         Assert.Equal(FailureReason.NotFound, gone.Reason);
         var closed = await Assert.ThrowsAsync<SlipwayException>(() => cluster.GetFromPodAsync(pod, 1, "/metrics", Token));
         Assert.Contains("connection refused", closed.Message, StringComparison.Ordinal);
+        using var impatient = new KubernetesConnector(TimeProvider.System).Connect(rehearsed.Access);
         var stuck = await Assert.ThrowsAsync<SlipwayException>(() =>
-            cluster.ExecAsync(pod, "web", ["cat"], "never ends"u8.ToArray(), TimeSpan.FromSeconds(1), Token)
+            impatient.ExecAsync(pod, "web", ["cat"], "never ends"u8.ToArray(), TimeSpan.FromSeconds(1), Token)
         );
         Assert.Equal(FailureReason.TimedOut, stuck.Reason);
     }
@@ -70,7 +71,7 @@ public sealed class PodsTests
         return rehearsed;
     }
 
-    private static ICluster Connect(RehearsedCluster rehearsed) => new KubernetesConnector(TimeProvider.System).Connect(rehearsed.Access);
+    private static ICluster Connect(RehearsedCluster rehearsed) => PatientConnector.Create().Connect(rehearsed.Access);
 
     private static Task<CommandResult> RunAsync(ICluster cluster, ClusterPod pod, params string[] command) =>
         cluster.ExecAsync(pod, "web", command, default, TimeSpan.FromSeconds(30), Token);

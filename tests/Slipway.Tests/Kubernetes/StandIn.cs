@@ -2,7 +2,6 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
-using Slipway.Kubernetes;
 using Slipway.Kubernetes.Helm;
 using Slipway.MachineConfig;
 using Slipway.Tests.Cilium;
@@ -58,7 +57,7 @@ internal sealed class StandIn : IAsyncDisposable
 
     public async Task<ReleaseObservation?> FindReleaseAsync()
     {
-        using var clusters = new KubernetesConnector(TimeProvider.System);
+        using var clusters = PatientConnector.Create();
         return await clusters
             .Connect(Target.Access)
             .FindReleaseAsync(Target.Namespace, Target.Release, TestContext.Current.CancellationToken);

@@ -2,7 +2,6 @@ using System.Net;
 using Microsoft.AspNetCore.Http;
 using Slipway.Core.Failures;
 using Slipway.Core.Ports;
-using Slipway.Kubernetes;
 using Slipway.Rehearsal.Kubernetes.Http;
 using Slipway.Tests.Rehearsal.Kubernetes;
 
@@ -91,7 +90,7 @@ public sealed class StrangeAnswersTests
             call => call.Response.WriteAsync(answer(call.Request), Token),
             Token
         );
-        using var cluster = new KubernetesConnector(TimeProvider.System).Connect(pki.Access(server.EndPoint));
+        using var cluster = PatientConnector.Create().Connect(pki.Access(server.EndPoint));
         return await ask(cluster);
     }
 }

@@ -15,6 +15,16 @@ public sealed class EnforcementSwitchTests : IDisposable
             program,
             $"#!/bin/bash\n[[ $4 == *Enabled && ! -e {Calls}.busy ]] && {{ touch {Calls}.busy; exit 1; }}\necho \"$3 $4\" >> {Calls}\n"
         );
+        // The pause between two tries is left out. A trial's timer sleeps until the test deletes its link.
+        Executables.Write(
+            Path.Combine(_folder.FullName, "sleep"),
+            $"""
+            #!/bin/bash
+            link="{_folder.FullName}/sleeps-$1"
+            [[ $1 == 2 ]] || ln -s /proc/$PPID "$link"
+            while [[ -L $link ]]; do command -p sleep 0.05; done
+            """
+        );
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -26,16 +36,36 @@ public sealed class EnforcementSwitchTests : IDisposable
     [Fact]
     public async Task A_trial_ends_by_itself_and_not_by_the_timer_of_an_older_one()
     {
-        await RunAsync(EnforcementSwitch.Begin(7, TimeSpan.FromSeconds(0.5), "a"));
-        // Its timer ends after the first one's would have changed something.
-        await RunAsync(EnforcementSwitch.Begin(8, TimeSpan.FromSeconds(1.5), "b"));
-        string[] calls;
-        while (!(calls = await File.ReadAllLinesAsync(Calls, Token)).Contains("8 PolicyAuditMode=Enabled"))
-        {
-            await Task.Delay(50, Token);
-        }
+        await RunAsync(EnforcementSwitch.Begin(7, TimeSpan.FromSeconds(70), "a"));
+        await RunAsync(EnforcementSwitch.Begin(8, TimeSpan.FromSeconds(80), "b"));
+        string[] begun = ["7 PolicyAuditMode=Disabled", "8 PolicyAuditMode=Disabled"];
 
-        Assert.Equal(["7 PolicyAuditMode=Disabled", "8 PolicyAuditMode=Disabled", "8 PolicyAuditMode=Enabled"], calls);
+        await FireTimerAsync(seconds: 70);
+        Assert.Equal(begun, await File.ReadAllLinesAsync(Calls, Token));
+
+        await FireTimerAsync(seconds: 80);
+        Assert.Equal(begun.Append("8 PolicyAuditMode=Enabled"), await File.ReadAllLinesAsync(Calls, Token));
+    }
+
+    /// <summary>Wakes the shell that sleeps this long, and waits for its end.</summary>
+    private async Task FireTimerAsync(int seconds)
+    {
+        var link = Path.Combine(_folder.FullName, $"sleeps-{seconds}");
+        await UntilAsync(() => Directory.Exists(link));
+        var shell = new FileInfo(link).LinkTarget;
+        File.Delete(link);
+        // A process that has ended has no working folder, also while nobody has reaped it.
+        await UntilAsync(() => !Directory.Exists($"{shell}/cwd"));
+    }
+
+    private static async Task UntilAsync(Func<bool> isMet)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        patience.CancelAfter(TimeSpan.FromMinutes(2));
+        while (!isMet())
+        {
+            await Task.Delay(50, patience.Token);
+        }
     }
 
     /// <summary>In a container, /tmp is its own.</summary>

@@ -5,7 +5,6 @@ using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Probes;
 using Slipway.Core.Probes.Effects;
-using Slipway.Kubernetes;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Commands;
 using Slipway.Rehearsal.Kubernetes.Containers;
@@ -25,7 +24,7 @@ public sealed class ProbePodsTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _rehearsed = await RehearsedCluster.StartAsync(_time, containers: new PatientContainers());
-        _cluster = BusyPort.Create(new KubernetesConnector(TimeProvider.System).Connect(_rehearsed.Access), _time);
+        _cluster = BusyPort.Create(PatientConnector.Create().Connect(_rehearsed.Access), _time);
         await _rehearsed.RunAgentAsync("worker-1");
         await _rehearsed.RunAgentAsync("worker-2");
     }

@@ -1,7 +1,6 @@
 using System.Net;
 using Slipway.Core.Operating;
 using Slipway.Core.Spec;
-using Slipway.Kubernetes;
 using Slipway.Tests.Pki;
 using Slipway.Tests.Rehearsal.Kubernetes;
 
@@ -18,7 +17,7 @@ public sealed class TakenEndpointTests
     public async Task Nothing_is_installed_if_that_address_is_to_be_the_virtual_IP(bool isVirtual)
     {
         await using var stranger = await RehearsedCluster.StartAsync();
-        using var connector = new KubernetesConnector(TimeProvider.System);
+        using var connector = PatientConnector.Create();
         using var world = new FakeCluster(controlPlanes: 1, workers: 0);
         var (spec, address) = (world.Desired.Spec, IPAddress.Parse("10.0.0.10"));
         world.Endpoint = connector.Connect(stranger.Access with { Ca = TestSecrets.Bundle.Etcd.Certificate });

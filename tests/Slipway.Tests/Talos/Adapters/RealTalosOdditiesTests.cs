@@ -86,14 +86,20 @@ public sealed class RealTalosOdditiesTests
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        await using var fleet = new FleetOf(((IPEndPoint)listener.LocalEndpoint).Port, deadline: TimeSpan.FromSeconds(0.5));
+        await using var fleet = new FleetOf(((IPEndPoint)listener.LocalEndpoint).Port);
+        // Connections cannot be counted instead: on a busy machine a call can run out of time before it has dialled.
+        var beginningsAndFailures = 0;
+        fleet.Deadlines = _ =>
+        {
+            Interlocked.Increment(ref beginningsAndFailures);
+            return TimeSpan.FromSeconds(0.5);
+        };
 
         var seen = await fleet.Node.ObserveAsync(ObservationDepth.Stage, Cancel);
 
         Assert.True(seen.Failure!.IsLate);
         Assert.Contains("--request-timeout", seen.Failure.Message, StringComparison.Ordinal);
-        using var first = await listener.AcceptSocketAsync(Cancel);
-        Assert.True(listener.Pending(), "there was no second attempt");
+        Assert.Equal(2 + 2, beginningsAndFailures);
     }
 
     [Theory]

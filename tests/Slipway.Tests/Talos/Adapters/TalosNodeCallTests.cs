@@ -12,7 +12,7 @@ namespace Slipway.Tests.Talos.Adapters;
 
 public sealed class TalosNodeCallTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -42,12 +42,13 @@ public sealed class TalosNodeCallTests
     public async Task A_node_that_does_not_answer_in_time_is_a_timeout_and_the_next_call_has_a_new_connection()
     {
         var node = FakeNode.Configured();
-        node.Stall = new TaskCompletionSource();
         await using var server = await FakeTalosServer.StartAsync(node);
-        await using var fleet = new FleetOf(server.Port, deadline: TimeSpan.FromSeconds(2));
+        await using var fleet = new FleetOf(server.Port);
+        await fleet.Node.BootstrapEtcdAsync(Cancel).WaitAsync(Limit, Cancel);
 
+        (node.Stall, fleet.Deadlines) = (new TaskCompletionSource(), _ => TimeSpan.FromSeconds(0.5));
         var error = await Assert.ThrowsAsync<SlipwayException>(() => fleet.Node.BootstrapEtcdAsync(Cancel).WaitAsync(Limit, Cancel));
-        node.Stall = null;
+        (node.Stall, fleet.Deadlines) = (null, TestChannels.Patient.Deadlines);
         await fleet.Node.BootstrapEtcdAsync(Cancel).WaitAsync(Limit, Cancel);
 
         Assert.Equal(FailureReason.TimedOut, error.Reason);

@@ -170,7 +170,12 @@ public sealed class EndpointTests
     private static TalosFleet CreateFleet(LoopbackProxy proxy, TimeSpan connectTimeout, params FakeTalosServer[] endpoints)
     {
         var identity = TestPki.Cluster.EcdsaClient("os:admin");
-        var channels = new TalosChannelFactory { Proxy = ProxySettings.FromUrl(proxy.Url()), ConnectTimeout = connectTimeout };
+        var channels = new TalosChannelFactory
+        {
+            Proxy = ProxySettings.FromUrl(proxy.Url()),
+            ConnectTimeout = connectTimeout,
+            Deadlines = TestChannels.Patient.Deadlines,
+        };
         return new TalosFleet(TestPki.Time, TestPki.Cluster.Ca.Certificate, () => identity, channels)
         {
             Endpoints = new TalosEndpoints([.. endpoints.Select(server => new TalosEndpoint("127.0.0.1", server.Port))]),

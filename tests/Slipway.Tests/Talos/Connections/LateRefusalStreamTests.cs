@@ -1,4 +1,5 @@
 using System.Security.Authentication;
+using Microsoft.Extensions.Time.Testing;
 using Slipway.Talos.Connections;
 using Slipway.Talos.Tls;
 
@@ -9,7 +10,7 @@ public sealed class LateRefusalStreamTests
     [Fact]
     public async Task A_write_that_fails_before_the_read_has_the_reason_of_the_read()
     {
-        await using var stream = new LateRefusalStream(new RefusedStream(), _ => { });
+        await using var stream = new LateRefusalStream(new RefusedStream(), new FakeTimeProvider(), _ => { });
 
         var write = stream.WriteAsync(new byte[1], TestContext.Current.CancellationToken).AsTask();
         var read = stream.ReadAsync(new byte[1], TestContext.Current.CancellationToken).AsTask();

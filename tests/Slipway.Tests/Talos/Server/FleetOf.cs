@@ -11,18 +11,14 @@ internal sealed class FleetOf : IAsyncDisposable
 {
     private readonly TalosFleet _fleet;
 
-    public FleetOf(int port, PemPair? identity = null, string? fingerprint = null, TimeSpan? deadline = null)
+    public FleetOf(int port, PemPair? identity = null, string? fingerprint = null)
     {
         var pair = identity ?? TestPki.Cluster.EcdsaClient("os:admin");
         _fleet = new TalosFleet(
             TestPki.Time,
             TestPki.Cluster.Ca.Certificate,
             () => pair,
-            new TalosChannelFactory
-            {
-                ConnectTimeout = TestChannels.Patient.ConnectTimeout,
-                Deadlines = method => deadline ?? RpcDeadlines.ForMethod(method),
-            }
+            new TalosChannelFactory { ConnectTimeout = TestChannels.Patient.ConnectTimeout, Deadlines = method => Deadlines(method) }
         );
         Node = _fleet.Node(
             new NodeSpec
@@ -38,6 +34,9 @@ internal sealed class FleetOf : IAsyncDisposable
     }
 
     public ITalosNode Node { get; }
+
+    /// <summary>By the name of the method. It is asked when a call begins, and again for the message of a call that failed.</summary>
+    public Func<string, TimeSpan> Deadlines { get; set; } = TestChannels.Patient.Deadlines;
 
     public ValueTask DisposeAsync() => _fleet.DisposeAsync();
 }

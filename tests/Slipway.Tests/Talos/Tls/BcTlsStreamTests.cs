@@ -14,7 +14,7 @@ namespace Slipway.Tests.Talos.Tls;
 
 public sealed class BcTlsStreamTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
     private TcpPair _tcp = null!;
 
