@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Reflection;
 using System.Text.Json.Nodes;
 using Slipway.Cli;
 using Slipway.Core.Cilium;
@@ -154,23 +153,6 @@ public sealed class GuardTrialTests
             TestContext.Current.CancellationToken
         );
         return (answer, [.. probes.Commands]);
-    }
-
-    /// <summary>An interface of which one member is used.</summary>
-#pragma warning disable CA1852 // The runtime derives the port's class from this one.
-    internal class Stub : DispatchProxy
-#pragma warning restore CA1852
-    {
-        private Func<object> _answer = null!;
-
-        public static T Create<T>(Func<object> answer)
-        {
-            var stub = Create<T, Stub>();
-            ((Stub)(object)stub!)._answer = answer;
-            return stub;
-        }
-
-        protected override object Invoke(MethodInfo? targetMethod, object?[]? args) => _answer();
     }
 
     private sealed class RecordedProbes : IContainers

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
 using Slipway.Core.Policies;
@@ -146,31 +145,42 @@ public sealed class ProbePodsTests : IAsyncLifetime
         Assert.Equal("container probe: ImagePullBackOff: no such image", error.Found);
     }
 
-    private ICluster Admitting(Func<JsonNode?, string?> refusal)
+    [Fact]
+    public async Task A_pod_that_started_during_a_slow_answer_of_the_API_is_not_called_late()
     {
-        var cluster = DispatchProxy.Create<ICluster, Admission>();
-        (((Admission)(object)cluster).Cluster, ((Admission)(object)cluster).Refusal) = (_cluster, refusal);
-        return cluster;
+        var looks = 0;
+        var slow = Stub.Create<ICluster>(
+            (method, args) =>
+                args is [_, string labels, _] && labels.StartsWith($"{ProbeMarks.Label}=", StringComparison.Ordinal) && looks++ == 0
+                    ? AnswerLateAsync()
+                    : method.Invoke(_cluster, args)
+        );
+
+        await using var probes = await ProbePods.PlaceAsync(slow, new byte[1], [new("client", "worker-1")], false, _time, Token);
+
+        Assert.Equal(2, looks);
+
+        async Task<IReadOnlyList<ClusterPod>> AnswerLateAsync()
+        {
+            await Task.Delay(TimeSpan.FromSeconds(100), _time, Token);
+            return [];
+        }
     }
+
+    /// <summary>Refuses pods by their container's resources, which the rehearsed API never does.</summary>
+    private ICluster Admitting(Func<JsonNode?, string?> refuse) =>
+        Stub.Create<ICluster>(
+            (method, args) =>
+                args is [Manifest { Id.Kind: "Pod" } pod, _] && refuse(pod.Content["spec"]!["containers"]![0]!["resources"]) is { } refusal
+                    ? throw new SlipwayException(FailureReason.PermissionDenied, refusal)
+                    : method.Invoke(_cluster, args)
+        );
 
     private Task<ProbePods> PlaceAsync(string node, bool alone = false) =>
         ProbePods.PlaceAsync(_cluster, new byte[1], [new ProbePod("client", node)], alone, _time, Token);
 
     private async Task<IEnumerable<string>> NodesWithProbesAsync() =>
         (await _cluster.OwnedAsync("v1", "Pod", Token)).Select(pod => (string)pod.Live["spec"]!["nodeName"]!).Order();
-
-    /// <summary>Refuses pods by their container's resources, which the rehearsed API never does.</summary>
-    internal class Admission : DispatchProxy
-    {
-        public ICluster Cluster { get; set; } = null!;
-
-        public Func<JsonNode?, string?> Refusal { get; set; } = _ => null;
-
-        protected override object? Invoke(MethodInfo? method, object?[]? args) =>
-            args is [Manifest { Id.Kind: "Pod" } pod, _] && Refusal(pod.Content["spec"]!["containers"]![0]!["resources"]) is { } refusal
-                ? throw new SlipwayException(FailureReason.PermissionDenied, refusal)
-                : method!.Invoke(Cluster, args);
-    }
 
     /// <summary>They take every command, and do nothing.</summary>
     private sealed class PatientContainers : IContainers

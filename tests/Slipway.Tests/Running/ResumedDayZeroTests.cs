@@ -1,4 +1,3 @@
-using System.Reflection;
 using Slipway.Core.Cilium;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
@@ -56,7 +55,7 @@ public sealed class ResumedDayZeroTests : RunTests
         var silent = new RunContext
         {
             Desired = run.Desired,
-            Ports = run.Ports with { Clusters = DispatchProxy.Create<IClusterConnector, SilentApi>() },
+            Ports = run.Ports with { Clusters = Stub.Create<IClusterConnector>(SilentApi) },
             Options = run.Options,
             Folder = run.Folder,
             Journal = run.Journal,
@@ -64,16 +63,8 @@ public sealed class ResumedDayZeroTests : RunTests
         return (await ClusterStatus.GatherAsync(silent, Cancel)).Pending;
     }
 
-#pragma warning disable CA1852 // The runtime derives the port's class from this one.
-    internal class SilentApi : DispatchProxy
-#pragma warning restore CA1852
-    {
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-            targetMethod!.Name switch
-            {
-                nameof(IClusterConnector.Connect) => Create<ICluster, SilentApi>(),
-                $"get_{nameof(ICluster.EndpointFailure)}" => null,
-                _ => Task.FromResult<string?>("connection refused"),
-            };
-    }
+    private static ICluster SilentApi() =>
+        Stub.Create<ICluster>(
+            (method, _) => method.Name == $"get_{nameof(ICluster.EndpointFailure)}" ? null : Task.FromResult<string?>("connection refused")
+        );
 }

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Text.Json.Nodes;
 using Slipway.Core.Evidence;
 using Slipway.Core.Policies;
@@ -83,8 +82,7 @@ public sealed class SupportSourceTests
 
     private static Task<IReadOnlyList<SupportItem>> GatherAsync(FakeCluster world, IReadOnlyList<string> nodes)
     {
-        var cluster = DispatchProxy.Create<ICluster, AgentsOnly>();
-        ((AgentsOnly)(object)cluster).Nodes = [.. world.Nodes.Keys];
+        var cluster = AgentsOn([.. world.Nodes.Keys]);
         return new SupportSource(world, cluster) { MostText = MostText }.GatherAsync(
             [.. nodes.Select(name => world.Nodes[name].Spec)],
             TestContext.Current.CancellationToken
@@ -92,26 +90,26 @@ public sealed class SupportSourceTests
     }
 
     /// <summary>A cluster with an agent and an Envoy on each node, which answer with the question.</summary>
-    internal class AgentsOnly : DispatchProxy
-    {
-        public IReadOnlyList<string> Nodes { get; set; } = [];
+    private static ICluster AgentsOn(IReadOnlyList<string> nodes) =>
+        Stub.Create<ICluster>(
+            (method, args) =>
+                method.Name switch
+                {
+                    nameof(ICluster.FindPodsAsync) => Task.FromResult<IReadOnlyList<ClusterPod>>([
+                        .. nodes.Select(node => Pod(node, $"cilium-{node}", AgentQuestions.Container)),
+                        .. nodes.Select(node => Pod(node, $"cilium-envoy-{node}", "cilium-envoy")),
+                    ]),
+                    nameof(ICluster.ExecAsync) => Task.FromResult(
+                        new CommandResult(0, string.Join(' ', (IReadOnlyList<string>)args[2]!), "")
+                    ),
+                    nameof(ICluster.LogAsync) => Task.FromResult(s_log),
+                    nameof(ICluster.GetFromPodAsync) => Task.FromResult("cilium_version 1\n"),
+                    nameof(ICluster.ObjectsAsync) => Task.FromResult<IReadOnlyList<Manifest>>([]),
+                    nameof(ICluster.GetAsync) => Task.FromResult<JsonObject?>(null),
+                    _ => throw new NotSupportedException(method.Name),
+                }
+        );
 
-        protected override object? Invoke(MethodInfo? method, object?[]? args) =>
-            method!.Name switch
-            {
-                nameof(ICluster.FindPodsAsync) => Task.FromResult<IReadOnlyList<ClusterPod>>([
-                    .. Nodes.Select(node => Pod(node, $"cilium-{node}", AgentQuestions.Container)),
-                    .. Nodes.Select(node => Pod(node, $"cilium-envoy-{node}", "cilium-envoy")),
-                ]),
-                nameof(ICluster.ExecAsync) => Task.FromResult(new CommandResult(0, string.Join(' ', (IReadOnlyList<string>)args![2]!), "")),
-                nameof(ICluster.LogAsync) => Task.FromResult(s_log),
-                nameof(ICluster.GetFromPodAsync) => Task.FromResult("cilium_version 1\n"),
-                nameof(ICluster.ObjectsAsync) => Task.FromResult<IReadOnlyList<Manifest>>([]),
-                nameof(ICluster.GetAsync) => Task.FromResult<JsonObject?>(null),
-                _ => throw new NotSupportedException(method.Name),
-            };
-
-        private static ClusterPod Pod(string node, string name, string container) =>
-            new("kube-system", name, node, "", true) { Images = new Dictionary<string, string> { [container] = "image" } };
-    }
+    private static ClusterPod Pod(string node, string name, string container) =>
+        new("kube-system", name, node, "", true) { Images = new Dictionary<string, string> { [container] = "image" } };
 }

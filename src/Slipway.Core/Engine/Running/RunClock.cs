@@ -22,22 +22,9 @@ internal sealed class RunClock(TimeProvider time, RunOptions options, RunLog? lo
         CancellationToken cancellationToken
     )
     {
-        var (started, backoff) = (time.GetTimestamp(), StartBackoff());
-        while (true)
+        if (await Polling.UntilAsync(time, timeout, attempt, StartBackoff().WaitAsync, cancellationToken) is { } reason)
         {
-            // Judged first: an attempt that outlasts the timeout may tell how things were long before it.
-            var isLast = time.GetElapsedTime(started) >= timeout;
-            if (await attempt(cancellationToken) is not { } reason)
-            {
-                return;
-            }
-
-            if (isLast)
-            {
-                throw outOfTime(reason);
-            }
-
-            await backoff.WaitAsync(cancellationToken);
+            throw outOfTime(reason);
         }
     }
 

@@ -250,17 +250,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         };
 
     /// <returns>Null when it is done; else the last reason.</returns>
-    private async Task<string?> PollAsync(Func<CancellationToken, Task<string?>> ask, TimeSpan limit, CancellationToken cancellationToken)
-    {
-        var started = clock.Time.GetTimestamp();
-        string? reason;
-        while ((reason = await ask(cancellationToken)) is not null && clock.Time.GetElapsedTime(started) < limit)
-        {
-            await Task.Delay(s_poll, clock.Time, cancellationToken);
-        }
-
-        return reason;
-    }
+    private Task<string?> PollAsync(Func<CancellationToken, Task<string?>> ask, TimeSpan limit, CancellationToken cancellationToken) =>
+        Polling.UntilAsync(clock.Time, limit, ask, token => Task.Delay(s_poll, clock.Time, token), cancellationToken);
 
     private void Report(string node, string state, TimeSpan limit, string? detail) =>
         log.Report(new NodeProgress(node, state, detail) { Time = clock.Time.GetUtcNow(), Timeout = limit });

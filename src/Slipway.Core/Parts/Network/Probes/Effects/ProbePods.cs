@@ -11,6 +11,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Probes.Reports;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Probes.Effects;
 
@@ -241,27 +242,30 @@ public sealed class ProbePods : IAsyncDisposable
     private async Task<ClusterPod> WaitForStartAsync(ProbePod pod, CancellationToken cancellationToken)
     {
         var (ns, name) = (_manifests.NamespaceOf(pod), _manifests.Name(pod));
-        for (var began = _time.GetTimestamp(); ; await Task.Delay(s_poll, _time, cancellationToken))
-        {
-            var found = await _cluster.FindPodsAsync(ns, $"{ProbeMarks.Label}={name}", cancellationToken);
-            // Running, not ready: some are never to be ready.
-            if (found is [{ IsRunning: true, Address.Length: > 0 } running])
+        IReadOnlyList<ClusterPod> found = [];
+        var problem = await Polling.UntilAsync(_time, s_start, LookAsync, token => Task.Delay(s_poll, _time, token), cancellationToken);
+        return problem is null
+            ? found[0]
+            : throw new SlipwayException(
+                FailureReason.TimedOut,
+                $"probe pod {ns}/{name} on {pod.Node} did not start within {s_start.TotalSeconds} s"
+            )
             {
-                return running;
-            }
+                Node = pod.Node,
+                Found = problem,
+                Hint = $"kubectl -n kube-system get pods --field-selector spec.nodeName={pod.Node}",
+            };
 
-            if (_time.GetElapsedTime(began) > s_start)
+        async Task<string?> LookAsync(CancellationToken token)
+        {
+            found = await _cluster.FindPodsAsync(ns, $"{ProbeMarks.Label}={name}", token);
+            return found switch
             {
-                throw new SlipwayException(
-                    FailureReason.TimedOut,
-                    $"probe pod {ns}/{name} on {pod.Node} did not start within {s_start.TotalSeconds} s"
-                )
-                {
-                    Node = pod.Node,
-                    Found = found.Count == 0 ? "no such pod" : found[0].Problem ?? "its kubelet has reported nothing about it",
-                    Hint = $"kubectl -n kube-system get pods --field-selector spec.nodeName={pod.Node}",
-                };
-            }
+                // Running, not ready: some are never to be ready.
+                [{ IsRunning: true, Address.Length: > 0 }] => null,
+                [] => "no such pod",
+                _ => found[0].Problem ?? "its kubelet has reported nothing about it",
+            };
         }
     }
 
