@@ -44,7 +44,12 @@ internal sealed class DiscoverCommand : SlipwayCommand
                 .ToDictionary(seen => seen.Name, seen => seen.Failure!.Message)
         );
         context.Output.Write("Discovered", found, console => Write(console, found));
-        context.Output.Note($"{addresses.Count} addresses searched");
+        context.Output.Note($"{addresses.Count} {(addresses.Count == 1 ? "address" : "addresses")} searched");
+        if (answering.Count == 0)
+        {
+            context.Output.Note($"nothing answered on the Talos port; on a slow link, raise --request-timeout");
+        }
+
         return ExitCodes.Ok;
     }
 

@@ -3,50 +3,56 @@ using Slipway.Rehearsal.Serving;
 
 namespace Slipway.Tests.Cli.Commands;
 
-public sealed class DiscoverCommandTests
+public sealed class DiscoverCommandTests : IDisposable
 {
+    private readonly LoopbackBlock _block = LoopbackBlock.Claim(1, null);
+
+    private string Address => $"{_block.Node(0)}";
+
     [Fact]
     public async Task A_machine_that_cannot_be_read_is_shown_with_the_cause_and_not_called_configured()
     {
-        using var block = LoopbackBlock.Claim(1, null);
-        using var listener = new TcpListener(block.Node(0), LoopbackBlock.TalosPort);
-        listener.Start();
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        var serving = Record.ExceptionAsync(() => AnswerAsSshAsync(listener, stop.Token));
+        var run = await BesideSshServerAsync(() => CliRun.At(TimeProvider.System, Path.GetTempPath(), "discover", Address));
 
-        var run = await CliRun.At(TimeProvider.System, Path.GetTempPath(), "discover", $"{block.Node(0)}");
-        await stop.CancelAsync();
-
-        Assert.IsType<OperationCanceledException>(await serving, exactMatch: false);
-        Assert.Matches($@"Not recognized: {block.Node(0)}\b.*TLS failed: .*corrupted frame", run.Out.ReplaceLineEndings(" "));
+        Assert.Matches($@"Not recognized: {Address}\b.*TLS failed: .*corrupted frame", run.Out.ReplaceLineEndings(" "));
         Assert.DoesNotContain("Configured", run.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("--request-timeout", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task With_a_longer_request_timeout_a_machine_that_is_slow_to_connect_is_not_overlooked()
     {
-        using var block = LoopbackBlock.Claim(1, null);
-        using var listener = new TcpListener(block.Node(0), LoopbackBlock.TalosPort);
+        await using var proxy = new LoopbackProxy { Route = _ => Address, Delay = TimeSpan.FromSeconds(2.5) };
+        var variables = new Dictionary<string, string> { ["HTTPS_PROXY"] = proxy.Url() };
+
+        var run = await BesideSshServerAsync(() =>
+            CliRun.StartAsync(TimeProvider.System, variables, Path.GetTempPath(), "", "discover", "192.0.2.1", "--request-timeout", "2m")
+        );
+
+        Assert.Contains("Not recognized: 192.0.2.1", run.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task When_nothing_answers_it_says_how_to_wait_longer()
+    {
+        var run = await CliRun.At(TimeProvider.System, Path.GetTempPath(), "discover", Address);
+
+        Assert.Contains("1 address searched", run.Error, StringComparison.Ordinal);
+        Assert.Contains("--request-timeout", run.Error, StringComparison.Ordinal);
+    }
+
+    public void Dispose() => _block.Dispose();
+
+    private async Task<CliRun> BesideSshServerAsync(Func<Task<CliRun>> command)
+    {
+        using var listener = new TcpListener(_block.Node(0), LoopbackBlock.TalosPort);
         listener.Start();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         var serving = Record.ExceptionAsync(() => AnswerAsSshAsync(listener, stop.Token));
-        await using var proxy = new LoopbackProxy { Route = _ => $"{block.Node(0)}", Delay = TimeSpan.FromSeconds(2.5) };
-        var variables = new Dictionary<string, string> { ["HTTPS_PROXY"] = proxy.Url() };
-
-        var run = await CliRun.StartAsync(
-            TimeProvider.System,
-            variables,
-            Path.GetTempPath(),
-            "",
-            "discover",
-            "192.0.2.1",
-            "--request-timeout",
-            "2m"
-        );
+        var run = await command();
         await stop.CancelAsync();
         await serving;
-
-        Assert.Contains("Not recognized: 192.0.2.1", run.Out, StringComparison.Ordinal);
+        return run;
     }
 
     private static async Task AnswerAsSshAsync(TcpListener listener, CancellationToken cancellationToken)
