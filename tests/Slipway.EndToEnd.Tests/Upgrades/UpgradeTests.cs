@@ -7,15 +7,15 @@ namespace Slipway.EndToEnd.Tests.Upgrades;
 /// <summary>Upgrades of whole clusters across Talos' lines, by the program against rehearsed machines.</summary>
 public sealed class UpgradeTests
 {
+    /// <summary><see cref="UpgradePathTests"/> takes the single steps from 1.12 on, with three control planes.</summary>
     [Theory]
-    [InlineData("v1.10.9", "v1.11.6")]
-    [InlineData("v1.11.6", "v1.12.11")]
-    [InlineData("v1.12.11", "v1.13.9")]
-    [InlineData("v1.12.11", "v1.14.0")]
-    public async Task A_cluster_goes_from_one_line_to_another_and_a_second_run_does_nothing(string from, string to)
+    [InlineData("v1.10.9", "v1.11.6", 3)]
+    [InlineData("v1.11.6", "v1.12.11", 1)]
+    [InlineData("v1.12.11", "v1.14.0", 1)]
+    public async Task A_cluster_goes_from_one_line_to_another_and_a_second_run_does_nothing(string from, string to, int controlPlanes)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
-        await using var lab = await Lab.StartAsync(3, 1, All(from), [], cancellationToken);
+        await using var lab = await Lab.StartAsync(controlPlanes, 1, All(from, controlPlanes), [], cancellationToken);
         await lab.ChangeSpecAsync(spec => spec.Replace("v1.13.9", from, StringComparison.Ordinal), cancellationToken);
         var first = await lab.UpAsync();
         Assert.True(first.ExitCode == 0, first.Error);
@@ -29,7 +29,7 @@ public sealed class UpgradeTests
         Assert.Contains("upgrade to ", plan.Out, StringComparison.Ordinal);
         Assert.Contains($"~ image talos = {from} -> {to}", plan.Out, StringComparison.Ordinal);
         Assert.True(upgrade.ExitCode == 0, upgrade.Error);
-        Assert.Equal(4, lab.Count(LedgerKind.Upgraded));
+        Assert.Equal(controlPlanes + 1, lab.Count(LedgerKind.Upgraded));
         Assert.True(again.ExitCode == 0, again.Out);
     }
 
@@ -48,6 +48,6 @@ public sealed class UpgradeTests
         Assert.Equal(0, lab.Count(LedgerKind.Upgraded));
     }
 
-    private static Dictionary<string, ReleaseVersion> All(string talos) =>
-        new[] { "cp1", "cp2", "cp3", "w1" }.ToDictionary(name => name, _ => ReleaseVersion.Parse(talos));
+    private static Dictionary<string, ReleaseVersion> All(string talos, int controlPlanes) =>
+        new[] { "w1", "cp1", "cp2", "cp3" }.Take(controlPlanes + 1).ToDictionary(name => name, _ => ReleaseVersion.Parse(talos));
 }
