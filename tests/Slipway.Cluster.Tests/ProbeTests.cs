@@ -63,10 +63,13 @@ public sealed class ProbeTests(RealCluster cluster)
             Assert.Equal([("w1", false), ("w2", true)], pods.Select(pod => (pod.Node, pod.Ready)).Order());
 
             // On a busy machine the server can miss the probe's own time limit.
-            async Task<ProbeOutcome> AskAsync(string pod, ProbeCommand command, int tries = 5)
+            async Task<ProbeOutcome> AskAsync(string pod, ProbeCommand command)
             {
-                var outcome = (await probes.RunAsync(pod, command, Cancel)).Answer!.Outcome;
-                return outcome == ProbeOutcome.TimedOut && tries > 1 ? await AskAsync(pod, command, tries - 1) : outcome;
+                var outcome = ProbeOutcome.TimedOut;
+                await TestCluster.UntilAsync($"the probe in {pod} gets an answer", async () =>
+                    (outcome = (await probes.RunAsync(pod, command, Cancel)).Answer!.Outcome) != ProbeOutcome.TimedOut
+                );
+                return outcome;
             }
         }
 

@@ -9,7 +9,7 @@ namespace Slipway.Talos.Connections;
 /// <param name="report">Called with the error, because HTTP/2 does not always report it; with null when the server has answered.</param>
 internal sealed class LateRefusalStream(Stream inner, TimeProvider time, Action<TlsFailedException?> report) : ConnectionStream
 {
-    /// <summary>Real time: it only covers the moment that another thread needs to report.</summary>
+    /// <summary>It only covers the moment that another thread needs to report.</summary>
     private static readonly TimeSpan s_readerDelay = TimeSpan.FromSeconds(2);
 
     private readonly TaskCompletionSource<TlsFailedException> _alert = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -11,6 +11,8 @@ namespace Slipway.EndToEnd.Tests.Kills;
 /// <summary>Blank machines in this process, a spec for them in a folder, and the program to be run against them.</summary>
 internal sealed class Lab : IAsyncDisposable
 {
+    private const string Killer = "kill-at-write.so";
+
     private readonly VirtualClock _clock;
 
     private Lab(VirtualClock clock, RehearsalHost host, string folder) => (_clock, Host, Folder) = (clock, host, folder);
@@ -145,11 +147,12 @@ internal sealed class Lab : IAsyncDisposable
             crash.Stage == CrashStage.Intended
                 ? ("KILL_AFTER_WRITING", $"\"kind\":\"intend\",\"effect\":{crash.Effect},")
                 : ("KILL_BEFORE_WRITING", $"\"kind\":\"done\",\"effect\":{crash.Effect}}}");
+        Assert.True(File.Exists(Path.Combine(AppContext.BaseDirectory, Killer)), $"{Killer} is missing: run ./test end-to-end");
         // LD_PRELOAD cannot hold a path with a space.
         return new()
         {
-            ["LD_LIBRARY_PATH"] = AppContext.BaseDirectory,
-            ["LD_PRELOAD"] = "kill-at-write.so",
+            ["LD_LIBRARY_PATH"] = $"{AppContext.BaseDirectory}:{Environment.GetEnvironmentVariable("LD_LIBRARY_PATH")}".TrimEnd(':'),
+            ["LD_PRELOAD"] = Killer,
             [variable] = text,
         };
     }
