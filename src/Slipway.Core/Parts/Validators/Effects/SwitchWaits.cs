@@ -143,6 +143,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         var problem = await PollAsync(
             async token =>
             {
+                // Judged first: an answer that comes late says nothing of the time that it was on its way.
+                var hasWatched = first is not null && clock.Time.GetElapsedTime(since) >= s_watch;
                 if (await rpc.FindVotesAsync(pair.VoteAccount!, token) is not { } votes)
                 {
                     return "its validator does not tell its slots and the last vote";
@@ -150,7 +152,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
 
                 (since, first) = first is null ? (clock.Time.GetTimestamp(), Math.Max(votes.Slot, votes.Newest)) : (since, first);
                 return votes.LastVote > first + LateVoteSlots ? throw VotesElsewhere(pair, votes.LastVote)
-                    : clock.Time.GetElapsedTime(since) < s_watch ? "it has not watched for long enough"
+                    : !hasWatched ? "it has not watched for long enough"
                     : hasHistory || votes.Final > first + Handover.QuietSlots ? null
                     : $"slot {first + Handover.QuietSlots + 1} is not final yet";
             },
@@ -227,16 +229,16 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         );
         if (problem is not null)
         {
-            throw NotSwitchedOff(pair.Name, member.Node);
+            throw NotSwitchedOff(pair.Name, member.Node, problem);
         }
     }
 
-    public static SlipwayException NotSwitchedOff(string validator, string node) =>
+    public static SlipwayException NotSwitchedOff(string validator, string node, string? found = null) =>
         new(FailureReason.Unsafe, $"{node} may still run with the identity of {validator}, and cannot be made to let go")
         {
             Node = node,
             Expected = "a holder that answers, or one that is switched off",
-            Found = $"Kubernetes does not hear from {node}",
+            Found = found ?? $"Kubernetes does not hear from {node}",
             Hint =
                 $"switch its machine off, at the console or at the hoster; then run: slipway validator switch {validator} --switched-off",
         };
