@@ -33,7 +33,8 @@ internal sealed class DiscoverCommand : SlipwayCommand
         var addresses = NetworkSearch.Expand(context.Get(_network)!);
         MaintenanceSurvey.ThrowIfEndpointsAreGiven(context);
         var proxy = ProxySettings.FromEnvironment(context.Environment.Variable);
-        var answering = await NetworkSearch.FindAsync(addresses, proxy, RequestTimeoutSetting.Read(context), cancellationToken);
+        var timeout = RequestTimeoutSetting.Read(context);
+        var answering = await NetworkSearch.FindAsync(addresses, proxy, timeout, cancellationToken);
         var machines = (await MaintenanceSurvey.RunAsync(answering, context, cancellationToken)).Select(machine => machine.Seen).ToList();
         var known = await KnownNodesAsync(context, cancellationToken);
         var found = new Discovered(
@@ -45,9 +46,9 @@ internal sealed class DiscoverCommand : SlipwayCommand
         );
         context.Output.Write("Discovered", found, console => Write(console, found));
         context.Output.Note($"{addresses.Count} {(addresses.Count == 1 ? "address" : "addresses")} searched");
-        if (answering.Count == 0)
+        if (answering.Count == 0 && timeout is null)
         {
-            context.Output.Note($"nothing answered on the Talos port; on a slow link, raise --request-timeout");
+            context.Output.Note($"no address accepted a connection; if the link is slow, try --request-timeout 20s");
         }
 
         return ExitCodes.Ok;

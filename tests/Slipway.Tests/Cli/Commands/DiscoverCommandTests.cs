@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Slipway.Cli;
 using Slipway.Rehearsal.Serving;
 
 namespace Slipway.Tests.Cli.Commands;
@@ -16,7 +17,6 @@ public sealed class DiscoverCommandTests : IDisposable
 
         Assert.Matches($@"Not recognized: {Address}\b.*TLS failed: .*corrupted frame", run.Out.ReplaceLineEndings(" "));
         Assert.DoesNotContain("Configured", run.Out, StringComparison.Ordinal);
-        Assert.DoesNotContain("--request-timeout", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -32,13 +32,17 @@ public sealed class DiscoverCommandTests : IDisposable
         Assert.Contains("Not recognized: 192.0.2.1", run.Out, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task When_nothing_answers_it_says_how_to_wait_longer()
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("1h", false)]
+    public async Task When_nothing_answers_it_says_how_to_wait_longer_unless_a_timeout_is_set(string timeout, bool hints)
     {
-        var run = await CliRun.At(TimeProvider.System, Path.GetTempPath(), "discover", Address);
+        var variables = new Dictionary<string, string> { [RequestTimeoutSetting.Variable] = timeout };
+
+        var run = await CliRun.StartAsync(TimeProvider.System, variables, Path.GetTempPath(), "", "discover", Address);
 
         Assert.Contains("1 address searched", run.Error, StringComparison.Ordinal);
-        Assert.Contains("--request-timeout", run.Error, StringComparison.Ordinal);
+        Assert.Equal(hints, run.Error.Contains("--request-timeout", StringComparison.Ordinal));
     }
 
     public void Dispose() => _block.Dispose();
@@ -51,7 +55,7 @@ public sealed class DiscoverCommandTests : IDisposable
         var serving = Record.ExceptionAsync(() => AnswerAsSshAsync(listener, stop.Token));
         var run = await command();
         await stop.CancelAsync();
-        await serving;
+        Assert.IsType<OperationCanceledException>(await serving, exactMatch: false);
         return run;
     }
 
