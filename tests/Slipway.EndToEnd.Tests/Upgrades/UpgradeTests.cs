@@ -9,8 +9,8 @@ public sealed class UpgradeTests
 {
     /// <summary><see cref="UpgradePathTests"/> takes the single steps from 1.12 on, with three control planes.</summary>
     [Theory]
-    [InlineData("v1.10.9", "v1.11.6", 3)]
-    [InlineData("v1.11.6", "v1.12.11", 1)]
+    [InlineData("v1.10.9", "v1.11.6", 1)]
+    [InlineData("v1.11.6", "v1.12.11", 3)]
     [InlineData("v1.12.11", "v1.14.0", 1)]
     public async Task A_cluster_goes_from_one_line_to_another_and_a_second_run_does_nothing(string from, string to, int controlPlanes)
     {
