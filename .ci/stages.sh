@@ -75,7 +75,7 @@ finish_stage() {
   local ended=0
   wait "${running_stages[$1]}" || ended=$?
   unset "running_stages[$1]"
-  [[ $ended == 0 ]] || say "error: the stage '$1' ended with $ended; its output is above, among that of other stages"
+  [[ $ended == 0 ]] || say "error: the stage '$1' ended with $ended"
   return "$ended"
 }
 
