@@ -230,8 +230,15 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
     /// <summary>By how much the clock may be later than it says; on Talos that is 30 seconds.</summary>
     public TimeSpan ClockLag { get; set; }
 
-    public Task<ClockReading?> ClockAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(world.Time.GetUtcNow() + ClockAhead is { } now ? new ClockReading(now - ClockLag, now) : null);
+    /// <summary>How long the reading of the clock is on its way.</summary>
+    public TimeSpan ClockDelay { get; set; }
+
+    public async Task<ClockReading?> ClockAsync(CancellationToken cancellationToken)
+    {
+        var reading = world.Time.GetUtcNow() + ClockAhead is { } now ? new ClockReading(now - ClockLag, now) : null;
+        await Task.Delay(ClockDelay, world.Time, cancellationToken);
+        return reading;
+    }
 
     /// <summary>Empty: no API server whose settings could change.</summary>
     public Func<IReadOnlyList<ControlPlanePod>> Pods { get; set; } = () => [];

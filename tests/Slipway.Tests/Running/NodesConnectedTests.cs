@@ -93,13 +93,15 @@ public sealed class NodesConnectedTests : RunTests
 
     /// <summary>The agents show the round that began three minutes ago, and the run has cut w1 off since.</summary>
     [Theory]
-    [InlineData(0)]
-    [InlineData(10)]
-    [InlineData(-10)]
-    public async Task A_success_from_before_the_runs_changes_does_not_count(int clockAhead)
+    [InlineData(0, 0)]
+    [InlineData(10, 0)]
+    [InlineData(-10, 0)]
+    [InlineData(0, 20)]
+    [InlineData(10, 20)]
+    public async Task A_success_from_before_the_runs_changes_does_not_count(int minutesAhead, int secondsLate)
     {
-        var ahead = TimeSpan.FromMinutes(clockAhead);
-        Fake.Nodes.Values.ToList().ForEach(node => node.ClockAhead = ahead);
+        var ahead = TimeSpan.FromMinutes(minutesAhead);
+        Fake.Nodes.Values.ToList().ForEach(node => (node.ClockAhead, node.ClockDelay) = (ahead, TimeSpan.FromSeconds(secondsLate)));
         Probe((from, to) => (from, to) == ("w1", "cp2") && Minutes >= 3 ? TimedOut : null, ahead - TimeSpan.FromMinutes(3.1));
 
         Assert.Equal("w1 does not reach cp2: Connection timed out", (await Assert.ThrowsAsync<SlipwayException>(UpAsync)).Found);

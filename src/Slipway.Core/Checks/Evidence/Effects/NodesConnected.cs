@@ -142,6 +142,8 @@ internal sealed class NodesConnected(
             return known;
         }
 
+        // Read before the call: otherwise its latency moves the start earlier, and an old probe counts.
+        var (elapsed, now) = (clock.Time.GetElapsedTime(_started!.Value), clock.Time.GetUtcNow());
         ClockReading? reading = null;
         try
         {
@@ -152,9 +154,8 @@ internal sealed class NodesConnected(
             // This machine's clock is the next best.
         }
 
-        var now = clock.Time.GetUtcNow();
         var there = reading is not null && (now < reading.Earliest || now > reading.Latest) ? reading.Earliest : now;
-        var started = there - clock.Time.GetElapsedTime(_started!.Value);
+        var started = there - elapsed;
         return _startedByNode[node.Name] = DateTimeOffset.FromUnixTimeSeconds(started.ToUnixTimeSeconds());
     }
 }
