@@ -32,8 +32,9 @@ public sealed partial class VirtualClock
     private long _poolChanged;
     private long _poolCompleted;
 
-    /// <summary>Grows with the wait: many clocks in one process would keep a CPU busy by polling.</summary>
-    private TimeSpan PollInterval => TimeSpan.FromMilliseconds(1) + (Stopwatch.GetElapsedTime(_touched) / 5);
+    /// <summary>Grows with the wait, so that many clocks keep no CPU busy, but stays short enough to catch a busy pool at rest.</summary>
+    private TimeSpan PollInterval =>
+        TimeSpan.FromMilliseconds(Math.Min(10, 1 + (Stopwatch.GetElapsedTime(_touched).TotalMilliseconds / 5)));
 
     private void Touch()
     {
@@ -75,7 +76,7 @@ public sealed partial class VirtualClock
         }
 
         // A timer that is due already needs no jump.
-        return next.Due <= _now || IsQuiet(next.Due - _now) ? null : PollInterval;
+        return next.Due <= _now || (_isInMemory ? _users.AreIdle : IsQuiet(next.Due - _now)) ? null : PollInterval;
     }
 
     private bool IsQuiet(long leap)
@@ -96,11 +97,6 @@ public sealed partial class VirtualClock
         if (leap >= FarLeap)
         {
             return untouched >= QuietBeforeFarLeap;
-        }
-
-        if (_isInMemory && ThreadPool.PendingWorkItemCount == 0)
-        {
-            return true;
         }
 
         var idle = Stopwatch.GetElapsedTime(Math.Max(_touched, _poolChanged));

@@ -6,10 +6,10 @@ namespace Slipway.Rehearsal;
 /// </summary>
 /// <remarks>
 /// <para>
-/// "Nobody works" means three things. No token of <see cref="Busy"/> is held (a call being served, a helm process). No pool thread runs
-/// code of a user, which is the asynchronous flow that made the clock or one of its timers. And for a couple of real milliseconds the
-/// thread pool had nothing to do and nobody touched the clock. The last covers bytes that are on their way through a loopback socket; it
-/// is a heuristic, and a wrong guess costs one jump.
+/// For <see cref="Leaping"/>, "nobody works" means three things. No token of <see cref="Busy"/> is held (a call being served, a helm
+/// process). No pool thread runs code of a user, which is the asynchronous flow that made the clock or one of its timers. And for a couple
+/// of real milliseconds the thread pool had nothing to do and nobody touched the clock. The last covers bytes that are on their way through
+/// a loopback socket; it is a heuristic, and a wrong guess costs one jump.
 /// </para>
 /// <para>A user must await its timers: one that blocks on a timer costs half a minute of real time for each jump.</para>
 /// </remarks>
@@ -46,8 +46,8 @@ public sealed partial class VirtualClock : TimeProvider, IDisposable
     public static VirtualClock Leaping(DateTimeOffset? start = null) => new(start ?? Present(), isInMemory: false);
 
     /// <summary>
-    /// A clock for a simulation without sockets or other processes. It does not wait for the whole thread pool to rest, so other work in
-    /// this process does not slow it down.
+    /// A clock for a simulation that runs on the thread pool alone. It jumps only when <see cref="ClockUsers.AreIdle"/>, however busy the
+    /// machine is. Hold <see cref="Busy"/> around work elsewhere. A user that blocks on a timer waits for ever.
     /// </summary>
     internal static VirtualClock InMemory() => new(Present(), isInMemory: true);
 

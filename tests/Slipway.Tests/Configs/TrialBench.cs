@@ -63,9 +63,13 @@ internal sealed class TrialBench : IAsyncDisposable
         StartAsync(talos, workers, mtu, dhcp: true, faults);
 
     /// <param name="dhcp">False forgets what Slipway itself never forgets: that a document about a link ends DHCP.</param>
-    public static async Task<TrialBench> StartAsync(string talos, int workers, int mtu, bool dhcp, params Fault[] faults)
+    /// <remarks>Not async, so that the caller becomes a user of the clock.</remarks>
+    public static Task<TrialBench> StartAsync(string talos, int workers, int mtu, bool dhcp, params Fault[] faults) =>
+        ConfigureAsync(RehearsalBench.StartAsync(talos, 1, workers, faults), talos, mtu, dhcp);
+
+    private static async Task<TrialBench> ConfigureAsync(Task<RehearsalBench> starting, string talos, int mtu, bool dhcp)
     {
-        var bench = await RehearsalBench.StartAsync(talos, 1, workers, faults);
+        var bench = await starting;
         var trial = new TrialBench(bench, talos, mtu, dhcp);
         await Task.WhenAll(bench.Host.Nodes.Select(node => bench.ConfigureAsync(node.Name, trial.Config(node, 1500, dhcp: true))));
         await bench.Until(() => bench.Host.Machines.Skip(1).All(node => node.Stage == MachineStage.Running));

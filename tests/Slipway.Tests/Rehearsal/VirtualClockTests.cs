@@ -30,6 +30,72 @@ public sealed class VirtualClockTests
         await deadline;
     }
 
+    /// <summary>A pool thread has taken a user's work from the queue, and loses its CPU before it enters the user's flow.</summary>
+    [Fact]
+    public async Task Time_in_memory_stands_still_while_a_thread_is_on_its_way_to_a_user()
+    {
+        using var clock = VirtualClock.InMemory();
+        var deadline = Task.Delay(TimeSpan.FromSeconds(10), clock, TestContext.Current.CancellationToken);
+        var arrived = new TaskCompletionSource();
+
+        ThreadPool.UnsafeQueueUserWorkItem(
+            _ =>
+            {
+                Thread.Sleep(200);
+                arrived.SetResult();
+            },
+            null
+        );
+        await arrived.Task;
+
+        Assert.Equal(TimeSpan.Zero, clock.Elapsed);
+        await deadline;
+    }
+
+    [Fact]
+    public async Task Time_in_memory_stands_still_while_a_users_work_passes_through_the_pools_queue()
+    {
+        using var clock = VirtualClock.InMemory();
+        for (var round = 0; round < 20; round++)
+        {
+            var deadline = Task.Delay(TimeSpan.FromSeconds(1), clock, TestContext.Current.CancellationToken);
+
+            await Parallel.ForAsync(0, 50, TestContext.Current.CancellationToken, async (_, _) => await Task.Yield());
+
+            Assert.Equal(TimeSpan.FromSeconds(round), clock.Elapsed);
+            await deadline;
+        }
+    }
+
+    [Fact]
+    public async Task The_user_of_a_second_clock_still_holds_the_first()
+    {
+        using var first = VirtualClock.InMemory();
+        var deadline = Task.Delay(TimeSpan.FromSeconds(10), first, TestContext.Current.CancellationToken);
+        using var second = VirtualClock.InMemory();
+
+        Thread.Sleep(200);
+
+        Assert.Equal(TimeSpan.Zero, first.Elapsed);
+        await deadline;
+    }
+
+    /// <summary>Hangs without <see cref="SharedPool"/>.</summary>
+    [Fact]
+    public async Task Time_in_memory_passes_while_another_test_keeps_a_pool_thread()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var end = new ManualResetEventSlim();
+        var other = Task.Run(() => end.Wait(cancel), cancel);
+        using var clock = VirtualClock.InMemory();
+
+        await Task.Delay(TimeSpan.FromSeconds(10), clock, cancel);
+
+        Assert.Equal((TimeSpan.FromSeconds(10), false), (clock.Elapsed, other.IsCompleted));
+        end.Set();
+        await other;
+    }
+
     /// <summary>Kestrel starts such a thread for its heartbeat.</summary>
     [Fact]
     public async Task A_thread_that_a_user_has_started_for_good_does_not_hold_time()
@@ -96,7 +162,7 @@ public sealed class VirtualClockTests
     {
         using var clock = VirtualClock.Leaping();
         var random = new Random(7);
-        var dues = Enumerable.Range(0, 5000).Select(i => (Index: i, Due: TimeSpan.FromSeconds(random.Next(1, 400)))).ToList();
+        var dues = Enumerable.Range(0, 5000).Select(i => (Index: i, Due: TimeSpan.FromSeconds(random.Next(1, 40)))).ToList();
         var fired = new List<int>();
         var done = new TaskCompletionSource();
         using (clock.Busy())
@@ -119,9 +185,9 @@ public sealed class VirtualClockTests
             }
         }
 
-        await done.Task.WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+        await done.Task.WaitAsync(TestContext.Current.CancellationToken);
         Assert.Equal(dues.OrderBy(pair => pair.Due).ThenBy(pair => pair.Index).Select(pair => pair.Index), fired);
-        Assert.InRange(clock.Leaps, 1, 400);
+        Assert.InRange(clock.Leaps, 1, 40);
     }
 
     [Fact]

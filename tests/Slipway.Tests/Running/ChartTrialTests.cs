@@ -5,6 +5,7 @@ using Slipway.Core.Spec;
 using Slipway.Kubernetes.Helm;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
+using Slipway.Rehearsal.Commands;
 using Slipway.Tests.Cilium;
 using Slipway.Tests.Kubernetes;
 using Slipway.Tests.Rehearsal.Kubernetes;
@@ -114,7 +115,8 @@ public sealed class ChartTrialTests : RunTests
             Fake.Release = release with { Chart = $"cilium-{s_line}.0-rc.1" };
         }
 
-        Fake.Helm = new HelmCli(StandIn.Program(), Path.Combine(Fake.Folder.Path, "helm"), TimeProvider.System);
+        var helm = new HelmCli(StandIn.Program(), Path.Combine(Fake.Folder.Path, "helm"), TimeProvider.System);
+        Fake.Helm = BusyPort.Create<IHelm>(helm, Fake.Time);
     }
 
     private void Write(string path, string text)

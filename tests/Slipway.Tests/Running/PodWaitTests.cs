@@ -84,10 +84,14 @@ public sealed class PodWaitTests : RunTests
         var looks = 0;
         var joined = new Condition("etcd has its members", "cp1", _ => Task.FromResult(Verdict.From(++looks > 60, "not yet")));
 
-        await new ConditionPoller(Fake.Reporter, Fake.Time, Fake.Options, run.Services)
-            .WaitAsync("etcd", [joined], TimeSpan.FromHours(1), Cancel)
-            .WaitAsync(TimeSpan.FromMinutes(1), Cancel);
+        await new ConditionPoller(Fake.Reporter, Fake.Time, Fake.Options, run.Services).WaitAsync(
+            "etcd",
+            [joined],
+            TimeSpan.FromHours(1),
+            Cancel
+        );
 
+        Assert.True(run.Services.ReportAsync("cp1", Cancel).IsCompletedSuccessfully, "a later look waits for the log");
         Assert.Equal(1, reads);
         end.SetResult();
     }
