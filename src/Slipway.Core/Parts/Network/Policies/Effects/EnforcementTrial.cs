@@ -27,6 +27,8 @@ internal sealed class EnforcementTrial(
 {
     private const string Untried = "its Cilium agent could not try them";
 
+    private const string Slow = "the node answered too slowly with them";
+
     /// <summary>When the timer ends a trial.</summary>
     private static readonly TimeSpan s_longest = TimeSpan.FromMinutes(1);
 
@@ -86,6 +88,7 @@ internal sealed class EnforcementTrial(
                 "an answer from the node while its policies are enforced",
                 found,
                 "all nodes are in audit mode, as before; 'slipway flows' shows what was dropped"
+                    + (cause == Slow ? ". If nothing was, run the same command again" : "")
             );
         }
     }
@@ -104,6 +107,8 @@ internal sealed class EnforcementTrial(
         long? enforced = null;
         while (clock.Time.GetElapsedTime(started) < s_longest)
         {
+            // Decided before asking, so that the wait for a slow answer does not count as watched.
+            var isLast = enforced is { } since && clock.Time.GetElapsedTime(since) >= s_watched;
             // Every command is a new connection from a control plane to the node's kubelet.
             var answer = await agent.AskHostAsync(cancellationToken);
             if (answer.Value is { } endpoints && !endpoints.Any(IsEnforced))
@@ -114,17 +119,22 @@ internal sealed class EnforcementTrial(
             {
                 (silence, enforced) = (now, null);
             }
-            else if (clock.Time.GetElapsedTime(enforced ??= clock.Time.GetTimestamp()) >= s_watched)
+            // A later answer may have got through only because the timer has ended the trial.
+            else if (isLast && clock.Time.GetElapsedTime(started) < s_longest)
             {
                 return null;
+            }
+            else
+            {
+                enforced ??= clock.Time.GetTimestamp();
             }
 
             await backoff.WaitAsync(cancellationToken);
         }
 
-        return silence is null
-            ? (Untried, "the agent has not enforced the policies yet")
-            : ("the node could not be reached with them", silence);
+        return silence is not null ? ("the node could not be reached with them", silence)
+            : enforced is not null ? (Slow, $"less than {s_watched.TotalSeconds} s of answers in a trial of {s_longest.TotalSeconds} s")
+            : (Untried, "the agent has not enforced the policies yet");
     }
 
     private static bool IsEnforced(EndpointPolicy endpoint) =>
