@@ -108,7 +108,10 @@ public sealed class NodeFaultTests
     {
         var run = await RehearsedRun.SmallAsync(
             "--fault",
-            "install-fails:w1:8",
+            "install-fails:w1:4",
+            // Talos shows the failure only between two attempts. This makes such a pause longer than the minute between two looks.
+            "--fault",
+            "slow:w1:2",
             "--talos-version",
             "v1.14.0",
             "--kubernetes-version",
