@@ -16,6 +16,9 @@ internal sealed record ValidatorSpec
     /// <summary>Null for a validator that does not vote.</summary>
     public string? VoteAccount { get; init; }
 
+    /// <summary>The validator accepts only a snapshot whose hash one of these identities has published.</summary>
+    public IReadOnlyList<string> KnownValidators { get; init; } = [];
+
     public string Namespace { get; init; } = "validators";
 
     /// <summary>Name of the Secret with identity.json.</summary>
@@ -49,20 +52,7 @@ internal sealed record ValidatorSpec
             .. Arguments,
             .. Variables.Select(variable => $"{variable.Key}={variable.Value}"),
             .. VariablesFrom,
+            .. KnownValidators,
             .. HasRpcService ? [RpcServiceName(Name)] : (string[])[],
         ];
-}
-
-/// <summary>A public Solana cluster (docs.anza.xyz/clusters/available).</summary>
-internal sealed record PublicCluster(string Name, string Domain, int EntrypointCount, string GenesisHash)
-{
-    public static IReadOnlyList<PublicCluster> All { get; } =
-    [
-        new("mainnet", "mainnet-beta.solana.com", 5, "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d"),
-        new("testnet", "testnet.solana.com", 3, "4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY"),
-        new("devnet", "devnet.solana.com", 5, "EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG"),
-    ];
-
-    public IEnumerable<string> Entrypoints =>
-        Enumerable.Range(1, EntrypointCount).Select(number => $"entrypoint{(number == 1 ? "" : $"{number}")}.{Domain}:8001");
 }

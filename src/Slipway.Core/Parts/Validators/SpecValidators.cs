@@ -54,6 +54,7 @@ internal static class SpecValidators
         [
             .. validator.Cluster?.Entrypoints.Select(entrypoint => $"--entrypoint={entrypoint}") ?? [],
             .. validator.Cluster is { } cluster ? [$"--expected-genesis-hash={cluster.GenesisHash}"] : (string[])[],
+            .. validator.KnownValidators.Select(identity => $"--known-validator={identity}"),
             // A spare has the staked key as its voter from the start, so a switch changes the identity alone.
             .. validator.VoteAccount is { } account
                 ? [$"--vote-account={account}", $"--authorized-voter={HolderScripts.StakedKey}"]

@@ -63,7 +63,7 @@ internal static class ValidatorKeys
             )
             .Key(
                 "cluster",
-                Choice([.. PublicCluster.All.Select(cluster => (cluster.Name, cluster))]),
+                Choice<PublicCluster>(PublicCluster.Names),
                 "The Solana cluster, which gives the entrypoints and the genesis hash. For another one, name these under arguments.",
                 (validator, cluster) => validator with { Cluster = cluster }
             )
@@ -72,6 +72,12 @@ internal static class ValidatorKeys
                 Text(s_address),
                 "Address of the vote account. Without one the validator does not vote, and has no spare.",
                 (validator, address) => validator with { VoteAccount = address }
+            )
+            .Key(
+                "knownValidators",
+                List(Text(s_address)),
+                "Identities whose snapshot hashes the validator trusts. Without any, it takes a snapshot from anybody.",
+                (validator, identities) => validator with { KnownValidators = identities }
             )
             .Key(
                 "secret",
