@@ -16,6 +16,9 @@ namespace Slipway.Core.Validators;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secret)
 {
+    /// <summary>'validator stop' puts this annotation on a StatefulSet, with the time as its value.</summary>
+    internal const string StopMark = "slipway.dev/stopped";
+
     /// <summary>True for a voting validator of the spec, which starts with its staked identity only as the recorded holder.</summary>
     internal bool ObeysRecord { get; init; }
 
@@ -53,6 +56,10 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
     /// <summary>The StatefulSets that are to run a validator on the node.</summary>
     internal static IEnumerable<Manifest> FindWanted(NodeSpec node, IEnumerable<Manifest> workloads) =>
         workloads.Where(set => IsValidatorOf(node, set) && set.Content["spec"]?["replicas"]?.ToString() != "0");
+
+    /// <summary>Tells whether 'validator stop' has stopped it. The mark does not count once somebody has scaled it up by hand.</summary>
+    internal static bool IsStoppedOnPurpose(Manifest set) =>
+        set.Content.FieldText("spec", "replicas") == "0" && set.Content.Field("metadata", "annotations", StopMark) is not null;
 
     /// <summary>Whether the node has a validator by the spec, by its label in Kubernetes or by a StatefulSet.</summary>
     internal static bool MayRunOn(NodeSpec node, ClusterObservation cluster, IEnumerable<Manifest> workloads) =>
