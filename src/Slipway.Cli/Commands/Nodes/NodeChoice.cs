@@ -24,6 +24,8 @@ internal sealed class NodeChoice
 
     private readonly bool _mustName;
 
+    private bool _takesValidators;
+
     private NodeChoice(Command command, string description, bool mustName, bool hasAll, bool isOne = false)
     {
         _mustName = mustName;
@@ -54,13 +56,21 @@ internal sealed class NodeChoice
     public static NodeChoice One(Command command, string description) =>
         new(command, description, mustName: true, hasAll: false, isOne: true);
 
+    /// <summary>Lets the name of a validator stand for its nodes.</summary>
+    public NodeChoice OrValidators()
+    {
+        _takesValidators = true;
+        _nodes.Description = _nodes.Description?.Replace(Named, $"names of validators, or {Named}", StringComparison.Ordinal);
+        return this;
+    }
+
     /// <exception cref="BadInputException">No node is named, or one that the spec does not have.</exception>
     public IReadOnlyList<NodeSpec> Select(CommandContext context, ClusterSession session, bool mustName = false) =>
         Select(context, session.Spec, mustName);
 
     private IReadOnlyList<NodeSpec> Select(CommandContext context, ClusterSpec spec, bool mustName)
     {
-        var (names, all) = (Given(context), (_mustName || mustName) && context.Get(_all));
+        var (names, all) = (Given(context, spec), (_mustName || mustName) && context.Get(_all));
         if ((_mustName || mustName) && names.Length > 0 == all)
         {
             throw TextFiles.Bad("node", all ? "name nodes or say --all, not both" : "no node is named", $"{Named}, or --all");
@@ -71,10 +81,13 @@ internal sealed class NodeChoice
 
     /// <inheritdoc cref="ChosenNodes.ToNames"/>
     public IReadOnlyList<string> SelectNames(CommandContext context, ClusterSpec spec) =>
-        Given(context) is [_, ..] names ? ChosenNodes.ToNames(spec, names, "node") : throw TextFiles.Bad("node", "no node is named", Named);
+        Given(context, spec) is [_, ..] names
+            ? ChosenNodes.ToNames(spec, names, "node")
+            : throw TextFiles.Bad("node", "no node is named", Named);
 
     /// <inheritdoc cref="ChosenNodes.ToName"/>
-    public string SelectName(CommandContext context, ClusterSpec spec) => ChosenNodes.ToName(spec, Given(context), "node");
+    public string SelectName(CommandContext context, ClusterSpec spec) =>
+        _takesValidators ? ValidatorNames.ToNode(spec, Given(context), "node") : ChosenNodes.ToName(spec, Given(context), "node");
 
     /// <summary>For commands that need only the Talos API: opens the nodes of the spec, or those of a talosconfig.</summary>
     /// <param name="mayShowConfigs">False when no answer quotes a machine config: none is rendered then to learn its secrets.</param>
@@ -109,6 +122,9 @@ internal sealed class NodeChoice
             throw;
         }
     }
+
+    private string[] Given(CommandContext context, ClusterSpec spec) =>
+        _takesValidators ? ValidatorNames.ToNodes(spec, Given(context), "node") : Given(context);
 
     private string[] Given(CommandContext context) =>
         [.. (context.Parsed.GetResult(_nodes)?.Tokens ?? []).Select(token => token.Value), .. context.Get(_option) ?? []];

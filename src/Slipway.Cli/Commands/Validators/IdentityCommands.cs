@@ -13,7 +13,7 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
 {
     private readonly Argument<string?> _name = new("validator")
     {
-        Description = "its name under validators; not needed where only one votes",
+        Description = "its name, or that of one of its nodes; not needed where only one votes",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -77,6 +77,7 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
     private static ValidatorSpec Choose(ClusterSpec spec, string? name)
     {
         List<ValidatorSpec> voting = [.. spec.Validators.Where(validator => validator.VoteAccount is not null)];
+        name = name is null ? null : ValidatorNames.Find(spec, name, "VALIDATOR")?.Name ?? name;
         return (name is null ? (voting is [var only] ? only : null) : voting.Find(validator => validator.Name == name))
             ?? throw TextFiles.Bad(
                 "VALIDATOR",
@@ -92,7 +93,7 @@ internal sealed class ValidatorSwitchCommand : OperationCommand
 
 internal sealed class ValidatorRemoveCommand : OperationCommand
 {
-    private readonly Argument<string> _name = new("validator") { Description = "the name that it had under validators" };
+    private readonly Argument<string> _name = new("validator") { Description = "the name that it had, or that of one of its nodes" };
 
     public ValidatorRemoveCommand()
         : base("remove", "Retire a validator that you have taken out of the spec: it lets go of its identity, and its pods are deleted") =>

@@ -19,7 +19,7 @@ internal sealed class ValidatorStatusCommand : SlipwayCommand
             "status",
             "Show pod, health, identity, role, free disk space and next leader slot of validators. Exits with 1 when one is stopped, "
                 + "behind or delinquent, an identity runs twice or a pair has no holder, else with 5 when one does not answer"
-        ) => _nodes = NodeChoice.Reading(this);
+        ) => _nodes = NodeChoice.Reading(this).OrValidators();
 
     public override IReadOnlyList<Example> Examples { get; } =
     [new("slipway validator status", "all validators"), new("slipway validator status worker1 -o json", "for a script")];
@@ -51,7 +51,7 @@ internal sealed class ValidatorRestartCommand : OperationCommand
     public ValidatorRestartCommand()
         : base("restart", "Restart validators one at a time, each in a gap of its leader schedule, and wait until it has caught up")
     {
-        _nodes = NodeChoice.Disturbing(this);
+        _nodes = NodeChoice.Disturbing(this).OrValidators();
         AddOptions([.. _restartWindow.All, _windows.Option]);
     }
 

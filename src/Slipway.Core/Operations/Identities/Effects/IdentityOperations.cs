@@ -4,6 +4,7 @@ using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -74,11 +75,22 @@ internal static class IdentityOperations
         };
 
     /// <summary>Retires a validator that the spec does not have any more. No restore of etcd brings its identity back.</summary>
-    public static Operation Remove(string name) =>
+    public static Operation Remove(string validatorOrNode) =>
         async (readOnly, cancellationToken) =>
         {
             await ThrowIfAwayAsync(readOnly, cancellationToken);
             var all = await ValidatorFacts.StatefulSetsAsync(readOnly.Kubernetes, cancellationToken);
+            var name = FindName(all, validatorOrNode);
+            if (readOnly.Desired.Spec.Validators.Any(validator => validator.Name == name))
+            {
+                throw new SlipwayException(FailureReason.BadInput, $"{validatorOrNode} runs {name}, which is still in the spec")
+                {
+                    Hint =
+                        $"take {name} out of the spec first. To stop it only on {validatorOrNode}, take that node out of its nodes "
+                        + "and run 'slipway up'",
+                };
+            }
+
             if (all.Where(set => DeployedValidator.PairOf(set) == name).ToList() is not [var first, ..] sets)
             {
                 throw new SlipwayException(FailureReason.NotFound, $"no validator {name} runs in this cluster")
@@ -140,6 +152,13 @@ internal static class IdentityOperations
                 }
             }
         };
+
+    private static string FindName(IReadOnlyList<Manifest> sets, string validatorOrNode) =>
+        sets.Where(set => DeployedValidator.PairOf(set) == validatorOrNode)
+            .Concat(sets.Where(set => DeployedValidator.NodeOf(set) == validatorOrNode))
+            .Select(DeployedValidator.PairOf)
+            .FirstOrDefault()
+        ?? validatorOrNode;
 
     /// <summary>
     /// A holder must let go and take the identity again when its Secret has a new one, when its replay stands, or when its starts keep

@@ -1,0 +1,45 @@
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Cli.Input;
+
+/// <summary>This class lets the 'validator' commands take a validator's name for its nodes, and a node's for its validator.</summary>
+internal static class ValidatorNames
+{
+    /// <summary>Replaces each validator by its nodes. A name that is also a node's means only that node.</summary>
+    /// <exception cref="BadInputException">The spec has validators, and a name is neither a validator's nor a node's.</exception>
+    public static string[] ToNodes(ClusterSpec spec, string[] names, string option)
+    {
+        return [.. ChosenNodes.ToNames(spec, names, option).SelectMany(Expand)];
+
+        IReadOnlyList<string> Expand(string name)
+        {
+            if (spec.Validators.Count == 0 || spec.Nodes.Any(node => node.Name == name))
+            {
+                return [name];
+            }
+
+            var known = spec.Validators.SelectMany(validator => validator.Nodes.Prepend(validator.Name));
+            return spec.Validators.FirstOrDefault(validator => validator.Name == name)?.Nodes
+                ?? throw TextFiles.Bad(
+                    option,
+                    $"the spec has no node or validator '{name}'",
+                    $"one of {string.Join(", ", known.Take(20))}"
+                );
+        }
+    }
+
+    /// <summary>Returns the name of the one node that is meant.</summary>
+    /// <exception cref="BadInputException">The names stand for no node or for several.</exception>
+    public static string ToNode(ClusterSpec spec, string[] names, string option)
+    {
+        var nodes = ToNodes(spec, names, option);
+        return nodes.Distinct().Count() > 1
+            ? throw TextFiles.Bad(option, "this takes exactly one node", string.Join(" or ", nodes.Distinct()))
+            : ChosenNodes.ToName(spec, nodes, option);
+    }
+
+    /// <summary>Finds the validator that has this name, or else the one on the node with this name or address.</summary>
+    public static ValidatorSpec? Find(ClusterSpec spec, string name, string option) =>
+        spec.Validators.FirstOrDefault(validator => validator.Name == name) ?? spec.ValidatorOn(ChosenNodes.ToName(spec, [name], option));
+}
