@@ -17,7 +17,7 @@ policies:
   gossip: 8000-8030
   rpcClients: [operators]
   open:
-    shredstream: {from: [198.51.100.0/24]}
+    exporter: {from: [operators]}
 xdp:
   mode: guard
   stake: {rpc: "http://127.0.0.1:8899"}
@@ -97,6 +97,11 @@ validators:
   - name: main
     image: registry.example/agave:v4.5.0
     cluster: mainnet
+    knownValidators: # Anza's list
+      - 7Np41oeYqPefeNQEHSv1UDhYrehxin3NStELsSKCT4K2
+      - GdnSyH3YtwcxFvQrVVJMm1JhTS4QVX7MFsX56uJLUfiZ
+      - DE1bawNcRJB9rVm3buyMVfr8mBEoyyu73NBovf2oXJsJ
+      - CakcnaRDHka2gXyfbEd2d3xsvkJkqsLw2akB3zsN1D2S
     voteAccount: YourVoteAccount1111111111111111111111111111
     nodes: [worker1, worker2]
     variables: {RUST_LOG: info}

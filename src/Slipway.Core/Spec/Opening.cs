@@ -41,8 +41,7 @@ internal sealed record Opening(string Name, string Protocol, PortRange? Ports, I
             ["exporter"] = new(["8080/tcp"], [Cluster]),
             ["geyser"] = new(["10000/tcp"], [Cluster]),
             ["relayer"] = new(["11228-11229/udp"], [Everybody]),
-            // The senders differ by region.
-            ["shredstream"] = new(["20000/udp"], []),
+            ["shredstream"] = new(["20000/udp"], []) { EndNotice = "Jito announced the end of ShredStream for 5 September 2026" },
         };
 
     /// <summary>As the spec writes it.</summary>
@@ -87,6 +86,9 @@ internal sealed record Opening(string Name, string Protocol, PortRange? Ports, I
 /// <param name="From">Empty where the spec has to name the sources.</param>
 internal sealed record OpeningPreset(IReadOnlyList<string> Ports, IReadOnlyList<string> From)
 {
+    /// <summary>A preset with this notice still works, and is no longer offered.</summary>
+    public string? EndNotice { get; init; }
+
     /// <summary>Ports whose source does not depend on the site.</summary>
     public IReadOnlyList<(string Ports, string From)> Fixed { get; init; } = [];
 }

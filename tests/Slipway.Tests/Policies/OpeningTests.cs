@@ -89,7 +89,7 @@ public sealed class OpeningTests
     [InlineData("{doublezero: {}}", "cilium.version 1.20 or newer")]
     [InlineData("{shredstream: {}}", "does not say who may send")]
     [InlineData("{shredstream: ~}", "does not say who may send")]
-    [InlineData("{shredstrem: {from: [nodes]}}", "did you mean shredstream")]
+    [InlineData("{gyser: {from: [nodes]}}", "did you mean geyser")]
     [InlineData("{a: {ports: [9898], from: [nodes]}}", "write 9898/udp")]
     [InlineData("{a: {ports: [9898/udp], from: [node]}}", "did you mean nodes")]
     [InlineData("{a: {ports: [8000-9000/tcp], from: [everybody]}}", "would open the RPC")]
@@ -106,6 +106,22 @@ public sealed class OpeningTests
 
         Assert.Equal(3, run.ExitCode);
         Assert.Contains(reason, run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("{shredstream: {from: [nodes]}}", 0, true)]
+    [InlineData("{shredstream: {ports: [7733/udp], from: [nodes]}}", 0, false)]
+    [InlineData("{shredstrem: {from: [nodes]}}", 3, false)]
+    public async Task The_preset_of_a_closed_service_warns_and_is_not_offered(string open, int exitCode, bool isNamed)
+    {
+        using var folder = new CommandFolder(Text(open));
+
+        var run = await folder.Run("validate");
+
+        Assert.Equal(
+            (exitCode, isNamed),
+            (run.ExitCode, (run.Out + run.Error).Contains("shredstream", StringComparison.OrdinalIgnoreCase))
+        );
     }
 
     private static string Text(string open, string cilium = "1.20.0") =>

@@ -56,7 +56,7 @@ internal static class PolicyKeys
                 "open",
                 Map(NameFormats.DnsLabel, OpeningKeys.All),
                 "Further ports of validator nodes, by name: opened in Cilium's policies, Talos' firewall and the packet filter. The names "
-                    + "doublezero, exporter, geyser, relayer and shredstream are presets.",
+                    + "doublezero, exporter, geyser and relayer are presets.",
                 (policies, open) => policies with { Open = open }
             )
             .Key(

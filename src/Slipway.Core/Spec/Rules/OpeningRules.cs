@@ -8,16 +8,22 @@ internal static class OpeningRules
 {
     public static void CheckComplete(SpecValue root, SpecFindings findings)
     {
+        string[] offered = [.. Opening.Presets.Where(preset => preset.Value.EndNotice is null).Select(preset => preset.Key)];
         foreach (var (name, entry) in root.Find("policies", "open")?.Entries.Where(entry => entry.Value.IsWhole) ?? [])
         {
             var preset = Opening.Presets.GetValueOrDefault(name);
+            if (preset?.EndNotice is { } notice && entry.Find("ports") is null)
+            {
+                findings.Warning(entry, notice, hint: "remove the entry; for another source of shreds, name its ports, such as [7733/udp]");
+            }
+
             if (preset is null && entry.Find("ports") is null)
             {
                 findings.Error(
                     entry,
                     $"'{name}' has no ports, and is no preset",
-                    $"ports such as [9898/udp], or one of the names {string.Join(", ", Opening.Presets.Keys)}",
-                    DidYouMean.Hint(name, [.. Opening.Presets.Keys])
+                    $"ports such as [9898/udp], or one of the names {string.Join(", ", offered)}",
+                    DidYouMean.Hint(name, offered)
                 );
             }
             else if (preset is not { From.Count: > 0 } && entry.Find("from") is null)
