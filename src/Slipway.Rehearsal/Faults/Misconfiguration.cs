@@ -119,4 +119,10 @@ public enum Misconfiguration
 
     /// <summary>The validator lacks a block of its own when it first is the holder, and stands until it lets go.</summary>
     HolderStands,
+
+    /// <summary>The Solana cluster makes no more blocks. A validator with --wait-for-supermajority waits after its start.</summary>
+    ChainHalts,
+
+    /// <summary>The Solana cluster goes on after <see cref="ChainHalts"/>.</summary>
+    ChainResumes,
 }

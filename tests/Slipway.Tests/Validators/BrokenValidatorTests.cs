@@ -24,6 +24,8 @@ public sealed class BrokenValidatorTests : IDisposable
 
     private readonly HashSet<string> _down = [];
 
+    private bool _isHalted;
+
     private string _holder = "w1";
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -79,6 +81,30 @@ public sealed class BrokenValidatorTests : IDisposable
     }
 
     [Fact]
+    public async Task On_a_halted_chain_a_single_validator_waits_neither_for_a_gap_nor_to_catch_up()
+    {
+        var gate = ValidatorGate.For(await DeployAsync(skipsWindow: false, Main));
+        _isHalted = true;
+
+        await gate.AwaitTurnAsync(Node("w1"), Cancel);
+        await gate.AwaitCaughtUpAsync(Node("w1"), Cancel);
+
+        Assert.Null(await Record.ExceptionAsync(() => gate.AwaitLateAsync(Cancel)));
+    }
+
+    [Fact]
+    public async Task A_halt_that_begins_with_a_restart_ends_the_run()
+    {
+        var gate = ValidatorGate.For(await DeployAsync(Main));
+        await gate.AwaitTurnAsync(Node("w1"), Cancel);
+        _isHalted = true;
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => gate.AwaitCaughtUpAsync(Node("w1"), Cancel));
+
+        Assert.Contains("sees no new slots since its restart", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_spare_that_became_the_holder_is_not_stopped()
     {
         var gate = ValidatorGate.For(await DeployAsync(Main with { Nodes = ["w1", "w2"] }));
@@ -120,7 +146,9 @@ public sealed class BrokenValidatorTests : IDisposable
     private async Task SetStatusAsync(string node, string status) =>
         (await _world.GetAsync(new("v1", "Pod", "validators", $"{node}-0"), Cancel))!["status"] = JsonNode.Parse($"{{{status}}}");
 
-    private async Task<RunContext> DeployAsync(params ValidatorSpec[] validators)
+    private Task<RunContext> DeployAsync(params ValidatorSpec[] validators) => DeployAsync(skipsWindow: true, validators);
+
+    private async Task<RunContext> DeployAsync(bool skipsWindow, params ValidatorSpec[] validators)
     {
         await _world.UpAsync(Cancel);
         _world.Desired = _world.Desired with { Spec = _world.Desired.Spec with { Validators = validators } };
@@ -128,7 +156,7 @@ public sealed class BrokenValidatorTests : IDisposable
         {
             Drain = new()
             {
-                RestartWindow = new() { Skip = true, Timeout = TimeSpan.FromMinutes(5) },
+                RestartWindow = new() { Skip = skipsWindow, Timeout = TimeSpan.FromMinutes(5) },
             },
         };
         foreach (var set in validators.SelectMany(validator => validator.Nodes.Select(node => Set(validator, node))))
@@ -139,7 +167,7 @@ public sealed class BrokenValidatorTests : IDisposable
         }
 
         var clients = new SimulatedValidators(_world.Time, (fault, node) =>
-            fault == Misconfiguration.ValidatorLeads && !_down.Contains(node)
+            (fault == Misconfiguration.ValidatorLeads && !_down.Contains(node)) || (fault == Misconfiguration.ChainHalts && _isHalted)
         );
         _world.OnExec = (node, words) =>
             words.Contains(HolderScripts.Name) ? new(0, $"{(node == _holder ? "holder" : "spare")} 5 x\n\n\n\n") : clients.Run(node, words);

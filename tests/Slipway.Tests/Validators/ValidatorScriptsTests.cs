@@ -59,6 +59,36 @@ public sealed class ValidatorScriptsTests : IDisposable
         Assert.Equal((status, output), await EndAsync(start));
     }
 
+    [Theory]
+    [InlineData("Validator startup: SearchingForRpcService...", "looks for a node that has a snapshot")]
+    [InlineData(
+        "Validator startup: DownloadingSnapshot { slot: 70, rpc_addr: 192.0.2.1:8899 }...",
+        "downloads the snapshot of slot 70, and has 0.2 GB so far"
+    )]
+    [InlineData("Validator startup: DownloadingSnapshot { slot: 7, rpc_addr: 192.0.2.1:8899 }...", "downloads the snapshot of slot 7")]
+    [InlineData("Validator startup: LoadingLedger...", "loads its snapshot")]
+    [InlineData("Validator startup: ProcessingLedger { slot: 70, max_slot: 95 }...", "replays its ledger at slot 70, with 25 slots to go")]
+    [InlineData(
+        "Validator startup: WaitingForSupermajority { slot: 70, gossip_stake_percent: 43 }...",
+        "waits for a supermajority at slot 70, and sees 43% of the stake; 80% is needed"
+    )]
+    [InlineData("Identity: 11111111111111111111111111111111", "has received no shreds yet")]
+    [InlineData("Validator startup: SomethingNew...", null)]
+    [InlineData("Unable to connect to validator: Connection refused", null)]
+    public async Task The_progress_of_a_start_is_read_from_a_monitor_that_never_ends(string line, string? text)
+    {
+        var monitor = $"printf '%s\\n' 'Ledger location: ledger' Initializing... Connecting... '{line}'; exec sleep 600";
+        await File.WriteAllTextAsync(Path.Combine(_folder.FullName, "validator"), monitor, Cancel);
+        await using var download = File.Create($"{_folder.CreateSubdirectory("ledger/remote")}/tmp-snapshot-70-hash.tar.zst");
+        download.SetLength(200_000_000);
+        var script = StartProgress.Command("ledger")[2].Replace("agave-validator", "sh validator", StringComparison.Ordinal);
+        using var progress = Run("bash", script, ["ledger", "."]);
+
+        var (status, output) = await EndAsync(progress);
+
+        Assert.Equal(text, status == 0 ? StartProgress.Parse(output)?.Text : null);
+    }
+
     private Process Start(string shell, string allowed, string taken, string validator, params string[] arguments)
     {
         var program = Path.Combine(_folder.FullName, "validator");

@@ -26,6 +26,8 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
 
     private readonly HashSet<string> _restarted = [];
 
+    private bool _isHalted;
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     private RunContext ReadOnly => _world.Context(new ReadOnlyJournal(_world.Folder.Path));
@@ -35,7 +37,9 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
         await _world.UpAsync(Cancel);
         _world.OnExec = new SimulatedValidators(
             _world.Time,
-            (fault, node) => fault == _faults.GetValueOrDefault(node, Misconfiguration.ValidatorLeads),
+            (fault, node) =>
+                fault == _faults.GetValueOrDefault(node, Misconfiguration.ValidatorLeads)
+                || (_isHalted && fault == Misconfiguration.ChainHalts),
             node => _restarted.Contains(node) ? 1 : 0,
             node => _keys[node]
         ).Run;
@@ -62,6 +66,7 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
             reports.Select(report => (report.Role, report.Delinquent, report.VoteAccountLamports, report.IsFailing))
         );
         Assert.False((await AskAsync("w2"))[0].IsFailing);
+        Assert.Null(ValidatorsView.Summarize(reports));
     }
 
     [Theory]
@@ -115,6 +120,7 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
             isMissing ? $"is a spare, and main has no holder: no pod runs with the identity {s_staked.Identity}" : null,
             report.Conflict
         );
+        Assert.Equal(isMissing, ValidatorsView.Summarize([report]) is not null);
     }
 
     [Theory]
@@ -159,6 +165,58 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
         var report = (await AskAsync("w2"))[0];
 
         Assert.Equal((health, isHealthy), (ValidatorsView.Health(report), report.Healthy));
+    }
+
+    [Theory]
+    [InlineData("the chain", 90, true, "it hears other nodes")]
+    [InlineData("the chain", 90, false, "it hears other nodes")]
+    [InlineData("the chain", 5, true, null)]
+    [InlineData("w1", 90, true, null)]
+    [InlineData("w1", 90, false, null)]
+    [InlineData("w1 w2", 90, true, "or both are cut off")]
+    public async Task A_chain_that_stands_is_told_from_a_node_that_does(string standing, int seconds, bool hasSpare, string? sign)
+    {
+        await StartPodsAsync();
+        var slot = (await AskAsync("w1"))[0].Slot;
+        (_isHalted, _faults["w2"]) = (standing == "the chain", hasSpare ? Misconfiguration.ValidatorLeads : null);
+        foreach (var node in standing.Split(' ').Where(_keys.ContainsKey))
+        {
+            _keys[node] = _keys[node] with { CutOffAt = slot };
+        }
+
+        await AskAsync("w1");
+        await Task.Delay(TimeSpan.FromSeconds(seconds), _world.Time, Cancel);
+
+        var report = (await AskAsync("w1"))[0];
+
+        Assert.Equal((sign is not null, true), (report.ClusterHalted, report.IsFailing));
+        Assert.Contains(sign ?? "stands still", report.Detail, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1000, 1016, false)]
+    [InlineData(1030, 1030, true)]
+    [InlineData(500, 700, true)]
+    public void A_wait_for_a_supermajority_is_no_halt_when_the_other_node_has_gone_on(long before, long now, bool isHalted)
+    {
+        var signs = new ReplaySigns(new(1000, 0), new(1000, 0)) { Witness = new(new(before, before), new(now, now)) };
+
+        Assert.Equal(isHalted, ChainHalt.Judge(signs, waitsForSupermajority: true, unstakedPeers: null) is not null);
+    }
+
+    [Fact]
+    public async Task The_client_is_shown_with_its_connection_to_BAM_which_a_spare_does_not_need()
+    {
+        Assert.Equal("Agave 4.2.1", ValidatorsView.Client((await AskAsync("w1"))[0]));
+        await DeployAsync(s_staked.VoteAccount, "--bam-url=http://bam.example");
+        await StartPodsAsync();
+        (_keys["w1"], _keys["w2"]) = (s_staked with { HasBamUrl = true }, _keys["w2"] with { HasBamUrl = true });
+
+        var reports = await AskAsync("w1", "w2");
+
+        Assert.Equal(["AgaveBam 4.2.1, BAM connected", "JitoLabs 4.2.1, BAM not connected"], reports.Select(ValidatorsView.Client));
+        Assert.Empty(reports.SelectMany(ValidatorsView.Notes));
+        Assert.Contains("--bam-url", ValidatorsView.Notes(reports[0] with { BamConnected = false }).Single(), StringComparison.Ordinal);
     }
 
     /// <summary>The seconds are those of the simulated clock. No client tells the time of its blocks here.</summary>
@@ -247,14 +305,18 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
         }
     }
 
-    private async Task DeployAsync(string voteAccount)
+    private async Task DeployAsync(string voteAccount, params string[] arguments)
     {
         foreach (var node in _world.Desired.Spec.Workers)
         {
             var set = ValidatorManifest.Create(
                 _world.Desired.Spec,
                 node,
-                new() { Image = "agave", Arguments = ["--vote-account", voteAccount, HolderScripts.Identity] }
+                new()
+                {
+                    Image = "agave",
+                    Arguments = ["--vote-account", voteAccount, HolderScripts.Identity, "--ledger=/data/ledger", .. arguments],
+                }
             )[^1];
             set.Content["metadata"]!["labels"]![ValidatorManifest.PairLabel] = "main";
             await _world.ApplyAsync(set, Cancel);

@@ -46,13 +46,7 @@ internal static class StatusView
         }
 
         FindingsView.Write(console, status.Pending);
-        console.Paragraph(
-            "",
-            status.Converged ? "The cluster matches the spec."
-                : status.Pending.ChangesCluster ? $"Pending: {PlanView.Totals(status.Pending)}"
-                : status.Pending.IsAsWanted ? "No changes pending, but some nodes are not ready."
-                : FindingsView.Verdict(status.Pending)
-        );
+        console.Paragraph("", Verdict(status));
 
         void Modes(string label, Func<NodeProtection, string?> mode, string none)
         {
@@ -79,6 +73,17 @@ internal static class StatusView
             console.Line($"  {(index == 0 ? "repairs" : ""), -11} [{(lines.Length == 0 ? "default" : "yellow")}]{line}[/]");
         }
     }
+
+    private static string Verdict(ClusterStatus status) =>
+        status switch
+        {
+            { Converged: true } when ValidatorsView.Summarize(status.Validators) is { } unwell =>
+                $"The cluster matches the spec, but {unwell}.",
+            { Converged: true } => "The cluster matches the spec.",
+            { Pending.ChangesCluster: true } => $"Pending: {PlanView.Totals(status.Pending)}",
+            { Pending.IsAsWanted: true } => "No changes pending, but some nodes are not ready.",
+            _ => FindingsView.Verdict(status.Pending),
+        };
 
     private static string Describe(string mode) => mode is "audit" or "observe" ? $"{mode} (drops nothing)" : mode;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Validators;
+using Slipway.MachineConfig.Diagnostics;
 using Spectre.Console;
 
 namespace Slipway.Cli.Output.Views;
@@ -41,6 +42,7 @@ internal static class ValidatorsView
                 seen,
                 new("VALIDATOR", report => report.Node),
                 new("ROLE", Role),
+                new("CLIENT", Client),
                 new("IDENTITY", report => report.Identity, report => report.Conflict is null ? Color.Default : Color.Red),
                 new("FREE SPACE", FreeSpace)
             );
@@ -59,6 +61,8 @@ internal static class ValidatorsView
         report.State switch
         {
             _ when report.Starting => "starting",
+            _ when report.StoppedOnPurpose => "stopped on purpose",
+            _ when report.ClusterHalted => "cluster halted",
             _ when report.Stuck => "stands still",
             ValidatorState.Absent => "not deployed",
             ValidatorState.Stopped => "stopped",
@@ -68,6 +72,40 @@ internal static class ValidatorsView
         };
 
     public static string? Role(ValidatorReport report) => report is { Role: { } role, Pair: { } pair } ? $"{role} of {pair}" : report.Role;
+
+    public static string? Client(ValidatorReport report)
+    {
+        var bam = report.BamConnected switch
+        {
+            true => ", BAM connected",
+            false => ", BAM not connected",
+            null => "",
+        };
+        return report.Version is null ? null : $"{report.Client} {report.Version}{bam}".TrimStart();
+    }
+
+    /// <summary>Names the validators that are not seen to work, in a clause.</summary>
+    /// <returns>Null when all work.</returns>
+    public static string? Summarize(IReadOnlyList<ValidatorReport> validators)
+    {
+        var unwell = validators
+            .GroupBy(FindFlaw, report => report.Node)
+            .Where(nodes => nodes.Key is not null)
+            .Select(nodes => $"{ShortList.Names([.. nodes], 5)} ({nodes.Key})")
+            .ToList();
+        return unwell.Count == 0 ? null : $"not every validator is seen to work: {string.Join("; ", unwell)}";
+    }
+
+    private static string? FindFlaw(ValidatorReport report) =>
+        report switch
+        {
+            { State: ValidatorState.Absent } => null,
+            { State: not ValidatorState.CaughtUp } => Health(report),
+            { Delinquent: true } => "delinquent",
+            { Conflict: not null, Role: ValidatorRoles.Spare } or { VoteAccount: not null, Role: null } => "no votes seen",
+            { Conflict: not null } => "identity runs twice",
+            _ => null,
+        };
 
     private static string? FreeSpace(ValidatorReport report) =>
         report.Disks is { Count: > 0 } disks ? string.Join(", ", disks.Select(disk => $"{disk.Name} {disk.FreeText}")) : null;
@@ -102,6 +140,12 @@ internal static class ValidatorsView
         if (report.Advice is { } advice)
         {
             yield return advice;
+        }
+
+        // BAM admits only identities with leader slots.
+        if (report is { BamConnected: false, HasLeaderSlots: true, State: ValidatorState.CaughtUp })
+        {
+            yield return $"it has leader slots, and BAM is not connected; check --bam-url, and run: slipway validator logs {report.Node}";
         }
 
         if (report.SecondHolder is { } second)

@@ -50,6 +50,9 @@ internal static class GateTexts
     public static SlipwayException StaysBehind(NodeSpec node, TimeSpan timeout, string found) =>
         NotCaughtUp(node, $"is back, but its validator did not catch up within {DurationText.Format(timeout)}", found, CatchUpHint);
 
+    public static SlipwayException HaltedMeanwhile(NodeSpec node, string reason) =>
+        NotCaughtUp(node, "is back, but its validator sees no new slots since its restart", $"it {reason}", CatchUpHint);
+
     public static SlipwayException Silent(NodeSpec node, string found) =>
         NoWindow(node, FailureReason.Unsafe, "its validator does not say when it is leader", found, UnwellHint);
 

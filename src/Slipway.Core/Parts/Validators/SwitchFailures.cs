@@ -44,6 +44,14 @@ internal static class SwitchFailures
                 + $"; {error.Hint ?? "mend the cause, and run the same command again"}",
         };
 
+    public static SlipwayException ClusterHalted(string validator, string node, string reason) =>
+        new(FailureReason.Unsafe, $"{node} cannot take the identity of {validator} while the Solana cluster stands still")
+        {
+            Node = node,
+            Found = $"its validator {reason}",
+            Hint = "run the same command again when the cluster goes on; docs/cluster-restart.md says what works meanwhile",
+        };
+
     public static void ThrowIfWrongKey(PairObservation pair, PairMember target)
     {
         if (target.SecretKey is { } key && pair.IdentityFor(target) is { } wanted && key != wanted)

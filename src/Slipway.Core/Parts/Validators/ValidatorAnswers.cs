@@ -111,6 +111,21 @@ internal static class ValidatorAnswers
             return current.IsList ? found ?? new(address, null) : null;
         });
 
+    /// <summary>Reads the identities of all accounts from getVoteAccounts.</summary>
+    public static HashSet<string?>? Voters(string body) => JsonAnswer.Read(body, answer =>
+        {
+            var (current, delinquent) = (answer["result"]["current"], answer["result"]["delinquent"]);
+            return current.IsList ? current.Items.Concat(delinquent.Items).Select(account => Key(account["nodePubkey"])).ToHashSet() : null;
+        });
+
+    /// <summary>Reads getClusterNodes.</summary>
+    public static IReadOnlyList<GossipNode>? Gossip(string body) =>
+        JsonAnswer.Read<IReadOnlyList<GossipNode>>(body, answer =>
+            answer["result"] is { IsList: true } nodes
+                ? [.. nodes.Items.Select(node => new GossipNode(Key(node["pubkey"]), node["clientId"].Text, node["version"].Text))]
+                : null
+        );
+
     public static Balance? Balance(string body) =>
         JsonAnswer.Read(body, answer => answer["result"]["value"].Number is >= 0 and var lamports ? new Balance(lamports) : null);
 
@@ -146,6 +161,18 @@ internal static class ValidatorAnswers
     public static bool IsKey(string text) => text.Length is >= 32 and <= 44 && text.All(char.IsAsciiLetterOrDigit);
 
     private static string? Key(JsonAnswer answer) => answer.Text is { } key && IsKey(key) ? key : null;
+}
+
+internal sealed record GossipNode(string? Identity, string? Client, string? Version)
+{
+    /// <summary>Jito's client changes its name while it is connected (core/src/bam_manager.rs). Of other clients it is unknown.</summary>
+    public bool? IsBamConnected =>
+        Client switch
+        {
+            "AgaveBam" => true,
+            "JitoLabs" => false,
+            _ => null,
+        };
 }
 
 internal sealed record SlotCount(long? Slots);

@@ -60,6 +60,29 @@ public sealed record ValidatorReport
     [JsonInclude]
     internal bool Starting { get; init; }
 
+    /// <summary>A start is at <c>download</c>, <c>load</c>, <c>replay</c>, <c>supermajority</c> or <c>running</c>.</summary>
+    [JsonInclude]
+    internal string? StartStage { get; init; }
+
+    /// <summary>'validator stop' has stopped it.</summary>
+    [JsonInclude]
+    internal bool StoppedOnPurpose { get; init; }
+
+    /// <summary>Its Solana cluster stands still, by the rule of <see cref="ChainHalt"/>.</summary>
+    [JsonInclude]
+    internal bool ClusterHalted { get; init; }
+
+    /// <summary>The client has this name in gossip, such as <c>Agave</c>, <c>JitoLabs</c> or <c>AgaveBam</c>.</summary>
+    [JsonInclude]
+    internal string? Client { get; init; }
+
+    [JsonInclude]
+    internal string? Version { get; init; }
+
+    /// <summary>This is null also for a client that is not meant to connect.</summary>
+    [JsonInclude]
+    internal bool? BamConnected { get; init; }
+
     /// <summary>Its replay stands while the cluster goes on.</summary>
     [JsonInclude]
     internal bool Stuck { get; init; }

@@ -47,6 +47,16 @@ internal static class ValidatorRoles
     /// <returns>The next step that brings the votes back, as a sentence; null when there is none.</returns>
     public static string? FindAdvice(ValidatorReport report, IReadOnlyList<ValidatorReport> others)
     {
+        if (report.StoppedOnPurpose)
+        {
+            return $"to start it, run: slipway validator start {report.Node}";
+        }
+
+        if (report is { ClusterHalted: true, Starting: false })
+        {
+            return "if a restart of the Solana cluster is announced, follow docs/cluster-restart.md";
+        }
+
         if (report.Pair is not { } pair)
         {
             return report.LacksOwnBlock ? "to free it, give it an identity without stake until it has caught up" : null;
@@ -57,6 +67,8 @@ internal static class ValidatorRoles
         var command = $"slipway validator switch {pair}";
         return report switch
         {
+            // No node could take the identity.
+            _ when mates.Exists(mate => mate.ClusterHalted) => null,
             { LacksOwnBlock: true } => $"it makes no blocks; to free it, run: {command}",
             { Role: Holder, AccountIdentity: { } next } when next != report.Identity =>
                 $"its vote account names the new identity {next}; to finish the change, see docs/switching.md#change-the-identity",

@@ -57,25 +57,69 @@ internal sealed class SimulatedValidators(
     /// <summary>The boot in which each validator was last asked, and when it was first asked in it; null for its first boot.</summary>
     private readonly ConcurrentDictionary<string, (int Boot, DateTimeOffset? Since)> _restarts = [];
 
+    private readonly Lock _chain = new();
+
+    private DateTimeOffset? _haltedAt;
+
     public long Newest => EpochBegin + Slot;
 
     public bool HasRpc(string node) => SecondsSinceRestart(node) >= Listens;
 
     public bool IsStarting(string node) => SecondsSinceRestart(node) < Replayed;
 
+    /// <summary>A client that has started on a halted chain gets no shreds.</summary>
+    public bool StartedDuringHalt(string node) => SecondsSinceRestart(node) <= (time.GetUtcNow() - FindHalt())?.TotalSeconds;
+
     /// <summary>Time leaps only to what somebody waits for, and whoever asks waits for another answer.</summary>
     public void LetTimePass() => time.CreateTimer(_ => { }, null, TimeSpan.FromMinutes(1), Timeout.InfiniteTimeSpan);
 
     /// <summary>Answers to the commands that Slipway runs beside a validator; null for any other.</summary>
     public CommandAnswer? Run(string node, IReadOnlyList<string> words) =>
-        words is ["timeout", _, "bash", "-c", _, "slipway", _, var request, _] ? Ask(node, request)
-        : words is ["cat", "/proc/net/udp", ..] ? Sockets(node)
-        : null;
+        words switch
+        {
+            ["timeout", _, "bash", "-c", _, "slipway", _, var request, _] => Ask(node, request),
+            ["bash", "-c", _, StartProgress.ScriptName, ..] => has(Misconfiguration.ValidatorLeads, node)
+                ? new(0, Progress(node))
+                : new(1, ""),
+            ["cat", "/proc/net/udp", ..] => Sockets(node),
+            _ => null,
+        };
+
+    private string Progress(string node) =>
+        SecondsSinceRestart(node) switch
+        {
+            < Listens => "LoadingLedger...\n",
+            < Replayed => $"ProcessingLedger {{ slot: {Newest - 700}, max_slot: {Newest - 600} }}...\n",
+            _ when keys?.Invoke(node)?.WaitsForSupermajority == true =>
+                $"WaitingForSupermajority {{ slot: {Newest}, gossip_stake_percent: 61 }}...\n",
+            _ => "Running\n",
+        };
+
+    /// <summary>A halt begins when a validator first meets the fault, and holds for all of them.</summary>
+    private void NoteHalt(string node)
+    {
+        var isHalted = has(Misconfiguration.ChainHalts, node);
+        var hasResumed = has(Misconfiguration.ChainResumes, node);
+        lock (_chain)
+        {
+            _haltedAt ??= isHalted ? time.GetUtcNow() : null;
+            _haltedAt = hasResumed ? null : _haltedAt;
+        }
+    }
+
+    private DateTimeOffset? FindHalt()
+    {
+        lock (_chain)
+        {
+            return _haltedAt;
+        }
+    }
 
     /// <param name="request">JSON-RPC.</param>
     private CommandAnswer Ask(string node, string request)
     {
         LetTimePass();
+        NoteHalt(node);
         var own = keys?.Invoke(node) ?? SimulatedKeys.From(node);
         if (!has(Misconfiguration.ValidatorLeads, node) || !HasRpc(node))
         {
@@ -109,6 +153,16 @@ internal sealed class SimulatedValidators(
     private Ledger ReadLedger(string node, SimulatedKeys own)
     {
         var (seconds, newest) = (SecondsSinceRestart(node), Newest);
+        if (seconds >= Replayed && StartedDuringHalt(node))
+        {
+            return new(newest, 0);
+        }
+
+        if (own.CutOffAt is { } last)
+        {
+            return new(last, last);
+        }
+
         var slot = own.StandsAt ?? newest - (long)Math.Max(0, BehindAfterReboot - (seconds / 60 * GainPerMinute));
         if (seconds is < Replayed or >= Connected)
         {
@@ -125,7 +179,11 @@ internal sealed class SimulatedValidators(
         request["method"]!.ToString() switch
         {
             "getIdentity" => Result(new JsonObject { ["identity"] = own.Identity }),
-            "getHealth" when ledger.Received == 0 => Error(-32005, "Node is unhealthy", new() { ["numSlotsBehind"] = null }),
+            "getHealth" when ledger.Received == 0 && !own.WaitsForSupermajority => Error(
+                -32005,
+                "Node is unhealthy",
+                new() { ["numSlotsBehind"] = null }
+            ),
             "getHealth" when ledger.Received - ledger.Slot is > HealthyBehind and var behind => Error(
                 -32005,
                 $"Node is behind by {behind} slots",
@@ -154,10 +212,28 @@ internal sealed class SimulatedValidators(
                 )
             ),
             "getVoteAccounts" => Result(VoteAccounts(own, Newest - ledger.Slot)),
+            "getClusterNodes" => Result(Gossip(own)),
             "getBalance" => InContext($"{request["params"]![0]}" == own.VoteAccount ? 20 * LamportsPerSol : 5 * LamportsPerSol),
             "getBlockProduction" => InContext(Production(own)),
             _ => Error(-32601, "Method not found", null),
         };
+
+    /// <summary>A client that is cut off forgets the unstaked nodes, and keeps the staked ones.</summary>
+    private static JsonArray Gossip(SimulatedKeys own)
+    {
+        var unstaked = Enumerable.Range(0, own.CutOffAt is null ? 12 : 0).Select(index => $"peer {index}");
+        var others = unstaked.Concat(["another", "a third"]).Select(name => Node(SimulatedKeys.Key(name), "Firedancer", "26.10.0"));
+        var jito = own.Identity == own.Staked ? "AgaveBam" : "JitoLabs";
+        return [.. others, Node(own.Identity, own.HasBamUrl ? jito : "Agave", own.Version)];
+
+        static JsonNode Node(string identity, string client, string version) =>
+            new JsonObject
+            {
+                ["pubkey"] = identity,
+                ["clientId"] = client,
+                ["version"] = version,
+            };
+    }
 
     /// <summary>It is leader in this epoch alone. A schedule is made one epoch ahead.</summary>
     private static JsonObject? Schedule(SimulatedKeys own, string asked, long epoch) =>
@@ -239,7 +315,7 @@ internal sealed class SimulatedValidators(
             ["votePubkey"] = owner.VoteAccount,
         };
 
-    private long Slot => SlotAt(time.GetUtcNow());
+    private long Slot => SlotAt(FindHalt() ?? time.GetUtcNow());
 
     private long SlotAt(DateTimeOffset moment) => (long)((moment - _start).TotalMinutes * SlotsPerMinute);
 
@@ -259,6 +335,15 @@ internal sealed record SimulatedKeys(string Identity, string Staked, string Vote
     public long? StandsAt { get; init; }
 
     public bool IsFrozen { get; init; }
+
+    /// <summary>It has heard no other node since this slot.</summary>
+    public long? CutOffAt { get; init; }
+
+    public bool WaitsForSupermajority { get; init; }
+
+    public bool HasBamUrl { get; init; }
+
+    public string Version { get; init; } = "4.2.1";
 
     /// <summary>The keys of a validator that votes. The same secret gives the same keys.</summary>
     public static SimulatedKeys From(string secret)

@@ -40,7 +40,7 @@ internal sealed class ValidatorContainers
             time,
             (fault, node) => boots(node) is not null && (has(fault, node) || (fault == Misconfiguration.ValidatorLeads && Answers(node))),
             node => HashCode.Combine(boots(node), FindPod(node)?.Text("metadata", "uid")),
-            ReadKeys
+            ReadClient
         );
     }
 
@@ -111,6 +111,27 @@ internal sealed class ValidatorContainers
 
     private JsonObject? FindPod(string node) => Pods.FirstOrDefault(pod => pod.Text("spec", "nodeName") == node);
 
+    private SimulatedKeys? ReadClient(string node)
+    {
+        if (ReadKeys(node) is not { } keys || FindPod(node) is not { } pod)
+        {
+            return null;
+        }
+
+        return keys with
+        {
+            WaitsForSupermajority = WaitsForSupermajority(node, pod),
+            HasBamUrl = HasOption(pod, "--bam-url"),
+            Version = $"{ValidatorSettings.FindImage(pod)}".Split(":v") is [_, var tag] ? tag.Split('-', '@')[0] : keys.Version,
+        };
+    }
+
+    private bool WaitsForSupermajority(string node, JsonObject pod) =>
+        HasOption(pod, "--wait-for-supermajority") && Rpc.StartedDuringHalt(node) && !Rpc.IsStarting(node);
+
+    private static bool HasOption(JsonObject pod, string name) =>
+        SpecValidators.ReadOptions(pod["spec"]).Any(option => option.Name == name);
+
     /// <summary>Its staked identity follows from the file in its Secret, and its vote account belongs to that identity.</summary>
     private SimulatedKeys? ReadKeys(string node)
     {
@@ -135,7 +156,7 @@ internal sealed class ValidatorContainers
                 Identity = keys.Identity,
             };
         List<VotingContainer> voting = [.. Pods.Select(Describe).OfType<VotingContainer>().DistinctBy(container => container.Node)];
-        var (isStarting, ordered) = (Rpc.IsStarting(node), FindOrderedFaults(node));
+        var (isStarting, ordered) = (Rpc.IsStarting(node) || WaitsForSupermajority(node, pod), FindOrderedFaults(node));
         lock (_identities)
         {
             _identities.Advance(Rpc.Newest, voting);

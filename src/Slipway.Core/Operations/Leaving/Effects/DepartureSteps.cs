@@ -61,7 +61,7 @@ internal sealed class DepartureSteps(
             KubernetesFacts.For(run),
             NodeWaiter.For(run),
             new ReinstallCheck(run),
-            NodeDrain.For(run, ValidatorGate.For(run)),
+            NodeDrain.For(run, ValidatorGate.For(run, wipes: true)),
             EtcdBackup.For(run),
             DataGuard.For(run, before),
             DownRequest.For(run),

@@ -39,11 +39,10 @@ internal sealed class ClientShell(ICluster kubernetes, Manifest? set, Func<Cance
     public bool IsStopped { get; private set; }
 
     /// <summary>A pod keeps its port when the spec gets another.</summary>
-    public int? RpcPort =>
-        SpecValidators.ReadOptions(Pod?["spec"]).FirstOrDefault(option => option.Name == "--rpc-port")?.Value is var text
-        && ushort.TryParse(text, CultureInfo.InvariantCulture, out var port)
-            ? port
-            : null;
+    public int? RpcPort => ushort.TryParse(FindOption("--rpc-port"), CultureInfo.InvariantCulture, out var port) ? port : null;
+
+    /// <returns>The value that the pod runs with; null without the option or a pod.</returns>
+    public string? FindOption(string name) => SpecValidators.ReadOptions(Pod?["spec"]).FirstOrDefault(option => option.Name == name)?.Value;
 
     public async Task ReadPodAsync(CancellationToken cancellationToken)
     {

@@ -7,13 +7,15 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>The gate's part for a validator with a spare: one of its two nodes goes down at a time, and never with the identity.</summary>
-internal sealed class PairGate(ClusterSpec spec, IdentitySwitch identities, IFacts latest, RunLog log, RunClock clock)
+/// <summary>The gate's part for a validator with a spare: one of its two nodes goes down at a time, and not while it votes.</summary>
+/// <param name="wipes">The nodes lose their disks, and with them a holder's record.</param>
+internal sealed class PairGate(ClusterSpec spec, bool wipes, IdentitySwitch identities, IFacts latest, RunLog log, RunClock clock)
 {
     /// <summary>The node of each validator whose turn it is.</summary>
     private readonly ConcurrentDictionary<string, string> _turns = [];
 
-    public static PairGate For(RunContext run) => new(run.Desired.Spec, IdentitySwitch.For(run), run.Facts, run.Log, run.Clock);
+    public static PairGate For(RunContext run, bool wipes) =>
+        new(run.Desired.Spec, wipes, IdentitySwitch.For(run), run.Facts, run.Log, run.Clock);
 
     public async Task<bool> IsHolderAsync(NodeSpec node, CancellationToken cancellationToken) =>
         FindPair(node) is { } validator && await identities.IsHolderAsync(validator, node.Name, cancellationToken);
@@ -46,8 +48,11 @@ internal sealed class PairGate(ClusterSpec spec, IdentitySwitch identities, IFac
         );
     }
 
-    public Task HandOverAsync(NodeSpec node, CancellationToken cancellationToken) =>
-        FindPair(node) is { } validator ? identities.MoveAwayAsync(validator, node.Name, cancellationToken) : Task.CompletedTask;
+    /// <param name="isHalted">The Solana cluster stands still. The holder then loses no votes, and comes back with the identity.</param>
+    public Task HandOverAsync(NodeSpec node, bool isHalted, CancellationToken cancellationToken) =>
+        (wipes || !isHalted) && FindPair(node) is { } validator
+            ? identities.MoveAwayAsync(validator, node.Name, cancellationToken)
+            : Task.CompletedTask;
 
     public void Leave(NodeSpec node)
     {

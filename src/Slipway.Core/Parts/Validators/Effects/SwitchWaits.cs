@@ -91,6 +91,13 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         var rpc = await pairs.RpcAsync(target.Node, cancellationToken);
         var hasWitness = pair.Members.Any(member => member.Node != target.Node && member.Identity is not null);
         var status = await (hasWitness ? rpc : rpc.WithoutWitness()).AskStatusAsync(cancellationToken);
+
+        // An identity without a holder is worth the wait, unless the wait is for a restart of the cluster, which takes hours.
+        if (_troubles.HaltLasts(target.Node, status) && (pair.Voter is not null || status.Halt == HaltSign.Supermajority))
+        {
+            throw SwitchFailures.ClusterHalted(pair.Name, target.Node, status.Reason);
+        }
+
         var isReady = status.State == ValidatorState.CaughtUp && (status.SlotsBehind is not null || Options.Skip);
         if (!isReady && !(status.WaitsForCluster && await HasClusterStoppedAsync(pair, cancellationToken)))
         {
@@ -326,7 +333,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
 
     /// <summary>
     /// A small cluster stops when a switch is interrupted, and only the end of that switch lets it go on. One node that stands may be cut
-    /// off, so every member must stand. Their slots may differ a little, because under Alpenglow each tells that of its last vote.
+    /// off, so every member must stand.
     /// </summary>
     private async Task<bool> HasClusterStoppedAsync(PairObservation pair, CancellationToken cancellationToken)
     {
@@ -336,7 +343,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         }
 
         var all = await Task.WhenAll(pair.Members.Select(member => pairs.AskStatusAsync(member.Node, cancellationToken)));
-        return all.All(status => status.WaitsForCluster) && all.Max(one => one.Slot) - all.Min(one => one.Slot) <= LateVoteSlots;
+        return all.All(status => status.WaitsForCluster) && ChainHalt.AreLevel([.. all.Select(one => one.Slot)]);
     }
 
     private async Task<bool> IsLostAsync(string node, CancellationToken cancellationToken) =>

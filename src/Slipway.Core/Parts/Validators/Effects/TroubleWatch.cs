@@ -13,11 +13,26 @@ internal sealed class TroubleWatch(ICluster kubernetes, TimeProvider time)
 
     private readonly ConcurrentDictionary<(string Node, string Hint), long> _firstSeen = [];
 
+    private readonly ConcurrentDictionary<string, long> _haltedSince = [];
+
     public static TroubleWatch For(RunContext run) => new(run.Kubernetes, run.Ports.Time);
 
     /// <summary>A trouble lasts when it is seen again some seconds later. It may be absent in between, as in a crash loop.</summary>
     public bool Lasts(string node, PodTrouble trouble) =>
         time.GetElapsedTime(_firstSeen.GetOrAdd((node, trouble.Hint), time.GetTimestamp())) >= s_secondLook;
+
+    /// <summary>Tells when a wait for slots must end. A client that has just started may look halted until its first shreds come.</summary>
+    public bool HaltLasts(string node, ValidatorStatus status)
+    {
+        if (status.Halt is null)
+        {
+            _haltedSince.TryRemove(node, out _);
+            return false;
+        }
+
+        return status.Halt == HaltSign.Supermajority
+            || time.GetElapsedTime(_haltedSince.GetOrAdd(node, time.GetTimestamp())) >= ChainHalt.LeastDuration;
+    }
 
     /// <returns>Null when none is seen, also while Kubernetes does not answer.</returns>
     public async Task<PodTrouble?> FindAsync(string node, CancellationToken cancellationToken)

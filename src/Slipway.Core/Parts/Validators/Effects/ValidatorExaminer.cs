@@ -28,10 +28,25 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
             status = pod.State == "ready" ? ValidatorStatus.OnOtherPorts : ValidatorStatus.Stopped;
         }
 
+        var stopped = sets.FirstOrDefault(one => DeployedValidator.NodeOf(one) == node.Name && DeployedValidator.IsStoppedOnPurpose(one));
+        if (set is null && stopped is not null && status.Identity is null)
+        {
+            return ValidatorSurvey.Report(node, ValidatorStatus.StoppedOnPurpose) with
+            {
+                StoppedOnPurpose = true,
+                Pair = DeployedValidator.PairOf(stopped),
+                Disks = isWhole ? await FindDisksAsync(node, cancellationToken) : null,
+            };
+        }
+
+        var gossip = isWhole && status.Identity is not null ? await rpc.FindInGossipAsync(status.Identity, cancellationToken) : null;
         var outlook = isWhole && status.Identity is { } key ? await rpc.FindOutlookAsync(key, !status.IsDown, cancellationToken) : null;
         var report = ValidatorSurvey.Report(node, status, outlook) with
         {
             Pod = pod,
+            Client = gossip?.Client,
+            Version = gossip?.Version,
+            BamConnected = rpc.HasBamUrl || gossip?.IsBamConnected == true ? gossip?.IsBamConnected : null,
             SecondHolder = set is null ? null : SecondHolders.Find(set, sets),
             Pair = set is null ? null : DeployedValidator.PairOf(set),
             Disks = isWhole && status.State != ValidatorState.Absent ? await FindDisksAsync(node, cancellationToken) : null,

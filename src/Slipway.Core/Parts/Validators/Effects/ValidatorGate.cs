@@ -35,11 +35,14 @@ internal sealed class ValidatorGate(
     /// <summary>These validators of the spec were down before they were let through.</summary>
     private readonly ConcurrentDictionary<string, NodeSpec> _late = [];
 
+    /// <summary>These validators had caught up when they were let through.</summary>
+    private readonly ConcurrentBag<string> _wereUp = [];
+
     private readonly HashSet<string> _hinted = [];
 
     private readonly Lock _lock = new();
 
-    public static ValidatorGate For(RunContext run)
+    public static ValidatorGate For(RunContext run, bool wipes = false)
     {
         var (clients, troubles) = (ValidatorClients.For(run), TroubleWatch.For(run));
         return new(
@@ -48,7 +51,7 @@ internal sealed class ValidatorGate(
             SwitchBarrier.For(run),
             troubles,
             ValidatorRoster.For(run, clients, troubles),
-            PairGate.For(run),
+            PairGate.For(run, wipes),
             SuccessorCheck.For(run),
             run.Facts,
             run.Log,
@@ -166,18 +169,22 @@ internal sealed class ValidatorGate(
             return WaitForOthers(node, role, [new(spare, ValidatorStatus.Stopped.Reason, trouble)], allowed: 0);
         }
 
+        var own = await roster.AskAsync(node, cancellationToken);
+        var isHalted = await IsHaltedAsync(node, own, cancellationToken);
+
         // Each time: a holder that was starting has the identity only later. Never for a spare, since that could only undo a switch.
-        if (role != PairRole.Spare)
+        if (role != PairRole.Spare && FindPartner(node) is not null)
         {
-            await pairs.HandOverAsync(node, cancellationToken);
+            await pairs.HandOverAsync(node, isHalted, cancellationToken);
             role = await switches.CheckRoleAsync(node, cancellationToken);
+            own = isHalted ? own : await roster.AskAsync(node, cancellationToken);
         }
 
-        var own = await roster.AskAsync(node, cancellationToken);
         var runs = own.State is not (ValidatorState.Absent or ValidatorState.Stopped);
         var needsOthers = runs && !Options.SkipCatchUp;
-        var down = needsOthers ? await roster.FindDownAsync(node, _late.Keys, cancellationToken) : [];
-        var busy = runs && !Options.Skip && MayVote(node, role, own) ? await FindWindowAsync(turn, own, cancellationToken) : null;
+        var down = needsOthers && !isHalted ? await roster.FindDownAsync(node, _late.Keys, cancellationToken) : [];
+        var needsWindow = runs && !isHalted && !Options.Skip && MayVote(node, role, own);
+        var busy = needsWindow ? await FindWindowAsync(turn, own, cancellationToken) : null;
         turn.Answered = busy is null ? clock.Time.GetTimestamp() : turn.Answered;
 
         // One step, or two nodes that ask side by side would both take the last place.
@@ -197,6 +204,19 @@ internal sealed class ValidatorGate(
 
             return wait;
         }
+    }
+
+    /// <summary>Tells whether its Solana cluster stands still. For a validator that cannot tell, the other node does.</summary>
+    private async Task<bool> IsHaltedAsync(NodeSpec node, ValidatorStatus own, CancellationToken cancellationToken)
+    {
+        var seen =
+            own is { IsDown: true, Halt: null } && FindPartner(node) is { } other ? await roster.AskAsync(other, cancellationToken) : own;
+        if (seen.Halt is not null)
+        {
+            HintOnce(node, "the Solana cluster stands still, so the run does not wait for its slots");
+        }
+
+        return seen.Halt is not null;
     }
 
     /// <param name="allowed">So many of them may stay down.</param>
@@ -273,6 +293,18 @@ internal sealed class ValidatorGate(
                 return null;
             }
 
+            if (troubles.HaltLasts(node.Name, own))
+            {
+                // Slots passed before the restart, so the change may be the cause. It must not reach the next validator.
+                if (_wereUp.Contains(node.Name))
+                {
+                    throw GateTexts.HaltedMeanwhile(node, own.Reason);
+                }
+
+                log.Notice($"{node.Name}: its validator {own.Reason}. It goes on when the cluster does", warning: true);
+                return null;
+            }
+
             var trouble = await roster.FindTroubleAsync(node, own, token);
             if (trouble is not null && troubles.Lasts(node.Name, trouble))
             {
@@ -314,7 +346,11 @@ internal sealed class ValidatorGate(
         // One that is not in the spec and did not answer before its restart may have no RPC at all.
         var isInSpec = spec.ValidatorOn(node.Name) is not null;
         _away[node.Name] = !Options.SkipCatchUp && !staysDown && (own.State != ValidatorState.Silent || isInSpec);
-        if (isInSpec && own.IsDown && _away[node.Name])
+        if (!own.IsDown)
+        {
+            _wereUp.Add(node.Name);
+        }
+        else if (isInSpec && own.Halt is null && _away[node.Name])
         {
             _late[node.Name] = node;
         }

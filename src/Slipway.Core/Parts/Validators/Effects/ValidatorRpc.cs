@@ -26,6 +26,8 @@ internal sealed class ValidatorRpc(
         """exec 3<>"/dev/tcp/127.0.0.1/$1" && printf 'POST / HTTP/1.0\r\nHost: 127.0.0.1:%s\r\nContent-Type: application/json\r\n"""
         + """Content-Length: %s\r\n\r\n%s' "$1" "${#2}" "$2" >&3 && head -c "$3" <&3""";
 
+    public bool HasBamUrl => shell.FindOption("--bam-url") is not null;
+
     private int Port => shell.RpcPort ?? policies.Rpc.First;
 
     /// <returns>The identity of a validator that answers, and nothing else of it; else whether one runs at all.</returns>
@@ -58,22 +60,34 @@ internal sealed class ValidatorRpc(
 
     /// <summary>
     /// Judges the validator. It has caught up when it is healthy, passes <see cref="CatchUp"/>, and its votes, if its identity has a vote
-    /// account, are as new as those of the others. That takes half a second, and some 10 seconds if it stands or has just started.
+    /// account, are as new as those of the others. That takes half a second, and 10 to 30 seconds if it stands or has just started.
     /// </summary>
     public async Task<ValidatorStatus> AskStatusAsync(CancellationToken cancellationToken)
     {
         var identified = await IdentifyAsync(cancellationToken);
         if (identified.Identity is not { } key)
         {
-            return identified;
+            return await WithProgressAsync(identified, cancellationToken);
         }
 
         var health = await AskAsync("getHealth", "[]", ValidatorAnswers.Health, cancellationToken);
         var status = health.Value is null
             ? ValidatorStatus.NoAnswer(health.Problem)
             : await new ClientWatch(this, key, time).JudgeAsync(health.Value, cancellationToken);
-        return status with { Identity = key };
+        status = await WithProgressAsync(status with { Identity = key }, cancellationToken);
+        return await new HaltWatch(this, time).JudgeAsync(status, cancellationToken);
     }
+
+    /// <returns>Its own entry in gossip; null when the validator does not tell.</returns>
+    public async Task<GossipNode?> FindInGossipAsync(string identity, CancellationToken cancellationToken) =>
+        (await FindGossipAsync(cancellationToken))?.FirstOrDefault(node => node.Identity == identity);
+
+    /// <returns>Null when the validator does not tell.</returns>
+    public async Task<int?> CountUnstakedPeersAsync(CancellationToken cancellationToken) =>
+        await FindGossipAsync(cancellationToken) is { } nodes
+        && (await AskAsync("getVoteAccounts", "[]", ValidatorAnswers.Voters, cancellationToken)).Value is { } voters
+            ? nodes.Count(node => !voters.Contains(node.Identity))
+            : null;
 
     public async Task<Answer<SlotReading>> ReadSlotsAsync(CancellationToken cancellationToken)
     {
@@ -214,6 +228,20 @@ internal sealed class ValidatorRpc(
                 cancellationToken
             )
         ).Value;
+
+    private async Task<ValidatorStatus> WithProgressAsync(ValidatorStatus status, CancellationToken cancellationToken) =>
+        status.IsStarting
+        && shell.FindOption("--ledger") is { } ledger
+        && (await shell.RunAsync(StartProgress.Command(ledger), StartProgress.Parse, cancellationToken)).Value is { } progress
+            ? status with
+            {
+                Reason = $"is starting: it {progress.Text}",
+                StartStage = progress.Stage,
+            }
+            : status;
+
+    private async Task<IReadOnlyList<GossipNode>?> FindGossipAsync(CancellationToken cancellationToken) =>
+        (await AskAsync("getClusterNodes", "[]", ValidatorAnswers.Gossip, cancellationToken)).Value;
 
     /// <summary>Slots take 200 to 400 ms, by cluster and epoch, and no method tells which: two readings of the slot do.</summary>
     /// <param name="needsSlotTime">Whether more readings are worth their wait.</param>

@@ -8,6 +8,8 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
 
     public static ValidatorStatus Stopped { get; } = new(ValidatorState.Stopped, "does not run");
 
+    public static ValidatorStatus StoppedOnPurpose { get; } = new(ValidatorState.Stopped, "was stopped on purpose");
+
     public static ValidatorStatus OnOtherPorts { get; } =
         new(ValidatorState.Silent, "has a ready pod, but does not use the ports of policies.rpc and policies.gossip");
 
@@ -37,7 +39,13 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
     /// <summary>True when its slot stands still although it has replayed what it received.</summary>
     public bool WaitsForCluster { get; init; }
 
+    /// <summary>This sign shows that its whole cluster stands still; null without one.</summary>
+    public HaltSign? Halt { get; init; }
+
     public bool IsStarting { get; init; }
+
+    /// <summary>This is a stage of <see cref="StartProgress"/>; null when the client does not tell.</summary>
+    public string? StartStage { get; init; }
 
     /// <summary>Its replay stands while the cluster goes on.</summary>
     public bool IsStuck { get; init; }

@@ -126,6 +126,8 @@ public static class ValidatorSurvey
             Detail = status.Reason,
             Identity = status.Identity,
             Starting = status.IsStarting,
+            StartStage = status.StartStage,
+            ClusterHalted = status.Halt is not null,
             Stuck = status.IsStuck,
             LacksOwnBlock = status.LacksOwnBlock,
             Healthy = status.IsHealthy,

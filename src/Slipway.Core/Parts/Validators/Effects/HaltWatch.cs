@@ -1,0 +1,68 @@
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>This watch reads a client that knows of no newer slots, and its witness, until <see cref="ChainHalt"/> can judge.</summary>
+internal sealed class HaltWatch(ValidatorRpc rpc, TimeProvider time)
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(4);
+
+    /// <returns>The same status, unless the client's cluster stands still.</returns>
+    public async Task<ValidatorStatus> JudgeAsync(ValidatorStatus status, CancellationToken cancellationToken)
+    {
+        var waits = status.StartStage == StartProgress.Supermajority;
+        var isLoading = status is { IsStarting: true, StartStage: not (StartProgress.Supermajority or StartProgress.Running) };
+        if (isLoading || status is not { State: ValidatorState.Behind, SlotsBehind: null })
+        {
+            return status;
+        }
+
+        var sign = await FindSignAsync(waits, cancellationToken);
+        var halted = status with { Halt = sign, IsStarting = false, StartStage = null };
+        var stands = $"stands still at slot {status.Slot}";
+        return sign switch
+        {
+            HaltSign.Gossip => halted with { Reason = $"{stands} with the Solana cluster: it hears other nodes, and gets no blocks" },
+            HaltSign.Partner => halted with { Reason = $"{stands} with the other node: the Solana cluster stands, or both are cut off" },
+            _ => status with { Halt = sign },
+        };
+    }
+
+    private async Task<HaltSign?> FindSignAsync(bool waitsForSupermajority, CancellationToken cancellationToken)
+    {
+        if (waitsForSupermajority)
+        {
+            return await WatchAsync(s_pause, cancellationToken) is { } waiting ? ChainHalt.Judge(waiting, true, null) : null;
+        }
+
+        var age = await rpc.FindBlockAgeAsync(cancellationToken);
+        return ChainHalt.IsOld(age) && await WatchAsync(ChainHalt.WatchTime, cancellationToken) is { } signs
+            ? ChainHalt.Judge(signs with { BlockAge = age }, false, await rpc.CountUnstakedPeersAsync(cancellationToken))
+            : null;
+    }
+
+    /// <returns>Null as soon as a slot passes, or the client stops answering.</returns>
+    private async Task<ReplaySigns?> WatchAsync(TimeSpan duration, CancellationToken cancellationToken)
+    {
+        var witness = await rpc.FindWitnessAsync(cancellationToken);
+        var signs = await ReadAsync(witness, null, cancellationToken);
+        for (var watched = TimeSpan.Zero; signs is not null && !ChainHalt.Moves(signs); watched += s_pause)
+        {
+            if (watched >= duration)
+            {
+                return signs;
+            }
+
+            await Task.Delay(s_pause, time, cancellationToken);
+            signs = await ReadAsync(signs.Witness is null ? null : witness, signs, cancellationToken);
+        }
+
+        return null;
+    }
+
+    private async Task<ReplaySigns?> ReadAsync(ValidatorRpc? witness, ReplaySigns? last, CancellationToken cancellationToken)
+    {
+        var other = witness is null ? null : (await witness.ReadSlotsAsync(cancellationToken)).Value;
+        return (await rpc.ReadSlotsAsync(cancellationToken)).Value is { } now
+            ? new(last?.Before ?? now, now) { Witness = other is null ? null : new(last?.Witness?.Before ?? other, other) }
+            : null;
+    }
+}
