@@ -44,7 +44,7 @@ public sealed class DrainTests(RealCluster cluster)
 
         Assert.True(held.ExitCode == 6, held.Error);
         Assert.Contains(Denial, held.Error, StringComparison.Ordinal);
-        Assert.Contains("kubectl uncordon w2", held.Error, StringComparison.Ordinal);
+        Assert.Matches(@"kubectl --kubeconfig \S+ uncordon w2", held.Error);
         Assert.Equal((boots, "true"), (Boots, await CordonAsync()));
 
         await cluster.KubectlAsync($"delete -n {ns} pdb/web");

@@ -141,8 +141,7 @@ public sealed partial record ClusterSession
             SecretsYaml = new Sensitive(""),
         };
         var session = Connect(request, desired, secrets, [.. ignored.Select(finding => finding with { Severity = Severity.Warning })], []);
-        context.Output.Redactor.Register(session.Secrets);
-        DiagnosticsView.Write(context, session.Warnings);
+        session.PrepareOutput(context);
         context.Output.Warn($"this {subject} works despite the errors above; correct them before the next 'slipway up'");
         return session;
     }

@@ -53,9 +53,15 @@ public sealed partial record ClusterSession : IAsyncDisposable
     public static ClusterSession Open(CommandContext context, SpecInput input)
     {
         var session = context.Environment.Sessions(input);
-        context.Output.Redactor.Register(session.Secrets);
-        DiagnosticsView.Write(context, session.Warnings);
+        session.PrepareOutput(context);
         return session;
+    }
+
+    private void PrepareOutput(CommandContext context)
+    {
+        context.Output.Redactor.Register(Secrets);
+        context.Output.Commands.Kubeconfig = Folder.Kubeconfig;
+        DiagnosticsView.Write(context, Warnings);
     }
 
     /// <summary>For gathering facts: reports nothing, and throws on any change.</summary>

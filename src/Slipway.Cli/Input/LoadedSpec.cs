@@ -2,6 +2,7 @@ using Slipway.Cli.Commands;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Files;
+using Slipway.Core.Journal;
 using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
@@ -27,6 +28,7 @@ internal sealed record LoadedSpec(ClusterSpec Spec, string File, string Folder)
             throw new BadInputException(result.Findings);
         }
 
+        context.Output.Commands.Kubeconfig = new StateFolder(Path.Combine(request.StateFolder, spec.Name)).Kubeconfig;
         DiagnosticsView.Write(context, result.Findings);
         return new LoadedSpec(spec.WithArchives(path => UserPaths.Resolve(path, request.Folder)), request.File, request.Folder);
     }

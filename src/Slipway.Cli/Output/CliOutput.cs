@@ -47,7 +47,7 @@ public sealed class CliOutput : IDisposable
                 Ansi = terminal ? AnsiSupport.Yes : AnsiSupport.No,
                 ColorSystem = terminal && settings.Color ? ColorSystemSupport.Standard : ColorSystemSupport.NoColors,
                 Interactive = terminal ? InteractionSupport.Yes : InteractionSupport.No,
-                Out = new ConsoleSink(writer, terminal, width, environment.Size.Height),
+                Out = new ConsoleSink(writer, terminal, width, environment.Size.Height) { Commands = Commands },
                 // Stop Spectre from guessing capabilities from CI variables.
                 Enrichment = new ProfileEnrichment { UseDefaultEnrichers = false },
             };
@@ -56,6 +56,8 @@ public sealed class CliOutput : IDisposable
     public GlobalSettings Settings { get; }
 
     public Redactor Redactor { get; }
+
+    internal ClusterCommands Commands { get; } = new();
 
     /// <summary>Standard output, for results as tables and lines.</summary>
     public IAnsiConsole Result { get; }
@@ -109,6 +111,7 @@ public sealed class CliOutput : IDisposable
     /// <summary>Prints a document in JSON or YAML, also when the format is a table.</summary>
     public void Document(JsonObject document)
     {
+        Commands.AddKubeconfigToAdvice(document);
         _out.Write(PlainText.Escape(Render(document)));
         _out.Flush();
     }
@@ -153,7 +156,7 @@ public sealed class CliOutput : IDisposable
     internal void Message(string label, string color, string text)
     {
         // Before it is broken: the writer would not recognize a secret in two parts.
-        text = ConsoleLines.Flatten(Redactor.Redact(text));
+        text = ConsoleLines.Flatten(Commands.AddKubeconfig(Redactor.Redact(text)));
         var (style, indent) = (Style.Parse(color), Math.Max(label.Length, 2));
         var lines = Screen.Profile.Out.IsTerminal ? Narrow.Wrap(Narrow.WholeCommands(text), indent, Screen.Profile.Width) : [text];
         Notes.Write(new Text(label, style));
@@ -185,6 +188,8 @@ internal sealed class ConsoleSink(TextWriter writer, bool isTerminal, int width,
     public int Width { get; } = width;
 
     public int Height { get; } = height;
+
+    public ClusterCommands? Commands { get; init; }
 
     public void SetEncoding(Encoding encoding)
     {

@@ -18,7 +18,10 @@ internal static partial class Narrow
     public static void EndLine(this IAnsiConsole console, int column, string text, string style = "default")
     {
         var indent = "";
-        foreach (var line in console.Profile.Out.IsTerminal ? Wrap(text, column) : [text.ReplaceLineEndings(" ")])
+        text = ClusterCommands.AddKubeconfig(console, text);
+        foreach (
+            var line in console.Profile.Out.IsTerminal ? Wrap(ClusterCommands.KeepWhole(text), column) : [text.ReplaceLineEndings(" ")]
+        )
         {
             console.WriteLine($"{indent}{line}", Style.Parse(style));
             indent = new string(' ', column);
@@ -29,7 +32,7 @@ internal static partial class Narrow
     /// <param name="label">Begins the first line; the text goes on beneath its own beginning.</param>
     public static void Paragraph(this IAnsiConsole console, string label, string text, string style = "default")
     {
-        foreach (var (index, line) in Wrap(text, label.Length).Index())
+        foreach (var (index, line) in Wrap(ClusterCommands.AddKubeconfig(console, text), label.Length).Index())
         {
             console.Write(new Paragraph(index == 0 ? label : new string(' ', label.Length)).Append(line, Style.Parse(style)).Append("\n"));
         }

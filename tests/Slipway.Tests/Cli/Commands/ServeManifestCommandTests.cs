@@ -186,7 +186,7 @@ public sealed class ServeManifestCommandTests
 
         var run = await folder.Run(s_manifest);
 
-        Assert.Contains(" --dry-run=client -o yaml | kubectl apply --server-side -f -", run.Error, StringComparison.Ordinal);
+        Assert.Matches(@" --dry-run=client -o yaml \| kubectl --kubeconfig \S+ apply --server-side -f -", run.Error);
     }
 
     [Fact]

@@ -1,0 +1,31 @@
+using System.Text.Json.Nodes;
+using Slipway.Cli.Output;
+
+namespace Slipway.Tests.Cli.Output;
+
+public sealed class ClusterCommandsTests
+{
+    private readonly ClusterCommands _commands = new() { Kubeconfig = "/my lab/$1" };
+
+    [Theory]
+    [InlineData("run: kubectl* create secret x -o yaml | kubectl* apply -f -")]
+    [InlineData("compare with 'helm* history' and 'kubectl* -n kube-system get pods'")]
+    [InlineData("helm failed, and kubectl loses the API; pack it with 'helm package'")]
+    [InlineData("kubectl --kubeconfig other get nodes")]
+    public void Only_a_command_for_the_cluster_gets_its_kubeconfig(string marked) =>
+        Assert.Equal(
+            marked.Replace("*", " --kubeconfig '/my lab/$1'", StringComparison.Ordinal),
+            _commands.AddKubeconfig(marked.Replace("*", "", StringComparison.Ordinal))
+        );
+
+    [Fact]
+    public void In_a_result_advice_changes_and_data_stays()
+    {
+        var result = JsonNode.Parse("""{"checks": [{"fix": "kubectl get"}], "warnings": ["kubectl get"], "args": ["kubectl get"]}""")!;
+
+        _commands.AddKubeconfigToAdvice(result);
+
+        Assert.All([result["checks"]![0]!["fix"], result["warnings"]![0]], text => Assert.Matches("--kubeconfig", $"{text}"));
+        Assert.Equal("kubectl get", $"{result["args"]![0]}");
+    }
+}
