@@ -23,6 +23,10 @@ public static class SpecReader
     public static SpecResult ReadForInstallers(string file, string text) =>
         Read(file, text, SpecRules.All.Where(rule => rule != FilterRules.CheckExtension && rule != VersionRules.CheckInstallerArchive));
 
+    /// <summary>Reads a spec whose installer may still have to be built: that is a warning, so that it hides no mistake.</summary>
+    internal static SpecResult ReadForValidation(string file, string text) =>
+        Read(file, text, SpecRules.All.Select(rule => rule == FilterRules.CheckExtension ? FilterRules.WarnOfExtension : rule));
+
     /// <summary>For a cluster that runs although it breaks a rule: its configs must still be compared with the spec.</summary>
     internal static SpecResult ReadWithoutRules(string file, string text) => Read(file, text, []);
 

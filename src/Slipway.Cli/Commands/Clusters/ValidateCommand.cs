@@ -1,6 +1,7 @@
 using Slipway.Cli.Composition;
 using Slipway.Core.Fit;
 using Slipway.Core.Observing;
+using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 using Spectre.Console;
 
@@ -23,7 +24,8 @@ internal sealed class ValidateCommand() : SlipwayCommand("validate", "Check the 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var request = await SpecInput.ReadAsync(context, cancellationToken);
-        await using var session = ClusterSession.Open(context, request.ForCheck());
+        var read = SpecReader.ReadForValidation(request.File, request.Text);
+        await using var session = ClusterSession.Open(context, request.ForCheck() with { Read = read });
         var (spec, findings) = (session.Spec, session.Warnings);
         var (controlPlanes, workers) = (spec.ControlPlanes.Count(), spec.Workers.Count());
         var result = new Validation(request.File, true, spec.Name, controlPlanes, workers, findings);

@@ -66,7 +66,12 @@ internal static class FilterRules
     /// <summary>
     /// A spec that asks for the filter says how its extension gets onto the nodes: only the image that a node is installed by brings one.
     /// </summary>
-    public static void CheckExtension(SpecValue root, SpecFindings findings)
+    public static void CheckExtension(SpecValue root, SpecFindings findings) => FindMissingExtension(root, findings, findings.Error);
+
+    /// <summary>Reports the findings of <see cref="CheckExtension"/> as warnings.</summary>
+    public static void WarnOfExtension(SpecValue root, SpecFindings findings) => FindMissingExtension(root, findings, findings.Warning);
+
+    private static void FindMissingExtension(SpecValue root, SpecFindings findings, Action<SpecValue, string, string?, string?> report)
     {
         if (root.Find("xdp", "mode") is not { } mode || mode.Text == "off")
         {
@@ -83,7 +88,7 @@ internal static class FilterRules
         var expected = $"an installer with the extension {FilterExtension.Name}";
         if (nodes.FindAll(node => VersionRules.FindInstallerChoice(root, node) is null) is [_, ..] without)
         {
-            findings.Error(
+            report(
                 mode,
                 $"the filter needs the extension {FilterExtension.Name}, which standard installers do not include; no other "
                     + $"installer is set for {Names(without)}",
