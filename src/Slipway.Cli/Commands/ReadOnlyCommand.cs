@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Refusals.Effects;
@@ -13,23 +14,23 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
 
     private readonly NodesOption? _nodes;
 
+    private readonly IdentityOption? _identity;
+
     /// <param name="nodes">Limits the command as it limits 'up'; null if it always looks at all nodes.</param>
-    protected ReadOnlyCommand(string name, string description, string detailed, NodesOption? nodes = null)
+    /// <param name="identity">Takes keys as 'up' does; null if the command takes none.</param>
+    protected ReadOnlyCommand(string name, string description, string detailed, NodesOption? nodes = null, IdentityOption? identity = null)
         : base(name, description)
     {
         _detailed = new Option<bool>("--detailed-exitcode") { Description = detailed };
-        Options.Add(_detailed);
-        _nodes = nodes;
-        if (nodes is not null)
-        {
-            Options.Add(nodes);
-        }
+        (_nodes, _identity) = (nodes, identity);
+        AddOptions([.. new Option?[] { _detailed, nodes, identity }.OfType<Option>()]);
     }
 
     public sealed override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         await using var whole = await ClusterSession.OpenAsync(context, cancellationToken);
         var session = _nodes?.Limit(context, whole) ?? whole;
+        session = _identity is null ? session : await _identity.AddKeysAsync(context, session, cancellationToken);
         // 'plan' tells what 'up' would refuse.
         session.Options = session.Options with { KeepsWindows = true };
         TalosconfigWarnings.Print(context, session);

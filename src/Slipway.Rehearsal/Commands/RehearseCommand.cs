@@ -241,6 +241,12 @@ internal sealed class RehearseCommand : SlipwayCommand
 
     private async Task<int> StandAsync(CommandContext context, RehearsalSession session, CancellationToken cancellationToken)
     {
+        var practiceKey = Path.Combine(session.Folder, "practice-key.json");
+        if (context.Get(_options.Blank) && !Path.Exists(practiceKey))
+        {
+            SecretFiles.Create(practiceKey, Keypairs.Generate().Json);
+        }
+
         // One line, because scripts wait for it.
         context.Output.Note(
             context.Get(_options.Blank)

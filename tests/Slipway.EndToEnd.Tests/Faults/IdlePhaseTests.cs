@@ -25,6 +25,7 @@ public sealed class IdlePhaseTests
         PhaseIds.Kubernetes,
         PhaseIds.Firewalls,
         PhaseIds.UpgradeInstalled,
+        PhaseIds.Keys,
         PhaseIds.Validators,
         PhaseIds.ValidatorRestart,
         PhaseIds.Identities,

@@ -11,7 +11,7 @@ public sealed class DayZeroTests
             typeof(PhaseIds)
                 .GetFields()
                 .Select(field => (string)field.GetRawConstantValue()!)
-                .Concat([PhaseIds.ValidatorSettings, PhaseIds.Validators, PhaseIds.ValidatorRestart, PhaseIds.Identities])
+                .Concat([PhaseIds.ValidatorSettings, PhaseIds.Keys, PhaseIds.Validators, PhaseIds.ValidatorRestart, PhaseIds.Identities])
                 .Order(StringComparer.Ordinal),
             DayZero.Phases.Select(phase => phase.Id).Order(StringComparer.Ordinal)
         );

@@ -9,7 +9,8 @@ internal sealed class PlanCommand()
         "Show the changes that 'slipway up' would make, and which need a reboot; changes nothing",
         "exit with 7 when 'slipway up' would refuse the plan, 5 when something could not be checked, 2 when the cluster differs "
             + "from the spec, otherwise 0",
-        new NodesOption("only what 'slipway up --node' would change on these nodes (default: the whole cluster)")
+        new NodesOption("only what 'slipway up --node' would change on these nodes (default: the whole cluster)"),
+        new IdentityOption()
     )
 {
     public override IReadOnlyList<Example> Examples { get; } =

@@ -36,16 +36,19 @@ public sealed class UpCommand : SlipwayCommand
 
     private readonly TrustedFingerprints _trusted = new();
 
+    private readonly IdentityOption _identity = new();
+
     public UpCommand()
         : base("up", "Create the cluster, or change it to match the spec; safe to repeat")
     {
         _renamedUntested = new RenamedFlag("--yes-i-may-lose-it", _untested);
-        AddOptions([_untested, _renamedUntested, _outage, _bootstrap, _nodes, _trusted.Option, .. _drain.All, .. _rollout.All]);
+        AddOptions([_identity, _untested, _renamedUntested, _outage, _bootstrap, _nodes, _trusted.Option, .. _drain.All, .. _rollout.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway up -f cluster.yaml", "show the plan, ask for approval, apply it; run it again to continue after an interruption"),
+        new("slipway up --identity ~/validator-keypair.json", "also give a new validator its key, and wait until it votes"),
         new("slipway up -f cluster.yaml --yes --progress json", "for a pipeline: prints the plan and does not ask"),
         new(
             "slipway up -f cluster.yaml --drain-timeout 30m --delete-emptydir-data",
@@ -56,14 +59,10 @@ public sealed class UpCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var whole = ClusterSession.Open(
-            context,
-            (await SpecInput.ReadAsync(context, cancellationToken)) with
-            {
-                Place = spec => _trusted.Into(spec, context),
-            }
-        );
-        var session = _nodes.Limit(context, whole);
+        var input = await SpecInput.ReadAsync(context, cancellationToken);
+        await using var whole = ClusterSession.Open(context, input with { Place = spec => _trusted.Into(spec, context) });
+        var session = await _identity.AddKeysAsync(context, _nodes.Limit(context, whole), cancellationToken);
+        await KeyFiles.KeepOutOfGitAsync(context, input.Folder, _identity.ListPaths(context, session.Spec), cancellationToken);
         session = session with { Desired = session.Desired with { AllowsPodNetworkOutage = context.Get(_outage) } };
         session.Options = _rollout.Into(
             session.Options with

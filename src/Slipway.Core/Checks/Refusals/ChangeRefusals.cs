@@ -8,6 +8,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
+using Slipway.Core.Validators;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Refusals;
@@ -65,6 +66,7 @@ public static class ChangeRefusals
                     .Concat(PolicyRefusals.Find(desired, observed))
                     .Concat(ValidatorPortRefusals.Find(desired, observed))
                     .Concat(ValidatorRefusals.Find(desired, observed))
+                    .Concat(IdentitySecrets.FindRefusals(desired, observed))
                     .Concat(XdpSlotRefusals.Find(desired, observed))
                     .Concat(TaintRefusals.Find(desired, observed))
             ),

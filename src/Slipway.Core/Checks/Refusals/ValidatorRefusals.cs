@@ -60,11 +60,9 @@ internal static class ValidatorRefusals
     {
         foreach (var (validator, pair) in ValidatorPlanner.Pairs(desired, observed))
         {
-            if (!pair.HasSecret)
+            if (IdentitySecrets.IsMissing(desired, pair))
             {
-                yield return $"{validator.Name} starts when its Secret is there. After this run: kubectl create secret generic "
-                    + $"{validator.Secret} -n {validator.Namespace} --from-file=identity.json"
-                    + (validator.VoteAccount is null ? "" : "; then run 'slipway up' again, which gives it the staked identity");
+                yield return IdentitySecrets.DescribeMissing(desired.Spec, validator);
             }
             else if (
                 pair is { Term: > 0, Voter: null, Recorded: null }

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.ComponentModel;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -79,6 +80,9 @@ public sealed record ClusterObservation
 
     /// <summary>One for each validator of the spec; null until they are read.</summary>
     internal IReadOnlyList<PairObservation>? Pairs { get; init; }
+
+    /// <summary>The Secrets hold these public keys, by the names of their validators. They are read only for --identity.</summary>
+    internal IReadOnlyDictionary<string, string> StoredIdentities { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>Why running validators that the spec would restart could not start again, by their nodes.</summary>
     internal IReadOnlyList<(string Node, StartObstacle Obstacle)> StartObstacles { get; init; } = [];

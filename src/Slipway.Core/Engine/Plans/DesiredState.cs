@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
@@ -51,6 +52,9 @@ public sealed record DesiredState
 
     /// <summary>In a rollback: the validators' StatefulSets as they were, in the place of those that follow from the spec.</summary>
     internal IReadOnlyList<Manifest>? FormerValidators { get; init; }
+
+    /// <summary>An operator gave these identities to this command, by the names of their validators.</summary>
+    internal IReadOnlyDictionary<string, Keypair> Keypairs { get; init; } = ReadOnlyDictionary<string, Keypair>.Empty;
 
     /// <summary>The Talos API CA certificate as PEM: by it a node of this cluster is known.</summary>
     public required string TalosCa { get; init; }

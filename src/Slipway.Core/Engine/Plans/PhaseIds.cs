@@ -32,6 +32,7 @@ public static class PhaseIds
     internal const string Restore = "restore";
     internal const string Drain = "drain";
     internal const string ValidatorSettings = "validator-settings";
+    internal const string Keys = "keys";
     internal const string Validators = "validators";
     internal const string Identities = "identities";
     internal const string ValidatorRestart = "validator-restart";

@@ -32,6 +32,11 @@ internal static class LastingChanges
             yield return "etcd stays: the run created this cluster";
         }
 
+        if (effects.Any(effect => effect.Phase == PhaseIds.Keys))
+        {
+            yield return "the Secret with a validator's identity stays";
+        }
+
         if (effects.Any(effect => effect.Phase is PhaseIds.Validators or PhaseIds.Identities))
         {
             yield return "a validator that the run started or stopped stays so, and so does the holder of its identity";

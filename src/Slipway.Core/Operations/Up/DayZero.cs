@@ -68,11 +68,16 @@ internal static class DayZero
         ),
         new(PhaseIds.Nodes, "Nodes ready", null, NodesPhase.For),
         new(PhaseIds.Policies, "Network policies", PolicyPlanner.Plan, PoliciesPhase.For),
+        new(PhaseIds.Keys, "Store the keys of validators", IdentitySecrets.Plan, run =>
+            IdentitySecretsPhase.For(run, () =>
+                HarmfulChangesCheck.ThrowIfAny([.. IdentitySecrets.FindRefusals(run.Wanted, run.Facts.Snapshot())])
+            )
+        ),
         new(PhaseIds.Validators, "Start validators", ValidatorPlanner.Create, run => ValidatorsPhase.For(run, ValidatorStage.Objects)),
         new(PhaseIds.ValidatorRestart, "Restart validators", ValidatorPlanner.Restart, run =>
             ValidatorRestartPhase.For(run, isAsked: false)
         ),
-        new(PhaseIds.Identities, "Give staked identities a holder", ValidatorPlanner.GiveIdentity, run =>
+        new(PhaseIds.Identities, "Give staked identities a holder", IdentitySecrets.PlanHolders, run =>
             ValidatorsPhase.For(run, ValidatorStage.Identities)
         ),
         new(PhaseIds.Verify, "Verify", null, VerifyPhase.For),

@@ -61,6 +61,12 @@ internal sealed class ValidatorFacts(
                 },
             cancellationToken
         );
+        if (desired.Keypairs.Count > 0)
+        {
+            var stored = await ReadIdentitiesAsync(cancellationToken);
+            Latest.Cluster = Latest.Cluster with { StoredIdentities = stored };
+        }
+
         Latest.Cluster = Latest.Cluster with { StatefulSets = sets, AreStatefulSetsRead = true, ValidatorPorts = ports, Pairs = seen };
         var obstacles =
             from successor in await successors.GatherPlannedAsync(desired, Latest.Snapshot(), cancellationToken)
@@ -68,6 +74,22 @@ internal sealed class ValidatorFacts(
             where obstacle is not null
             select (successor.Node.Name, obstacle);
         Latest.Cluster = Latest.Cluster with { StartObstacles = [.. obstacles] };
+    }
+
+    /// <summary>Only public keys leave this method.</summary>
+    private async Task<Dictionary<string, string>> ReadIdentitiesAsync(CancellationToken cancellationToken)
+    {
+        var keys = new Dictionary<string, string>();
+        foreach (var validator in desired.Spec.Validators)
+        {
+            var secret = await kubernetes.GetAsync(SpecValidators.SecretOf(validator), cancellationToken);
+            if (IdentityFile.ReadPublicKey(secret.FieldText("data", IdentitySecrets.FileName)) is { } key)
+            {
+                keys[validator.Name] = key;
+            }
+        }
+
+        return keys;
     }
 
     /// <returns>For each validator, the ports of its present pod and those of its next start.</returns>

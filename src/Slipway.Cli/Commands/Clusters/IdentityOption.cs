@@ -1,0 +1,91 @@
+using System.CommandLine;
+using Slipway.Cli.Composition;
+using Slipway.Cli.Input;
+using Slipway.Core.Planning;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Cli.Commands.Clusters;
+
+/// <summary>This option names validators' keypairs. Its errors do not repeat its value, because somebody may paste a key there.</summary>
+internal sealed class IdentityOption : Option<string[]>
+{
+    public IdentityOption()
+        : base("--identity")
+    {
+        Description = "keypair of a validator, which goes into its Secret if there is none yet; - is standard input; repeatable";
+        HelpName = "[validator=]file";
+    }
+
+    /// <summary>Returns the same cluster with the given keys as a part of its desired state.</summary>
+    /// <exception cref="BadInputException">A file cannot be the identity of its validator.</exception>
+    public async Task<ClusterSession> AddKeysAsync(CommandContext context, ClusterSession session, CancellationToken cancellationToken)
+    {
+        var keys = new Dictionary<string, Keypair>();
+        foreach (var (validator, file) in Split(context, session.Spec))
+        {
+            if (session.Desired.Scope is not null)
+            {
+                throw TextFiles.Bad(Name, "a run with --node changes no validator", null, "leave out --node");
+            }
+
+            var key = await ReadAsync(context, validator, file, cancellationToken);
+            context.Output.Redactor.Register(key.Json);
+            if (keys.ContainsValue(key) || !keys.TryAdd(validator.Name, key))
+            {
+                throw TextFiles.Bad(Name, $"{validator.Name} or its key is given twice", "each validator once, with a key of its own");
+            }
+        }
+
+        return session with
+        {
+            Desired = session.Desired with { Keypairs = keys },
+        };
+    }
+
+    public IEnumerable<string> ListPaths(CommandContext context, ClusterSpec spec) =>
+        Split(context, spec).Where(given => !IsStandardInput(given.File)).Select(given => context.FullPath(given.File));
+
+    private static bool IsStandardInput(string file) => file is TextFiles.StandardInput or "/dev/stdin";
+
+    private IEnumerable<(ValidatorSpec Validator, string File)> Split(CommandContext context, ClusterSpec spec) =>
+        (context.Get(this) ?? []).Select(value => Split(value, spec.Validators));
+
+    private (ValidatorSpec Validator, string File) Split(string value, IReadOnlyList<ValidatorSpec> validators)
+    {
+        if (value.Split('=', 2) is [var name, var file] && validators.FirstOrDefault(validator => validator.Name == name) is { } named)
+        {
+            return (named, file);
+        }
+
+        var forms = string.Join(" or ", validators.Select(validator => $"{validator.Name}=FILE"));
+        return validators switch
+        {
+            [] => throw TextFiles.Bad(Name, "the spec has no validator", "an entry under 'validators'"),
+            [var only] => (only, value),
+            _ => throw TextFiles.Bad(Name, "the spec has several validators", forms),
+        };
+    }
+
+    private async Task<Keypair> ReadAsync(CommandContext context, ValidatorSpec validator, string file, CancellationToken cancellationToken)
+    {
+        if (!IsStandardInput(file) && !File.Exists(context.FullPath(file)))
+        {
+            throw TextFiles.Bad(Name, $"the file for {validator.Name} was not found", $"the path of a keypair, or {validator.Name}=PATH");
+        }
+
+        var text = await TextFiles.ReadAsync(context, IsStandardInput(file) ? TextFiles.StandardInput : file, cancellationToken);
+        return Keypairs.Parse(text) switch
+        {
+            null when Keypairs.HasForm(text) => throw Bad("is damaged: its public key does not fit its private key", "an intact copy"),
+            null => throw Bad("is no keypair", "a JSON list of 64 numbers, as solana-keygen writes it"),
+            var key when key.PublicKey == validator.VoteAccount => throw Bad(
+                "is the keypair of its voteAccount",
+                "the identity here, and the vote account's address in the spec"
+            ),
+            var key => key,
+        };
+
+        BadInputException Bad(string problem, string expected) => TextFiles.Bad(Name, $"the file for {validator.Name} {problem}", expected);
+    }
+}

@@ -1,0 +1,67 @@
+using Slipway.Cli.Input;
+using Slipway.Core.Planning;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Tests.Cli.Commands;
+
+public sealed class IdentityOptionTests
+{
+    private static readonly Keypair s_vote = Keypairs.Generate();
+
+    private static readonly string s_spec = $$$"""
+        name: prod
+        endpoint: https://127.0.0.1:6443
+        talos: {version: v1.13.9}
+        kubernetes: {version: v1.33.5}
+        policies: {gossip: 8000-8030}
+        nodes:
+          - {name: cp1, address: 127.0.0.1, role: controlplane, install: {serial: S0}}
+          - {name: w1, address: 127.0.0.2, role: worker, profile: agave, disks: {ledger: {serial: L1}}, install: {serial: S1}}
+          - {name: w2, address: 127.0.0.3, role: worker, profile: agave, disks: {ledger: {serial: L2}}, install: {serial: S2}}
+          - {name: w3, address: 127.0.0.4, role: worker, profile: agave, disks: {ledger: {serial: L3}}, install: {serial: S3}}
+        validators:
+          - {name: main, image: "r.example/agave:v4.5.0", cluster: testnet, voteAccount: {{{s_vote.PublicKey}}}, nodes: [w1, w2]}
+          - {name: rpc, image: "r.example/agave:v4.5.0", cluster: testnet, nodes: [w3]}
+        """;
+
+    [Theory]
+    [InlineData("key", "main=FILE or rpc=FILE")]
+    [InlineData("main=PASTED", "was not found")]
+    [InlineData("main=cut", "is no keypair")]
+    [InlineData("main=-", "is no keypair")]
+    [InlineData("main=damaged", "does not fit its private key")]
+    [InlineData("main=vote", "keypair of its voteAccount")]
+    [InlineData("main=key --identity rpc=key", "given twice")]
+    [InlineData("main=key --node w1", "leave out --node")]
+    public async Task A_wrong_key_is_refused_before_any_machine_is_asked_and_is_not_printed(string words, string expected)
+    {
+        using var folder = new CommandFolder(s_spec);
+        var (key, vote) = (Keypairs.Generate().Json.Reveal(), s_vote.Json.Reveal());
+        var damaged = string.Join(',', key.Split(',')[..32].Concat(vote.Split(',')[32..]));
+        foreach (var (name, text) in new[] { ("key", key), ("cut", key[..^9]), ("damaged", damaged), ("vote", vote) })
+        {
+            await File.WriteAllTextAsync(folder.At(name), text, TestContext.Current.CancellationToken);
+        }
+
+        var run = await folder.Run(["up", "--identity", .. words.Replace("PASTED", key, StringComparison.Ordinal).Split(' ')]);
+
+        Assert.Contains(expected, run.Error, StringComparison.Ordinal);
+        Assert.Equal(3, run.ExitCode);
+        Assert.DoesNotContain(key[1..30], run.Out + run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_validator_and_its_nodes_stand_for_each_other()
+    {
+        var spec = SpecReader.Read("cluster.yaml", s_spec).Spec!;
+
+        Assert.Equal(["w1", "w2", "w3"], ValidatorNames.ToNodes(spec, ["main,127.0.0.4"], "node"));
+        Assert.Equal("w3", ValidatorNames.ToNode(spec, ["rpc"], "node"));
+        Assert.Equal("main", ValidatorNames.Find(spec, "w2", "validator")?.Name);
+        Assert.Equal(
+            "w1 or w2",
+            Assert.Throws<BadInputException>(() => ValidatorNames.ToNode(spec, ["main"], "node")).Diagnostics[0].Expected
+        );
+    }
+}
