@@ -1,5 +1,7 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Slipway.Cli.Input;
 using Slipway.Cli.Installers;
 using Slipway.Tests.Extension;
 using Slipway.Tests.Installers;
@@ -12,9 +14,11 @@ namespace Slipway.EndToEnd.Tests.Init;
 /// </summary>
 public sealed class ReadmeTests : IDisposable
 {
-    private const string Init = "slipway init NODES > cluster.yaml";
+    private const string Init = "slipway init NODES";
 
     private readonly TemporaryFolder _folder = new();
+
+    private readonly StringBuilder _printed = new();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -23,13 +27,13 @@ public sealed class ReadmeTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void The_path_of_the_readme_has_six_commands_and_one_edit_and_is_a_part_of_the_mainnet_page()
+    public void The_path_of_the_readme_has_three_commands_and_no_edit_and_is_a_part_of_the_mainnet_page()
     {
         var path = ReadSteps("README.md");
 
-        Assert.InRange(path.Where(step => !step.IsEdit).Sum(step => Regex.Split(step.Text, @"[|;]|&&").Length), 2, 6);
-        Assert.Single(path, step => step.IsEdit);
-        Assert.Equal(path, ReadSteps("mainnet.md").SkipWhile(step => step.Text != Init).Take(path.Count));
+        Assert.Equal(3, path.Sum(step => Regex.Split(step.Text, @"[|;]|&&").Length));
+        Assert.DoesNotContain(path, step => step.IsEdit);
+        Assert.Equal(path, ReadSteps("mainnet.md").SkipWhile(step => step != path[0]).Take(path.Count));
     }
 
     [Fact]
@@ -40,14 +44,16 @@ public sealed class ReadmeTests : IDisposable
         try
         {
             var first = await rehearsal.StandardError.ReadLineAsync(Cancel).AsTask().WaitAsync(SlipwayProcess.Patience, Cancel);
-            var init = Regex.Match($"{first}", @"slipway init --nodes \S+ > cluster.yaml");
+            var init = Regex.Match($"{first}", @"slipway init --nodes \S+");
             Assert.True(init.Success, first);
             await PrepareAsync();
 
             var holders = new List<string>();
             foreach (var step in steps)
             {
-                await (step.IsEdit ? EditAsync(step.Text.Split('\n')) : RunAsync(step.Text == Init ? init.Value : step.Text));
+                await (
+                    step.IsEdit ? EditAsync(step.Text.Split('\n')) : RunAsync(step.Text.Replace(Init, init.Value, StringComparison.Ordinal))
+                );
                 if (step == lastOfReadme || step.Text.StartsWith("slipway validator switch", StringComparison.Ordinal))
                 {
                     holders.Add(await FindHolderAsync());
@@ -56,6 +62,7 @@ public sealed class ReadmeTests : IDisposable
 
             Assert.Equal(["worker1", "worker2", "worker1"], [.. holders, await FindHolderAsync()]);
             await AssertProtectedAsync();
+            await AssertKeyIsSafeAsync();
             var images = await ShellAsync([
                 "kubectl --kubeconfig .slipway/solana/kubeconfig get pods -n validators -o 'jsonpath={.items[*].spec.containers[0].image}'",
             ]);
@@ -80,25 +87,21 @@ public sealed class ReadmeTests : IDisposable
 
     private static IEnumerable<Step> Commands(string block) =>
         from line in block.Replace("\\\n", "", StringComparison.Ordinal).Split('\n')
-        let command = line.Split(" # ")[0].Trim()
-        select new Step(
-            Regex.IsMatch(command, @"^slipway init( +--(nodes|operator-cidrs) \S+)+ > cluster.yaml$") ? Init : command,
-            IsEdit: false
-        );
+        let command = Regex.Replace(line.Split(" # ")[0].Trim(), " +", " ")
+        select new Step(Regex.Replace(command, @"^slipway init( --(nodes|operator-cidrs) \S+)+", Init), IsEdit: false);
 
     private async Task RunAsync(string command)
     {
         var run = await ShellAsync([Regex.IsMatch(command, @"^slipway (up|validator switch)\b") ? $"{command} --yes" : command]);
 
-        // The first run says that the Secret is still to come, which is the next step.
-        Assert.DoesNotMatch("warning: (?!main starts when its Secret is there)", run.Out + run.Error);
+        Assert.DoesNotMatch("warning: ", run.Out + run.Error);
     }
 
     private async Task PrepareAsync()
     {
         File.CreateSymbolicLink(_folder.At("slipway"), SlipwayProcess.Program);
         File.CreateSymbolicLink(_folder.At("kubectl"), Tools.Kubectl);
-        await File.WriteAllTextAsync(Path.Combine(Lab, "identity.json"), "[]", Cancel);
+        File.Move(Path.Combine(Lab, "practice-key.json"), Path.Combine(Lab, "identity.json"));
         // A release has the extension beside the program; a plain build has none.
         if (Environment.GetEnvironmentVariable("SLIPWAY_PUBLISHED") is null)
         {
@@ -108,33 +111,43 @@ public sealed class ReadmeTests : IDisposable
         }
     }
 
-    /// <summary>
-    /// Each removed line gives way to the added line of the same rank, and further added lines go to the end of the file. The page shows
-    /// one worker for both, so each keeps its serial numbers.
-    /// </summary>
     private async Task EditAsync(string[] diff)
     {
-        var (path, serial) = (Path.Combine(Lab, "cluster.yaml"), new Regex(@"serial: \w+"));
-        var lines = await File.ReadAllLinesAsync(path, Cancel);
-        foreach (var (removed, added) in Marked('-').Zip(Marked('+')))
-        {
-            Assert.Contains(removed, lines);
-            lines =
-            [
-                .. lines.Select(line =>
-                    serial.Replace(line, "") == serial.Replace(removed, "") ? serial.Replace(added, serial.Match(line).Value) : line
-                ),
-            ];
-        }
+        var (path, removed, added) = (Path.Combine(Lab, "cluster.yaml"), Marked('-'), Marked('+'));
+        var text = await File.ReadAllTextAsync(path, Cancel);
+        Assert.Contains(removed, text, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(path, text.Replace(removed, added, StringComparison.Ordinal), Cancel);
 
-        await File.WriteAllLinesAsync(path, [.. lines, .. Marked('+').Skip(Marked('-').Count())], Cancel);
+        string Marked(char mark) => string.Join('\n', diff.Where(line => line.StartsWith(mark)).Select(line => line[1..]));
+    }
 
-        IEnumerable<string> Marked(char mark) => diff.Where(line => line.StartsWith(mark)).Select(line => line[1..]);
+    /// <summary>The same key changes nothing, another one is refused, and only the Secret's data has a copy.</summary>
+    private async Task AssertKeyIsSafeAsync()
+    {
+        var key = await File.ReadAllTextAsync(Path.Combine(Lab, "identity.json"), Cancel);
+        await File.WriteAllTextAsync(_folder.At("other"), Keypairs.Generate().Json.Reveal(), Cancel);
+        await ShellAsync([
+            "slipway plan --identity main=<(cat identity.json) --detailed-exitcode -o json > plan.json",
+            "slipway up --yes -v --identity - < ../other || test $? = 7",
+            "slipway support --to support.tar.gz",
+            "tar -xzf support.tar.gz",
+            "kubectl --kubeconfig .slipway/solana/kubeconfig get secrets,configmaps,statefulsets,pods -n validators -o json > objects.json",
+        ]);
+        await File.WriteAllTextAsync(Path.Combine(Lab, "printed"), $"{_printed}", Cancel);
+
+        var copy = new Regex($"{key[1..40]}|{Regex.Escape(Convert.ToBase64String(Encoding.UTF8.GetBytes(key))[..40])}");
+        var copies =
+            from file in Directory.EnumerateFiles(Lab, "*", SearchOption.AllDirectories)
+            where Path.GetExtension(file) != ".db" && new FileInfo(file).Length > 0
+            from match in copy.Matches(File.ReadAllText(file))
+            select Path.GetRelativePath(Lab, file);
+        Assert.Equal(["identity.json", "objects.json"], copies.Order(StringComparer.Ordinal));
+        Assert.Contains($"holds {Keypairs.Parse(key)!.PublicKey}, and is never overwritten", $"{_printed}", StringComparison.Ordinal);
     }
 
     /// <summary>The command fails unless both validators have caught up and exactly one has the identity.</summary>
     private async Task<string> FindHolderAsync() =>
-        Assert.Single(Regex.Matches(await SlipwayAsync("validator", "status"), @"\n(worker\d) +holder ")).Groups[1].Value;
+        Assert.Single(Regex.Matches(await SlipwayAsync("validator", "status", "main"), @"\n(worker\d) +holder ")).Groups[1].Value;
 
     private async Task AssertProtectedAsync()
     {
@@ -169,6 +182,7 @@ public sealed class ReadmeTests : IDisposable
         };
         var run = await SlipwayProcess.RunAsync(start, "-exc", string.Join('\n', lines));
         Assert.True(run.ExitCode == 0, run.Out + run.Error);
+        _printed.Append(run.Out).Append(run.Error);
         return run;
     }
 

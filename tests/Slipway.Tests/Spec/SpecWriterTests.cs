@@ -368,6 +368,19 @@ public sealed class SpecWriterTests
         Assert.Empty(NodeIdentityCheck.Mismatches(node, seen));
     }
 
+    [Theory]
+    [InlineData(NodeMode.Unreachable, 32, "", "does not answer")]
+    [InlineData(NodeMode.Maintenance, 2, "", "fewer than 4 cores")]
+    [InlineData(NodeMode.Maintenance, 32, "xfs", "no disk for the ledger")]
+    public void A_whole_spec_guesses_nothing_about_an_unfit_machine(NodeMode mode, int cores, string content, string expected)
+    {
+        var seen = Observed("w1") with { Mode = mode, Cores = cores, Threads = cores, Disks = [Small, Large with { Content = content }] };
+
+        var gaps = DraftValidator.FindGaps(Draft([Node("10.0.0.21", NodeRole.Worker, seen)]));
+
+        Assert.Contains(expected, Assert.Single(gaps).Message, StringComparison.Ordinal);
+    }
+
     private static SpecDraft Draft(IReadOnlyList<DraftNode> nodes) =>
         new()
         {

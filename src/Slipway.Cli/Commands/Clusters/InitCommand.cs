@@ -50,15 +50,23 @@ internal sealed class InitCommand : SlipwayCommand
 
     private readonly InitVersions _versions = new();
 
+    private readonly InitValidator _validator = new();
+
     public InitCommand()
         : base("init", "Inspect machines in maintenance mode and print a commented cluster.yaml for them")
     {
-        AddOptions([_nodes, _controlPlanes, _name, _endpoint, _operators, .. _versions.Options]);
+        AddOptions([_nodes, _controlPlanes, _name, _endpoint, _operators, .. _validator.Options, .. _versions.Options]);
+        Arguments.Add(_validator.Arguments);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway init --nodes 10.0.0.11-13,10.0.0.21 > cluster.yaml", "three control planes and one worker"),
+        new(
+            "slipway init --nodes 10.0.0.11-15 --image registry.example/agave:v4.5.0 --cluster testnet "
+                + "--vote-account ADDRESS > cluster.yaml",
+            "a whole spec with a validator and its spare"
+        ),
         new("slipway init --nodes 10.0.0.11-14 --endpoint https://10.0.0.10:6443 > cluster.yaml", "with a virtual IP"),
         new("slipway init --nodes 10.0.0.11 --control-planes 1 --name lab > lab.yaml", "a single-node cluster"),
         new("slipway init --nodes 203.0.113.11-14 --operator-cidrs 198.51.100.7 > cluster.yaml", "machines at a hoster"),
@@ -82,6 +90,17 @@ internal sealed class InitCommand : SlipwayCommand
                 Expected = $"an odd number from 1 to {addresses.Count}, or 0 to add workers to a cluster",
                 Hint = "etcd needs an odd number of members for quorum",
             };
+        }
+
+        var validator = _validator.Read(context);
+        if (validator is not null && controlPlanes == 0)
+        {
+            throw TextFiles.Bad(
+                _controlPlanes.Name,
+                "0 prints only nodes",
+                null,
+                "leave out the validator's options, and add it under 'validators'"
+            );
         }
 
         var operators = ReadOperators(context);
@@ -138,13 +157,22 @@ internal sealed class InitCommand : SlipwayCommand
             Cilium = cilium,
             OperatorCidrs = operators.Count > 0 ? operators : await OperatorNetworks.FindAsync(answering, proxy, cancellationToken),
             Nodes = nodes,
+            Validator = validator,
         };
         var candidate = DraftVirtualIp.Choose(draft);
         draft = draft with
         {
             IsEndpointTaken = candidate is not null && await IsTakenAsync(new Uri(draft.Endpoint!), proxy, cancellationToken),
         };
-        context.Output.Text(SpecWriter.Write(draft));
+        if (validator is null)
+        {
+            context.Output.Text(SpecWriter.Write(draft));
+        }
+        else
+        {
+            await InitValidator.PrintAsync(context, draft, cancellationToken);
+        }
+
         if (candidate is not null)
         {
             context.Output.Hint(

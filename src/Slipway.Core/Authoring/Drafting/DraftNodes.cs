@@ -20,13 +20,15 @@ internal static class DraftNodes
     /// <param name="others">Nodes that the spec has already.</param>
     /// <param name="profile">The profile for every node; null for none.</param>
     /// <param name="explain">False in a file that explains its keys already, or that does not.</param>
+    /// <param name="validators">These nodes get their proposed profile and data disks as settings.</param>
     public static void Write(
         DraftLines lines,
         IReadOnlyList<DraftNode> nodes,
         IReadOnlyDictionary<DraftNode, (string Name, ProfileProposal Proposal)> profiles,
         IReadOnlyCollection<NodeSpec> others,
         string? profile = null,
-        bool explain = true
+        bool explain = true,
+        IReadOnlyList<DraftNode>? validators = null
     )
     {
         var names = ChooseNames(nodes);
@@ -51,14 +53,15 @@ internal static class DraftNodes
             }
 
             DraftInterfaces.Write(lines, networks[i], explain && i == 0);
-            WriteDataDisks(lines, nodes[i], marks);
+            var isValidator = validators?.Contains(nodes[i]) == true;
+            WriteDataDisks(lines, nodes[i], marks, isValidator);
             if (profile is not null)
             {
                 lines.Text(4, "profile", profile);
             }
             else if (profiles.TryGetValue(nodes[i], out var proposed))
             {
-                lines.Append(4, $"#profile: {proposed.Name}");
+                lines.Append(4, $"{(isValidator ? "" : "#")}profile: {proposed.Name}");
             }
             else if (explain && nodes[i] is { Role: NodeRole.Worker, MissingCpuFlags: [_, ..] flags })
             {
@@ -180,26 +183,33 @@ internal static class DraftNodes
     private static string DescribeModel(DiskObservation disk) =>
         disk.Members.Count > 0 ? $"an array on {string.Join(" and ", disk.Members)}" : disk.Model ?? "model unknown";
 
-    /// <summary>
-    /// Proposes empty disks of workers for a validator's data, as comments: only an operator knows what a disk is for. Talos overwrites no
-    /// disk that holds something.
-    /// </summary>
-    private static void WriteDataDisks(DraftLines lines, DraftNode node, MachineMarks marks)
+    /// <summary>Proposes empty disks for a validator's data. Talos overwrites no disk that holds something.</summary>
+    public static List<((string Key, string Value) Mark, string Volume)> ProposeDataDisks(DraftNode node, MachineMarks marks)
     {
         var system = InstallDiskGuess.Choose(node.Observation.Disks);
-        var proposed = node
-            .Observation.Disks.Where(disk => disk != system && disk is { ReadOnly: false, Size: >= SmallestDataDisk, Content: null or "" })
-            .Where(disk => !disk.IsArray && DiskArrays.FindOn([disk], node.Observation.Disks).Count == 0)
-            .OrderByDescending(disk => disk.Size)
-            .Select(marks.Find)
-            .OfType<(string Key, string Value)>()
-            .Zip(s_volumes)
-            .ToList();
+        return
+        [
+            .. node
+                .Observation.Disks.Where(disk =>
+                    disk != system && disk is { ReadOnly: false, Size: >= SmallestDataDisk, Content: null or "" }
+                )
+                .Where(disk => !disk.IsArray && DiskArrays.FindOn([disk], node.Observation.Disks).Count == 0)
+                .OrderByDescending(disk => disk.Size)
+                .Select(marks.Find)
+                .OfType<(string Key, string Value)>()
+                .Zip(s_volumes),
+        ];
+    }
+
+    /// <summary>Writes the disks of other workers as comments: only an operator knows what they are for.</summary>
+    private static void WriteDataDisks(DraftLines lines, DraftNode node, MachineMarks marks, bool isValidator)
+    {
         if (node.Role != NodeRole.Worker)
         {
             return;
         }
 
+        var proposed = ProposeDataDisks(node, marks);
         if (proposed.Count == 0)
         {
             lines.Comment(
@@ -209,16 +219,19 @@ internal static class DraftNodes
             return;
         }
 
-        lines.Comment(4, "To format these disks, on which Talos sees no data, remove the '#' before 'disks:' and the lines below it.");
-        lines.Append(4, "#disks:");
+        var (sign, comment) = isValidator
+            ? ("", "These disks will be formatted. Talos sees no data on them.")
+            : ("#", "To format these disks, on which Talos sees no data, remove the '#' before 'disks:' and the lines below it.");
+        lines.Comment(4, comment);
+        lines.Append(4, $"{sign}disks:");
         foreach (var ((key, value), volume) in proposed)
         {
-            lines.Append(4, string.Create(CultureInfo.InvariantCulture, $"#  {volume}: {{{key}: {YamlScalars.Write(value)}}}"));
+            lines.Append(4, string.Create(CultureInfo.InvariantCulture, $"{sign}  {volume}: {{{key}: {YamlScalars.Write(value)}}}"));
         }
     }
 
     /// <summary>Gives every node of a draft a name that no other has.</summary>
-    private static IReadOnlyList<string> ChooseNames(IReadOnlyList<DraftNode> nodes)
+    public static IReadOnlyList<string> ChooseNames(IReadOnlyList<DraftNode> nodes)
     {
         var wanted = nodes.Select(node => node.Observation.Name).ToList();
         var taken = new HashSet<string>(StringComparer.Ordinal);

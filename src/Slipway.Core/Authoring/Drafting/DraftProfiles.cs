@@ -4,8 +4,8 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Spec.Drafting;
 
 /// <summary>
-/// Proposes a profile for each kind of worker that was seen. A layout changes kernel arguments and kubelet, so no node has it until the
-/// operator has read it and removed the '#' before the node's 'profile'.
+/// Proposes a profile for each kind of worker that was seen. A layout changes kernel arguments and kubelet, so a node has it only when
+/// the operator has asked for a validator, or has removed the '#' before the node's 'profile'.
 /// </summary>
 internal static class DraftProfiles
 {
@@ -53,7 +53,7 @@ internal static class DraftProfiles
                 + (
                     asComment
                         ? "To use one, remove the '#' before 'profile:' of the node, and add the profile unless cluster.yaml has it."
-                        : "To make a worker a validator, remove the '#' before its 'profile:'."
+                        : "A worker is for a validator if it has 'profile:' without a '#' before it."
                 )
         );
         var mark = asComment ? "#" : "";

@@ -29,6 +29,9 @@ public sealed record SpecDraft
     public IReadOnlyList<string> OperatorCidrs { get; init; } = [];
 
     public required IReadOnlyList<DraftNode> Nodes { get; init; }
+
+    /// <summary>Null for a draft in which data disks and profiles are only proposals.</summary>
+    internal DraftValidator? Validator { get; init; }
 }
 
 /// <summary>One node of a drafted spec.</summary>

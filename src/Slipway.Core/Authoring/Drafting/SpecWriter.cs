@@ -25,7 +25,7 @@ public static class SpecWriter
     public static string Write(SpecDraft draft)
     {
         var lines = new DraftLines();
-        lines.Comment(0, "Created by 'slipway init' from the nodes' hardware. Review it, then run: slipway up");
+        lines.Comment(0, $"Created by 'slipway init' from the nodes' hardware. {DescribeNextSteps(draft)}");
         if (IsSimulated(draft.Nodes))
         {
             lines.Comment(0, "These machines are simulated.");
@@ -56,26 +56,38 @@ public static class SpecWriter
         lines.Default(0, "secrets");
         lines.Blank();
         lines.Explain(0, "nodes");
-        WriteNodes(lines, draft.Nodes, isAddition: false);
+        WriteNodes(lines, draft.Nodes, draft.Validator is null ? [] : DraftValidator.ChooseNodes(draft.Nodes), isAddition: false);
         lines.Blank();
-        WritePlatform(lines, draft.Cilium ?? DraftVersions.ChooseCilium(draft.Kubernetes), draft.Nodes);
+        WritePlatform(
+            lines,
+            draft.Cilium ?? DraftVersions.ChooseCilium(draft.Kubernetes),
+            draft.Nodes,
+            isProtected: draft.Validator is not null
+        );
+        draft.Validator?.Write(lines, draft.Nodes);
         return lines.ToString();
     }
+
+    internal static string DescribeNextSteps(SpecDraft draft) =>
+        draft.Validator is null
+            ? "Review it, then run: slipway up"
+            : $"Run 'slipway extension installer{(draft.Talos.IsAtLeast(1, 13) ? "" : " --push REGISTRY/NAME")}', then "
+                + "'slipway up --identity FILE', and check the disks in its plan";
 
     /// <summary>Only the entries of nodes, for a cluster.yaml that is there already.</summary>
     public static string WriteNodes(IReadOnlyList<DraftNode> nodes)
     {
         var lines = new DraftLines();
         lines.Comment(0, "Add this to the nodes in cluster.yaml, under names that no other node has.");
-        WriteNodes(lines, nodes, isAddition: true);
+        WriteNodes(lines, nodes, validators: [], isAddition: true);
         return lines.ToString();
     }
 
-    private static void WriteNodes(DraftLines lines, IReadOnlyList<DraftNode> nodes, bool isAddition)
+    private static void WriteNodes(DraftLines lines, IReadOnlyList<DraftNode> nodes, IReadOnlyList<DraftNode> validators, bool isAddition)
     {
         lines.Append(0, "nodes:");
         var profiles = DraftProfiles.Propose(nodes);
-        DraftNodes.Write(lines, nodes, profiles, others: []);
+        DraftNodes.Write(lines, nodes, profiles, others: [], validators: validators);
         DraftProfiles.Write(lines, profiles, asComment: isAddition);
     }
 
@@ -147,7 +159,7 @@ public static class SpecWriter
         }
     }
 
-    private static void WritePlatform(DraftLines lines, ReleaseVersion version, IReadOnlyList<DraftNode> nodes)
+    private static void WritePlatform(DraftLines lines, ReleaseVersion version, IReadOnlyList<DraftNode> nodes, bool isProtected)
     {
         lines.Explain(0, "cilium");
         lines.Append(0, "cilium:");
@@ -168,7 +180,7 @@ public static class SpecWriter
         lines.Append(0, "policies:");
         lines.Default(2, "policies", "enabled");
         lines.Explain(2, "policies", "audit");
-        lines.Default(2, "policies", "audit");
+        lines.Append(2, isProtected ? "audit: false" : "audit: true");
         lines.Explain(2, "policies", "gossip");
         lines.Append(2, "gossip: 8000-8030");
         lines.Explain(2, "policies", "jupiter", "clients");
@@ -178,7 +190,7 @@ public static class SpecWriter
         lines.Blank();
         lines.Append(0, "xdp:");
         lines.Explain(2, "xdp", "mode");
-        lines.Default(2, "xdp", "mode");
+        lines.Append(2, isProtected ? "mode: guard" : "mode: off");
         lines.Comment(2, "The filter learns who has stake from the validator on its own node.");
         lines.Append(2, "stake: {rpc: \"http://127.0.0.1:8899\"}");
     }

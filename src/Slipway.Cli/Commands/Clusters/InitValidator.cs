@@ -1,0 +1,95 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Slipway.Cli.Composition;
+using Slipway.Cli.Input;
+using Slipway.Cli.Output.Views;
+using Slipway.Core.Preparing;
+using Slipway.Core.Spec;
+using Slipway.Core.Spec.Drafting;
+using Slipway.Core.Validators;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Cli.Commands.Clusters;
+
+/// <summary>These options make 'init' write a whole spec with a validator, which needs no edit.</summary>
+internal sealed class InitValidator
+{
+    private readonly Option<string?> _image = new("--image")
+    {
+        Description = "image of Agave or Jito; adds a validator on the first two workers, with data disks, policies and filter",
+        HelpName = "image",
+    };
+
+    private readonly Option<string?> _cluster = new("--cluster")
+    {
+        Description = "the validator's Solana cluster: mainnet, testnet or devnet",
+        HelpName = "name",
+    };
+
+    private readonly Option<string?> _voteAccount = new("--vote-account")
+    {
+        Description = "the validator's vote account",
+        HelpName = "address",
+    };
+
+    public Argument<string[]> Arguments { get; } =
+        new("arguments") { Description = "further arguments of the validator, after '--'", Arity = ArgumentArity.ZeroOrMore };
+
+    public IReadOnlyList<Option<string?>> Options => [_image, _cluster, _voteAccount];
+
+    /// <summary>Prints the spec only if it has no gap and no error.</summary>
+    public static async Task PrintAsync(CommandContext context, SpecDraft draft, CancellationToken cancellationToken)
+    {
+        SpecFolder.ThrowIfErrors([.. DraftValidator.FindGaps(draft)]);
+        var text = SpecWriter.Write(draft);
+        var (spec, findings) = SpecReader.ReadForInstallers("init", text);
+        var all = findings.Concat(spec is null ? [] : SpecValidatorFindings.Check(spec, "init"));
+        DiagnosticsView.WriteOrThrow(context.Output, [.. all.Where(finding => !finding.IsAdvice).Select(ForCommandLine)]);
+        context.Output.Text(text);
+        await KeyFiles.KeepOutOfGitAsync(context, context.Environment.WorkingFolder, [], cancellationToken);
+        context.Output.Hint($"the validator gets {string.Join(" and ", spec!.Validators[0].Nodes)}. {SpecWriter.DescribeNextSteps(draft)}");
+    }
+
+    /// <returns>Null when no validator is asked for.</returns>
+    public DraftValidator? Read(CommandContext context)
+    {
+        var arguments = context.Get(Arguments) ?? [];
+        if (arguments.Length > context.Parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Skip(1).Count())
+        {
+            throw TextFiles.Bad(
+                "init",
+                $"unexpected argument '{arguments[0]}'",
+                "commas between addresses, and '--' before the validator's arguments"
+            );
+        }
+
+        var missing = Options.Where(option => context.Get(option) is null).Select(option => option.Name).ToList();
+        if (missing.Count == Options.Count && arguments.Length == 0)
+        {
+            return null;
+        }
+
+        if (missing.Count > 0)
+        {
+            throw TextFiles.Bad("init", $"a validator also needs {string.Join(" and ", missing)}", null);
+        }
+
+        var name = context.Get(_cluster)!;
+        var cluster = PublicCluster.Find(name)
+            ?? throw TextFiles.Bad(_cluster.Name, $"'{name}' is no public Solana cluster", "mainnet, testnet or devnet");
+        return new(CheckedText.Image(_image.Name, context.Get(_image)!), cluster, context.Get(_voteAccount)!, arguments);
+    }
+
+    /// <summary>Points a finding to the command line, because a draft with errors is not printed.</summary>
+    private static Diagnostic ForCommandLine(Diagnostic finding)
+    {
+        var source = finding.Path.Split('.', '[') switch
+        {
+            ["validators", _, "image"] => "--image",
+            ["validators", _, "voteAccount"] => "--vote-account",
+            ["validators", _, "arguments", ..] => "the arguments after '--'",
+            _ => finding.Path,
+        };
+        return finding with { Line = 0, Column = 0, Path = source };
+    }
+}
