@@ -127,9 +127,22 @@ internal sealed class KubernetesApiClient : IDisposable
 
     /// <summary>Reads an answer that goes on until the server ends it: one JSON object a line. All of them share a connection.</summary>
     /// <exception cref="SlipwayException">The server refuses, does not answer, or sends something else.</exception>
-    public async IAsyncEnumerable<JsonObject> StreamAsync(
+    public IAsyncEnumerable<JsonObject> StreamAsync(string path, string accept, CancellationToken cancellationToken) =>
+        StreamLinesAsync(path, accept, keepsRest: false, cancellationToken)
+            .Select(line =>
+                ApiAnswer.Parse(line)
+                ?? throw new SlipwayException(
+                    FailureReason.Kubernetes,
+                    $"GET {path}: the Kubernetes API sent a line that is no JSON object"
+                )
+            );
+
+    /// <summary>Reads such an answer as text.</summary>
+    /// <param name="keepsRest">True when a last line without its end counts.</param>
+    public async IAsyncEnumerable<string> StreamLinesAsync(
         string path,
         string accept,
+        bool keepsRest,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
@@ -141,11 +154,10 @@ internal sealed class KubernetesApiClient : IDisposable
         );
         var server = Server;
         await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
-        var lines = new LineReader(body, call);
+        var lines = new LineReader(body, call, keepsRest);
         while (await MapErrorsAsync(server, call, deadline, () => lines.ReadAsync(cancellationToken), cancellationToken) is { } line)
         {
-            yield return ApiAnswer.Parse(line)
-                ?? throw new SlipwayException(FailureReason.Kubernetes, $"{call}: the Kubernetes API sent a line that is no JSON object");
+            yield return line;
         }
 
         async Task<HttpResponseMessage> OpenAsync(Uri at)

@@ -5,7 +5,7 @@ using Slipway.Core.Ports;
 namespace Slipway.Kubernetes;
 
 /// <content>Pods, their logs, ports and commands.</content>
-internal sealed partial class KubernetesCluster : IUrgentPods
+internal sealed partial class KubernetesCluster : IUrgentPods, IPodLogs
 {
     public async Task<IReadOnlyList<ClusterPod>> FindPodsAsync(string ns, string labels, CancellationToken cancellationToken) =>
         await ListAsync(
@@ -29,6 +29,17 @@ internal sealed partial class KubernetesCluster : IUrgentPods
             cancellationToken
         );
         return answer.IsSuccess ? answer.Body : throw ApiErrors.From(answer, $"reading the log of {container} in pod {pod}");
+    }
+
+    public IAsyncEnumerable<string> StreamLogAsync(ManifestId pod, string container, LogQuery query, CancellationToken cancellationToken)
+    {
+        var path =
+            PathOf(new ClusterPod(pod.Namespace, pod.Name, "", "", Ready: false))
+            + $"/log?container={Uri.EscapeDataString(container)}&timestamps=true"
+            + (query.Tail is { } tail ? $"&tailLines={tail}" : "")
+            + (query.Follows ? "&follow=true" : "")
+            + (query.IsPrevious ? "&previous=true" : "");
+        return api.StreamLinesAsync(path, KubernetesApiClient.Json, keepsRest: true, cancellationToken);
     }
 
     public async Task<CommandResult> ExecAsync(

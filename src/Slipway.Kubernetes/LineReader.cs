@@ -3,9 +3,9 @@ using Slipway.Core.Failures;
 
 namespace Slipway.Kubernetes;
 
-/// <summary>Reads the lines of a watch. Unlike <see cref="StreamReader"/> it limits their length.</summary>
+/// <summary>Reads the lines of a watch or a log. Unlike <see cref="StreamReader"/> it limits their length.</summary>
 /// <param name="call">The request, for errors.</param>
-internal sealed class LineReader(Stream stream, string call)
+internal sealed class LineReader(Stream stream, string call, bool keepsRest = false)
 {
     /// <summary>etcd stores objects of up to 1.5 MiB by default, and JSON is longer than what it stores.</summary>
     private const int LongestLine = 16 * 1024 * 1024;
@@ -31,7 +31,7 @@ internal sealed class LineReader(Stream stream, string call)
             _unread = _buffer.AsMemory(0, await stream.ReadAsync(_buffer, cancellationToken));
             if (_unread.IsEmpty)
             {
-                return null;
+                return keepsRest && line.Length > 0 ? Encoding.UTF8.GetString(line.ToArray()) : null;
             }
         }
 

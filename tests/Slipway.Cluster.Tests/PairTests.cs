@@ -42,6 +42,7 @@ public sealed partial class PairTests(RealCluster cluster)
         try
         {
             await TakeOverAsync();
+            await WorkOnTheDisksAsync();
             await KillAtEveryStepAsync();
             await RefuseAsync();
             await UpgradeAsync();
@@ -263,6 +264,18 @@ public sealed partial class PairTests(RealCluster cluster)
     {
         using var output = new StringWriter();
         DyingJournal? journal = null;
+        var code = await RunInProcessAsync(
+            output,
+            file => journal = new DyingJournal(file, line),
+            ["validator", "switch", "--yes"],
+            Cancel
+        );
+        Assert.True(code == 0 || journal?.IsDead == true, output.ToString());
+        return code != 0;
+    }
+
+    private Task<int> RunInProcessAsync(TextWriter output, Func<IJournal, IJournal> journal, string[] args, CancellationToken interrupt)
+    {
         var environment = new CliEnvironment
         {
             In = TextReader.Null,
@@ -271,11 +284,9 @@ public sealed partial class PairTests(RealCluster cluster)
             Variable = _ => null,
             WorkingFolder = cluster.Folder.Path,
             Time = TimeProvider.System,
-            Journal = file => journal = new(file, line),
+            Journal = journal,
         };
-        var code = await new CliApplication(environment).RunAsync(["validator", "switch", "--yes", "--request-timeout", "1m"], Cancel);
-        Assert.True(code == 0 || journal?.IsDead == true, output.ToString());
-        return code != 0;
+        return new CliApplication(environment).RunAsync(["--request-timeout", "1m", .. args], interrupt);
     }
 
     /// <summary>From a line on it writes nothing and lets no step begin, as after SIGKILL.</summary>

@@ -119,7 +119,12 @@ internal static class CommandTree
                 "Run validators on nodes of the cluster",
                 new ValidatorManifestCommand(),
                 new ValidatorStatusCommand(),
+                new ValidatorLogsCommand(),
                 new ValidatorRestartCommand(),
+                new ValidatorStopCommand(),
+                new ValidatorStartCommand(),
+                new ValidatorRunCommand(),
+                new ValidatorEmptyCommand(),
                 new ValidatorSwitchCommand(),
                 new ValidatorRemoveCommand()
             ),

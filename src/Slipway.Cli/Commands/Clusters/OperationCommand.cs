@@ -16,6 +16,9 @@ internal abstract class OperationCommand : SlipwayCommand
     /// <inheritdoc cref="OperationRunner.IsRescue"/>
     protected virtual bool IsRescue => false;
 
+    /// <summary>True when standard output belongs to a program that the operation runs.</summary>
+    protected virtual bool PassesOutputOn => false;
+
     /// <returns>False after a dry run.</returns>
     protected async Task<bool> RunAsync(
         CommandContext context,
@@ -33,7 +36,7 @@ internal abstract class OperationCommand : SlipwayCommand
         }
 
         var report = await operations.RunAsync(operation, cancellationToken);
-        context.Output.Write("RunReport", report, console => ReportView.Write(console, report));
+        context.Output.Write("RunReport", report, console => ReportView.Write(PassesOutputOn ? context.Output.Notes : console, report));
         return true;
     }
 

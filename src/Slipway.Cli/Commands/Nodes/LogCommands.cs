@@ -6,38 +6,30 @@ using Slipway.Core.Ports;
 namespace Slipway.Cli.Commands.Nodes;
 
 /// <summary>Base of the commands that print what nodes have written, and go on with what they write.</summary>
-internal abstract class LogCommand : SlipwayCommand
+internal abstract class FollowCommand : SlipwayCommand
 {
     private const int Default = 100;
 
     private const int Most = 100_000;
 
-    private readonly NodeChoice _nodes;
-
-    private readonly TalosconfigOptions _talosconfig = new("read from nodes without a spec");
-
-    private readonly Option<int> _tail = new("--tail") { HelpName = "number", DefaultValueFactory = _ => Default };
-
-    private readonly Option<bool> _follow = new("--follow")
-    {
-        Description = "go on with new lines, until Ctrl-C; also -f, unless a file follows it",
-    };
-
     /// <param name="what">Such as <c>lines</c>.</param>
-    protected LogCommand(string name, string description, string what)
+    protected FollowCommand(string name, string description, string what)
         : base(name, description)
     {
-        _nodes = NodeChoice.Reading(this);
-        _tail.Description = $"the last {what} of each node, at most";
-        _tail.Validators.Add(result =>
+        Tail.Description = $"the last {what} of each node, at most";
+        Tail.Validators.Add(result =>
         {
             if (result.Tokens is [var given] && (!int.TryParse(given.Value, out var number) || number is < 0 or > Most))
             {
                 result.AddError($"--tail: '{given.Value}' is not a number from 0 to {Most}");
             }
         });
-        AddOptions([_tail, _follow, .. _talosconfig.All]);
     }
+
+    protected Option<int> Tail { get; } = new("--tail") { HelpName = "number", DefaultValueFactory = _ => Default };
+
+    protected Option<bool> Follow { get; } =
+        new("--follow") { Description = "go on with new lines, until Ctrl-C; also -f, unless a file follows it" };
 
     /// <summary>
     /// Reads <c>-f</c> after the command's name as <c>--follow</c>, as talosctl and kubectl do. Before a file it stays <c>--file</c>.
@@ -45,7 +37,7 @@ internal abstract class LogCommand : SlipwayCommand
     public IReadOnlyList<string> ExpandFollow(IReadOnlyList<string> args, string folder)
     {
         var start = args.ToList().IndexOf(Name);
-        return [.. args.Select((arg, at) => at > start && arg == "-f" && !IsFile(args.ElementAtOrDefault(at + 1)) ? _follow.Name : arg)];
+        return [.. args.Select((arg, at) => at > start && arg == "-f" && !IsFile(args.ElementAtOrDefault(at + 1)) ? Follow.Name : arg)];
 
         bool IsFile(string? word) =>
             word == TextFiles.StandardInput
@@ -57,6 +49,21 @@ internal abstract class LogCommand : SlipwayCommand
                     || File.Exists(Path.Combine(folder, word))
                 )
             );
+    }
+}
+
+/// <summary>This is the base of those that read from Talos.</summary>
+internal abstract class LogCommand : FollowCommand
+{
+    private readonly NodeChoice _nodes;
+
+    private readonly TalosconfigOptions _talosconfig = new("read from nodes without a spec");
+
+    protected LogCommand(string name, string description, string what)
+        : base(name, description, what)
+    {
+        _nodes = NodeChoice.Reading(this);
+        AddOptions([Tail, Follow, .. _talosconfig.All]);
     }
 
     /// <param name="service">Null for the kernel.</param>
@@ -77,8 +84,8 @@ internal abstract class LogCommand : SlipwayCommand
     )
     {
         await using var opened = await _nodes.OpenAsync(context, _talosconfig, cancellationToken);
-        var (nodes, fleet, past) = (opened.Nodes, opened.Fleet, context.Get(_tail));
-        if (!context.Get(_follow))
+        var (nodes, fleet, past) = (opened.Nodes, opened.Fleet, context.Get(Tail));
+        if (!context.Get(Follow))
         {
             return await lines.PrintAsync(nodes, (node, token) => read(fleet.Node(node), past, false, token), cancellationToken);
         }

@@ -20,6 +20,9 @@ internal sealed class NodeLines<T>(CommandContext context, string kind, Func<T, 
 
     private int _width;
 
+    /// <summary>Kubernetes refuses to give a log while its pod is replaced or its node reboots, so these errors pass too.</summary>
+    public bool FollowsPods { get; init; }
+
     /// <param name="read">Reads the node's current lines.</param>
     /// <returns>The exit code.</returns>
     public async Task<int> PrintAsync(
@@ -104,6 +107,7 @@ internal sealed class NodeLines<T>(CommandContext context, string kind, Func<T, 
                                 or FailureReason.TimedOut
                                 or FailureReason.UntrustedPeer
                                 or FailureReason.NotYet
+                        || (FollowsPods && error.Reason is FailureReason.Rejected or FailureReason.NotFound or FailureReason.Kubernetes)
                     )
                 {
                     problem = error.Message;

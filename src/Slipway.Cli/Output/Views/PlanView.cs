@@ -94,10 +94,14 @@ internal static class PlanView
             (live[ActionKind.Delete].Count(), "object", "deleted"),
             (plan.Actions.Count(action => action.Phase == PhaseIds.Bootstrap), "etcd cluster", "bootstrapped"),
             (plan.Actions.Count(action => action.Phase == ValidatorRestart.Phase), "validator", "restarted"),
+            (plan.Actions.Count(action => action.Phase == PhaseIds.ValidatorStop), "validator", "stopped"),
+            (plan.Actions.Count(action => action is { Phase: PhaseIds.ValidatorStart, Node: not null }), "validator", "started"),
+            (plan.Actions.Count(action => action is { Phase: PhaseIds.ValidatorStart, Node: null }), "holder", "looked for"),
+            (plan.Actions.Count(action => action.Phase == PhaseIds.ValidatorEmpty), "validator", "emptied"),
+            (plan.Actions.Count(action => action.Phase == PhaseIds.ValidatorRun), "program", "run"),
             (live[ActionKind.Execute].Count(action => action.Phase == PhaseIds.Identities), "validator", "given a holder"),
             (
-                live[ActionKind.Execute]
-                    .Count(action => action.Phase is not (PhaseIds.Bootstrap or ValidatorRestart.Phase or PhaseIds.Identities)),
+                live[ActionKind.Execute].Count(action => action.Phase != PhaseIds.Bootstrap && !PhaseIds.IsOfValidators(action.Phase)),
                 "other action",
                 "carried out"
             ),

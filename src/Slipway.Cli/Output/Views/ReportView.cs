@@ -20,7 +20,7 @@ public static class ReportView
         }
 
         // It asks Kubernetes alone, and knows nothing of the nodes.
-        var restartsValidators = report.Phases is [{ Phase: PhaseIds.ValidatorRestart or PhaseIds.Identities }];
+        var restartsValidators = report.Phases is [var only] && PhaseIds.IsOfValidators(only.Phase);
         if (report.Nodes.Count > 0 && !restartsValidators)
         {
             console.Table(

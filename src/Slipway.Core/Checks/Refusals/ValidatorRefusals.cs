@@ -60,13 +60,19 @@ internal static class ValidatorRefusals
     {
         foreach (var (validator, pair) in ValidatorPlanner.Pairs(desired, observed))
         {
+            foreach (var stopped in pair.Members.Where(member => member.IsStopped && validator.Nodes.Contains(member.Node)))
+            {
+                yield return $"{validator.Name} stays stopped on {stopped.Node} until you {StopMarks.StartHint(stopped.Node)}"
+                    + (pair.Voter is { } voter ? $"; until then its holder {voter.Node} restarts only with --skip-catch-up" : "");
+            }
+
             if (IdentitySecrets.IsMissing(desired, pair))
             {
                 yield return IdentitySecrets.DescribeMissing(desired.Spec, validator);
             }
             else if (
                 pair is { Term: > 0, Voter: null, Recorded: null }
-                && pair.Members.FirstOrDefault(member => member.Problem is not null) is { } unseen
+                && pair.Members.FirstOrDefault(member => member is { Problem: not null, IsStopped: false }) is { } unseen
             )
             {
                 yield return $"the holder of {validator.Name} is unknown, because its pod on {unseen.Node} cannot be asked: "
@@ -118,6 +124,21 @@ internal static class ValidatorRefusals
                 $"namespace: {other.Id.Namespace}",
                 validator.Namespace,
                 "name that namespace in the spec, or first retire that validator"
+            );
+        }
+
+        if (
+            (DeployedValidator.GenesisOf(live), DeployedValidator.GenesisOf(set.Wanted)) is ({ } genesis, { } wanted)
+            && genesis != wanted
+            && StopMarks.Read(live) != StopMarks.Emptied
+        )
+        {
+            return Refuse(
+                "its ledger is of another Solana cluster, and the client would not start with it",
+                $"the genesis hash {genesis}, or empty data disks",
+                wanted,
+                $"keep the cluster, or run 'slipway validator stop {validator.Name}', 'slipway validator empty {validator.Name}', "
+                    + $"'slipway up' and 'slipway validator start {validator.Name}'"
             );
         }
 

@@ -67,6 +67,9 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
 /// <param name="Pod">Null while there is none.</param>
 internal sealed record PairMember(string Node, Manifest Set, JsonObject? Pod)
 {
+    /// <summary>'validator stop' has stopped it. Its disk may still record it as the holder.</summary>
+    public bool IsStopped { get; init; }
+
     /// <summary>Why its container could not be asked; null when it was.</summary>
     public string? Problem { get; init; }
 
@@ -98,6 +101,12 @@ internal sealed record HolderRecord(string State, long Term, string Text)
 
     /// <summary>Has not had the identity in this term.</summary>
     public const string Spare = "spare";
+
+    /// <summary>
+    /// The node was the holder when 'validator empty' deleted its ledger. It starts without the identity, and its vote history is not used
+    /// again, because the next ledger may be that of another Solana cluster.
+    /// </summary>
+    public bool IsEmptiedHolder => State == Released && Text.EndsWith(" emptied", StringComparison.Ordinal);
 
     /// <summary>The random end makes each line new, so that a late step of a run that was killed finds it changed.</summary>
     public static HolderRecord Create(string state, long term, string random) =>

@@ -36,4 +36,12 @@ public static class PhaseIds
     internal const string Validators = "validators";
     internal const string Identities = "identities";
     internal const string ValidatorRestart = "validator-restart";
+    internal const string ValidatorStop = "validator-stop";
+    internal const string ValidatorStart = "validator-start";
+    internal const string ValidatorRun = "validator-run";
+    internal const string ValidatorEmpty = "validator-empty";
+
+    /// <summary>Tells whether a phase acts on validators alone, and needs nothing of the machines.</summary>
+    internal static bool IsOfValidators(string phase) =>
+        phase is Identities or ValidatorRestart or ValidatorStop or ValidatorStart or ValidatorRun or ValidatorEmpty;
 }

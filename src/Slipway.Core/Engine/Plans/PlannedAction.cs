@@ -108,7 +108,7 @@ public sealed record PlannedAction
         Cost == ActionCost.Install
         || Disks is not null
         || LosesWayBack
-        || Phase is PhaseIds.Bootstrap or PhaseIds.Reset or PhaseIds.Restore
+        || Phase is PhaseIds.Bootstrap or PhaseIds.Reset or PhaseIds.Restore or PhaseIds.ValidatorEmpty or PhaseIds.ValidatorRun
         || (Kind == ActionKind.Delete && Phase != PhaseIds.Policies);
 
     /// <summary>The same action with these changes, which give it its risks and its text.</summary>

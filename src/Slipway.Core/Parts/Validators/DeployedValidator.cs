@@ -16,13 +16,15 @@ namespace Slipway.Core.Validators;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secret)
 {
-    /// <summary>'validator stop' puts this annotation on a StatefulSet, with the time as its value.</summary>
+    /// <summary>'validator stop' puts this annotation on a StatefulSet, with one of <see cref="StopMarks"/> as its value.</summary>
     internal const string StopMark = "slipway.dev/stopped";
 
     /// <summary>True for a voting validator of the spec, which starts with its staked identity only as the recorded holder.</summary>
     internal bool ObeysRecord { get; init; }
 
     internal bool Votes { get; init; }
+
+    internal bool IsStopped { get; init; }
 
     /// <summary>Finds them by what the manifests of all versions have in common, in any namespace and under any name.</summary>
     /// <param name="workloads">All StatefulSets of the cluster, and whatever else may use a Secret.</param>
@@ -46,6 +48,7 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
             {
                 ObeysRecord = SpecValidators.ObeysRecord(set.Content["spec"]?["template"]?["spec"]),
                 Votes = VoteAccountOf(set) is not null,
+                IsStopped = IsStoppedOnPurpose(set),
             }),
         ];
     }
@@ -113,6 +116,10 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
 
     internal static string? LedgerOf(Manifest set) => ReadOptions(set.Content["spec"]?["template"]?["spec"])["--ledger"].FirstOrDefault();
 
+    /// <returns>The hash that names its Solana cluster; null when the arguments have none.</returns>
+    internal static string? GenesisOf(Manifest set) =>
+        ReadOptions(set.Content["spec"]?["template"]?["spec"])["--expected-genesis-hash"].FirstOrDefault();
+
     /// <summary>The Secrets that its pod mounts, and without which it does not start.</summary>
     internal static IEnumerable<ManifestId> SecretsOf(Manifest set) =>
         from volume in set.Content["spec"]?["template"]?["spec"]?["volumes"] as JsonArray ?? []
@@ -154,7 +161,8 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
 
     /// <param name="isInstalled">True when the machine is installed, and so may have a new ledger disk.</param>
     internal string WarnOfStart(NodeSpec node, bool isInstalled = true) =>
-        $"the validator of {node.Name} is kept, and starts as soon as the node is back"
+        $"the validator of {node.Name} is kept, and starts "
+        + (IsStopped ? $"when you {StopMarks.StartHint(node.Name)}" : "as soon as the node is back")
         + (
             ObeysRecord
                 ? ", with the staked identity only if its ledger disk records it as the holder"

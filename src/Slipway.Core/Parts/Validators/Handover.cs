@@ -100,7 +100,8 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
         member switch
         {
             null => Gone,
-            { Identity: null, Problem: null, Record: null or { State: HolderRecord.Spare } } when ObeysRecord(member) => Starting,
+            { Identity: null, Problem: null, Record: null or { State: HolderRecord.Spare } or { IsEmptiedHolder: true } }
+                when ObeysRecord(member) => Starting,
             { Identity: null, Record.State: HolderRecord.Holder } when pair.Voter is not null => Taking,
             { Identity: null } => Silent,
             { Record: null or { State: HolderRecord.Holder } } when pair.IsStaked(member) => Holder,
@@ -127,7 +128,7 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
 
         // A spare of the same term has not taken over. On a new disk, which has no record, it might have.
         bool IsLastHolder(PairMember member) =>
-            member.Record is { State: HolderRecord.Released, Term: var term }
+            member.Record is { State: HolderRecord.Released, IsEmptiedHolder: false, Term: var term }
             && term >= pair.Term
             && pair.Members.Count > 1
             && pair.Members.All(other => other == member || other.Record is { State: HolderRecord.Spare } spare && spare.Term == term);
@@ -141,8 +142,25 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
         MemberState[] bestFirst = [Spare, Released, Starting, Taking, Silent, Gone, Releasing, Stuck, Holder];
         return nodes
             .OrderBy(node => Array.IndexOf(bestFirst, pair.On(node) is { } member ? StateOf(pair, member) : Silent))
+            .ThenBy(node => pair.On(node)?.IsStopped == true)
             .ThenBy(node => node == pair.Recorded?.Node)
             .First();
+    }
+
+    /// <summary>Chooses the node to which 'validator start' gives an identity that no pod has started with.</summary>
+    /// <returns>Null when there never was a holder, or it may be a member that cannot be asked.</returns>
+    public static string? ChooseAfterStart(PairObservation pair)
+    {
+        if (
+            pair.Members.FirstOrDefault(member => member.Record is { IsEmptiedHolder: true } record && record.Term >= pair.Term) is { } last
+        )
+        {
+            return last.Node;
+        }
+
+        return pair.Term > 0 && pair.Members.All(member => member.Problem is null)
+            ? ChooseTarget(pair, [.. pair.Members.Select(member => member.Node)])
+            : null;
     }
 
     /// <summary>Time keeps the terms growing also where the disk with the last one cannot be read.</summary>

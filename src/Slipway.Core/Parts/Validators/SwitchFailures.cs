@@ -106,6 +106,13 @@ internal static class SwitchFailures
             Hint = "'slipway validator status' shows the validators; the same command tries again",
         };
 
+    public static SlipwayException Stopped(string name, string node) =>
+        new(FailureReason.Unsafe, $"{node} cannot take the identity of {name}: {StopMarks.Reason}")
+        {
+            Node = node,
+            Hint = $"first {StopMarks.StartHint(node)}",
+        };
+
     public static SlipwayException DoesNotStart(string validator, string node, string cause, string hint) =>
         new(FailureReason.Unsafe, $"the identity of {validator} was not moved: the validator of {node} does not start")
         {

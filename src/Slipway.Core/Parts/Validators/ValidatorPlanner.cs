@@ -41,7 +41,10 @@ internal static class ValidatorPlanner
     public static IReadOnlyList<PlannedAction> Restart(DesiredState desired, ObservedState observed) =>
         [
             .. from set in Sets(desired, observed)
-            where set.Live?.Pod is { } pod && pod["metadata"]?["deletionTimestamp"] is null && IsOutdated(set, set.Live, pod)
+            where
+                set.Live is { IsStopped: false, Pod: { } pod }
+                && pod["metadata"]?["deletionTimestamp"] is null
+                && IsOutdated(set, set.Live, pod)
             select PlannedAction.Execute(
                 set.Node.Name,
                 $"restart {set.Validator.Name} with its new settings, unless a reboot has done so"
@@ -113,7 +116,7 @@ internal static class ValidatorPlanner
                 live
             )
         where set is not null
-        select new WantedSet(one.Validator, one.Pair, node, set, live);
+        select new WantedSet(one.Validator, one.Pair, node, StopMarks.Keep(set, live?.Set), live);
 
     public static JsonNode? Template(Manifest? set) => set?.Content["spec"]?["template"];
 
@@ -161,7 +164,7 @@ internal static class ValidatorPlanner
     private static bool LacksHolder(ValidatorSpec validator, PairObservation pair) =>
         validator.VoteAccount is not null
         && pair.HasSecret
-        && !pair.Members.Any(pair.IsStaked)
+        && !pair.Members.Any(member => member.IsStopped || pair.IsStaked(member))
         && (pair.Recorded is null || (pair.Recorded.Identity is not null && pair.Identity is not null))
         && (
             pair.Term == 0 || (validator.Nodes.All(node => pair.On(node) is not null) && pair.Members.All(member => member.Problem is null))
@@ -187,9 +190,9 @@ internal static class ValidatorPlanner
         }
 
         var changes = ValidatorSettings.Compare(Template(live), Template(set.Wanted)!);
-        var isStopped = $"{live.Content["spec"]?["replicas"]}" != $"{set.Wanted.Content["spec"]?["replicas"]}";
+        var isScaled = $"{live.Content["spec"]?["replicas"]}" != $"{set.Wanted.Content["spec"]?["replicas"]}";
         var isOwn = DeployedValidator.PairOf(live) == set.Validator.Name;
-        if (changes.Count == 0 && !isStopped && isOwn && ChecksumOf(Template(live)) == ChecksumOf(Template(set.Wanted)))
+        if (changes.Count == 0 && !isScaled && isOwn && ChecksumOf(Template(live)) == ChecksumOf(Template(set.Wanted)))
         {
             return null;
         }
@@ -203,7 +206,8 @@ internal static class ValidatorPlanner
             Consequences =
             [
                 .. runsOn ? ["its pod runs on, and gets these changes at its next start"] : (string[])[],
-                .. isStopped ? ["the validator was scaled by hand, and runs again"] : (string[])[],
+                .. set.Live.IsStopped ? ["it stays stopped, and gets these changes at its next start"] : (string[])[],
+                .. isScaled ? ["the validator was scaled by hand, and runs again"] : (string[])[],
             ],
         };
     }

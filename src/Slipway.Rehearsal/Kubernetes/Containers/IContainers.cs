@@ -13,6 +13,9 @@ public interface IContainers
 
     /// <summary>All that the container has written.</summary>
     string Log(JsonObject pod, string container);
+
+    /// <summary>Lets the program of a pod that runs only once do its work, and returns its exit code.</summary>
+    int Finish(JsonObject pod) => 0;
 }
 
 /// <param name="Arguments">The program and its arguments.</param>

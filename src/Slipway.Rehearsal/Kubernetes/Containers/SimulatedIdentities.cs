@@ -61,6 +61,17 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     /// <returns>Null where there is no record.</returns>
     public string? ReadRecord(string key) => _ledgers.GetValueOrDefault(key)?.Record;
 
+    /// <summary>Changes a record as empty.sh does.</summary>
+    public void Empty(string key) =>
+        _ledgers
+            .GetValueOrDefault(key)
+            ?.Record = HolderRecord.Parse(ReadRecord(key) ?? "") switch
+            {
+                { State: HolderRecord.Holder, Term: var term } => $"{HolderRecord.Released} {term} emptied",
+                { State: HolderRecord.Released, IsEmptiedHolder: false } => $"{HolderRecord.Spare} 0 emptied",
+                var other => other?.Text,
+            };
+
     public void ReplaceDisk(string node, string voteAccount) => _ledgers.Remove(HolderScripts.KeyOf(node, voteAccount));
 
     public bool Has(string node, ClientFaults faults) => _running.GetValueOrDefault(node)?.Has(faults) == true;

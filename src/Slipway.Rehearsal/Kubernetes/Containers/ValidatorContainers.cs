@@ -100,6 +100,20 @@ internal sealed class ValidatorContainers
         }
     }
 
+    /// <summary>Runs the program of a work pod, and returns its exit code.</summary>
+    public int Work(IReadOnlyList<string> command)
+    {
+        if (command is ["bash", "-c", _, DataFolders.ScriptName, var key, ..])
+        {
+            lock (_identities)
+            {
+                _identities.Empty(key);
+            }
+        }
+
+        return SimulatedWork.Answer(command).ExitCode;
+    }
+
     private bool Answers(string node) => !_has(Misconfiguration.ValidatorSilent, node) && FindPod(node) is not null;
 
     private IEnumerable<JsonObject> Pods =>

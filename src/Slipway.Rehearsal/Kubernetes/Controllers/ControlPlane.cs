@@ -29,7 +29,7 @@ internal sealed class ControlPlane : IDisposable
         [
             pods,
             Nodes,
-            new PodController(objects, Queue, options.Time, Nodes, pods),
+            new PodController(objects, Queue, options.Time, Nodes, pods, options.Containers),
             new DaemonSetController(objects, Queue, workloads),
             new DeploymentController(objects, Queue, options.Time),
             new ReplicaSetController(objects, Queue, workloads),

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using Slipway.Rehearsal.Kubernetes.Containers;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Resources;
 using Slipway.Rehearsal.Kubernetes.Storage;
@@ -7,8 +8,14 @@ using Slipway.Rehearsal.Kubernetes.Storage;
 namespace Slipway.Rehearsal.Kubernetes.Controllers;
 
 /// <summary>The scheduler and the kubelets' part in the life of a pod: onto a node, running, ready, again after a reboot, gone.</summary>
-internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeProvider time, NodeController nodes, PodIndex index)
-    : IController
+internal sealed class PodController(
+    ObjectAccess objects,
+    WorkQueue queue,
+    TimeProvider time,
+    NodeController nodes,
+    PodIndex index,
+    IContainers containers
+) : IController
 {
     /// <summary>Pulling, creating and probing, all together.</summary>
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(3);
@@ -104,8 +111,11 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
         if (run.Boot == node.Boot && run.IsStarted)
         {
             if (
-                pod.Json.Text("spec", "restartPolicy") != "Always"
-                && pod.Json.Items("metadata", "ownerReferences").Any(owner => owner.Text("kind") == "Job")
+                SimulatedWork.FindCommand(pod.Json) is not null
+                || (
+                    pod.Json.Text("spec", "restartPolicy") != "Always"
+                    && pod.Json.Items("metadata", "ownerReferences").Any(owner => owner.Text("kind") == "Job")
+                )
             )
             {
                 Finish(pod, run, now);
@@ -148,7 +158,8 @@ internal sealed class PodController(ObjectAccess objects, WorkQueue queue, TimeP
         var done = (run.StartAt ?? now) + JobTime;
         if (now >= done)
         {
-            objects.ChangeStatus(BuiltInResources.Pods, pod, status => PodStatus.Succeeded(status, now));
+            var exitCode = containers.Finish(pod.Json);
+            objects.ChangeStatus(BuiltInResources.Pods, pod, status => PodStatus.Ended(status, exitCode, now));
         }
         else
         {

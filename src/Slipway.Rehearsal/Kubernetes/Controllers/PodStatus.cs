@@ -39,9 +39,9 @@ internal static class PodStatus
         SetContainers(status, pod, isReady: true, isRestart, "running", new() { ["startedAt"] = now.Timestamp() });
     }
 
-    public static void Succeeded(JsonObject status, DateTimeOffset now)
+    public static void Ended(JsonObject status, int exitCode, DateTimeOffset now)
     {
-        status["phase"] = "Succeeded";
+        status["phase"] = exitCode == 0 ? "Succeeded" : "Failed";
         NotReady(status, "PodCompleted", now);
         foreach (var container in status.Items("containerStatuses"))
         {
@@ -50,8 +50,8 @@ internal static class PodStatus
             {
                 ["terminated"] = new JsonObject
                 {
-                    ["exitCode"] = 0,
-                    ["reason"] = "Completed",
+                    ["exitCode"] = exitCode,
+                    ["reason"] = exitCode == 0 ? "Completed" : "Error",
                     ["finishedAt"] = now.Timestamp(),
                 },
             };

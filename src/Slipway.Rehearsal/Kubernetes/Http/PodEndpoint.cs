@@ -43,10 +43,19 @@ internal sealed class PodEndpoint(KubernetesStore store, IContainers containers)
 
     private async Task LogAsync(ResourceRequest request)
     {
-        var pod = Running(request, request.Name);
+        var pod = Find(request, request.Name);
+        pod = pod.Text("status", "phase") is "Succeeded" or "Failed" ? pod : Running(request, request.Name);
+        if (request.Query("previous") == "true" && !pod.Items("status", "containerStatuses").Any(one => one.Number("restartCount") > 0))
+        {
+            throw ApiException.BadRequest(
+                $"previous terminated container \"{Container(request, pod)}\" in pod \"{request.Name}\" not found"
+            );
+        }
+
+        var time = request.Query("timestamps") == "true" ? $"{pod.Text("status", "startTime")} " : "";
         var lines = containers.Log(pod, Container(request, pod)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var wanted = request.QueryNumber("tailLines") is { } tail ? lines.TakeLast((int)tail) : lines;
-        await Answer.TextAsync(request.Http, 200, string.Concat(wanted.Select(line => line + "\n")));
+        await Answer.TextAsync(request.Http, 200, string.Concat(wanted.Select(line => $"{time}{line}\n")));
     }
 
     /// <summary>Names are <c>pod</c>, <c>pod:port</c> or <c>scheme:pod:port</c> (Kubernetes: net.SplitSchemeNamePort).</summary>

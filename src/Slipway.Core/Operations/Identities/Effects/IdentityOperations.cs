@@ -219,6 +219,8 @@ internal static class IdentityOperations
             {
                 MemberState.Silent when request.SwitchedOff.Contains(node) =>
                     $"{node} must be switched off. It boots again as a spare; take a new snapshot of etcd, which knows that",
+                MemberState.Silent when member.IsStopped && request.Silent.Contains(node) =>
+                    $"{node} stays stopped, and will start as a spare",
                 MemberState.Silent when request.Silent.Contains(node) => $"the validator of {node} does not answer: {Ending}",
                 MemberState.Releasing when node != target => $"the validator of {node} has not let go: {Ending}",
                 MemberState.Taking => $"the validator of {node} may still take the identity late: {Ending}",
@@ -232,6 +234,11 @@ internal static class IdentityOperations
         if (pair.On(target) is not { } taker || pair.Members.Any(member => !IsAsInSpec(member, validator)))
         {
             return SwitchFailures.NotAsInSpec(validator.Name);
+        }
+
+        if (taker.IsStopped)
+        {
+            return SwitchFailures.Stopped(validator.Name, target);
         }
 
         return taker.Identity is null && cluster.Nodes!.All(node => node.Name != target || !node.Ready)

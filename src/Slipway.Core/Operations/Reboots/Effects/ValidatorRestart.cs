@@ -72,7 +72,9 @@ public static class ValidatorRestart
                 Node = node.Name,
                 Expected = "one StatefulSet from 'slipway validator manifest' that is not scaled to 0",
                 Found = own.Count == 0 ? "none" : string.Join(", ", own.Select(set => set.Id)),
-                Hint = "'slipway validator status' lists the validators",
+                Hint = DeployedValidator.Find(node, sets).Any(validator => validator.IsStopped)
+                    ? $"{StopMarks.Reason}; {StopMarks.StartHint(node.Name)}"
+                    : "'slipway validator status' lists the validators",
             };
 
     private static PlannedAction PlanRestart(NodeSpec node, ManifestId pod, RestartWindowOptions window) =>

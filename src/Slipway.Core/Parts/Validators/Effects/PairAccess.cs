@@ -149,10 +149,16 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     private async Task<PairMember> ObserveMemberAsync(Manifest set, string? voteAccount, CancellationToken cancellationToken)
     {
         var pod = await kubernetes.GetAsync(DeployedValidator.PodOf(set), cancellationToken);
-        var member = new PairMember(DeployedValidator.NodeOf(set)!, set, pod);
+        var member = new PairMember(DeployedValidator.NodeOf(set)!, set, pod) { IsStopped = DeployedValidator.IsStoppedOnPurpose(set) };
         if (voteAccount is null)
         {
             return member;
+        }
+
+        // Its pod may answer for another moment, and must not get the identity then.
+        if (member.IsStopped)
+        {
+            return member with { Problem = StopMarks.Reason };
         }
 
         // The status of a container may be seconds old, so a pod that has started is always asked.

@@ -42,6 +42,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     public static string DescribeSilence(PairObservation pair, PairMember member) =>
         member switch
         {
+            { IsStopped: true } => throw SwitchFailures.Stopped(pair.Name, member.Node),
             { Pod: null } when $"{member.Set.Content["spec"]?["replicas"]}" == "0" => throw SwitchFailures.DoesNotStart(
                 pair.Name,
                 member.Node,

@@ -19,7 +19,8 @@ internal sealed class TroubleWatch(ICluster kubernetes, TimeProvider time)
 
     /// <summary>A trouble lasts when it is seen again some seconds later. It may be absent in between, as in a crash loop.</summary>
     public bool Lasts(string node, PodTrouble trouble) =>
-        time.GetElapsedTime(_firstSeen.GetOrAdd((node, trouble.Hint), time.GetTimestamp())) >= s_secondLook;
+        trouble.Cause == StopMarks.Reason
+        || time.GetElapsedTime(_firstSeen.GetOrAdd((node, trouble.Hint), time.GetTimestamp())) >= s_secondLook;
 
     /// <summary>Tells when a wait for slots must end. A client that has just started may look halted until its first shreds come.</summary>
     public bool HaltLasts(string node, ValidatorStatus status)
@@ -43,6 +44,11 @@ internal sealed class TroubleWatch(ICluster kubernetes, TimeProvider time)
             if (sets.FirstOrDefault(one => DeployedValidator.NodeOf(one) == node) is not { } set)
             {
                 return null;
+            }
+
+            if (DeployedValidator.IsStoppedOnPurpose(set))
+            {
+                return new(StopMarks.Reason, StopMarks.StartHint(node));
             }
 
             var pod = await kubernetes.GetAsync(DeployedValidator.PodOf(set), cancellationToken);

@@ -280,7 +280,7 @@ internal sealed class ValidatorGate(
         return new(busy.Reason, own.IsDown ? GateTexts.UnwellHint : GateTexts.WindowHint, IsForOthers: false);
     }
 
-    private async Task AwaitUpAsync(NodeSpec node, CancellationToken cancellationToken)
+    public async Task AwaitUpAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         var started = clock.Time.GetTimestamp();
         await clock.RetryUntilAsync(Options.Timeout, FindReasonAsync, OutOfTime, cancellationToken);

@@ -71,7 +71,9 @@ internal sealed class ValidatorsPhase(
         }
 
         static bool IsUndecided(PairObservation pair) =>
-            pair is { HasSecret: true, Term: > 0, Voter: null, Recorded: null } && pair.Members.Any(member => member.Problem is not null);
+            pair is { HasSecret: true, Term: > 0, Voter: null, Recorded: null }
+            && pair.Members.Any(member => member.Problem is not null)
+            && !pair.Members.Any(member => member.IsStopped);
     }
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)

@@ -52,7 +52,9 @@ internal sealed class CiliumAgents(
             _ => null,
         };
 
-    public string Log(JsonObject pod, string container) => "";
+    public string Log(JsonObject pod, string container) => SimulatedWork.Log(pod, container);
+
+    public int Finish(JsonObject pod) => SimulatedWork.FindCommand(pod) is { } command ? validators.Work(command) : 0;
 
     private AgentView View(JsonObject pod)
     {
