@@ -1,4 +1,5 @@
 # Five rented machines with public /31 addresses and a private VLAN: three control planes, and a voting mainnet validator with a spare.
+# The validator runs Jito's build with BAM.
 # Take addresses, identities, serial numbers and fingerprints from 'slipway init'.
 name: solana
 endpoint: https://api.solana.example.org:6443 # a DNS name for the three control planes
@@ -88,7 +89,22 @@ nodes:
 
 validators:
   - name: main
-    image: registry.example/agave:v4.5.0
-    cluster: mainnet
+    image: registry.example/jito:v4.5.0-jito
+    cluster: mainnet # also gives the keys of Jito's programs
     voteAccount: YourVoteAccount1111111111111111111111111111
     nodes: [worker1, worker2]
+    knownValidators: # Anza's list
+      - 7Np41oeYqPefeNQEHSv1UDhYrehxin3NStELsSKCT4K2
+      - GdnSyH3YtwcxFvQrVVJMm1JhTS4QVX7MFsX56uJLUfiZ
+      - DE1bawNcRJB9rVm3buyMVfr8mBEoyyu73NBovf2oXJsJ
+      - CakcnaRDHka2gXyfbEd2d3xsvkJkqsLw2akB3zsN1D2S
+    arguments: |
+      --commission-bps 800 # your share of the tips: 8 %
+      --bam-url http://frankfurt.mainnet.bam.jito.wtf
+      --block-engine-url https://frankfurt.mainnet.block-engine.jito.wtf
+      --shred-receiver-address 203.0.113.201:1002 # take your region's from Jito's documentation
+    nodeArguments:
+      worker2: | # the spare stands in another region
+        --bam-url http://amsterdam.mainnet.bam.jito.wtf
+        --block-engine-url https://amsterdam.mainnet.block-engine.jito.wtf
+        --shred-receiver-address 203.0.113.202:1002

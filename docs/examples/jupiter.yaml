@@ -43,6 +43,11 @@ validators:
     cluster: mainnet
     voteAccount: YourVoteAccount1111111111111111111111111111
     nodes: [worker1, worker2]
+    knownValidators: # Anza's list
+      - 7Np41oeYqPefeNQEHSv1UDhYrehxin3NStELsSKCT4K2
+      - GdnSyH3YtwcxFvQrVVJMm1JhTS4QVX7MFsX56uJLUfiZ
+      - DE1bawNcRJB9rVm3buyMVfr8mBEoyyu73NBovf2oXJsJ
+      - CakcnaRDHka2gXyfbEd2d3xsvkJkqsLw2akB3zsN1D2S
     memory: 640Gi # of 768, which leaves room for Jupiter
     rpcService: true
 

@@ -81,6 +81,7 @@ namespace Slipway.Cli.Output;
 [JsonSerializable(typeof(TalosconfigExpiry.RenewalResult))]
 [JsonSerializable(typeof(ValidateCommand.Validation))]
 [JsonSerializable(typeof(ServeManifestCommand.Rendering), TypeInfoPropertyName = "DaemonManifest")]
+[JsonSerializable(typeof(ValidatorArgumentsCommand.CommandLines), TypeInfoPropertyName = "ValidatorArguments")]
 [JsonSerializable(typeof(ValidatorManifestCommand.Rendering), TypeInfoPropertyName = "ValidatorManifest")]
 [JsonSerializable(typeof(ValidatorStatusCommand.Statuses), TypeInfoPropertyName = "ValidatorStatus")]
 [JsonSerializable(typeof(VersionCommand.VersionInfo))]

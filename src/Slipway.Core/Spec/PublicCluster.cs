@@ -14,6 +14,11 @@ internal sealed record PublicCluster(string Name, string Domain, int EntrypointC
                 "DE1bawNcRJB9rVm3buyMVfr8mBEoyyu73NBovf2oXJsJ",
                 "CakcnaRDHka2gXyfbEd2d3xsvkJkqsLw2akB3zsN1D2S",
             ],
+            Jito = new(
+                "T1pyyaTNZsKv2WcRAB8oVnk93mLJw2XzjtVYqCsaHqt",
+                "4R3gSG8BpU4t19KYj8CfnbtRpnT8gtk4dvTHxVRwc2r7",
+                "8F4jGUmxF36vQ6yabnsxX6AQVXdKBhs8kGSUuRKSg8Xt"
+            ),
         },
         new("testnet", "testnet.solana.com", 3, "4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY")
         {
@@ -25,6 +30,11 @@ internal sealed record PublicCluster(string Name, string Domain, int EntrypointC
                 "eoKpUABi59aT4rR9HGS3LcMecfut9x7zJyodWWP43YQ",
                 "9QxCLckBiJc783jnMvXZubK4wH86Eqqvashtrwvcsgkv",
             ],
+            Jito = new(
+                "GJHtFqM9agxPmkeKjHny6qiRKrXZALvvFGiKf11QE7hy",
+                "DzvGET57TAgEDxvm3ERUM4GNcsAJdqjDLCne9sdfY4wf",
+                "7T4inmPmtNBX3MhLwJ9hFsSMnGJYYkKioVABSNTWVRuS"
+            ),
         },
         new("devnet", "devnet.solana.com", 5, "EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG")
         {
@@ -45,8 +55,14 @@ internal sealed record PublicCluster(string Name, string Domain, int EntrypointC
     /// <summary>Anza names these identities for --known-validator. A pod gets them only if its spec lists them.</summary>
     public IReadOnlyList<string> KnownValidators { get; private init; } = [];
 
+    /// <summary>Null where Jito has published none.</summary>
+    public JitoKeys? Jito { get; private init; }
+
     public IEnumerable<string> Entrypoints =>
         Enumerable.Range(1, EntrypointCount).Select(number => $"entrypoint{(number == 1 ? "" : $"{number}")}.{Domain}:8001");
 
     public static PublicCluster? Find(string name) => Names.FirstOrDefault(known => known.Word == name).Cluster;
 }
+
+/// <summary>These are Jito's addresses for tips on one cluster (Firedancer: mainnet-jito.toml and testnet-jito.toml).</summary>
+internal sealed record JitoKeys(string PaymentProgram, string DistributionProgram, string UploadAuthority);

@@ -63,6 +63,10 @@ public static class SpecSchema
             },
             FreeShape free => new JsonObject { ["type"] = "object", ["description"] = free.What },
             EitherShape either => new JsonObject { ["anyOf"] = new JsonArray(Render(either.Text), Render(either.Mapping)) },
+            CommandLineShape line => new JsonObject
+            {
+                ["anyOf"] = new JsonArray(Render(line.Words), new JsonObject { ["type"] = "string" }),
+            },
             MappingShape mapping => Mapping(mapping),
             _ => throw new InvalidOperationException($"no JSON Schema for {shape.GetType().Name}"),
         };

@@ -28,7 +28,10 @@ internal sealed record ValidatorSpec
         init;
     }
 
-    public IReadOnlyList<string> Arguments { get; init; } = [];
+    public WrittenArguments Arguments { get; init; } = new();
+
+    /// <summary>A node's options replace those of the same name in <see cref="Arguments"/>.</summary>
+    public IReadOnlyDictionary<string, WrittenArguments> NodeArguments { get; init; } = new Dictionary<string, WrittenArguments>();
 
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
@@ -49,7 +52,8 @@ internal sealed record ValidatorSpec
         [
             $"{Name} {Image} {Cluster?.Name} {VoteAccount} {Namespace} {Secret} {Memory} {Patch?.Inline}",
             .. Nodes,
-            .. Arguments,
+            .. Arguments.Texts,
+            .. NodeArguments.SelectMany(node => node.Value.Texts.Prepend(node.Key)),
             .. Variables.Select(variable => $"{variable.Key}={variable.Value}"),
             .. VariablesFrom,
             .. KnownValidators,

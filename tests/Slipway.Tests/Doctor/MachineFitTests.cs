@@ -145,7 +145,7 @@ public sealed class MachineFitTests
             - {name: w1, address: 10.0.0.21, role: worker, install: {serial: B}, profile: agave,
                disks: {ledger: {serial: C}, accounts: {serial: D} } }
             validators:
-            - {name: main, image: "registry.example/agave:v4.5.0", cluster: mainnet, nodes: [w1]}
+            - {name: main, image: "registry.example/agave:v4.5.0", cluster: mainnet, nodes: [w1], arguments: [--no-snapshot-fetch]}
             """;
 
     private static NodeSubject WithCpu(NodeSubject subject) =>

@@ -114,6 +114,8 @@ public static class GoodSpecs
             secret: staked
             namespace: solana
             arguments: [--rpc-threads, 8]
+            nodeArguments: {sol-1: --rpc-threads 16}
+            knownValidators: [7Np41oeYqPefeNQEHSv1UDhYrehxin3NStELsSKCT4K2]
             variables: {RUST_LOG: info}
             variablesFrom: [metrics]
             rpcService: true

@@ -66,7 +66,7 @@ public sealed class AgaveArgumentsTests
     [InlineData("--tower /mnt/tower", "no data disk")]
     [InlineData("--full-snapshot-archive-path /mnt/snap", "no data disk")]
     [InlineData("--accounts-index-path /data/accounts/index /mnt/index", "no data disk")]
-    [InlineData("--log /root/validator.log", "kubectl logs")]
+    [InlineData("--log /root/validator.log", "validator logs")]
     [InlineData("--private-rpc true", "takes no value")]
     [InlineData("--rpc-port 8899 exit", "takes one value")]
     [InlineData("--entrypoint\te:8001", "several words")]

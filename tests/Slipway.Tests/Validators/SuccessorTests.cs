@@ -76,6 +76,21 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    public void A_holder_cannot_start_with_itself_among_its_known_validators()
+    {
+        var next = Create();
+        SpecValidators.FindContainer(next.Pod)!["args"]!.AsArray().Add((JsonNode)"--known-validator=own");
+        var file = PodReference.FindIdentity(next.Pod, "validators")!;
+
+        Assert.Null((next with { Key = new(file, "other", ["other"]) }).FindObstacle());
+        Assert.Contains(
+            "its own identity",
+            (next with { Key = new(file, "own", ["own"]) }).FindObstacle()?.Found,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
     public void The_public_key_is_the_second_half_of_a_keypair()
     {
         var pair = RandomNumberGenerator.GetBytes(64);

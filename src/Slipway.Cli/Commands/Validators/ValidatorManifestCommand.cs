@@ -78,8 +78,8 @@ internal sealed class ValidatorManifestCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var (spec, file, _) = await LoadedSpec.LoadAsync(context, cancellationToken);
-        var node = ChosenNodes.SelectOne(spec, [context.Get(_node)!]);
+        var (spec, file, _) = await LoadedSpec.LoadWithNetworksAsync(context, cancellationToken);
+        var node = ChosenNodes.SelectOne(spec, [ValidatorNames.ToNode(spec, [context.Get(_node)!], _node.Name)]);
         var request = new ValidatorRequest
         {
             Image = CheckedText.Image(_image.Name, context.Get(_image)!),

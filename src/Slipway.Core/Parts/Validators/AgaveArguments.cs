@@ -38,6 +38,12 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
     public bool IsRpcOnLoopback =>
         Find(AgaveOption.RpcAddress) is { } given ? given.Value == Loopback : !IsRpcGuarded && Find(AgaveOption.PublicRpc) is null;
 
+    /// <summary>The policies close these TCP ports to strangers, or the client takes them: its websocket has the RPC's port + 1.</summary>
+    public PortRange RpcPorts => spec.Policies.Rpc with { Last = Math.Max(spec.Policies.Rpc.Last, spec.Policies.Rpc.First + 1) };
+
+    /// <summary>Gossip listens on TCP too, so it avoids <see cref="RpcPorts"/>.</summary>
+    public int DefaultGossipPort => spec.Policies.Gossip.Without(RpcPorts).FirstOrDefault(spec.Policies.Gossip).First;
+
     public AgaveOption? Find(string name) => Given.FirstOrDefault(option => option.Name == name);
 
     public CpuSet CpusOf(string name) => Find(name) is { } option && CpuSet.TryParse(option.Value, out var cpus) ? cpus : CpuSet.Empty;
@@ -57,7 +63,7 @@ internal sealed class AgaveArguments(ClusterSpec spec, NodeSpec node, ValidatorR
             yield return request.Version?.IsAtLeast(4, 3) == true ? AgaveOption.BlockstoreSize : AgaveOption.LedgerSize;
         }
 
-        yield return $"--gossip-port={gossip.First}";
+        yield return $"--gossip-port={DefaultGossipPort}";
         yield return $"--dynamic-port-range={gossip.First}-{gossip.Last}";
         yield return $"--rpc-port={policies.Rpc.First}";
         if (Find(AgaveOption.PublicRpc) is null)

@@ -10,6 +10,7 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
     public const string XdpZeroCopy = "--xdp-zero-copy";
     public const string NoXdp = "--no-xdp";
     public const string NoXdpZeroCopy = "--no-xdp-zero-copy";
+    public const string KnownValidator = "--known-validator";
     public const string RpcAddress = "--rpc-bind-address";
     public const string PublicRpc = "--public-rpc-address";
     public const string LedgerSize = "--limit-ledger-size";
@@ -128,6 +129,9 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
         ("--wait-for-supermajority", "--expected-shred-version"),
     ];
 
+    /// <summary>This is the index of its first word among the arguments.</summary>
+    public int Position { get; private init; }
+
     /// <summary>The first value; empty without one.</summary>
     public string Value => Values.Count > 0 ? Values[0] : "";
 
@@ -144,19 +148,26 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
     /// <summary>The two that limit the ledger have a default.</summary>
     public bool NeedsValue => IsKnown && !IsSwitch && Name is not (LedgerSize or BlockstoreSize);
 
+    public bool NamesPeers => Name is KnownValidator or "--repair-validator" or "--gossip-validator" or "--repair-whitelist";
+
+    /// <summary>Its value is an address of the machine that the client runs on.</summary>
+    public bool NamesMachine =>
+        Name is "--bind-address" or "--gossip-host" or "--advertised-ip" || Name.StartsWith("--public-", StringComparison.Ordinal);
+
     public bool IsAboutXdp => Name.StartsWith("--xdp-", StringComparison.Ordinal) || Name == NoXdpZeroCopy;
 
     /// <summary>Reads <c>--name value</c>, <c>--name=value</c>, <c>-n value</c> and <c>-nvalue</c>.</summary>
     public static IReadOnlyList<AgaveOption> Parse(IEnumerable<string> arguments)
     {
         var options = new List<AgaveOption>();
-        foreach (var argument in arguments)
+        foreach (var (position, argument) in arguments.Index())
         {
             if (argument is ['-', '-', ..] or ['-', (>= 'a' and <= 'z') or (>= 'A' and <= 'Z'), ..])
             {
                 var parts =
                     argument[1] == '-' || argument.Length == 2 ? argument.Split('=', 2) : [argument[..2], argument[2..].TrimStart('=')];
-                options.Add(new(argument == "--" ? "" : s_aliases.GetValueOrDefault(parts[0], parts[0]), parts[0], parts[1..]));
+                var name = argument == "--" ? "" : s_aliases.GetValueOrDefault(parts[0], parts[0]);
+                options.Add(new(name, parts[0], parts[1..]) { Position = position });
             }
             else if (options.Count == 0)
             {

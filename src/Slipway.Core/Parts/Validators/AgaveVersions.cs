@@ -1,5 +1,4 @@
 using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Core.Validators;
@@ -7,7 +6,7 @@ namespace Slipway.Core.Validators;
 /// <summary>Warns of a version of Agave that cannot follow its Solana cluster, or whose options Slipway does not know.</summary>
 internal static class AgaveVersions
 {
-    public static IEnumerable<Diagnostic> Check(ValidatorRequest request)
+    public static IEnumerable<PodFinding> Check(ValidatorRequest request)
     {
         if (request.Version is not { } version)
         {
@@ -42,11 +41,7 @@ internal static class AgaveVersions
             );
         }
 
-        Diagnostic Warning(string message, string expected, string hint) =>
-            Diagnostic.ForFile(request.Image, message, expected, hint) with
-            {
-                Severity = Severity.Warning,
-            };
+        static PodFinding Warning(string message, string expected, string hint) => PodFinding.Warning("image", message, expected, hint);
     }
 
     /// <summary>Entrypoints are such as <c>entrypoint2.mainnet-beta.solana.com:8001</c>.</summary>

@@ -27,6 +27,12 @@ internal sealed record PodReference(ManifestId Id, string? Key = null)
             }
         }
 
+        var client = SpecValidators.FindContainer(pod);
+        if (client.FieldItems("envFrom").ToList() is [var only] && only.Field("prefix") is null && only.Field("secretRef") is { } secret)
+        {
+            all.AddRange(PodVariables.ListNeededKeys(client).Select(key => new PodReference(Identify("Secret", ns, secret), key)));
+        }
+
         var paths = SpecValidators.ReadOptions(pod).SelectMany(option => option.Values).Append(FindIdentityPath(pod));
         all.AddRange(paths.Select(path => FindFile(pod, ns, path)).OfType<PodReference>());
         ManifestId[] named =
@@ -77,7 +83,8 @@ internal sealed record PodReference(ManifestId Id, string? Key = null)
 
         var file = $"{mount.FieldText("subPath")}{path[(Folder(mount).Length - 1)..]}".Trim('/');
         var renamed = source.FieldItems("items").FirstOrDefault(item => item.FieldText("path") == file);
-        return file.Length == 0 ? null : new(Identify(kind, ns, source), renamed?.FieldText("key") ?? file);
+        var isUnknown = file.Length == 0 || file.Contains("$(", StringComparison.Ordinal);
+        return isUnknown ? null : new(Identify(kind, ns, source), renamed?.FieldText("key") ?? file);
 
         static string Folder(JsonNode mount) => $"{mount.FieldText("mountPath").TrimEnd('/')}/";
     }

@@ -1,220 +1,172 @@
-using System.Text.Json.Nodes;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
+using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Finds what would keep a validator of the spec from starting, or let its identity start without the record.</summary>
+/// <summary>Judges the final pods of the spec's validators, and reports each finding once, at the line that causes it.</summary>
 internal static class SpecValidatorFindings
 {
-    private static readonly string[] s_ownOfContainer = ["command", "args", "image"];
-
-    private static readonly string[] s_ownOfPod = ["nodeSelector", "nodeName", "hostNetwork"];
-
-    /// <summary>The usual ones, to find typos by. Kubernetes judges all others.</summary>
-    private static readonly string[] s_ofPod =
-    [
-        "containers",
-        "initContainers",
-        "volumes",
-        "tolerations",
-        "securityContext",
-        "imagePullSecrets",
-        "priorityClassName",
-        "runtimeClassName",
-        "serviceAccountName",
-        "serviceAccount",
-    ];
-
-    private static readonly string[] s_containerLists = ["containers", "initContainers"];
-
     /// <param name="file">The name of cluster.yaml in findings.</param>
     public static IEnumerable<Diagnostic> Check(ClusterSpec spec, string file) =>
-        spec.Validators.SelectMany(validator => Check(spec, validator, file).Distinct());
+        spec.Validators.SelectMany(validator => Check(spec, validator, file)).Distinct();
 
-    private static IEnumerable<Diagnostic> Check(ClusterSpec spec, ValidatorSpec validator, string file)
+    /// <inheritdoc cref="Check(ClusterSpec, string)"/>
+    public static IEnumerable<Diagnostic> Check(ClusterSpec spec, ValidatorSpec validator, string file)
     {
-        var options = AgaveOption.Parse(validator.Arguments);
-        var ofNodes =
-            from node in spec.Nodes
-            where validator.Nodes.Contains(node.Name)
-            from finding in ValidatorFindings.Check(spec, node, SpecValidators.Request(validator), file)
-            // Those of the command line name an option or the image in the place of a file.
-            select finding.File == file ? finding
-            : finding.File == validator.Image ? At("image", finding)
-            : At("arguments", finding with { Message = $"{finding.File} {finding.Message}" });
-        foreach (var finding in ofNodes)
-        {
-            yield return finding with
+        var ofForm = PatchFindings.CheckForm(SpecValidators.ReadPatch(validator)).ToList();
+        var usable = ofForm.Count == 0 ? validator : validator with { Patch = null };
+        var pods = spec
+            .Nodes.Where(node => validator.Nodes.Contains(node.Name))
+            .Select(node => FinalPod.Build(spec, node, usable))
+            .ToList();
+        return from pod in pods
+            from finding in ofForm.Concat(CheckPod(pod, usable, pods.Find(other => other.Node.Name != pod.Node.Name)))
+            let located = Locate(pod, finding, file)
+            group (Node: pod.Node.Name, Finding: located) by (located.Line, located.Column, located.Path, located.Message) into same
+            let first = same.First()
+            let needsName = same.DistinctBy(one => one.Node).Count() < pods.Count && !same.Key.Path.Split('.').Contains(first.Node)
+            orderby same.Key.Line
+            select first.Finding with
             {
-                Expected = Reword(finding.Expected),
-                Hint = Reword(finding.Hint),
+                Nodes = needsName ? first.Node : null,
+            };
+    }
+
+    /// <summary>Lists the findings of one pod. An option gets only its worst.</summary>
+    private static IEnumerable<PodFinding> CheckPod(FinalPod pod, ValidatorSpec validator, FinalPod? other)
+    {
+        var options = pod.Arguments.Given;
+        PodFinding?[] all =
+        [
+            .. options.Select(option => CheckOwner(option, validator) ?? CheckCluster(option, validator.Cluster)),
+            .. CheckVariables(pod),
+            .. options.Select(option => other is null ? null : AddressFindings.CheckShared(pod, option, other)),
+            .. ValidatorFindings.Check(pod),
+            .. CheckKeys(pod, validator),
+            .. PatchFindings.CheckPod(pod, SpecValidators.ReadPatch(validator)),
+        ];
+        return all.OfType<PodFinding>().OrderBy(finding => finding.Severity).DistinctBy(finding => (object?)finding.Option ?? finding);
+    }
+
+    private static Diagnostic Locate(FinalPod pod, PodFinding finding, string file)
+    {
+        var origin = finding.Option is { } option ? pod.Origins[option.Position] : null;
+        var path = finding.IsOfCluster ? finding.Key : $"validators.{pod.Validator!.Name}.{origin?.Key ?? finding.Key}";
+        var (line, column) = origin?.Word?.Place ?? FindNearest(path);
+        var message = finding.Option is null ? finding.Message : $"{finding.Option.Written} {finding.Message}";
+        return finding.ToDiagnostic(file) with { Line = line, Column = column, Path = path, Message = message };
+
+        (int, int) FindNearest(string key) =>
+            pod.Spec.Places.TryGetValue(key, out var place) || !key.Contains('.', StringComparison.Ordinal)
+                ? place
+                : FindNearest(key[..key.LastIndexOf('.')]);
+    }
+
+    private static IEnumerable<PodFinding> CheckKeys(FinalPod pod, ValidatorSpec validator)
+    {
+        if (!pod.Has("--entrypoint"))
+        {
+            yield return Warning("cluster", "without an entrypoint the validator finds no peers", "mainnet, testnet or devnet");
+        }
+
+        var cluster = validator.Cluster
+            ?? PublicCluster.All.FirstOrDefault(known => pod.Arguments.Given.Any(option => AgaveVersions.Names(option, known.Name)));
+        if (cluster is not null && !pod.Has(AgaveOption.KnownValidator) && !pod.Has("--no-snapshot-fetch"))
+        {
+            yield return Warning(
+                "knownValidators",
+                "without known validators it takes a snapshot from anybody, even a forged one",
+                "identities that you trust",
+                $"for Anza's list, add knownValidators: [{string.Join(", ", cluster.KnownValidators)}]"
+            ) with
+            {
+                IsAdvice = true,
             };
         }
 
-        foreach (var option in options)
+        if (validator.HasRpcService && pod.Arguments.IsRpcOnLoopback)
         {
-            if (FindOwner(option.Name, validator) is { } instead)
-            {
-                yield return At("arguments", Diagnostic.ForFile(file, $"{option.Written} cannot be given here", instead));
-            }
-        }
-
-        foreach (var other in PublicCluster.All.Where(other => validator.Cluster is not null && other != validator.Cluster))
-        {
-            if (options.FirstOrDefault(option => AgaveVersions.Names(option, other.Name)) is { } option)
-            {
-                yield return At("arguments", Error($"{option.Written} is of {other.Name}", $"none, or that of {validator.Cluster!.Name}"));
-            }
-        }
-
-        if (validator.Cluster is null && options.All(option => option.Name != "--entrypoint"))
-        {
-            yield return At("cluster", Warning("without an entrypoint the validator finds no peers", "mainnet, testnet or devnet"));
-        }
-
-        if (
-            validator.HasRpcService
-            && spec.Nodes.Any(node =>
-                validator.Nodes.Contains(node.Name) && new AgaveArguments(spec, node, SpecValidators.Request(validator)).IsRpcOnLoopback
-            )
-        )
-        {
-            yield return At(
+            yield return Warning(
                 "rpcService",
-                Warning(
-                    "the RPC listens on 127.0.0.1 alone, so connections to its Service are refused",
-                    "policies.audit: false and Talos' firewall, behind which the RPC listens on all addresses"
-                )
+                "the RPC listens on 127.0.0.1 alone, so connections to its Service are refused",
+                "policies.audit: false and Talos' firewall, behind which the RPC listens on all addresses"
             );
         }
 
-        foreach (var finding in CheckCpus(spec, validator))
+        // A validator without CPUs of its own has another warning.
+        if (cluster?.Name is "mainnet" or "testnet" && pod.OwnCpus is > 0 and < ValidatorHardware.LeastThreads)
         {
-            yield return At("nodes", finding);
+            var expected = $"{ValidatorHardware.LeastThreads} CPUs or more";
+            yield return pod.OwnCpus == ValidatorPod.OwnCpus(pod.Node)
+                ? Warning(
+                    $"nodes.{pod.Node.Name}",
+                    $"the validator gets only {pod.OwnCpus} of the CPUs of {pod.Node.Name}, and may fall behind",
+                    expected,
+                    ValidatorHardware.SuggestMoreThreads(pod.Node)
+                )
+                : Warning(
+                    "patch.spec.containers.validator.resources",
+                    $"the validator gets only {pod.OwnCpus} CPUs, and may fall behind",
+                    expected
+                );
         }
-
-        var ofPatch = CheckPatch(SpecValidators.ReadPatch(validator)).ToList();
-        foreach (var finding in ofPatch.Count == 0 && validator.Patch is not null ? CheckRoom(spec, validator) : ofPatch)
-        {
-            yield return At("patch", finding) with
-            {
-                Line = validator.Patch!.Line,
-                Column = 1,
-            };
-        }
-
-        Diagnostic At(string key, Diagnostic finding)
-        {
-            var (line, column) = spec.Places.GetValueOrDefault("validators");
-            return finding with { File = file, Line = line, Column = column, Path = $"validators.{validator.Name}.{key}" };
-        }
-
-        static string? Reword(string? text) => text?.Replace("after '--'", "under arguments", StringComparison.Ordinal);
     }
 
-    /// <summary>Warns of too few CPUs for a public cluster's load. A validator without CPUs of its own has another warning.</summary>
-    private static IEnumerable<Diagnostic> CheckCpus(ClusterSpec spec, ValidatorSpec validator) =>
-        from node in spec.Nodes
-        where validator.Nodes.Contains(node.Name) && validator.Cluster?.Name is "mainnet" or "testnet"
-        let count = ValidatorPod.OwnCpus(node)
-        where count is > 0 and < ValidatorHardware.LeastThreads
-        let message = $"the validator gets only {count} of the CPUs of {node.Name}, and may fall behind"
-        select Warning(message, $"{ValidatorHardware.LeastThreads} CPUs or more") with
+    private static IEnumerable<PodFinding> CheckVariables(FinalPod pod)
+    {
+        foreach (var (index, argument) in pod.Origins.Index().Where(one => one.Item.UnsetVariable is not null))
         {
-            Hint = ValidatorHardware.SuggestMoreThreads(node),
-        };
+            var option = pod.Arguments.Given.Last(option => option.Position <= index);
+            var message = $"uses the variable {argument.UnsetVariable}, which nothing sets";
+            const string Expected = "its value under variables, or in a Secret of variablesFrom";
+            yield return argument.Word!.IsOfScript
+                ? Error(option, message, Expected, "single quotes keep a dollar sign as it is")
+                : Warning(option, $"{message}, so the client gets the text as it is", Expected);
+        }
 
-    /// <summary>Warns of a patch that leaves no CPU to the node's other pods. A plan knows what those take.</summary>
-    private static IEnumerable<Diagnostic> CheckRoom(ClusterSpec spec, ValidatorSpec validator) =>
-        from node in spec.Nodes
-        where validator.Nodes.Contains(node.Name) && ValidatorPod.OwnCpus(node) > 0
-        let pod = ValidatorPlanner.Template(SpecValidators.StatefulSet(spec, validator, node, ValidatorMemory.Default))
-        let needed = PodResources.Sum(pod.Field("spec"), PodResources.Cpu)
-        let all = node.Layout!.Cpus!.Workload.Count
-        where needed >= all
-        select Warning($"the pod needs {PodResources.Format(needed)} CPUs, and does not fit on {node.Name}", $"fewer than {all} CPUs") with
+        if (pod.Container.FieldItems("envFrom").Count() > 1 && PodVariables.ListNeededKeys(pod.Container).ToList() is [_, ..] keys)
         {
-            Hint = "raise cpus.forOtherPods in the node's profile, which takes the sidecars' CPUs from the validator",
-        };
+            yield return Warning(
+                "variablesFrom",
+                $"with several Secrets, 'up' does not check that one of them sets {string.Join(", ", keys)}",
+                "one Secret"
+            ) with
+            {
+                IsAdvice = true,
+            };
+        }
+    }
 
-    private static string? FindOwner(string option, ValidatorSpec validator) =>
-        (option, validator.VoteAccount) switch
+    private static PodFinding? CheckCluster(AgaveOption option, PublicCluster? cluster)
+    {
+        foreach (var other in PublicCluster.All.Where(other => cluster is not null && other != cluster))
         {
-            ("--vote-account", _) => "its address under voteAccount",
+            if (AgaveVersions.Names(option, other.Name))
+            {
+                return Error(option, $"is of {other.Name}", $"none, or that of {cluster!.Name}");
+            }
+
+            if (JitoOptions.BelongsTo(option, other) || (option.NamesPeers && option.Values.Intersect(other.KnownValidators).Any()))
+            {
+                return Warning(option, $"is of {other.Name}", $"one of {cluster!.Name}");
+            }
+        }
+
+        return null;
+    }
+
+    private static PodFinding? CheckOwner(AgaveOption option, ValidatorSpec validator)
+    {
+        var instead = (option.Name, validator.VoteAccount) switch
+        {
+            ("--vote-account", var account) when option.Value != account => "its address under voteAccount",
             ("--identity", not null) => "the key as identity.json in the Secret: only the holder starts with it",
             ("--tower", not null) => "the tower in the ledger's folder, from where a switch copies it",
             ("--require-tower" or "--check-vote-account", not null) => "a command line without it: a spare would not start",
             ("--no-voting", not null) => "either voteAccount or this option",
             _ => null,
         };
-
-    private static IEnumerable<Diagnostic> CheckPatch(JsonObject patch)
-    {
-        foreach (var (key, value) in patch.Where(field => field.Key is not ("metadata" or "spec") || field.Value is not JsonObject))
-        {
-            yield return Error($"'{key}' is no part of a pod, or no mapping", "metadata or spec, as in spec: {containers: […]}");
-        }
-
-        foreach (var (key, value) in patch["metadata"] as JsonObject ?? [])
-        {
-            if (key is not ("labels" or "annotations") || value is not JsonObject)
-            {
-                yield return Error($"metadata.{key} cannot be patched so", "labels or annotations, each a mapping");
-            }
-        }
-
-        var pod = patch["spec"] as JsonObject ?? [];
-        foreach (var key in pod.Select(field => field.Key).Except(s_ofPod))
-        {
-            if (DidYouMean.Hint(key, s_ofPod) is { } hint)
-            {
-                yield return Error($"a pod has no field spec.{key}", "a field of a pod's spec") with
-                {
-                    Hint = hint,
-                };
-            }
-        }
-
-        foreach (var key in s_ownOfPod.Where(pod.ContainsKey))
-        {
-            yield return Error($"spec.{key} cannot be patched", "a pod on the validator's own node, in its network");
-        }
-
-        foreach (var key in s_containerLists.Append("volumes").Where(pod.ContainsKey))
-        {
-            if (pod[key] is not JsonArray items || items.Any(item => (item as JsonObject)?["name"] is not JsonValue))
-            {
-                yield return Error($"spec.{key} is no list of items with a name", "such as [{name: exporter, …}]");
-            }
-        }
-
-        foreach (var container in s_containerLists.SelectMany(key => (pod[key] as JsonArray ?? []).OfType<JsonObject>()))
-        {
-            var name = $"{container["name"]}";
-            if (name == SpecValidators.Container && s_ownOfContainer.FirstOrDefault(container.ContainsKey) is { } key)
-            {
-                yield return Error($"the validator's {key} cannot be patched", "the keys image and arguments");
-            }
-
-            var isAdded = name is not (SpecValidators.Container or ValidatorPod.DiskCheck);
-            if (isAdded && !container.ContainsKey("image"))
-            {
-                yield return Error($"the container {name} has no image", $"an image, or the name {SpecValidators.Container}");
-            }
-
-            var limits = (container["resources"] as JsonObject)?["limits"] as JsonObject;
-            if (isAdded && container.ContainsKey("image") && (limits?["cpu"] is null || limits["memory"] is null))
-            {
-                yield return Error(
-                    $"the container {name} has no limits, and Kubernetes would then give the validator no CPUs of its own",
-                    "resources: {limits: {cpu: 200m, memory: 256Mi}}"
-                );
-            }
-        }
+        return instead is null ? null : Error(option, "cannot be given here", instead, "leave the option out");
     }
-
-    private static Diagnostic Error(string message, string expected) => Diagnostic.ForFile("", message, expected);
-
-    private static Diagnostic Warning(string message, string expected) => Error(message, expected) with { Severity = Severity.Warning };
 }

@@ -46,30 +46,6 @@ internal static class SpecValidators
             new JsonObject { [HolderScripts.TermKey] = term.ToString(CultureInfo.InvariantCulture) }
         );
 
-    /// <summary>What the operator would type for 'validator manifest'.</summary>
-    public static ValidatorRequest Request(ValidatorSpec validator)
-    {
-        var given = AgaveOption.Parse(validator.Arguments).Select(option => option.Name).ToHashSet();
-        string[] implied =
-        [
-            .. validator.Cluster?.Entrypoints.Select(entrypoint => $"--entrypoint={entrypoint}") ?? [],
-            .. validator.Cluster is { } cluster ? [$"--expected-genesis-hash={cluster.GenesisHash}"] : (string[])[],
-            .. validator.KnownValidators.Select(identity => $"--known-validator={identity}"),
-            // A spare has the staked key as its voter from the start, so a switch changes the identity alone.
-            .. validator.VoteAccount is { } account
-                ? [$"--vote-account={account}", $"--authorized-voter={HolderScripts.StakedKey}"]
-                : (string[])[],
-        ];
-        return new()
-        {
-            Image = validator.Image,
-            Namespace = validator.Namespace,
-            Arguments = [.. validator.Arguments, .. implied.Where(argument => !given.Contains(argument.Split('=')[0]))],
-            Environment = validator.Variables,
-            EnvironmentSecrets = validator.VariablesFrom,
-        };
-    }
-
     /// <summary>Creates the StatefulSet that a node is to have.</summary>
     /// <param name="live">What is there, or null. Its selector cannot change, and its checksum stays while the settings do.</param>
     public static Manifest StatefulSet(ClusterSpec spec, ValidatorSpec validator, NodeSpec node, string memory, PairMember? live = null)
@@ -107,7 +83,9 @@ internal static class SpecValidators
         void Patch(JsonObject pod)
         {
             var labels = pod["metadata"]!["labels"]!.AsObject();
+            var unpatched = pod["spec"]!.DeepClone();
             PodPatch.Apply(pod, ReadPatch(validator));
+            ExclusiveCpus.Keep(pod["spec"]!.AsObject(), unpatched);
             PodPatch.Apply(labels, set.Content["spec"]!["selector"]!["matchLabels"]!.AsObject());
             labels[ValidatorManifest.PairLabel] = validator.Name;
         }
@@ -136,7 +114,7 @@ internal static class SpecValidators
 
     private static Manifest Create(ClusterSpec spec, ValidatorSpec validator, NodeSpec node, string memory, JsonObject? selector)
     {
-        var request = Request(validator) with { Memory = memory };
+        var request = new NodeCommandLine(validator, node.Name).Request with { Memory = memory };
         var votes = validator.VoteAccount is not null;
         var set = ValidatorManifest.Create(
             spec,

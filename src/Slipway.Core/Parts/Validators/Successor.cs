@@ -50,6 +50,7 @@ internal sealed record Successor(NodeSpec Node, Manifest Set, StartMoment Moment
     public StartObstacle? FindObstacle() =>
         CheckReferences()
         ?? CheckKey()
+        ?? CheckPeers()
         ?? CheckAdmission()
         ?? CheckNode()
         ?? CheckTaints()
@@ -81,6 +82,13 @@ internal sealed record Successor(NodeSpec Node, Manifest Set, StartMoment Moment
                 $"{file.Key} in {file.Id} is {Key.Found ?? "no keypair"}, and the staked identity is {staked[0]}",
                 $"first put the keypair of {staked[0]} there, or name the Secret that has it"
             )
+            : null;
+
+    /// <summary>Finds the identity among its own peers. A spare starts with that, and a holder ends (Agave: validators_set).</summary>
+    private StartObstacle? CheckPeers() =>
+        Key?.Found is { } own
+        && SpecValidators.ReadOptions(Pod).FirstOrDefault(option => option.NamesPeers && option.Values.Contains(own)) is { } peers
+            ? new($"{peers.Written} names its own identity {own}, and Agave refuses that", $"take it out of that list, and {Apply}")
             : null;
 
     private StartObstacle? CheckAdmission() =>

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
+using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;
 
@@ -11,54 +12,73 @@ public static class ValidatorFindings
 {
     /// <summary>The findings about the node, and when it can run a validator, those about the request.</summary>
     /// <param name="file">The name of cluster.yaml in findings.</param>
-    public static IReadOnlyList<Diagnostic> Check(ClusterSpec spec, NodeSpec node, ValidatorRequest request, string file)
-    {
-        var findings = CheckNode(spec, node, request.LeastPorts, file).ToList();
-        if (findings.Exists(finding => finding.Severity == Severity.Error))
-        {
-            return findings;
-        }
+    public static IReadOnlyList<Diagnostic> Check(ClusterSpec spec, NodeSpec node, ValidatorRequest request, string file) =>
+        [
+            .. Check(FinalPod.Build(spec, node, request))
+                .Select(finding => finding.ToDiagnostic(finding.Option?.Written ?? (finding.Key == "image" ? request.Image : file)))
+                .Distinct(),
+        ];
 
-        var arguments = new AgaveArguments(spec, node, request);
-        if (arguments.UsesXdp && request.HasPoh && ValidatorPod.OwnCpus(node) == 1)
+    /// <param name="file">The name of cluster.yaml in findings.</param>
+    public static IEnumerable<Diagnostic> Check(ClusterSpec spec, NodeSpec node, string file) =>
+        CheckNode(spec, node, PolicySpec.LeastGossipPorts).Select(finding => finding.ToDiagnostic(file));
+
+    /// <summary>Runs the checks that hold for every pod, in the spec or outside it.</summary>
+    internal static IReadOnlyList<PodFinding> Check(FinalPod pod)
+    {
+        var ofNode = CheckNode(pod.Spec, pod.Node, pod.Request.LeastPorts).ToList();
+        return ofNode.Exists(finding => finding.Severity == Severity.Error)
+            ? ofNode
+            :
+            [
+                .. ofNode,
+                .. CheckDefaults(pod),
+                .. AgaveVersions.Check(pod.Request),
+                .. new ArgumentFindings(pod).Find(),
+                .. JitoOptions.CheckBuild(pod),
+            ];
+    }
+
+    private static IEnumerable<PodFinding> CheckDefaults(FinalPod pod)
+    {
+        var (arguments, request) = (pod.Arguments, pod.Request);
+        if (arguments.UsesXdp && request.HasPoh && pod.OwnCpus == 1)
         {
-            findings.Add(
-                Diagnostic.ForFile(
-                    file,
-                    $"the validator of {node.Name} gets one CPU, and XDP needs one apart from that of PoH",
-                    "at least 3 CPUs in cpus.workload, or client: agave"
-                )
-            );
+            yield return Error(
+                $"nodes.{pod.Node.Name}",
+                $"the validator of {pod.Node.Name} gets one CPU, and XDP needs one apart from that of PoH",
+                "at least 3 CPUs in cpus.workload, or client: agave"
+            ) with
+            {
+                Severity = ValidatorPod.OwnCpus(pod.Node) == 1 ? Severity.Error : Severity.Warning,
+            };
         }
 
         if (arguments.UsesXdp && !request.IsAtLeast(2, 3))
         {
-            findings.Add(Diagnostic.ForFile(file, $"Agave {request.Version} has no XDP", "Agave 2.3 or newer, or client: agave"));
+            yield return Error("image", $"Agave {request.Version} has no XDP", "Agave 2.3 or newer, or client: agave");
         }
 
-        if (spec.Policies is { Enabled: true, Audit: false } && !arguments.IsRpcGuarded && arguments.Find(AgaveOption.RpcAddress) is null)
+        if (pod.Spec.Policies is { Enabled: true, Audit: false } && !arguments.IsRpcGuarded && !pod.Has(AgaveOption.RpcAddress))
         {
-            findings.Add(
-                Diagnostic.ForFile(
-                    file,
-                    $"the RPC of {node.Name} listens on 127.0.0.1 alone: without Talos' firewall, audit mode would open it to everybody",
-                    "network.operatorCIDRs and policies.hostFirewall: true",
-                    $"to take that risk, add {AgaveOption.RpcAddress} {AgaveArguments.AnyAddress} after '--'"
-                ) with
-                {
-                    Severity = Severity.Warning,
-                }
+            yield return Warning(
+                "arguments",
+                "the RPC listens on 127.0.0.1 alone: without Talos' firewall, audit mode would open it to everybody",
+                "network.operatorCIDRs and policies.hostFirewall: true",
+                $"to take that risk, add {AgaveOption.RpcAddress} {AgaveArguments.AnyAddress} to the arguments"
             );
         }
 
-        return [.. findings, .. AgaveVersions.Check(request), .. new ArgumentFindings(spec, node, request).Find()];
+        if (!pod.Spec.Policies.Gossip.Without(arguments.RpcPorts).Any())
+        {
+            yield return Warning("policies.gossip", "gossip has no port outside policies.rpc", "two separate ranges") with
+            {
+                IsOfCluster = true,
+            };
+        }
     }
 
-    /// <param name="file">The name of cluster.yaml in findings.</param>
-    public static IEnumerable<Diagnostic> Check(ClusterSpec spec, NodeSpec node, string file) =>
-        CheckNode(spec, node, PolicySpec.LeastGossipPorts, file);
-
-    private static IEnumerable<Diagnostic> CheckNode(ClusterSpec spec, NodeSpec node, int leastPorts, string file)
+    private static IEnumerable<PodFinding> CheckNode(ClusterSpec spec, NodeSpec node, int leastPorts)
     {
         if (node.Role != NodeRole.Worker || node.Client is ValidatorClient.None or ValidatorClient.Firedancer)
         {
@@ -112,24 +132,22 @@ public static class ValidatorFindings
         var ports = spec.Policies.Gossip;
         if (ports.Count < leastPorts)
         {
-            yield return new Diagnostic
+            yield return Error(
+                "policies.gossip",
+                $"Agave does not start with the {ports.Count} ports {ports.First}-{ports.Last}",
+                $"at least {leastPorts} ports, such as {ports.First}-{ports.First + 30}",
+                "then run 'slipway up', so that the policies open them"
+            ) with
             {
-                Severity = Severity.Error,
-                File = file,
-                Line = 0,
-                Column = 0,
-                Path = "policies.gossip",
-                Message = $"Agave does not start with the {ports.Count} ports {ports.First}-{ports.Last}",
-                Expected = $"at least {leastPorts} ports, such as {ports.First}-{ports.First + 30}",
-                Hint = "then run 'slipway up', so that the policies open them",
+                IsOfCluster = true,
             };
         }
 
-        Diagnostic Finding(Severity severity, string path, string message, string expected, string? hint) =>
-            Diagnostic.ForFile(file, message, expected, hint) with
+        PodFinding Finding(Severity severity, string path, string message, string expected, string? hint) =>
+            Error($"nodes.{node.Name}.{path}", message, expected, hint) with
             {
                 Severity = severity,
-                Path = $"nodes.{node.Name}.{path}",
+                IsOfCluster = true,
             };
     }
 }

@@ -152,6 +152,9 @@ public sealed record ValidatorRequest
     /// <summary>Names of Secrets in the validator's namespace; each of their keys becomes an environment variable.</summary>
     public IReadOnlyList<string> EnvironmentSecrets { get; init; } = [];
 
+    /// <summary>Kubelet fills these variables into the arguments, which have them as <c>$(NAME)</c>.</summary>
+    internal IReadOnlyCollection<string> LateVariables { get; init; } = [];
+
     /// <summary>An unknown version is taken for the newest of 4.</summary>
     internal bool IsAtLeast(int major, int minor) => Version?.IsAtLeast(major, minor) != false;
 }

@@ -83,8 +83,8 @@ internal static class ValidatorPod
         {
             ["name"] = "validator",
             ["image"] = request.Image,
-            ["command"] = PolicyJson.Texts("sh", "-c", ValidatorScripts.Start, "start", Literal(arguments.Ledger), taken),
-            ["args"] = PolicyJson.Texts(arguments.All.Select(Literal)),
+            ["command"] = PolicyJson.Texts("sh", "-c", ValidatorScripts.Start, "start", PodVariables.Escape(arguments.Ledger), taken),
+            ["args"] = PolicyJson.Texts(arguments.All.Select(argument => PodVariables.Escape(argument, request.LateVariables))),
             ["terminationMessagePolicy"] = LogAsReason,
             ["resources"] = new JsonObject { ["limits"] = Limits(node, request) },
             ["securityContext"] = Security(Capabilities(node.Client)),
@@ -103,7 +103,11 @@ internal static class ValidatorPod
         if (request.Environment.Count > 0)
         {
             container["env"] = PolicyJson.List(
-                request.Environment.Select(variable => new JsonObject { ["name"] = variable.Key, ["value"] = Literal(variable.Value) })
+                request.Environment.Select(variable => new JsonObject
+                {
+                    ["name"] = variable.Key,
+                    ["value"] = PodVariables.Escape(variable.Value),
+                })
             );
         }
 
@@ -135,9 +139,6 @@ internal static class ValidatorPod
             ["periodSeconds"] = 10,
             ["timeoutSeconds"] = 10,
         };
-
-    /// <summary>Kubernetes expands <c>$(NAME)</c> in arguments and variables, and takes <c>$$</c> for one dollar sign.</summary>
-    private static string Literal(string text) => text.Replace("$", "$$", StringComparison.Ordinal);
 
     /// <summary>Only then may a start depend on CoreDNS; otherwise the node's own resolver finds the entrypoints.</summary>
     private static bool NamesService(ValidatorRequest request) =>

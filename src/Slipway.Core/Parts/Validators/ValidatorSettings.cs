@@ -27,8 +27,8 @@ internal static class ValidatorSettings
                     : ChangeKind.Changed,
                 Document = "validator",
                 Path = path,
-                Before = Show(path, old),
-                After = Show(path, next),
+                Before = Show(path, old, before),
+                After = Show(path, next, after),
                 Note = path == Other ? "a checksum of its patch, CPUs, disks, tolerations and scripts" : null,
             },
         ];
@@ -38,7 +38,10 @@ internal static class ValidatorSettings
     public static bool MayHoldSecrets(ValidatorSpec validator) =>
         validator.Patch is not null
         || validator.Variables.Any(variable => MayBeSecret($"variables.{variable.Key}", variable.Value))
-        || validator.Arguments.Any(argument => MayBeSecret("arguments", argument));
+        || validator
+            .NodeArguments.Values.Append(validator.Arguments)
+            .SelectMany(arguments => arguments.Words)
+            .Any(word => word.IsOfScript || MayBeSecret("arguments", word.Text));
 
     /// <summary>The template without the settings that are compared one by one.</summary>
     public static JsonNode Rest(JsonNode template)
@@ -104,10 +107,20 @@ internal static class ValidatorSettings
             ? string.Join(", ", names)
             : null;
 
-    private static string? Show(string path, string? value) =>
-        value is null ? null
-        : MayBeSecret(path, value) ? Sensitive.Mask
-        : Excerpt.Clean(value, 300);
+    private static string? Show(string path, string? value, Dictionary<string, string?> settings) =>
+        value switch
+        {
+            null => null,
+            _ when MayBeSecret(path, value)
+                    || (path.StartsWith("arguments.", StringComparison.Ordinal) && RepeatsSecret(value, settings)) => Sensitive.Mask,
+            _ => Excerpt.Clean(value, 300),
+        };
+
+    /// <summary>An argument may be made of a variable. A very short value is no password, and would match by chance.</summary>
+    private static bool RepeatsSecret(string argument, Dictionary<string, string?> settings) =>
+        settings.Any(other =>
+            other.Value is { Length: > 5 } value && MayBeSecret(other.Key, value) && argument.Contains(value, StringComparison.Ordinal)
+        );
 
     /// <summary>A variable may hold a password, and a URL a key.</summary>
     private static bool MayBeSecret(string path, string value) =>

@@ -113,8 +113,10 @@ internal static class ClusterKeys
             Nodes = [.. spec.Nodes.Select(node => node with { Layout = Layout(spec, node) })],
             Places = root
                 .Entries.Values.SelectMany(section => section.Entries.Values.Prepend(section))
+                .Select(value => (value.Path, value.Node))
+                .Concat(ValidatorPlaces.List(root))
                 .DistinctBy(value => value.Path)
-                .ToDictionary(value => value.Path, value => (value.Line, (int)value.Node.Start.Column)),
+                .ToDictionary(value => value.Path, value => ((int)value.Node.Start.Line, (int)value.Node.Start.Column)),
             // FilterRules.CheckStakeSource warns of it.
             Xdp = spec.Xdp is { Mode: FilterMode.Enforce or FilterMode.Guard, Stake: null }
                 ? spec.Xdp with

@@ -18,6 +18,21 @@ internal static class ValidatorKeys
         Hint = text => text.EndsWith(".json", StringComparison.Ordinal) ? "'solana-keygen pubkey FILE' prints the address of a key" : null,
     };
 
+    private static readonly TextFormat s_identity = new(
+        "a validator's identity",
+        SolanaKey.Expected,
+        s_address.Pattern,
+        PublicCluster.All[0].KnownValidators[0]
+    )
+    {
+        Accepts = SolanaKey.IsValid,
+    };
+
+    private static readonly TextFormat s_node = new("the name of a node", "a name under nodes", NameFormats.DnsLabel.Pattern, "worker1")
+    {
+        Hint = text => text.AsSpan().ContainsAny('.', ':') ? "write the node's name, not its address" : NameFormats.DnsLabel.Hint(text),
+    };
+
     private static readonly TextFormat s_memory = new(
         "an amount of memory",
         "a whole number with Mi, Gi, Ti, M, G or T",
@@ -41,8 +56,14 @@ internal static class ValidatorKeys
 
     private static readonly TextFormat s_value = new("a value", "text without control characters", @"^[^\x00-\x08\x0b-\x1f]*$", "info");
 
+    private static readonly SimpleType<WrittenArguments> s_arguments = new(
+        new CommandLineShape(new ListShape(AnyText(s_argument).Shape)),
+        value => StartScript.Read(value.Node),
+        _ => null
+    );
+
     public static Mapping<ValidatorSpec> All { get; } =
-        new Mapping<ValidatorSpec>()
+        new Mapping<ValidatorSpec> { HintForKey = HintForKey }
             .Required("name", Text(NameFormats.DnsLabel), "Name of the validator in commands and plans.", (validator, name) =>
                 validator with
                 {
@@ -57,14 +78,14 @@ internal static class ValidatorKeys
             )
             .Required(
                 "nodes",
-                List(Text(NameFormats.DnsLabel), least: 1, most: 2),
+                List(Text(s_node), least: 1, most: 2),
                 "Its node, or its node and a spare. The first gets the identity at the start; 'slipway validator switch' moves it.",
                 (validator, nodes) => validator with { Nodes = nodes }
             )
             .Key(
                 "cluster",
                 Choice<PublicCluster>(PublicCluster.Names),
-                "The Solana cluster, which gives the entrypoints and the genesis hash. For another one, name these under arguments.",
+                "The Solana cluster, which gives entrypoints, genesis hash and Jito's keys. For another one, name these under arguments.",
                 (validator, cluster) => validator with { Cluster = cluster }
             )
             .Key(
@@ -75,7 +96,7 @@ internal static class ValidatorKeys
             )
             .Key(
                 "knownValidators",
-                List(Text(s_address)),
+                List(Text(s_identity)),
                 "Identities whose snapshot hashes the validator trusts. Without any, it takes a snapshot from anybody.",
                 (validator, identities) => validator with { KnownValidators = identities }
             )
@@ -94,9 +115,15 @@ internal static class ValidatorKeys
             )
             .Key(
                 "arguments",
-                List(AnyText(s_argument)),
-                "Further arguments of agave-validator, one word in each item. They replace Slipway's own.",
+                s_arguments,
+                "Further arguments of agave-validator, which replace Slipway's own. They may use variables, and be a pasted start script.",
                 (validator, arguments) => validator with { Arguments = arguments }
+            )
+            .Key(
+                "nodeArguments",
+                Map(s_node, s_arguments),
+                "Arguments for one node, such as its address or its region's URLs. They replace options of the same name in arguments.",
+                (validator, arguments) => validator with { NodeArguments = arguments }
             )
             .Key("variables", Map(s_variable, AnyText(s_value)), "Environment variables of the validator.", (validator, variables) =>
                 validator with
@@ -130,4 +157,18 @@ internal static class ValidatorKeys
                     + "Containers, volumes and variables merge by name.",
                 (validator, patch) => validator with { Patch = patch }
             );
+
+    private static string? HintForKey(string key) =>
+        key switch
+        {
+            "identity" or "keypair" or "key" or "secrets" => "remove it: the key goes into a Secret, and 'slipway up' says how",
+            "args" or "extraArgs" or "flags" or "command" or "entrypoint" or "entrypoints" => "write the client's options under arguments",
+            "env" or "environment" => "write variables: {NAME: VALUE}",
+            "envFrom" => "write variablesFrom: [SECRET]",
+            "spare" => "name the spare as the second of the validator's nodes",
+            "network" => "write cluster: mainnet, testnet or devnet",
+            "version" or "tag" => "the tag of the image is the version",
+            "resources" or "sidecars" or "volumes" or "labels" or "annotations" => "change the pod by the validator's patch",
+            _ => null,
+        };
 }

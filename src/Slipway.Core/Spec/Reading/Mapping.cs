@@ -25,7 +25,16 @@ internal sealed class Mapping<[DynamicallyAccessedMembers(DynamicallyAccessedMem
     /// <inheritdoc cref="MappingShape.MayBeEmpty"/>
     public bool MayBeEmpty { get; init; }
 
-    public override ValueShape Shape => new MappingShape(_keys) { ExactlyOne = ExactlyOne, MayBeEmpty = MayBeEmpty };
+    /// <inheritdoc cref="MappingShape.HintForKey"/>
+    public Func<string, string?>? HintForKey { get; init; }
+
+    public override ValueShape Shape =>
+        new MappingShape(_keys)
+        {
+            ExactlyOne = ExactlyOne,
+            MayBeEmpty = MayBeEmpty,
+            HintForKey = HintForKey,
+        };
 
     /// <summary>A key that must be there.</summary>
     public Mapping<T> Required<TValue>(string name, KeyType<TValue> type, string description, Func<T, TValue, T> set) =>

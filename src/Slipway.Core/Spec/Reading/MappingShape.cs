@@ -9,6 +9,9 @@ internal sealed record MappingShape(params IReadOnlyList<KeyShape> Keys) : Value
     /// <summary>True where the name alone says something, so that <c>name:</c> means <c>name: {}</c>.</summary>
     public bool MayBeEmpty { get; init; }
 
+    /// <summary>Says what to write in the place of an unknown key that people often try, or returns null.</summary>
+    public Func<string, string?>? HintForKey { get; init; }
+
     public override string Kind => "a mapping";
 
     public KeyShape? Find(string name) => Keys.FirstOrDefault(key => key.Name == name);

@@ -45,6 +45,8 @@ internal sealed partial class ShapeReader(SpecFindings findings, KeyPlaces place
             ListShape list => ReadList(path, node, list),
             FreeShape free => node is YamlMappingNode ? new SpecValue(path, free, node) : WrongKind(path, node, free),
             EitherShape either => Read(path, node, node is YamlMappingNode ? either.Mapping : either.Text),
+            CommandLineShape line when node is YamlSequenceNode => ReadList(path, node, line.Words),
+            CommandLineShape when node is YamlScalarNode => new SpecValue(path, shape, node),
             _ when node is YamlScalarNode scalar => ReadScalar(path, scalar, shape),
             TextShape text when node is YamlSequenceNode list => WrongKind(path, node, shape, HintForText(list, text.Format)),
             _ => WrongKind(path, node, shape),
@@ -203,7 +205,9 @@ internal sealed partial class ShapeReader(SpecFindings findings, KeyPlaces place
             keyNode,
             $"unknown key {Excerpt.Quote(name)}",
             $"one of {string.Join(", ", shape.Keys.Select(key => key.Name))}",
-            hint ?? (value.Anchor.IsEmpty ? null : "no key only holds anchors: put the anchor where the value is first used")
+            shape.HintForKey?.Invoke(name)
+                ?? hint
+                ?? (value.Anchor.IsEmpty ? null : "no key only holds anchors: put the anchor where the value is first used")
         );
     }
 

@@ -28,6 +28,10 @@ internal sealed class SpecFindings(string file)
     public void Error(string path, YamlNode at, string message, string? expected = null, string? hint = null) =>
         Add(Severity.Error, path, at, message, expected, hint);
 
+    /// <summary>Adds an error at a place inside a value of several lines.</summary>
+    public void ErrorInside(SpecValue at, (int Line, int Column) place, string message, string hint) =>
+        _all.Add(Diagnostic.AtLine(file, place.Line, place.Column, message, null, hint) with { Path = at.Path });
+
     public void WholeFile(string message, string? expected, string? hint) =>
         _all.Add(Diagnostic.AtLine(file, 1, 1, message, expected, hint));
 

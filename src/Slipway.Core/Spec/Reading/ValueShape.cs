@@ -57,6 +57,12 @@ internal sealed record FreeShape(string What) : ValueShape
     public override string Kind => $"a mapping ({What})";
 }
 
+/// <summary>A command line is a list of words, or a text of any number of lines.</summary>
+internal sealed record CommandLineShape(ListShape Words) : ValueShape
+{
+    public override string Kind => "a list of arguments, or a command line as text";
+}
+
 /// <summary>Text or a mapping.</summary>
 internal sealed record EitherShape(TextShape Text, ValueShape Mapping) : ValueShape
 {

@@ -32,6 +32,7 @@ internal static class ValidatorRules
                 findings.Error(node, $"there is no node '{node.Text}'", "a name under nodes", DidYouMean.Hint(node.Text, known));
             }
 
+            CheckArguments(validator, findings);
             if (validator.IsWhole && validator.ItemsOf("nodes") is [_, var spare] && validator.Find("voteAccount") is null)
             {
                 findings.Error(spare, "a validator that does not vote has no spare", "voteAccount, or one validator for each node");
@@ -55,6 +56,24 @@ internal static class ValidatorRules
             foreach (var same in values.OfType<SpecValue>().GroupBy(value => value.Text).Where(same => same.Count() > 1))
             {
                 findings.Error(same.Last(), $"{message}, in line {same.First().Line}", null, hint);
+            }
+        }
+    }
+
+    private static void CheckArguments(SpecValue validator, SpecFindings findings)
+    {
+        var ofNodes = validator.Find("nodeArguments")?.Entries ?? new Dictionary<string, SpecValue>();
+        var nodes = validator.ItemsOf("nodes").Select(node => node.Text).ToList();
+        foreach (var (name, value) in ofNodes.Where(node => validator.Find("nodes")?.IsWhole == true && !nodes.Contains(node.Key)))
+        {
+            findings.Error(value, $"{name} is no node of this validator", string.Join(" or ", nodes));
+        }
+
+        foreach (var value in ofNodes.Values.Prepend(validator.Find("arguments")).OfType<SpecValue>())
+        {
+            foreach (var problem in StartScript.Read(value.Node).Problems)
+            {
+                findings.ErrorInside(value, problem.Place, problem.Message, problem.Hint);
             }
         }
     }

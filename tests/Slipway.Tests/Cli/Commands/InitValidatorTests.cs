@@ -26,7 +26,7 @@ public sealed class InitValidatorTests : IDisposable
         Assert.True(draft.ExitCode == 0, draft.Error);
         var spec = SpecReader.ReadForInstallers("cluster.yaml", draft.Out).Spec!;
         Assert.Equal([2, 2, 0], spec.Workers.Select(node => node.Disks.Count));
-        Assert.Equal(["--rpc-threads", "8"], spec.Validators[0].Arguments);
+        Assert.Equal(["--rpc-threads", "8"], spec.Validators[0].Arguments.Texts);
         Assert.Equal(PublicCluster.Find("mainnet")!.KnownValidators, spec.Validators[0].KnownValidators);
 
         using var right = new CommandFolder(draft.Out);

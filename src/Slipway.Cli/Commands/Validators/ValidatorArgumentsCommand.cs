@@ -1,0 +1,71 @@
+using System.CommandLine;
+using Slipway.Cli.Input;
+using Slipway.Cli.Output.Views;
+using Slipway.Core.Validators;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Cli.Commands.Validators;
+
+/// <summary>Prints the command line with which a node of the spec starts its client.</summary>
+internal sealed class ValidatorArgumentsCommand : SlipwayCommand
+{
+    private readonly Argument<string[]> _names = new("name")
+    {
+        Description = "validators or their nodes; the default is all",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    public ValidatorArgumentsCommand()
+        : base("arguments", "Print the final command line of a validator's node; contacts no cluster") => Arguments.Add(_names);
+
+    public override IReadOnlyList<Example> Examples { get; } =
+    [
+        new("slipway validator arguments worker2", "Slipway's options and yours, with the variables filled in"),
+        new("slipway validator arguments main -o json", "both nodes of a validator, for a script"),
+    ];
+
+    public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var (spec, file, _) = await LoadedSpec.LoadWithNetworksAsync(context, cancellationToken);
+        var names = context.Get(_names) ?? [];
+        var nodes = ChosenNodes.Select(spec, spec.Nodes, [.. ValidatorNames.ToNodes(spec, names, _names.Name)], _names.Name);
+        var chosen = (
+            from node in nodes
+            from validator in spec.Validators
+            where validator.Nodes.Contains(node.Name)
+            select (node, validator)
+        ).ToList();
+        if (chosen.Count == 0 || (names.Length > 0 && chosen.Count < nodes.Count))
+        {
+            var idle = nodes.Except(chosen.Select(one => one.node)).Select(node => node.Name).Take(20);
+            throw TextFiles.Bad(file, $"no validator runs on {string.Join(", ", idle)}", "a node that is named under validators");
+        }
+
+        DiagnosticsView.WriteOrThrow(
+            context.Output,
+            [.. chosen.SelectMany(one => SpecValidatorFindings.Check(spec, one.validator, file)).Distinct()]
+        );
+        List<NodeLine> lines =
+        [
+            .. chosen.Select(one => new NodeLine(
+                one.validator.Name,
+                one.node.Name,
+                FinalPod.Build(spec, one.node, one.validator).CommandLine
+            )),
+        ];
+        context.Output.Text("ValidatorArguments", new CommandLines(lines), () => string.Join('\n', lines.Select(Format)));
+        context.Output.Note($"a pod fills in @NAME@ and $(NAME) when it starts");
+        return ExitCodes.Ok;
+    }
+
+    private static string Format(NodeLine line)
+    {
+        var starts = AgaveOption.Parse(line.Arguments).Select(option => option.Position).ToHashSet();
+        var words = line.Arguments.Select((word, index) => (starts.Contains(index) ? " \\\n  " : " ") + ShellText.Quote(word));
+        return $"# {line.Validator} on {line.Node}\nagave-validator{string.Concat(words)}\n";
+    }
+
+    internal sealed record CommandLines(IReadOnlyList<NodeLine> Nodes);
+
+    internal sealed record NodeLine(string Validator, string Node, IReadOnlyList<string> Arguments);
+}

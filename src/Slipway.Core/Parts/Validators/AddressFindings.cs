@@ -1,0 +1,92 @@
+using System.Net;
+using Slipway.Core.Spec;
+using Slipway.Core.Spec.Formats;
+using static Slipway.Core.Validators.PodFinding;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>Holds the addresses, links and ports in a validator's arguments against its node's network.</summary>
+internal static class AddressFindings
+{
+    public static PodFinding? Check(FinalPod pod, AgaveOption option) =>
+        option.Name switch
+        {
+            _ when option.NamesMachine => ListHosts(pod, option)
+                .Select(host => CheckHost(pod, option, host))
+                .FirstOrDefault(found => found is not null),
+            "--xdp-interface" when !pod.IsLate(option.Value) => CheckLink(pod, option),
+            AgaveOption.XdpZeroCopy => CheckZeroCopy(pod, option),
+            "--gossip-port" when MiscFormats.TryPorts(option.Value, out var port) && port.Overlaps(pod.Arguments.RpcPorts) => Warning(
+                option,
+                $"{option.Value} is a port of the RPC or its websocket, and gossip needs it for TCP too",
+                $"a port outside {pod.Arguments.RpcPorts.Text}",
+                "leave the option out; policies.gossip sets it"
+            ),
+            _ => null,
+        };
+
+    /// <summary>Finds an address of one machine that both nodes of a pair would get.</summary>
+    public static PodFinding? CheckShared(FinalPod pod, AgaveOption option, FinalPod other) =>
+        option.NamesMachine
+        && other.Arguments.Find(option.Name) is { } same
+        && ListHosts(pod, option).Intersect(ListHosts(other, same)).FirstOrDefault() is { } host
+            ? Warning(
+                option,
+                $"gives both nodes {host}, which is the address of one machine",
+                "each node's own address",
+                $"give each node its own under nodeArguments, as in {{{pod.Validator!.Nodes[0]}: {option.Written} ADDRESS}}"
+            )
+            : null;
+
+    /// <summary>Lists the values without their ports, except those that fit every machine.</summary>
+    private static IEnumerable<string> ListHosts(FinalPod pod, AgaveOption option) =>
+        option
+            .Values.Where(value => !pod.IsLate(value))
+            .Select(value => IPEndPoint.TryParse(value, out var endpoint) ? $"{endpoint.Address}" : value.Split(':')[0])
+            .Where(host => host is not (AgaveArguments.AnyAddress or AgaveArguments.Loopback or "localhost" or "::"));
+
+    private static PodFinding? CheckHost(FinalPod pod, AgaveOption option, string host)
+    {
+        var (network, owners) = (pod.Spec.NetworkOf(pod.Node), pod.Spec.NodesWith(host));
+        if (
+            !IPAddress.TryParse(host, out var address)
+            || network.LinkWith(address) is not null
+            || owners.Any(node => node.Name == pod.Node.Name)
+        )
+        {
+            return null;
+        }
+
+        if (owners is [var owner, ..])
+        {
+            return Warning(option, $"{host} is the address of {owner.Name}", "the node's own address");
+        }
+
+        // An announced address may be that of a NAT.
+        return option.Name == "--bind-address" && !network.UsesDhcp
+            ? Warning(option, $"{host} is on no link of the node, and Agave ends if it cannot bind it", "the node's own address")
+            : null;
+    }
+
+    private static PodFinding? CheckLink(FinalPod pod, AgaveOption option)
+    {
+        var network = pod.Spec.NetworkOf(pod.Node);
+        var names = network.Links.SelectMany(link => link.Lower.Prepend(link.Name)).Distinct().ToList();
+        var areAllNamed = names.Count > 0 && !network.Settings.HasDefaultDhcp && !network.Links.Any(link => link.IsSelected);
+        return areAllNamed && !names.Contains(option.Value)
+            ? Warning(option, $"'{option.Value}' is no link that the spec gives the node", string.Join(" or ", names))
+            : null;
+    }
+
+    /// <summary>Zero copy needs a NIC's driver. Without --xdp-interface, Agave takes the link of the default route.</summary>
+    private static PodFinding? CheckZeroCopy(FinalPod pod, AgaveOption option)
+    {
+        var named = pod.Arguments.Find("--xdp-interface")?.Value;
+        var link = pod
+            .Spec.NetworkOf(pod.Node)
+            .Links.FirstOrDefault(one => named is null ? one.Routes.Any(route => route.IsDefault) : one.Name == named);
+        return link is { Kind: not LinkKind.Nic }
+            ? Warning(option, $"does not work on {link.Name}, which is no NIC", "--xdp-interface with a NIC's name, or no zero copy")
+            : null;
+    }
+}

@@ -1,0 +1,26 @@
+using System.Numerics;
+
+namespace Slipway.Core.Spec;
+
+/// <summary>Solana writes public keys and hashes as 32 bytes in base58.</summary>
+internal static class SolanaKey
+{
+    public const string Expected = "32 bytes in base58";
+
+    private const string Letters = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
+
+    /// <summary>Tells a key from a file's name. A key that has lost characters may still look like one.</summary>
+    public static bool LooksLikeOne(string text) => text.Length is >= 32 and <= 44 && text.All(Letters.Contains);
+
+    public static bool IsValid(string text)
+    {
+        if (!LooksLikeOne(text))
+        {
+            return false;
+        }
+
+        var number = text.Aggregate(BigInteger.Zero, (sum, letter) => (sum * 58) + Letters.IndexOf(letter, StringComparison.Ordinal));
+        var leadingZeros = text.Length - text.TrimStart('1').Length;
+        return leadingZeros + (number.IsZero ? 0 : number.GetByteCount(isUnsigned: true)) == 32;
+    }
+}

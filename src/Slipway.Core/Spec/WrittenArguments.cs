@@ -1,0 +1,29 @@
+namespace Slipway.Core.Spec;
+
+/// <summary>These are arguments as the spec has them: split into words, with their variables still in them.</summary>
+internal sealed record WrittenArguments
+{
+    /// <summary>The items of the list, or the one text.</summary>
+    public IReadOnlyList<string> Texts { get; init; } = [];
+
+    public IReadOnlyList<ArgumentWord> Words { get; init; } = [];
+
+    /// <summary>A start script gives these variables to the client.</summary>
+    public IReadOnlyDictionary<string, string> Exports { get; init; } = new Dictionary<string, string>();
+
+    public IReadOnlyList<ScriptProblem> Problems { get; init; } = [];
+}
+
+/// <summary>This is one word of a command line, with its place in cluster.yaml.</summary>
+/// <param name="IsOfScript">False for an item of a list, in which a dollar sign need not begin a variable.</param>
+internal sealed record ArgumentWord(IReadOnlyList<WordPart> Parts, (int Line, int Column) Place, bool IsOfScript)
+{
+    public string Text => string.Concat(Parts.Select(part => part.Text));
+}
+
+/// <summary>A part is plain text, or the use of a variable as it was written.</summary>
+/// <param name="Splits">True for a variable outside quotes, whose value a shell splits at blanks.</param>
+internal sealed record WordPart(string Text, string? Variable = null, bool Splits = false);
+
+/// <summary>This is something in a start script that only a shell could do.</summary>
+internal sealed record ScriptProblem((int Line, int Column) Place, string Message, string Hint);
