@@ -118,6 +118,7 @@ internal static class CommandTree
                 "validator",
                 "Run validators on nodes of the cluster",
                 new ValidatorManifestCommand(),
+                new ValidatorArgumentsCommand(),
                 new ValidatorStatusCommand(),
                 new ValidatorLogsCommand(),
                 new ValidatorRestartCommand(),
