@@ -77,7 +77,16 @@ internal sealed class InitValidator
         var name = context.Get(_cluster)!;
         var cluster = PublicCluster.Find(name)
             ?? throw TextFiles.Bad(_cluster.Name, $"'{name}' is no public Solana cluster", "mainnet, testnet or devnet");
-        return new(CheckedText.Image(_image.Name, context.Get(_image)!), cluster, context.Get(_voteAccount)!, arguments);
+        var image = CheckedText.Image(_image.Name, context.Get(_image)!);
+        if (
+            new ValidatorRequest { Image = image }.IsJito
+            && !arguments.Any(word => word.Contains(JitoOptions.Commission, StringComparison.Ordinal))
+        )
+        {
+            throw TextFiles.Bad(_image.Name, "Jito needs your share of the tips", null, $"for 8 %, add '-- {JitoOptions.Commission} 800'");
+        }
+
+        return new(image, cluster, context.Get(_voteAccount)!, arguments);
     }
 
     /// <summary>Points a finding to the command line, because a draft with errors is not printed.</summary>

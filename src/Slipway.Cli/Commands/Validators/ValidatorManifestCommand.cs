@@ -95,11 +95,13 @@ internal sealed class ValidatorManifestCommand : SlipwayCommand
         var (validators, keys) = (request.Namespace, ValidatorManifest.KeysOf(node));
         var command = $"kubectl create secret generic {keys} -n {validators} --from-file=identity.json";
         var objects = ValidatorManifest.Create(spec, node, request).Select(manifest => manifest.Content).ToList();
+        // The manifest may go into git, so it names no path of this computer.
+        var inComment = new ClusterCommands { Kubeconfig = "KUBECONFIG" }.AddKubeconfig(command);
         string[] comments =
         [
             "Allows the host's network and io_uring. Whoever may create pods here is root on the nodes.",
             $"Starts when the Secret {keys} is there. Make it from the validator's identity; no other key belongs on the node:\n"
-                + $"#   {command}\n"
+                + $"#   {inComment}\n"
                 + $"# A change restarts nothing. This waits for a time without leader slots: slipway validator restart {node.Name}",
         ];
         context.Output.Text("ValidatorManifest", new Rendering(node.Name, keys, objects), () => ManifestText.Write(comments.Zip(objects)));

@@ -10,7 +10,9 @@ public sealed class InitValidatorTests : IDisposable
 {
     private const string Image = "--image registry.example/agave:v4.5.0";
 
-    private const string Whole = $"{Image} --cluster mainnet-beta --vote-account Vote111111111111111111111111111111111111111";
+    private const string Voting = "--cluster mainnet-beta --vote-account Vote111111111111111111111111111111111111111";
+
+    private const string Whole = $"{Image} {Voting}";
 
     private readonly CommandFolder _folder = new();
 
@@ -44,6 +46,7 @@ public sealed class InitValidatorTests : IDisposable
     [InlineData(0, Whole, "needs a worker")]
     [InlineData(1, $"{Image} --cluster testnet --vote-account vote.json", "error: --vote-account.*solana-keygen pubkey")]
     [InlineData(1, $"{Whole} -- --identity key.json", "error: the arguments after '--'")]
+    [InlineData(1, $"{Image}-jito {Voting}", "error: .*--commission-bps")]
     public async Task A_spec_that_cannot_run_is_not_printed(int workers, string words, string expected)
     {
         var draft = await InitAsync(workers, words);
