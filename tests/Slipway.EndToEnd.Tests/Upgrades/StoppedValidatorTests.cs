@@ -88,12 +88,12 @@ public sealed class StoppedValidatorTests : IAsyncLifetime
     {
         await RunAsync("validator stop main");
         await RunAsync("validator empty w1");
-        await RunAsync("validator start w1", says: "waiting to take the identity");
+        await RunAsync("validator start w1", says: "nobody else votes");
         await ChangeAsync("[w1, w2]", "[w1]");
         await RunAsync("up");
         await RunAsync("validator stop w1", says: "votes end");
         await RunAsync("validator empty w1");
-        await RunAsync("validator start w1", says: "waiting to take the identity");
+        await RunAsync("validator start w1", says: "nobody else votes");
         await ExpectAsync(pods: "w1-0", holder: "w1");
     }
 

@@ -13,7 +13,12 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 /// </summary>
 internal sealed class WorkloadPods(ObjectAccess objects, PodSecurity security, TimeProvider time)
 {
-    public IReadOnlyList<StoredObject> Render(StoredObject owner) => objects.Owned(owner.Uid, BuiltInResources.Pods);
+    public IReadOnlyList<StoredObject> Render(StoredObject owner) =>
+        [
+            .. objects
+                .Owned(owner.Uid, BuiltInResources.Pods)
+                .Where(pod => pod.Json.Items("metadata", "ownerReferences").Any(one => one.Flag("controller"))),
+        ];
 
     public void Delete(StoredObject pod) => objects.Delete(BuiltInResources.Pods, pod);
 
