@@ -42,7 +42,7 @@ internal static class ValidatorsView
                 seen,
                 new("VALIDATOR", report => report.Node),
                 new("ROLE", Role),
-                new("CLIENT", Client),
+                new("CLIENT", Client) { IsDetail = true },
                 new("IDENTITY", report => report.Identity, report => report.Conflict is null ? Color.Default : Color.Red),
                 new("FREE SPACE", FreeSpace)
             );
