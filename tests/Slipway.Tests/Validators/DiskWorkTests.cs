@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Slipway.Core.Observing;
+using Slipway.Core.Operating;
 using Slipway.Core.Policies;
 using Slipway.Core.Validators;
 
@@ -76,6 +77,17 @@ public sealed class DiskWorkTests : IDisposable
 
         Assert.Equal(expected, found is null ? null : $"{string.Join(' ', found.Emptied)};{string.Join(' ', found.Kept)}");
     }
+
+    [Theory]
+    [InlineData("--use-snapshot-archives-at-startup=always", "it downloads a snapshot")]
+    [InlineData("--use-snapshot-archives-at-startup never", "remove --use-snapshot-archives-at-startup from")]
+    [InlineData("--no-genesis-fetch --no-snapshot-fetch", "remove --no-genesis-fetch and --no-snapshot-fetch from")]
+    public void The_plan_names_arguments_that_need_the_deleted_data(string arguments, string expected) =>
+        Assert.Contains(
+            expected,
+            DiskWork.DescribeNextStart(With("args", PolicyJson.Texts(arguments.Split(' ')))),
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void A_work_pod_has_the_validators_limits_and_no_way_to_its_key()

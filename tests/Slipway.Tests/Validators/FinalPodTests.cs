@@ -33,6 +33,7 @@ public sealed class FinalPodTests
             nodes: [w1, w2]
         """;
 
+    private const string Restart = $"--wait-for-supermajority 7 --expected-shred-version 9 --expected-bank-hash {Key}";
     private const string Agave = "image: r.example/agave:v4.5.0\n";
 
     private const string Jito = "image: r.example/jito:v4.5.0\n";
@@ -85,6 +86,7 @@ public sealed class FinalPodTests
     [InlineData(Agave + $"arguments: --expected-bank-hash {ShortKey}", "warning: .* 32 bytes")]
     [InlineData(Agave + $"arguments: --known-validator {Key}1", "warning: .* 32 bytes")]
     [InlineData(Agave + "arguments: --expected-shred-version 65536", "warning: .* 65535")]
+    [InlineData(Agave + $"arguments: {Restart} --no-snapshot-fetch", "warning: .* --no-genesis-fetch")]
     [InlineData(Agave + "arguments: --hard-fork 1,000", "warning: .* a slot")]
     [InlineData(Agave + "arguments: --geyser-plugin-config /data/ledger/a.json", "warning: .* noexec")]
     [InlineData(Agave + "identity: id.json", "error: .* into a Secret")]
@@ -107,9 +109,7 @@ public sealed class FinalPodTests
     }
 
     [Theory]
-    [InlineData(
-        $"arguments: --wait-for-supermajority 7 --hard-fork 7 --no-snapshot-fetch\n  --expected-shred-version 9 --expected-bank-hash {Key}"
-    )]
+    [InlineData($"arguments: {Restart} --hard-fork 7 --no-snapshot-fetch --no-genesis-fetch")]
     [InlineData("nodeArguments: {w1: --bind-address 10.0.0.21, w2: --bind-address 10.0.0.22}")]
     [InlineData(
         """

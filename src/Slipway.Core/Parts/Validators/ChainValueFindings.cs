@@ -21,7 +21,7 @@ internal static class ChainValueFindings
             "--debug-key" or "--account-index-include-key" or "--account-index-exclude-key" => CheckKeys(pod, option),
             "--expected-shred-version" => CheckNumber(pod, option, ushort.MaxValue, "a number up to 65535"),
             "--hard-fork" or "--wait-to-vote-slot" => CheckSlot(pod, option),
-            "--wait-for-supermajority" => CheckSlot(pod, option) ?? CheckFork(pod, option),
+            "--wait-for-supermajority" => CheckSlot(pod, option) ?? CheckFork(pod, option) ?? CheckFetch(pod, option),
             _ => null,
         };
 
@@ -61,6 +61,19 @@ internal static class ChainValueFindings
 
     private static PodFinding? CheckSlot(FinalPod pod, AgaveOption option) =>
         CheckNumber(pod, option, ulong.MaxValue, "a slot, in digits alone");
+
+    /// <summary>Only both options skip the search for a peer's RPC, which ends the client after 5 minutes (Agave: rpc_bootstrap).</summary>
+    private static PodFinding? CheckFetch(FinalPod pod, AgaveOption option) =>
+        pod.Has("--no-snapshot-fetch") && !pod.Has("--no-genesis-fetch")
+            ? Warning(
+                option,
+                "takes effect only after the client has found a restarted node with a public RPC",
+                "--no-genesis-fetch too"
+            ) with
+            {
+                IsAdvice = true,
+            }
+            : null;
 
     private static PodFinding? CheckFork(FinalPod pod, AgaveOption option)
     {

@@ -62,7 +62,7 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
         );
         ThrowIfInUse(target, command);
 
-        List<string> consequences = ["this cannot be undone; at its next start it downloads a snapshot"];
+        List<string> consequences = [$"this cannot be undone; {DescribeNextStart(target.Set)}"];
         consequences.AddRange(folders.Kept.Select(path => $"{path} stays, because an argument names it"));
         if (account is not null)
         {
@@ -83,6 +83,21 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
             // A holder that keeps its role must not take its vote history to another Solana cluster.
             await MarkAsync(target, keepsRole ? StopMarks.Stopped : StopMarks.Emptied, token);
         });
+    }
+
+    /// <summary>Says where an emptied client gets its data. Some operators fetch that themselves, so no argument is refused.</summary>
+    public static string DescribeNextStart(Manifest set)
+    {
+        var options = SpecValidators.ReadOptions(ValidatorPlanner.Template(set)?["spec"]);
+        var obstacles = string.Join(" and ", options.Where(NeedsLocalData).Select(option => option.Name));
+        return obstacles.Length == 0
+            ? "at its next start it downloads a snapshot"
+            : $"it cannot start on empty disks until you remove {obstacles} from its arguments, and run 'slipway up'";
+
+        static bool NeedsLocalData(AgaveOption option) =>
+            option
+                is { Name: "--no-snapshot-fetch" or "--no-genesis-fetch" }
+                    or { Name: "--use-snapshot-archives-at-startup", Value: "never" };
     }
 
     /// <summary>Such a client cannot take the identity later. It lacks no block either: its snapshot is of the newest slot.</summary>
