@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Text;
 
 namespace Slipway.Core.Spec;
 
@@ -11,6 +12,17 @@ internal static class SolanaKey
 
     /// <summary>Tells a key from a file's name. A key that has lost characters may still look like one.</summary>
     public static bool LooksLikeOne(string text) => text.Length is >= 32 and <= 44 && text.All(Letters.Contains);
+
+    public static string Format(byte[] key)
+    {
+        var text = new StringBuilder();
+        for (var rest = new BigInteger(key, isUnsigned: true, isBigEndian: true); rest > 0; rest /= Letters.Length)
+        {
+            text.Insert(0, Letters[(int)(rest % Letters.Length)]);
+        }
+
+        return text.Insert(0, "1", key.TakeWhile(value => value == 0).Count()).ToString();
+    }
 
     public static bool IsValid(string text)
     {

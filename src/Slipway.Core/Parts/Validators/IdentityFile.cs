@@ -1,15 +1,13 @@
 using System.Buffers.Text;
 using System.Globalization;
-using System.Numerics;
 using System.Text;
+using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators;
 
 /// <summary>An identity.json is a JSON list of 64 bytes: the private key, and then the public one.</summary>
 internal static class IdentityFile
 {
-    private const string Letters = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
-
     private const int KeyBytes = 32;
 
     /// <param name="base64">The file as a Secret holds it.</param>
@@ -28,12 +26,6 @@ internal static class IdentityFile
         }
 
         byte[] key = [.. numbers[KeyBytes..].Select(number => byte.Parse(number, CultureInfo.InvariantCulture))];
-        var text = new StringBuilder();
-        for (var rest = new BigInteger(key, isUnsigned: true, isBigEndian: true); rest > 0; rest /= Letters.Length)
-        {
-            text.Insert(0, Letters[(int)(rest % Letters.Length)]);
-        }
-
-        return text.Insert(0, "1", key.TakeWhile(value => value == 0).Count()).ToString();
+        return SolanaKey.Format(key);
     }
 }

@@ -96,9 +96,7 @@ internal static class WorkPod
         static string Explain(JsonNode? state) => $"{state.Field("message") ?? state.Field("reason")}".Trim();
     }
 
-    /// <summary>Kubernetes would expand <c>$(NAME)</c>, and takes <c>$$</c> for one dollar sign.</summary>
-    private static JsonArray ToLiterals(IEnumerable<string> words) =>
-        PolicyJson.Texts(words.Select(word => word.Replace("$", "$$", StringComparison.Ordinal)));
+    private static JsonArray ToLiterals(IEnumerable<string> words) => PolicyJson.Texts(words.Select(word => PodVariables.Escape(word)));
 
     private static JsonArray Copy(JsonNode parent, string list, Func<JsonNode, bool> stays) =>
         PolicyJson.List(parent.FieldItems(list).Where(stays).Select(item => item.DeepClone()));
