@@ -19,10 +19,12 @@ internal sealed record LoadedSpec(ClusterSpec Spec, string File, string Folder)
         context.Settings.File is not null || System.IO.File.Exists(context.FullPath(GlobalOptions.DefaultFile));
 
     /// <exception cref="BadInputException">It cannot be read, or has errors.</exception>
-    public static async Task<LoadedSpec> LoadAsync(CommandContext context, CancellationToken cancellationToken)
+    public static async Task<LoadedSpec> LoadAsync(CommandContext context, CancellationToken cancellationToken) =>
+        Load(context, await SpecInput.ReadAsync(context, cancellationToken));
+
+    private static LoadedSpec Load(CommandContext context, SpecInput request)
     {
-        var request = await SpecInput.ReadAsync(context, cancellationToken);
-        var result = SpecReader.Read(request.File, request.Text);
+        var result = request.Read ?? SpecReader.Read(request.File, request.Text);
         if (result.Spec is not { } spec)
         {
             throw new BadInputException(result.Findings);
@@ -35,9 +37,13 @@ internal sealed record LoadedSpec(ClusterSpec Spec, string File, string Folder)
 
     /// <summary>Also reads base configs and patches, for the nodes' addresses. Their errors are only warnings here.</summary>
     /// <exception cref="BadInputException">The spec cannot be read, or has errors.</exception>
-    public static async Task<LoadedSpec> LoadWithNetworksAsync(CommandContext context, CancellationToken cancellationToken)
+    public static async Task<LoadedSpec> LoadWithNetworksAsync(CommandContext context, CancellationToken cancellationToken) =>
+        LoadWithNetworks(context, await SpecInput.ReadAsync(context, cancellationToken));
+
+    /// <inheritdoc cref="LoadWithNetworksAsync"/>
+    public static LoadedSpec LoadWithNetworks(CommandContext context, SpecInput request)
     {
-        var loaded = await LoadAsync(context, cancellationToken);
+        var loaded = Load(context, request);
         var findings = new List<Diagnostic>();
         var spec = new DesiredStateBuilder(loaded.Spec, new SpecFolder(loaded.File, loaded.Folder)).ReadNetworks(findings);
         var errors = findings.Where(finding => finding.Severity == Severity.Error).Distinct().ToList();

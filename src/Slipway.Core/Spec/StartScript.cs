@@ -42,6 +42,7 @@ internal sealed partial class StartScript
         return new()
         {
             Texts = [.. texts.Select(text => text.Value!)],
+            HasScript = node is YamlScalarNode || script._words.Exists(word => word.IsOfScript),
             Words = script._words,
             Exports = exports,
             Problems = [.. script._problems.DistinctBy(problem => problem.Place)],

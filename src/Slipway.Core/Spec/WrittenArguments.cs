@@ -6,6 +6,9 @@ internal sealed record WrittenArguments
     /// <summary>The items of the list, or the one text.</summary>
     public IReadOnlyList<string> Texts { get; init; } = [];
 
+    /// <summary>A script may have more than its words: assignments and comments.</summary>
+    public bool HasScript { get; init; }
+
     public IReadOnlyList<ArgumentWord> Words { get; init; } = [];
 
     /// <summary>A start script gives these variables to the client.</summary>

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
+using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.MachineConfig.Diagnostics;
 
@@ -26,7 +28,9 @@ internal sealed class ValidatorArgumentsCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var (spec, file, _) = await LoadedSpec.LoadWithNetworksAsync(context, cancellationToken);
+        var input = await SpecInput.ReadAsync(context, cancellationToken);
+        var read = SpecReader.ReadForValidation(input.File, input.Text);
+        var (spec, file, _) = LoadedSpec.LoadWithNetworks(context, input with { Read = read });
         var names = context.Get(_names) ?? [];
         var nodes = ChosenNodes.Select(spec, spec.Nodes, [.. ValidatorNames.ToNodes(spec, names, _names.Name)], _names.Name);
         var chosen = (

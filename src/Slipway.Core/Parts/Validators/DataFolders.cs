@@ -23,10 +23,13 @@ internal sealed record DataFolders(IReadOnlyList<string> Emptied, IReadOnlyList<
     /// <returns>Null when a folder is not certain to lie on a data disk, or a path in one depends on a variable.</returns>
     public static DataFolders? Find(Manifest set)
     {
+        var pod = ValidatorPlanner.Template(set)?["spec"];
         var paths = (
-            from option in SpecValidators.ReadOptions(ValidatorPlanner.Template(set)?["spec"])
+            from option in SpecValidators.ReadOptions(pod)
             from value in option.Values
             from path in option.Name == "--accounts" ? value.Split(',') : [value]
+            // An emptyDir has gone with the pod.
+            where FinalPod.FindVolume(pod, Normalize(path)).Field("emptyDir") is null
             select (option.Name, Path: Normalize(path))
         ).ToLookup(one => one.Name, one => one.Path);
         List<string> emptied = [.. s_options.SelectMany(name => paths[name]).Distinct()];

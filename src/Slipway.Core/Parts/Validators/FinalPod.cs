@@ -51,11 +51,7 @@ internal sealed record FinalPod(ClusterSpec Spec, NodeSpec Node, ValidatorReques
         Request.LateVariables.Any(name => value.Contains(PodVariables.Refer(name), StringComparison.Ordinal));
 
     /// <summary>Finds the mount that holds a path of the client's container.</summary>
-    public JsonNode? FindMount(string path) =>
-        Container
-            .FieldItems("volumeMounts")
-            .Where(mount => IsBelow(path, mount.FieldText("mountPath")))
-            .MaxBy(mount => mount.FieldText("mountPath").Length);
+    public JsonNode? FindMount(string path) => FindMount(Content, path);
 
     public bool IsOnDataDisk(string path) => IsBelow(FindVolume(path).FieldText("hostPath", "path"), DataDiskSpec.MountPoint);
 
@@ -64,6 +60,16 @@ internal sealed record FinalPod(ClusterSpec Spec, NodeSpec Node, ValidatorReques
         && FindMount(path).FieldText("readOnly") != "true"
         && !volume.FieldKeys().Any(kind => kind is "secret" or "configMap" or "projected" or "downwardAPI" or "image");
 
-    private JsonNode? FindVolume(string path) =>
-        Content.FieldItems("volumes").FirstOrDefault(volume => volume.FieldText("name") == FindMount(path).FieldText("name"));
+    /// <summary>Finds the volume that holds a path of the client's container, in the spec of any pod.</summary>
+    public static JsonNode? FindVolume(JsonNode? pod, string path) =>
+        pod.FieldItems("volumes").FirstOrDefault(volume => volume.FieldText("name") == FindMount(pod, path).FieldText("name"));
+
+    private JsonNode? FindVolume(string path) => FindVolume(Content, path);
+
+    private static JsonNode? FindMount(JsonNode? pod, string path) =>
+        SpecValidators
+            .FindContainer(pod)
+            .FieldItems("volumeMounts")
+            .Where(mount => IsBelow(path, mount.FieldText("mountPath")))
+            .MaxBy(mount => mount.FieldText("mountPath").Length);
 }

@@ -40,8 +40,7 @@ internal static class ValidatorSettings
         || validator.Variables.Any(variable => MayBeSecret($"variables.{variable.Key}", variable.Value))
         || validator
             .NodeArguments.Values.Append(validator.Arguments)
-            .SelectMany(arguments => arguments.Words)
-            .Any(word => word.IsOfScript || MayBeSecret("arguments", word.Text));
+            .Any(arguments => arguments.HasScript || arguments.Texts.Any(text => MayBeSecret("arguments", text)));
 
     /// <summary>The template without the settings that are compared one by one.</summary>
     public static JsonNode Rest(JsonNode template)
