@@ -54,7 +54,7 @@ internal sealed partial class StartScript
         List<ArgumentWord> line = [];
         List<WordPart> parts = [];
         var (lineBreaks, start) = (0, 0);
-        foreach (Match token in Tokens().Matches($"{text.Value}\n"))
+        foreach (Match token in Tokens().Matches($"{SystemdUnit.ToScript(text.Value!)}\n"))
         {
             start = parts.Count == 0 ? lineBreaks : start;
             if (!token.Groups["gap"].Success)
@@ -154,20 +154,40 @@ internal sealed partial class StartScript
         }
         else if (rest.Count > 0 || _hasBegun)
         {
-            _problems.Add(
-                new(line[0].Place, "this is another command, and Slipway runs none", "keep only variables, agave-validator and its options")
-            );
+            var (message, hint) = ExplainCommand(line);
+            _problems.Add(new(line[0].Place, message, hint));
         }
     }
 
+    private (string Message, string Hint) ExplainCommand(List<ArgumentWord> line) =>
+        line[0].Text.Split('=') switch
+        {
+            ["if" or "then" or "elif" or "else" or "fi" or "case" or "esac"] => (
+                "a condition needs a shell, and Slipway runs none",
+                "keep only the lines of the branch that applies"
+            ),
+            ["EnvironmentFile", _] => ("the pod does not have this file", "set its variables under variables, or in variablesFrom"),
+            [var first, ..] when _hasBegun && (first == "export" || Assignment().IsMatch(line[0].Text)) => (
+                "this variable is set after the command",
+                "move the line to the top"
+            ),
+            _ when !_hasBegun && line.Exists(word => Program().IsMatch(word.Text)) => (
+                "another program starts the client here, and Slipway runs none",
+                "remove the words before agave-validator"
+            ),
+            _ => ("this is another command, and Slipway runs none", "keep only variables, agave-validator and its options"),
+        };
+
     private bool TryAssign(ArgumentWord word)
     {
-        if (Assignment().Match(word.Parts[0].Text) is not { Success: true } match)
+        // A quote begins with an empty part, as in export "NAME=value".
+        List<WordPart> parts = [.. word.Parts.SkipWhile(part => part.Text.Length == 0)];
+        if (parts is [] || Assignment().Match(parts[0].Text) is not { Success: true } match)
         {
             return false;
         }
 
-        _assigned[match.Groups["name"].Value] = word with { Parts = [new(word.Parts[0].Text[match.Length..]), .. word.Parts.Skip(1)] };
+        _assigned[match.Groups["name"].Value] = word with { Parts = [new(parts[0].Text[match.Length..]), .. parts.Skip(1)] };
         return true;
     }
 
@@ -220,8 +240,8 @@ internal sealed partial class StartScript
     [GeneratedRegex(@"^--?[A-Za-z][\w-]*\s")]
     private static partial Regex OptionAndMore();
 
-    /// <summary>ExecStart is how a unit of systemd names the program.</summary>
-    [GeneratedRegex("^(?!ExecStart=)" + Name + "=")]
+    /// <summary>A unit of systemd names programs and files with these keys, which are no variables.</summary>
+    [GeneratedRegex("^(?!ExecStart|EnvironmentFile=)" + Name + "=")]
     private static partial Regex Assignment();
 
     [GeneratedRegex("^(?!-)(.*[/=])?(agave|solana)-validator$")]

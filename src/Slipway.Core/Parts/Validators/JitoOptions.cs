@@ -19,13 +19,13 @@ internal static class JitoOptions
 
     private static readonly Dictionary<string, Func<FinalPod, AgaveOption, PodFinding?>> s_checks = new()
     {
-        [Payment] = CheckKeyOrFile,
-        [Distribution] = CheckKeyOrFile,
-        [Authority] = CheckKeyOrFile,
+        [Payment] = CheckTipKey,
+        [Distribution] = CheckTipKey,
+        [Authority] = CheckTipKey,
         [Commission] = (pod, option) => CheckNumber(pod, option, 10_000, "0 to 10000 basis points, such as 800 for 8 %"),
         ["--bam-url"] = (pod, option) => CheckValues(pod, option, IsBamUrl, "a URL such as http://REGION.mainnet.bam.jito.wtf"),
         ["--block-engine-url"] = CheckUrl,
-        ["--relayer-url"] = CheckUrl,
+        ["--relayer-url"] = (pod, option) => CheckUrl(pod, option) ?? CheckRelayer(option),
         ["--relayer-expected-heartbeat-interval-ms"] = CheckCount,
         ["--relayer-max-failed-heartbeats"] = CheckCount,
         ["--shred-receiver-address"] = CheckReceivers,
@@ -77,6 +77,24 @@ internal static class JitoOptions
             );
         }
     }
+
+    /// <summary>Older start scripts have keys that Jito has since replaced. Another key may also be meant, so this is advice.</summary>
+    private static PodFinding? CheckTipKey(FinalPod pod, AgaveOption option)
+    {
+        var published = ListKeys(pod.Validator?.Cluster).FirstOrDefault(key => key.Option == option.Name).Key;
+        if (published is null || option.Values is not [var given] || given == published || !SolanaKey.IsValid(given))
+        {
+            return CheckKeyOrFile(pod, option);
+        }
+
+        const string Hint = "leave the option out, unless you have chosen this key";
+        return Warning(option, "is not Jito's key for this cluster", published, Hint) with { IsAdvice = true };
+    }
+
+    private static PodFinding? CheckRelayer(AgaveOption option) =>
+        option.Value.Contains(".relayer.jito.wtf", StringComparison.Ordinal)
+            ? Warning(option, "names a public relayer of Jito, and those closed in 2025", null, "leave the option out")
+            : null;
 
     private static PodFinding? CheckSwitch(FinalPod pod, AgaveOption option) =>
         CheckValues(pod, option, text => text.Length == 0, "the option alone");

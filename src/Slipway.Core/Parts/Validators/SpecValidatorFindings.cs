@@ -120,6 +120,13 @@ internal static class SpecValidatorFindings
             var option = pod.Arguments.Given.Last(option => option.Position <= index);
             var message = $"uses the variable {argument.UnsetVariable}, which nothing sets";
             const string Expected = "its value under variables, or in a Secret of variablesFrom";
+            if (argument.UnsetVariable is "HOME" or "PWD" && PathFindings.Check(pod, option) is { Severity: Severity.Error } ofPath)
+            {
+                // The folder is one of another machine, so its value would only lead to this finding.
+                yield return ofPath;
+                continue;
+            }
+
             yield return argument.Word!.IsOfScript
                 ? Error(option, message, Expected, "single quotes keep a dollar sign as it is")
                 : Warning(option, $"{message}, so the client gets the text as it is", Expected);

@@ -1,0 +1,71 @@
+using Slipway.Core.Spec;
+using Slipway.Core.Validators;
+
+namespace Slipway.Tests.Validators;
+
+public sealed class PastedScriptTests
+{
+    private const string Key = "Vote111111111111111111111111111111111111111";
+
+    private const string Spec = """
+        name: prod
+        endpoint: https://10.0.0.11:6443
+        talos: {version: v1.14.0}
+        kubernetes: {version: v1.34.1}
+        policies: {gossip: 8000-8030}
+        profiles: {agave: {client: agave, cpus: {housekeeping: 0-7, workload: 8-63}}}
+        nodes:
+          - {name: cp1, address: 10.0.0.11, role: controlplane, install: {serial: S1}}
+          - {name: w1, address: 10.0.0.21, role: worker, profile: agave, install: {serial: S2}, disks: {ledger: {serial: L1}}}
+        validators:
+          - name: main
+            image: r.example/jito:v4.5.0
+            cluster: mainnet
+            nodes: [w1]
+            arguments: |
+        """;
+
+    [Theory]
+    [InlineData("export \"A=b=c d\" N=8\nagave-validator --rpc-threads $N")]
+    [InlineData(
+        """
+            [Unit]
+            Description=Ann's node (mainnet)
+            [Service]
+            Environment="A=b=c d" N=8
+            ExecStart=/opt/agave-validator \
+            #--private-rpc \
+            --rpc-threads ${N}
+            ExecStop=/bin/kill $MAINPID
+            """
+    )]
+    public void The_client_gets_the_options_and_variables_of_a_script_or_unit(string script)
+    {
+        var (spec, findings) = SpecReader.Read("cluster.yaml", With(script));
+
+        Assert.True(spec is not null, string.Join('\n', findings));
+        var request = new NodeCommandLine(spec.Validators[0], "w1").Request;
+        Assert.Equal(["--rpc-threads", "8"], request.Arguments.Take(2));
+        Assert.Equal(["A=b=c d", "N=8"], request.Environment.Select(variable => $"{variable.Key}={variable.Value}").Order());
+    }
+
+    [Theory]
+    [InlineData("[Service]\nExecStart=agave-validator\nEnvironmentFile=/etc/a", "variablesFrom")]
+    [InlineData("ExecStart=agave-validator\nExecStartPre=/bin/a", "another command")]
+    [InlineData("ExecStart=agave-validator\nEnvironment=A=1", "move the line")]
+    [InlineData("if [ -d a ]; then", "the branch that applies")]
+    [InlineData("exec taskset -c 2 agave-validator", "the words before")]
+    [InlineData("--ledger $HOME/ledger", "leave the option out")]
+    [InlineData($"--merkle-root-upload-authority {Key}", "not Jito's key")]
+    [InlineData("--relayer-url http://a.mainnet.relayer.jito.wtf:8100", "closed")]
+    public void A_line_that_does_not_carry_over_gets_its_own_next_step(string script, string expected)
+    {
+        var (spec, findings) = SpecReader.Read("cluster.yaml", With(script));
+        var all = spec is null ? findings : SpecValidatorFindings.Check(spec, "cluster.yaml");
+
+        var finding = Assert.Single(all, one => one.Line == With(script).Split('\n').Length);
+        Assert.Contains(expected, finding.ToString(), StringComparison.Ordinal);
+    }
+
+    private static string With(string script) => Spec + $"\n{script}".ReplaceLineEndings("\n      ");
+}
