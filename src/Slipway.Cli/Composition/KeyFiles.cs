@@ -17,7 +17,7 @@ internal static class KeyFiles
 
     /// <summary>Adds each key to the .gitignore beside it, and warns of a key that git would take all the same.</summary>
     /// <param name="folder">The folder of the spec.</param>
-    /// <param name="named">Paths of further keys. Their folders get a .gitignore only inside a repository.</param>
+    /// <param name="named">Paths that may be further keys. Their folders get a .gitignore only inside a repository.</param>
     public static async Task KeepOutOfGitAsync(
         CommandContext context,
         string folder,
@@ -26,7 +26,10 @@ internal static class KeyFiles
     )
     {
         var beside = Directory.EnumerateFiles(folder, "*.json", new EnumerationOptions()).Where(IsKey);
-        foreach (var path in beside.Union(named.Where(file => !RegularFile.IsInherited(file))).ToList())
+        var keys = beside.Concat(named.Where(file => !RegularFile.IsInherited(file) && IsKey(file)));
+
+        // Of a link git takes only the name of its target.
+        foreach (var path in keys.Select(key => File.ResolveLinkTarget(key, returnFinalTarget: true)?.FullName ?? key).Distinct().ToList())
         {
             if (Path.GetDirectoryName(path) == folder || GitIgnore.IsMissing(path))
             {

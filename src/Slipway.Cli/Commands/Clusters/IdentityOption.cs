@@ -43,8 +43,12 @@ internal sealed class IdentityOption : Option<string[]>
         };
     }
 
-    public IEnumerable<string> ListPaths(CommandContext context, ClusterSpec spec) =>
-        Split(context, spec).Where(given => !IsStandardInput(given.File)).Select(given => context.FullPath(given.File));
+    /// <summary>Lists the files that the option may mean. Only the spec could tell whether a name stands before an equals sign.</summary>
+    public IEnumerable<string> ListPaths(CommandContext context) =>
+        from value in context.Get(this) ?? []
+        from path in new[] { value, value.Split('=', 2)[^1] }
+        where path.Length > 0 && !IsStandardInput(path)
+        select context.FullPath(path);
 
     private static bool IsStandardInput(string file) => file is TextFiles.StandardInput or "/dev/stdin";
 

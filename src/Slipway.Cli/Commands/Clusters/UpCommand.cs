@@ -60,9 +60,11 @@ public sealed class UpCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var input = await SpecInput.ReadAsync(context, cancellationToken);
+
+        // This comes before the spec is judged: one with an error is committed too.
+        await KeyFiles.KeepOutOfGitAsync(context, input.Folder, _identity.ListPaths(context), cancellationToken);
         await using var whole = ClusterSession.Open(context, input with { Place = spec => _trusted.Into(spec, context) });
         var session = await _identity.AddKeysAsync(context, _nodes.Limit(context, whole), cancellationToken);
-        await KeyFiles.KeepOutOfGitAsync(context, input.Folder, _identity.ListPaths(context, session.Spec), cancellationToken);
         session = session with { Desired = session.Desired with { AllowsPodNetworkOutage = context.Get(_outage) } };
         session.Options = _rollout.Into(
             session.Options with

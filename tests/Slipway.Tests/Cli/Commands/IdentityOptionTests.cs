@@ -51,6 +51,23 @@ public sealed class IdentityOptionTests
         Assert.DoesNotContain(key[1..30], run.Out + run.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("main=keys/staked")]
+    [InlineData("link")]
+    public async Task Git_ignores_the_key_itself_also_when_the_spec_has_an_error(string value)
+    {
+        using var folder = new CommandFolder($"{s_spec}\ntypo: 1");
+        Directory.CreateDirectory(folder.At(".git"));
+        Directory.CreateDirectory(folder.At("keys"));
+        await File.WriteAllTextAsync(folder.At("keys/staked"), Keypairs.Generate().Json.Reveal(), TestContext.Current.CancellationToken);
+        File.CreateSymbolicLink(folder.At("link"), "keys/staked");
+
+        var run = await folder.Run("up", "--identity", value);
+
+        Assert.Equal(3, run.ExitCode);
+        Assert.Contains("/staked", await File.ReadAllLinesAsync(folder.At("keys/.gitignore"), TestContext.Current.CancellationToken));
+    }
+
     [Fact]
     public void A_validator_and_its_nodes_stand_for_each_other()
     {
