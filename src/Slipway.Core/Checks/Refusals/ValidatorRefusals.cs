@@ -14,7 +14,8 @@ internal static class ValidatorRefusals
             where one.Validator.VoteAccount is not null
             from set in observed.Cluster.StatefulSets
             where DeployedValidator.NodeOf(set) is not null && DeployedValidator.VoteAccountOf(set) == one.Validator.VoteAccount
-            where one.Pair.Members.All(member => member.Set.Id != set.Id) && $"{set.Content["spec"]?["replicas"]}" != "0"
+            where one.Pair.Members.All(member => member.Set.Id != set.Id)
+            where $"{set.Content["spec"]?["replicas"]}" != "0" || DeployedValidator.IsStoppedOnPurpose(set)
             select new ChangeRefusal(
                 [DeployedValidator.NodeOf(set)!],
                 $"{set.Id} has the vote account of {one.Validator.Name}, and could start with its identity at any time",
@@ -158,7 +159,10 @@ internal static class ValidatorRefusals
         }
 
         var (ledger, next) = (DeployedValidator.LedgerOf(live), DeployedValidator.LedgerOf(set.Wanted));
-        if (validator.VoteAccount is not null && ledger != next && (set.Pair.Voter ?? set.Pair.Recorded) is not null)
+
+        // The record of a stopped holder cannot be read, so only the term tells of it.
+        var mayHaveHolder = (set.Pair.Voter ?? set.Pair.Recorded) is not null || (set.Live.IsStopped && set.Pair.Term > 0);
+        if (validator.VoteAccount is not null && ledger != next && mayHaveHolder)
         {
             return Refuse(
                 "another ledger folder has neither the vote history nor the record of the holder",

@@ -1,3 +1,4 @@
+using Slipway.Core.Failures;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
@@ -56,7 +57,10 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
                 $"its arguments do not name all its folders by plain paths in {ValidatorVolumes.Folder}",
                 "write these paths without variables and '..', and run 'slipway up'"
             );
-        var keepsRole = AwaitsClusterRestart(target);
+        var keepsRole =
+            account is not null
+            && spec.ValidatorOn(target.Name) is { } validator
+            && KeepsRole(target, SpecValidators.StatefulSet(spec, validator, target.Node, memory: "0"));
         var command = folders.CreateCommand(
             account is null || keepsRole ? HolderScripts.NoRecord : HolderScripts.KeyOf(target.Name, account)
         );
@@ -100,11 +104,31 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
                     or { Name: "--use-snapshot-archives-at-startup", Value: "never" };
     }
 
-    /// <summary>Such a client cannot take the identity later. It lacks no block either: its snapshot is of the newest slot.</summary>
-    private bool AwaitsClusterRestart(WorkTarget target) =>
-        AwaitsSupermajority(target.Set)
-        && spec.ValidatorOn(target.Name) is { } validator
-        && AwaitsSupermajority(SpecValidators.StatefulSet(spec, validator, target.Node, memory: "0"));
+    /// <summary>
+    /// Tells whether a holder stays one when it is emptied. A client that waits for its cluster's restart cannot take the identity later.
+    /// It lacks no block either: its snapshot is of the newest slot.
+    /// </summary>
+    /// <param name="wanted">Its StatefulSet as the spec has it.</param>
+    /// <exception cref="SlipwayException">Only the spec knows of the restart.</exception>
+    public static bool KeepsRole(WorkTarget target, Manifest wanted)
+    {
+        var changesCluster =
+            (DeployedValidator.GenesisOf(target.Set), DeployedValidator.GenesisOf(wanted)) is ({ } now, { } next) && now != next;
+        if (changesCluster || !AwaitsSupermajority(wanted))
+        {
+            return false;
+        }
+
+        if (!AwaitsSupermajority(target.Set))
+        {
+            throw target.Refuse(
+                $"only the spec has {Supermajority}, so a holder would join the restart without its stake",
+                "first run 'slipway up'"
+            );
+        }
+
+        return true;
+    }
 
     private static bool AwaitsSupermajority(Manifest set) =>
         SpecValidators.ReadOptions(ValidatorPlanner.Template(set)?["spec"]).Any(option => option.Name == Supermajority);

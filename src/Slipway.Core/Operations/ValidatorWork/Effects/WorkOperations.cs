@@ -120,7 +120,10 @@ internal static class WorkOperations
                     .SequenceEqual(actions.Select(one => (one.Target, one.Summary)))
             )
             {
-                throw new SlipwayException(FailureReason.NotApproved, "the validators have changed since the plan was made");
+                throw new SlipwayException(FailureReason.NotApproved, "the validators have changed since the plan was made")
+                {
+                    Hint = "run the same command again to see the new plan",
+                };
             }
 
             foreach (var (action, step) in actions.Zip(steps))
