@@ -168,7 +168,7 @@ internal static class SpecValidatorFindings
         var instead = (option.Name, validator.VoteAccount) switch
         {
             ("--vote-account", var account) when option.Value != account => "its address under voteAccount",
-            ("--identity", not null) => "the key as identity.json in the Secret: only the holder starts with it",
+            ("--identity", not null) => "the key in the Secret, by 'slipway up --identity FILE': only the holder starts with it",
             ("--tower", not null) => "the tower in the ledger's folder, from where a switch copies it",
             ("--require-tower" or "--check-vote-account", not null) => "a command line without it: a spare would not start",
             ("--no-voting", not null) => "either voteAccount or this option",
