@@ -74,7 +74,7 @@ internal static class LimitReference
         [
             ["characters on standard input", Number(RegularFile.LargestText)],
             ["addresses in a range or network for `init` and `discover`", Number(NodeRange.Most)],
-            ["`--tail`", Count(typeof(LogCommand), "Most")],
+            ["`--tail`", Count(typeof(FollowCommand), "Most")],
             ["`--request-timeout`, in minutes", Number((long)RequestTimeoutSetting.Most.TotalMinutes)],
             ["bytes of a frame for `xdp explain`", Count(typeof(XdpExplainCommand), "LargestFrame")],
             ["files that `import` takes from one folder; the rest is not read", Count(typeof(ToolFolder), "Most")],
