@@ -45,6 +45,9 @@ internal sealed record ValidatorSpec
 
     public bool HasRpcService { get; init; }
 
+    /// <summary>Only the daemon reads this, so it is no part of <see cref="Describe"/>.</summary>
+    public FailoverMode Failover { get; init; }
+
     public static string RpcServiceName(string validator) => $"{validator}-rpc";
 
     /// <summary>Every setting, for a checksum.</summary>
@@ -59,4 +62,15 @@ internal sealed record ValidatorSpec
             .. KnownValidators,
             .. HasRpcService ? [RpcServiceName(Name)] : (string[])[],
         ];
+}
+
+/// <summary>This setting says what the daemon does when a validator's holder stops working.</summary>
+internal enum FailoverMode
+{
+    Off,
+
+    /// <summary>The daemon says what it would have done.</summary>
+    Report,
+
+    On,
 }

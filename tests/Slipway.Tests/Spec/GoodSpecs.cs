@@ -119,6 +119,7 @@ public static class GoodSpecs
             variables: {RUST_LOG: info}
             variablesFrom: [metrics]
             rpcService: true
+            failover: report
             memory: 480Gi
             patch: {spec: {priorityClassName: validator}}
         cilium:

@@ -47,7 +47,7 @@ internal sealed class PairBench : IDisposable
 
     private readonly List<string> _harm = [];
 
-    private JsonObject? _term;
+    private readonly Dictionary<string, JsonObject> _maps = [];
 
     private string _heldKey = SimulatedKeys.Key("staked");
 
@@ -129,7 +129,7 @@ internal sealed class PairBench : IDisposable
         var pairs = new PairAccess(s_spec, cluster, new(s_spec, cluster, agents, _time));
         var waits = new SwitchWaits(pairs, cluster, log, clock);
         var steps = new SwitchSteps(pairs, waits, cluster, new(Stub.Create<IJournal>((_, _) => default(EffectId)), log, _time), log, _time);
-        var identities = new IdentitySwitch(pairs, steps, waits, new(_ => lease, () => "test", log, _time), log, clock);
+        var identities = new IdentitySwitch(pairs, steps, waits, new(_ => lease, () => "test", log, _time), new(cluster), log, clock);
         var request = new SwitchRequest(Validator, target) { FencesSilent = true, IsTargetStuck = isStuck };
 
         var error = await Record.ExceptionAsync(() => identities.MoveAsync(request, TestContext.Current.CancellationToken));
@@ -161,7 +161,7 @@ internal sealed class PairBench : IDisposable
 
     private void Advance()
     {
-        var term = HolderRecord.TryTerm((string?)_term?["data"]?[HolderScripts.TermKey]) ?? 0;
+        var term = HolderRecord.TryTerm((string?)_maps.GetValueOrDefault("main-holder")?["data"]?[HolderScripts.TermKey]) ?? 0;
         Clients.Advance(
             Slot,
             _pods.Select(pod => new VotingContainer(pod.Key, $"{pod.Value}", Account, ObeysRecord: true, Slot < TermLagsUntil ? 0 : term))
@@ -179,8 +179,10 @@ internal sealed class PairBench : IDisposable
             (nameof(ICluster.NodesAsync), _) => Task.FromResult<IReadOnlyList<KubernetesNode>>([
                 .. _pods.Keys.Select(node => new KubernetesNode(node, node != DeadNode, null, "v1.34.1", [])),
             ]),
-            (nameof(ICluster.GetAsync), ManifestId id) => Task.FromResult(id.Kind == "Pod" ? Pod(id.Name[..2]) : _term),
-            (nameof(ICluster.ApplyAsync), Manifest map) => Task.FromResult(_term = map.Content),
+            (nameof(ICluster.GetAsync), ManifestId id) => Task.FromResult(
+                id.Kind == "Pod" ? Pod(id.Name[..2]) : _maps.GetValueOrDefault(id.Name)
+            ),
+            (nameof(ICluster.ApplyAsync), Manifest map) => Task.FromResult(_maps[map.Id.Name] = map.Content),
             (nameof(ICluster.DeleteAsync), ManifestId id) => Task.FromResult((_pods[id.Name[..2]] = Slot) > 0),
             (nameof(ICluster.ExistsAsync), _) => Task.FromResult(true),
             _ => Task.FromResult<IReadOnlyList<ClusterPod>>([]),

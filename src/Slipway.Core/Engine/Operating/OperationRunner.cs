@@ -85,7 +85,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         await ApproveAsync(proposal, cancellationToken);
         using var journal = new OptionalJournal(Folder, Ports.Time);
         journal.Keep(JournalReader.UnlockedMark, "");
-        var run = Context(Desired, journal, Ports.Reporter, proposal.Plan);
+        var run = Context(Desired, Journal(journal), Ports.Reporter, proposal.Plan, isLocked: false);
         // Beside the change, which must not wait for it.
         var held = DaemonNotice.For(run, proposal.Phases)?.HoldAsync(cancellationToken);
         var result = await change(run);

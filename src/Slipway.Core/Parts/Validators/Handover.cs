@@ -1,4 +1,5 @@
 using Slipway.Core.Observing;
+using Slipway.Core.Spec;
 using static Slipway.Core.Validators.MemberState;
 
 namespace Slipway.Core.Validators;
@@ -169,6 +170,12 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
 
     /// <summary>Tells whether the member's next pod asks its record. It does not when somebody has applied an old manifest again.</summary>
     public static bool RestartsByRecord(PairMember member) => SpecValidators.ObeysRecord(ValidatorPlanner.Template(member.Set)?["spec"]);
+
+    public static bool IsAsInSpec(PairMember member, ValidatorSpec validator) =>
+        DeployedValidator.PairOf(member.Set) == validator.Name
+        && RestartsByRecord(member)
+        && member.Set.Id.Namespace == validator.Namespace
+        && DeployedValidator.VoteAccountOf(member.Set) == validator.VoteAccount;
 
     public static bool ObeysRecord(PairMember member) => SpecValidators.ObeysRecord(member.Pod?["spec"]);
 }

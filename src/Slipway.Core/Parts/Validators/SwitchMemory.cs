@@ -30,6 +30,16 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
             var state => state,
         };
 
+    /// <summary>Lists the members that neither give nor take the identity, and can be recorded as spares.</summary>
+    public List<PairMember> Bystanders(PairObservation pair, PairMember? source, string target) =>
+        [
+            .. pair.Members.Where(member =>
+                member != source
+                && member.Node != target
+                && StateOf(pair, member, target) is MemberState.Starting or MemberState.Spare or MemberState.Released
+            ),
+        ];
+
     public bool IsFenced(PairMember member) => _fenced.Contains(member.Node);
 
     public bool IsSilentSincePlan(PairMember member) => _silentInPlan.Contains(member.Node);

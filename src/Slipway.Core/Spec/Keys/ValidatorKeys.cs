@@ -95,6 +95,13 @@ internal static class ValidatorKeys
                 (validator, address) => validator with { VoteAccount = address }
             )
             .Key(
+                "failover",
+                Choice(("off", FailoverMode.Off), ("report", FailoverMode.Report), ("on", FailoverMode.On)),
+                "With on, 'slipway serve' moves the identity to the spare when the holder stops working. With report, it only says so.",
+                validator => validator.Failover,
+                (validator, mode) => validator with { Failover = mode }
+            )
+            .Key(
                 "knownValidators",
                 List(Text(s_identity)),
                 "Identities whose snapshot hashes the validator trusts. Without any, it takes a snapshot from anybody.",

@@ -231,7 +231,7 @@ internal static class IdentityOperations
 
     private static SlipwayException? FindRefusal(ValidatorSpec validator, PairObservation pair, string target, ClusterObservation cluster)
     {
-        if (pair.On(target) is not { } taker || pair.Members.Any(member => !IsAsInSpec(member, validator)))
+        if (pair.On(target) is not { } taker || pair.Members.Any(member => !Handover.IsAsInSpec(member, validator)))
         {
             return SwitchFailures.NotAsInSpec(validator.Name);
         }
@@ -250,12 +250,6 @@ internal static class IdentityOperations
             : null;
     }
 
-    private static bool IsAsInSpec(PairMember member, ValidatorSpec validator) =>
-        DeployedValidator.PairOf(member.Set) == validator.Name
-        && Handover.RestartsByRecord(member)
-        && member.Set.Id.Namespace == validator.Namespace
-        && DeployedValidator.VoteAccountOf(member.Set) == validator.VoteAccount;
-
     /// <summary>A switch that was killed after its last step must not be taken for one that moves the identity back.</summary>
     private static string? FindUnfinished(RunContext run, ValidatorSpec validator) =>
         JournalReader.Runs(run.Folder, run.Ports.Time.GetUtcNow()) is [.., var last]
@@ -268,7 +262,7 @@ internal static class IdentityOperations
             ? node
             : null;
 
-    private static async Task<bool> AnswersAsync(RunContext run, string name, CancellationToken cancellationToken) =>
+    public static async Task<bool> AnswersAsync(RunContext run, string name, CancellationToken cancellationToken) =>
         run.Desired.Spec.Nodes.FirstOrDefault(node => node.Name == name) is { } node
         && await run.Ports.Fleet.Node(node).ObserveAsync(ObservationDepth.Stage, cancellationToken) is { Mode: NodeMode.Configured };
 

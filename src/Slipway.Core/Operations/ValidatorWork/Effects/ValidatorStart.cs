@@ -137,7 +137,15 @@ internal sealed class ValidatorStart(
         else if (Handover.ChooseAfterStart(pair) is { } node)
         {
             List<string> stopped = [.. pair.Members.Where(member => member.IsStopped).Select(member => member.Node)];
-            await identities.MoveAsync(new(validator, node) { AcceptsAnyHolder = true, Silent = stopped }, cancellationToken);
+            await identities.MoveAsync(
+                new(validator, node)
+                {
+                    Reason = "the validator was started",
+                    AcceptsAnyHolder = true,
+                    Silent = stopped,
+                },
+                cancellationToken
+            );
         }
         else
         {

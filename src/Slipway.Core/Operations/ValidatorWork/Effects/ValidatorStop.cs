@@ -56,7 +56,7 @@ internal sealed class ValidatorStop(ICluster kubernetes, PairAccess pairs, Ident
         var wait = $"it waits until {other.Node} has caught up, and no leader slot is near";
         return new(Describe($"move the staked identity to {other.Node}, then stop {pair.Name} here", wait, NoSpare(other)), async token =>
         {
-            await identities.MoveAsync(new(validator, other.Node), token);
+            await identities.MoveAsync(new(validator, other.Node) { Reason = "the holder was about to be stopped" }, token);
             await StopSpareAsync(target, validator, token);
         });
 

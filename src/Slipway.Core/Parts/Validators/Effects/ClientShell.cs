@@ -27,7 +27,8 @@ internal sealed class ClientShell(ICluster kubernetes, Manifest? set, Func<Cance
     private AgentQueries? _agent;
 
     /// <summary>A witness gets little time, because it may be the dead holder whose spare is being judged.</summary>
-    public static ClientShell ForWitness(ICluster kubernetes, Manifest set) => new(kubernetes, set, findAgent: null) { Seconds = 1 };
+    public static ClientShell ForWitness(ICluster kubernetes, Manifest set, int seconds = 1) =>
+        new(kubernetes, set, findAgent: null) { Seconds = seconds };
 
     /// <summary>The client has so long to answer, and Kubernetes as long again.</summary>
     public int Seconds { get; private init; } = UsualSeconds;

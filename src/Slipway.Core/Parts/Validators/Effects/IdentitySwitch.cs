@@ -1,3 +1,4 @@
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
@@ -6,7 +7,15 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Every change of who holds a staked identity starts here, and is made under that validator's lock.</summary>
-internal sealed class IdentitySwitch(PairAccess pairs, SwitchSteps steps, SwitchWaits waits, IdentityLock locks, RunLog log, RunClock clock)
+internal sealed class IdentitySwitch(
+    PairAccess pairs,
+    SwitchSteps steps,
+    SwitchWaits waits,
+    IdentityLock locks,
+    SwitchHistory history,
+    RunLog log,
+    RunClock clock
+)
 {
     public static IdentitySwitch For(RunContext run)
     {
@@ -16,6 +25,7 @@ internal sealed class IdentitySwitch(PairAccess pairs, SwitchSteps steps, Switch
             new(pairs, waits, run.Kubernetes, run.Effects, run.Log, run.Clock.Time),
             waits,
             run.Identities,
+            new(run.Kubernetes),
             run.Log,
             run.Clock
         );
@@ -23,13 +33,26 @@ internal sealed class IdentitySwitch(PairAccess pairs, SwitchSteps steps, Switch
 
     public async Task MoveAsync(SwitchRequest request, CancellationToken cancellationToken)
     {
-        await using var loop = new SwitchLoop(request, pairs, steps, waits, locks, log, clock);
-        await loop.RunAsync(cancellationToken);
+        // A look at a dead machine takes its whole deadline. An operator's word that it is off is still checked that way.
+        var looks = request.Failover is null ? pairs : pairs.WithDeadline(request.SwitchedOff, TimeSpan.Zero);
+        var notes = new SwitchNotes(request, history, log, clock.Time);
+        await using var loop = new SwitchLoop(request, looks, steps, waits, locks, notes, log, clock);
+        try
+        {
+            await loop.RunAsync(cancellationToken);
+        }
+        catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested && !error.IsBusy)
+        {
+            await notes.EndAsync(loop.HasTaken ? SwitchResult.Failed : SwitchResult.Abandoned, loop.Holder, cancellationToken);
+            throw;
+        }
+
+        await notes.EndAsync(SwitchResult.Done, loop.Holder, cancellationToken);
     }
 
     /// <summary>Gives an identity without a holder to a node. It waits for every member, and leaves a holder that shows up alone.</summary>
     public Task GiveAsync(ValidatorSpec validator, string target, CancellationToken cancellationToken) =>
-        MoveAsync(new(validator, target) { AcceptsAnyHolder = true }, cancellationToken);
+        MoveAsync(new(validator, target) { AcceptsAnyHolder = true, Reason = "the identity had no holder" }, cancellationToken);
 
     /// <summary>Before a node goes down: moves the identity to its spare, if the node has it or has begun to hand it over.</summary>
     public async Task MoveAwayAsync(ValidatorSpec validator, string node, CancellationToken cancellationToken)
@@ -46,7 +69,7 @@ internal sealed class IdentitySwitch(PairAccess pairs, SwitchSteps steps, Switch
             || await pairs.AskStatusAsync(spare.Node, cancellationToken) is { State: ValidatorState.CaughtUp }
         )
         {
-            await MoveAsync(new(validator, spare.Node), cancellationToken);
+            await MoveAsync(new(validator, spare.Node) { Reason = $"{node} was about to go down" }, cancellationToken);
         }
     }
 
@@ -58,6 +81,23 @@ internal sealed class IdentitySwitch(PairAccess pairs, SwitchSteps steps, Switch
     {
         await using var held = await locks.AcquireAsync(pair.Name, cancellationToken);
         await steps.RecordAsync(await pairs.ObserveAgainAsync(pair, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>
+    /// Closes the entry of a switch that did not end well, now that the validator works. Its holder may still lack a record.
+    /// </summary>
+    public async Task NoteRecoveryAsync(ValidatorSpec validator, CancellationToken cancellationToken)
+    {
+        await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
+        if (
+            await history.ReadAsync(validator, cancellationToken) is [var last, ..]
+            && last.IsOpen()
+            && await pairs.ObserveAsync(validator, cancellationToken) is { Voter: not null } pair
+        )
+        {
+            await steps.RecordAsync(pair, cancellationToken);
+            await history.UpdateAsync(validator, last with { HasRecovered = true }, cancellationToken);
+        }
     }
 
     /// <summary>Revokes the records of all terms before this one, unless a switch has done so meanwhile.</summary>
@@ -79,6 +119,12 @@ internal sealed class IdentitySwitch(PairAccess pairs, SwitchSteps steps, Switch
 /// <param name="Target">The name of a node of the validator.</param>
 internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
 {
+    /// <summary>The status page shows this.</summary>
+    public string Reason { get; init; } = "an operator asked for it";
+
+    /// <summary>This is null unless the daemon has started the switch by itself.</summary>
+    public IFailover? Failover { get; init; }
+
     /// <summary>A holder that shows up by itself keeps the identity.</summary>
     public bool AcceptsAnyHolder { get; init; }
 
@@ -88,9 +134,25 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
     /// <summary>The plan has found these members silent, so they get no more time to answer.</summary>
     public IReadOnlyList<string> Silent { get; init; } = [];
 
-    /// <summary>An operator has confirmed that these machines are switched off.</summary>
+    /// <summary>An operator has confirmed that these machines are switched off, or <see cref="Failover"/> can cut their power.</summary>
     public IReadOnlyList<string> SwitchedOff { get; init; } = [];
 
     /// <summary>The plan has found that the target is <see cref="MemberState.Stuck"/>.</summary>
     public bool IsTargetStuck { get; init; }
+}
+
+/// <summary>
+/// A failover does for a switch what an operator would: it judges that the holder does not work, and switches machines off.
+/// </summary>
+internal interface IFailover
+{
+    /// <summary>The node that the identity leaves; null when it is not known.</summary>
+    string? From { get; }
+
+    /// <summary>This check is the last thing before a member that may be the holder is ended or told to let go.</summary>
+    /// <exception cref="SlipwayException">The member is not seen to fail at this moment.</exception>
+    Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken);
+
+    /// <exception cref="SlipwayException">The machine may still run.</exception>
+    Task CutPowerAsync(PairObservation pair, string node, CancellationToken cancellationToken);
 }

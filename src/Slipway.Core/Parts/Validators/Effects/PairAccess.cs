@@ -26,10 +26,16 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     /// <summary>A look may wait 10 seconds for the lock of a step.</summary>
     private static readonly TimeSpan s_lookDeadline = TimeSpan.FromSeconds(15);
 
+    private Dictionary<string, TimeSpan> Deadlines { get; init; } = [];
+
     public static PairAccess For(RunContext run) => new(run.Desired.Spec, run.Kubernetes, ValidatorClients.For(run));
 
     /// <summary>Gives a client as long to answer a look as to answer a step, so that a slow new holder does not look dead.</summary>
-    public PairAccess Patiently() => new(spec, kubernetes, clients, isPatient: true);
+    public PairAccess Patiently() => new(spec, kubernetes, clients, isPatient: true) { Deadlines = Deadlines };
+
+    /// <summary>Gives some nodes less time to answer a look. With no time at all, they are not asked.</summary>
+    public PairAccess WithDeadline(IEnumerable<string> nodes, TimeSpan deadline) =>
+        new(spec, kubernetes, clients, isPatient) { Deadlines = nodes.ToDictionary(node => node, _ => deadline) };
 
     public async Task<PairObservation> ObserveAsync(ValidatorSpec validator, CancellationToken cancellationToken) =>
         await ObserveAsync(validator, await ValidatorFacts.StatefulSetsAsync(kubernetes, cancellationToken), cancellationToken);
@@ -161,6 +167,12 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
             return member with { Problem = StopMarks.Reason };
         }
 
+        var deadline = Deadlines.GetValueOrDefault(member.Node, s_lookDeadline);
+        if (deadline == TimeSpan.Zero)
+        {
+            return member with { Problem = "its machine does not answer" };
+        }
+
         // The status of a container may be seconds old, so a pod that has started is always asked.
         var hasStarted = pod.FieldText("status", "phase") == "Running" || !PodJson.IsDown(pod);
         if (!hasStarted || pod.Field("metadata", "deletionTimestamp") is not null)
@@ -171,9 +183,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         try
         {
             return
-                (await ExecAsync("show", member, voteAccount, isPatient ? ["patiently"] : [], s_lookDeadline, cancellationToken)).Split(
-                    '\n'
-                )
+                (await ExecAsync("show", member, voteAccount, isPatient ? ["patiently"] : [], deadline, cancellationToken)).Split('\n')
                     is [{ Length: <= LongestRecord } record, var identity, var secret, var unstaked, ""]
                 ? member with
                 {

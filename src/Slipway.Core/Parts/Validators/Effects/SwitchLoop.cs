@@ -16,6 +16,7 @@ internal sealed class SwitchLoop(
     SwitchSteps steps,
     SwitchWaits waits,
     IdentityLock locks,
+    SwitchNotes notes,
     RunLog log,
     RunClock clock
 ) : IAsyncDisposable
@@ -42,12 +43,14 @@ internal sealed class SwitchLoop(
     private SlipwayException? _firstFailure;
     private IAsyncDisposable? _lock;
     private Backoff _backoff = clock.StartBackoff();
-    private string? _holder;
     private long? _letGoAt;
     private long _movedAt;
     private int _failures;
-    private bool _hasTaken;
     private bool _isFinished;
+
+    public string? Holder { get; private set; }
+
+    public bool HasTaken { get; private set; }
 
     private string Name => request.Validator.Name;
 
@@ -65,18 +68,18 @@ internal sealed class SwitchLoop(
                 continue;
             }
 
-            if (isLast || (_firstFailure is not null && _holder is not null && HasPassed(s_giveBack, _movedAt)))
+            if (isLast || (_firstFailure is not null && Holder is not null && HasPassed(s_giveBack, _movedAt)))
             {
-                throw SwitchFailures.WithOutcome(_firstFailure ?? SwitchFailures.NotReady(Name, _target, reason), Name, _holder);
+                throw SwitchFailures.WithOutcome(_firstFailure ?? SwitchFailures.NotReady(Name, _target, reason), Name, Holder);
             }
 
             waits.Report(_target, $"waiting to take the identity of {Name}", Timeout, reason);
             await _backoff.WaitAsync(cancellationToken);
         }
 
-        if (_firstFailure is not null && _holder != request.Target)
+        if (_firstFailure is not null && Holder != request.Target)
         {
-            throw SwitchFailures.WithOutcome(_firstFailure, Name, _holder);
+            throw SwitchFailures.WithOutcome(_firstFailure, Name, Holder);
         }
     }
 
@@ -104,11 +107,12 @@ internal sealed class SwitchLoop(
         }
         catch (SlipwayException error) when (error.Node == _target)
         {
-            // While a node has the identity, it goes back once at most.
-            var mayGoOn = _holder is null ? ++_failures < MostAttempts : _firstFailure is null && _fallback != _target;
+            // While a node has the identity, it goes back once at most, and never in a failover.
+            var mayGoBack = _firstFailure is null && _fallback != _target && request.Failover is null;
+            var mayGoOn = Holder is null ? ++_failures < MostAttempts : mayGoBack;
             if (_fallback is null || !mayGoOn)
             {
-                throw SwitchFailures.WithOutcome(error, Name, _holder);
+                throw SwitchFailures.WithOutcome(error, Name, Holder);
             }
 
             TurnBack(error);
@@ -118,9 +122,9 @@ internal sealed class SwitchLoop(
 
     private async Task<PairObservation> ObserveAsync(CancellationToken cancellationToken)
     {
-        var pair = await (_hasTaken ? pairs.Patiently() : pairs).ObserveAsync(request.Validator, cancellationToken);
-        _holder = pair.Voter?.Node;
-        _target = request.AcceptsAnyHolder && !_hasTaken ? _holder ?? _target : _target;
+        var pair = await (HasTaken ? pairs.Patiently() : pairs).ObserveAsync(request.Validator, cancellationToken);
+        Holder = pair.Voter?.Node;
+        _target = request.AcceptsAnyHolder && !HasTaken ? Holder ?? _target : _target;
         _memory.NoteLook(pair, _target);
         return pair;
     }
@@ -158,12 +162,13 @@ internal sealed class SwitchLoop(
             return null;
         }
 
+        await notes.BeginAsync(pair, move, cancellationToken);
         return await (
             move switch
             {
-                SwitchMove.FenceTarget => RestartAsync(pair, target, other, cancellationToken),
+                SwitchMove.FenceTarget => RestartAsync(pair, other, cancellationToken),
                 SwitchMove.FenceOther => FenceAsync(pair, other!, cancellationToken),
-                SwitchMove.DisplaceOther => DisplaceAsync(pair, target, other!, cancellationToken),
+                SwitchMove.DisplaceOther => DisplaceAsync(pair, other!, cancellationToken),
                 SwitchMove.Free => FreeAsync(pair, target, cancellationToken),
                 SwitchMove.HandOver => HandOverAsync(pair, target, other!, cancellationToken),
                 SwitchMove.Take => TakeAsync(pair, target, cancellationToken),
@@ -181,27 +186,29 @@ internal sealed class SwitchLoop(
     )
     {
         var term = steps.NextTerm(pair);
-        await steps.MarkSparesAsync(pair, Bystanders(pair, holder), term, cancellationToken);
+        await steps.MarkSparesAsync(pair, _memory.Bystanders(pair, holder, _target), term, cancellationToken);
         target = await steps.PrepareAsync(pair, target, term, cancellationToken);
-        var (window, obstacle) = await waits.AwaitWindowAsync(pair, _target, isUrgent: _firstFailure is not null, cancellationToken);
+        var isUrgent = _firstFailure is not null || request.Failover is not null;
+        var (window, obstacle) = await waits.AwaitWindowAsync(pair, _target, isUrgent, cancellationToken);
         if (window is null)
         {
             return await WaitOrTurnBackAsync(pair, obstacle!);
         }
 
         using var take = await steps.StartTakeAsync(pair, target, term, window, cancellationToken);
+        await ConfirmAsync(pair, holder, cancellationToken);
 
         // From here on nobody votes, so Ctrl-C must not come between the two steps.
         cancellationToken.ThrowIfCancellationRequested();
         NoteMove(holder);
         _letGoAt = clock.Time.GetTimestamp();
         var (_, history) = await steps.ReleaseAsync(pair, holder, _target, term, window.ForRelease(), CancellationToken.None);
-        _holder = null;
+        Holder = null;
 
         // Without a vote history of its identity the target must watch first, which is the move Take.
         if (history.Count > 0 && pair.IdentityFor(target) == pair.Identity)
         {
-            _hasTaken = true;
+            HasTaken = true;
             await steps.TakeAsync(pair, take, history, _letGoAt);
         }
 
@@ -214,7 +221,7 @@ internal sealed class SwitchLoop(
         var source = Handover.Find(pair).Source;
         var (term, history) = (source?.Record?.Term ?? steps.NextTerm(pair), (IReadOnlyList<string>)[]);
         pair = pair with { Identity = pair.IdentityFor(target) };
-        await steps.MarkSparesAsync(pair, Bystanders(pair, source), term, cancellationToken);
+        await steps.MarkSparesAsync(pair, _memory.Bystanders(pair, source, _target), term, cancellationToken);
         if (source != target)
         {
             target = await steps.PrepareAsync(pair, target, term, cancellationToken);
@@ -243,7 +250,7 @@ internal sealed class SwitchLoop(
 
         using var take = await steps.StartTakeAsync(pair, target, term, window, cancellationToken);
         NoteMove(target);
-        _hasTaken = true;
+        HasTaken = true;
         await steps.TakeAsync(pair, take, history, _letGoAt);
         return null;
     }
@@ -251,7 +258,7 @@ internal sealed class SwitchLoop(
     private async Task<string?> FreeAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
     {
         var term = steps.NextTerm(pair);
-        await steps.MarkSparesAsync(pair, Bystanders(pair, null), term, cancellationToken);
+        await steps.MarkSparesAsync(pair, _memory.Bystanders(pair, null, _target), term, cancellationToken);
         NoteMove(target);
         try
         {
@@ -264,27 +271,20 @@ internal sealed class SwitchLoop(
         }
     }
 
-    private async Task<string?> DisplaceAsync(
-        PairObservation pair,
-        PairMember target,
-        PairMember other,
-        CancellationToken cancellationToken
-    )
+    private async Task<string?> DisplaceAsync(PairObservation pair, PairMember other, CancellationToken cancellationToken)
     {
-        await steps.PrepareAsync(pair, target, steps.NextTerm(pair), cancellationToken);
+        await steps.PrepareAsync(pair, pair.On(_target)!, steps.NextTerm(pair), cancellationToken);
+        await ConfirmAsync(pair, other, cancellationToken);
         return await FenceAsync(pair, other, cancellationToken);
     }
 
-    private async Task<string?> RestartAsync(
-        PairObservation pair,
-        PairMember target,
-        PairMember? other,
-        CancellationToken cancellationToken
-    )
+    private async Task<string?> RestartAsync(PairObservation pair, PairMember? other, CancellationToken cancellationToken)
     {
-        if (_fallback is null && StateOf(pair, target) == MemberState.Silent)
+        var target = pair.On(_target)!;
+        if (StateOf(pair, target) == MemberState.Silent)
         {
-            await waits.ThrowIfVotingAsync(pair, target, other, cancellationToken);
+            await ConfirmAsync(pair, target, cancellationToken);
+            await (_fallback is null ? waits.ThrowIfVotingAsync(pair, target, other, cancellationToken) : Task.CompletedTask);
         }
 
         return await FenceAsync(pair, target, cancellationToken);
@@ -295,6 +295,11 @@ internal sealed class SwitchLoop(
         if (_memory.Fences == MostAttempts)
         {
             throw SwitchFailures.KeepsFailing(Name, member.Node);
+        }
+
+        if (request.Failover is { } failover && request.SwitchedOff.Contains(member.Node))
+        {
+            await failover.CutPowerAsync(pair, member.Node, cancellationToken);
         }
 
         NoteMove(member);
@@ -318,7 +323,7 @@ internal sealed class SwitchLoop(
         }
 
         await steps.RecordAsync(pair, cancellationToken);
-        if (_hasTaken)
+        if (HasTaken)
         {
             await waits.AwaitVotesAsync(pair, _target, canGoBack: CanTurnBack(pair), cancellationToken);
         }
@@ -379,14 +384,8 @@ internal sealed class SwitchLoop(
         (_movedAt, _backoff) = (clock.Time.GetTimestamp(), clock.StartBackoff());
     }
 
-    private List<PairMember> Bystanders(PairObservation pair, PairMember? source) =>
-        [
-            .. pair.Members.Where(member =>
-                member != source
-                && member.Node != _target
-                && StateOf(pair, member) is MemberState.Starting or MemberState.Spare or MemberState.Released
-            ),
-        ];
+    private Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken) =>
+        request.Failover?.ConfirmAsync(pair, member, cancellationToken) ?? Task.CompletedTask;
 
     private bool HasPassed(TimeSpan span, long since) => clock.Time.GetElapsedTime(since) >= span;
 

@@ -305,7 +305,7 @@ internal sealed class ValidatorRpc(
     private async Task<long?> AskReceivedAsync(CancellationToken cancellationToken) =>
         (await AskAsync("getMaxShredInsertSlot", "[]", ValidatorAnswers.Slot, cancellationToken)).Value?.Slots;
 
-    private async Task<long?> AskSlotAsync(CancellationToken cancellationToken) =>
+    public async Task<long?> AskSlotAsync(CancellationToken cancellationToken) =>
         (await AskEpochAsync(cancellationToken)).Value?.AbsoluteSlot;
 
     /// <summary>Without a slot it would answer for the last final one, which lies in the former epoch for some seconds.</summary>

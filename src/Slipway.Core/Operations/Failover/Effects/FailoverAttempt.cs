@@ -1,0 +1,187 @@
+using Slipway.Core.Daemon;
+using Slipway.Core.Failures;
+using Slipway.Core.Operating;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Validators;
+using Slipway.Core.Validators.Effects;
+
+namespace Slipway.Core.Failover.Effects;
+
+/// <summary>
+/// Examines a validator whose tally has reached its limit, and then starts the switch, calls for a person, or does nothing.
+/// </summary>
+internal sealed class FailoverAttempt(
+    ValidatorSpec validator,
+    OperationRunner runner,
+    PairAccess pairs,
+    ICluster kubernetes,
+    IPowerFence? fence,
+    Action<ValidatorNews> tell
+)
+{
+    /// <summary>
+    /// A node without a pulse gets this long to answer by Kubernetes or by Talos. A look waits 2 seconds for a frozen client.
+    /// </summary>
+    private static readonly TimeSpan s_answer = TimeSpan.FromSeconds(4);
+
+    /// <summary>A switch that cannot go on ends after this long, and the daemon judges anew.</summary>
+    private static readonly TimeSpan s_mostWait = TimeSpan.FromMinutes(2);
+
+    private string Name => validator.Name;
+
+    public async Task<AttemptResult> RunAsync(VoteTally tally, CancellationToken cancellationToken)
+    {
+        List<string> pulseless = [.. validator.Nodes.Except(tally.Pulses.Keys)];
+        var looking = pairs.WithDeadline(pulseless, s_answer).ObserveAsync(validator, cancellationToken);
+        var probing = pulseless is [var node] ? AnswersAsync(node, cancellationToken) : Task.FromResult(true);
+        await Task.WhenAll(looking, probing);
+        var (pair, last) = (await looking, await FindLastSwitchAsync(cancellationToken));
+        if (FailoverRule.FindOutage(validator, pair, tally, last) is not { } outage)
+        {
+            return AttemptResult.Declined;
+        }
+
+        var spare = (await pairs.RpcAsync(outage.Target, cancellationToken)).WithoutWitness().AskStatusAsync(cancellationToken);
+        var lasts = FailoverGuard.LastsAsync(outage, pairs, pair, cancellationToken);
+        await Task.WhenAll(spare, lasts);
+        if (!await lasts || (await spare).State != ValidatorState.CaughtUp)
+        {
+            return AttemptResult.Unproven;
+        }
+
+        var isLost = !await probing && pair.On(pulseless[0]) is { Problem: not null };
+        var objection = FailoverRule.FindObjection(validator, pair, outage, last) ?? await FindObjectionAsync(isLost, cancellationToken);
+        if (objection is not null)
+        {
+            Tell(NewsKind.NeedsPerson, $"{Name} needs a person: {outage.Reason}, but {objection}.", outage, isLost);
+            return AttemptResult.Declined;
+        }
+
+        var deed = (isLost ? $"cut the power of {outage.From} and " : "") + $"move the identity of {Name} to {outage.Target}";
+        if (validator.Failover == FailoverMode.Report)
+        {
+            Tell(NewsKind.WouldFailOver, $"With 'failover: on' the daemon would now {deed}, because {outage.Reason}.", outage, isLost);
+            return AttemptResult.Declined;
+        }
+
+        tell(new(NewsKind.FailingOver, Name, $"Failover: the daemon is about to {deed}, because {outage.Reason}."));
+        return await RunUnlockedAsync(run => SwitchAsync(run, outage, isLost, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>Once the validator works again, a switch that did not end well no longer stands in the way of the next failover.</summary>
+    /// <returns>True when no entry was open.</returns>
+    public async Task<bool> NoteRecoveryAsync(VoteTally tally, CancellationToken cancellationToken)
+    {
+        if (await FindLastSwitchAsync(cancellationToken) is not { } last || !last.IsOpen())
+        {
+            return true;
+        }
+
+        // A holder that stands still votes too.
+        if ((await pairs.ObserveAsync(validator, cancellationToken)).Voter is { } voter && tally.Replays(voter.Node))
+        {
+            await RunUnlockedAsync(CloseAsync, cancellationToken);
+        }
+
+        return false;
+
+        async Task<bool> CloseAsync(RunContext run)
+        {
+            await IdentitySwitch.For(run).NoteRecoveryAsync(validator, cancellationToken);
+            return true;
+        }
+    }
+
+    private async Task<AttemptResult> SwitchAsync(RunContext run, Outage outage, bool isLost, CancellationToken cancellationToken)
+    {
+        var guard = FailoverGuard.For(run, outage, fence);
+        var request = new SwitchRequest(validator, outage.Target)
+        {
+            Reason = outage.Reason,
+            Failover = guard,
+            FencesSilent = true,
+            Silent = outage.Kind == OutageKind.NoVotes ? [outage.From!] : [],
+            SwitchedOff = isLost ? [outage.From!] : [],
+        };
+        try
+        {
+            await IdentitySwitch.For(run).MoveAsync(request, cancellationToken);
+        }
+        catch (SlipwayException error) when (guard.WasCalledOff)
+        {
+            tell(new(NewsKind.CalledOff, Name, $"The failover of {Name} is called off: {error.Message}."));
+            return AttemptResult.Declined;
+        }
+        catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested)
+        {
+            var cause = error.Found is { } found ? $"{error.Message}: {found}" : error.Message;
+            var mayStillRun = isLost || (error.Reason == FailureReason.Unsafe && error.Node == outage.From && outage.From != outage.Target);
+            Tell(NewsKind.NeedsPerson, $"{Name} needs a person: the failover has failed: {cause}.", outage, mayStillRun);
+            return SwitchFailures.IsOfApi(error) ? AttemptResult.Declined : AttemptResult.Failed;
+        }
+
+        var advice = isLost ? $" Take a new snapshot of etcd before you switch {outage.From} on again." : "";
+        tell(new(NewsKind.FailedOver, Name, $"Failover done: {outage.Target} is the holder of {Name}.{advice}"));
+        return AttemptResult.Switched;
+    }
+
+    /// <summary>
+    /// The key in the spec is the approval. Neither another run nor a full disk under the journal may hold a failover up.
+    /// </summary>
+    private Task<T> RunUnlockedAsync<T>(Func<RunContext, Task<T>> change, CancellationToken cancellationToken)
+    {
+        var options = runner.Options with { Drain = new() { RestartWindow = new() { Timeout = s_mostWait } } };
+        var unattended = runner with { Approver = new YesApprover(), Options = options };
+        return unattended.RunUnlockedAsync(new(new Plan([], []), new RunPhases()), change, cancellationToken);
+    }
+
+    private async Task<string?> FindObjectionAsync(bool isLost, CancellationToken cancellationToken)
+    {
+        if (isLost && fence is null)
+        {
+            return "that machine does not answer, and the daemon has no command to cut its power";
+        }
+
+        return await new DaemonRecords(kubernetes).FindAsync(cancellationToken) is { Pause: not null } ? "the daemon is paused" : null;
+    }
+
+    private async Task<SwitchEntry?> FindLastSwitchAsync(CancellationToken cancellationToken) =>
+        await new SwitchHistory(kubernetes).ReadAsync(validator, cancellationToken) is [var last, ..] ? last : null;
+
+    private async Task<bool> AnswersAsync(string node, CancellationToken cancellationToken)
+    {
+        using var deadline = new CancellationTokenSource(s_answer, runner.Ports.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        try
+        {
+            return await IdentityOperations.AnswersAsync(runner.ReadOnlyContext(), node, linked.Token);
+        }
+        catch (Exception error) when (error is SlipwayException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
+    private void Tell(NewsKind kind, string text, Outage outage, bool isLost)
+    {
+        var step = isLost ? $"Make sure that the machine {outage.From} is switched off, then run:" : $"To vote on {outage.Target}, run:";
+        var command = $"slipway validator switch {Name}{(isLost ? " --switched-off" : "")} --to {outage.Target}";
+        tell(new(kind, Name, $"{text} {step}") { Command = command });
+    }
+}
+
+internal enum AttemptResult
+{
+    /// <summary>The spare does not confirm the outage yet.</summary>
+    Unproven,
+
+    /// <summary>There is no outage, or the daemon leaves it alone for now.</summary>
+    Declined,
+
+    Switched,
+
+    Failed,
+}

@@ -1,0 +1,112 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using Slipway.Core.Daemon;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>Keeps a validator's last switches in a ConfigMap. Who holds the identity never depends on it.</summary>
+internal sealed class SwitchHistory(ICluster kubernetes)
+{
+    private const string Key = "switches.json";
+
+    private const int MostEntries = 10;
+
+    /// <returns>The newest entry comes first. A damaged list counts as empty.</returns>
+    public async Task<IReadOnlyList<SwitchEntry>> ReadAsync(ValidatorSpec validator, CancellationToken cancellationToken)
+    {
+        var text = (await kubernetes.GetAsync(Map(validator, "").Id, cancellationToken)).FieldText("data", Key);
+        try
+        {
+            return [.. JsonSerializer.Deserialize(text ?? "[]", SwitchJson.Default.SwitchEntryArray)?.OfType<SwitchEntry>() ?? []];
+        }
+        catch (JsonException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>
+    /// Adds an entry. One attempt at a failover replaces the last, so that a night of attempts pushes out no other entry.
+    /// </summary>
+    public async Task AddAsync(ValidatorSpec validator, SwitchEntry entry, CancellationToken cancellationToken)
+    {
+        var former = (await ReadAsync(validator, cancellationToken)).SkipWhile(last =>
+            entry.IsFailover && last.IsFailover && last.IsOpen() && last.To == entry.To
+        );
+        await WriteAsync(validator, former.Prepend(entry), cancellationToken);
+    }
+
+    /// <summary>Replaces the entry that has the same time.</summary>
+    public async Task UpdateAsync(ValidatorSpec validator, SwitchEntry entry, CancellationToken cancellationToken)
+    {
+        var entries = await ReadAsync(validator, cancellationToken);
+        await WriteAsync(validator, entries.Select(other => other.Time == entry.Time ? entry : other), cancellationToken);
+    }
+
+    private async Task WriteAsync(ValidatorSpec validator, IEnumerable<SwitchEntry> entries, CancellationToken cancellationToken)
+    {
+        var text = JsonSerializer.Serialize([.. entries.Take(MostEntries)], SwitchJson.Default.SwitchEntryArray);
+        await kubernetes.ApplyAsync(Map(validator, text), cancellationToken);
+    }
+
+    private static Manifest Map(ValidatorSpec validator, string text) =>
+        PolicyJson.Object("v1", "ConfigMap", validator.Namespace, $"{validator.Name}-switches", "data", new JsonObject { [Key] = text });
+}
+
+/// <summary>Writes the entry of one switch. Only a failover depends on it, so any other switch goes on when it cannot be written.</summary>
+internal sealed class SwitchNotes(SwitchRequest request, SwitchHistory history, RunLog log, TimeProvider time)
+{
+    private SwitchEntry? _entry;
+
+    /// <summary>This call comes before each move, and writes the entry before the first one that may move the identity.</summary>
+    public async Task BeginAsync(PairObservation pair, SwitchMove move, CancellationToken cancellationToken)
+    {
+        if (_entry is not null || move == SwitchMove.Finish)
+        {
+            return;
+        }
+
+        var (source, unseen) = Handover.Find(pair);
+        var from = source?.Node ?? (unseen is [var first, ..] ? first.Node : request.Failover?.From);
+        _entry = new(time.GetUtcNow(), from, request.Target, request.Reason, DaemonRecords.User)
+        {
+            IsFailover = request.Failover is not null,
+        };
+        var adding = history.AddAsync(request.Validator, _entry, cancellationToken);
+        await (_entry.IsFailover ? adding : TryAsync(adding));
+    }
+
+    public Task EndAsync(SwitchResult result, string? holder, CancellationToken cancellationToken) =>
+        _entry is null
+            ? Task.CompletedTask
+            : TryAsync(history.UpdateAsync(request.Validator, _entry with { Result = result, Holder = holder }, cancellationToken));
+
+    private async Task TryAsync(Task writing)
+    {
+        try
+        {
+            await writing;
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            log.Notice($"could not note this switch for the status page: {error.Message}", warning: true);
+        }
+    }
+}
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web,
+    UseStringEnumConverter = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    WriteIndented = true
+)]
+[JsonSerializable(typeof(SwitchEntry[]))]
+internal sealed partial class SwitchJson : JsonSerializerContext;
