@@ -9,14 +9,15 @@ using Slipway.Core.Spec;
 namespace Slipway.Cli.Serving;
 
 /// <summary>
-/// Takes part in the election while this daemon may repair and sees its cluster.
-/// It gives the Lease back, so it stops after the repairs.
+/// Takes part in the election while this daemon watches votes, or may repair and sees its cluster.
+/// It gives the Lease back, so it stops after repairs and failovers.
 /// </summary>
 internal sealed partial class DaemonLeader(
     Leadership leadership,
     WatchedCluster cluster,
     DriftWatcher watcher,
     RepairService repairs,
+    FailoverService failovers,
     TimeProvider time,
     ILogger<DaemonLeader> log
 ) : BackgroundService
@@ -25,7 +26,7 @@ internal sealed partial class DaemonLeader(
 
     private readonly Gauge _leads = Metrics
         .WithCustomRegistry(watcher.Metrics.Registry)
-        .CreateGauge("slipway_leader", "1 when this daemon is the one that repairs.");
+        .CreateGauge("slipway_leader", "1 when this daemon is the one that repairs and fails over.");
 
     /// <summary>The term in which a check found nothing left but this daemon's own node; null when the last check did not.</summary>
     private volatile Handover? _handover;
@@ -54,31 +55,33 @@ internal sealed partial class DaemonLeader(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        SessionLease? session = null;
         while (!stoppingToken.IsCancellationRequested)
         {
-            // The last good session stays: a spec that is being edited must not cost a run its leadership.
-            if (cluster.Borrow() is { } current)
-            {
-                await (session?.DisposeAsync() ?? ValueTask.CompletedTask);
-                session = current;
-            }
-
+            await using var session = cluster.BorrowLastGood();
             var observes = session?.Session.Spec.Daemon.Policy == DaemonPolicy.Observe;
-            var wish =
-                observes || watcher.Problem is not null ? LeaderWish.StayOut
-                : _handover is { } due && due.Term == leadership.Term ? LeaderWish.HandOver
-                : LeaderWish.Lead;
+            var wish = ChooseWish(session?.Session.Spec);
             await StepAsync(session, wish);
             var pause = wish == LeaderWish.StayOut && !observes && !State.Leads ? s_untilFit : leadership.Pause;
             await Task.Delay(pause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await using (session)
-        {
-            await StepAsync(session, LeaderWish.StayOut);
-        }
+        await using var last = cluster.BorrowLastGood();
+        await StepAsync(last, LeaderWish.StayOut);
     }
+
+    private LeaderWish ChooseWish(ClusterSpec? spec) =>
+        spec switch
+        {
+            null => LeaderWish.StayOut,
+            _ when failovers.IsActing => LeaderWish.Lead,
+
+            // Checks are slow or fail beside a dead machine, which is just when a failover needs its leader.
+            _ when spec.Daemon.Policy == DaemonPolicy.Observe || watcher.Problem is not null => failovers.NeedsLeader(spec)
+                ? LeaderWish.Lead
+                : LeaderWish.StayOut,
+            _ when _handover is { } due && due.Term == leadership.Term => LeaderWish.HandOver,
+            _ => LeaderWish.Lead,
+        };
 
     /// <summary>Is not cancelled: a Lease that was taken unnoticed would not be given back.</summary>
     private async Task StepAsync(SessionLease? session, LeaderWish wish)

@@ -45,6 +45,7 @@ internal sealed class DriftMetrics
         Repairs = new RepairMetrics(factory);
         Certificates = new CertificateMetrics(factory);
         Checks = factory.CreateCounter("slipway_checks_total", "Checks that have ended, failed ones too.");
+        Failovers = factory.CreateCounter("slipway_failovers_total", "Failovers that this daemon has completed.", "pair");
         BrokenWatches = factory.CreateGauge("slipway_broken_watches", "Watches that failed and are retried.");
         FailedChecks = factory.CreateCounter("slipway_failed_checks_total", "Checks that failed with an error.");
     }
@@ -54,6 +55,8 @@ internal sealed class DriftMetrics
     public Counter Checks { get; }
 
     public Counter FailedChecks { get; }
+
+    public Counter Failovers { get; }
 
     public Gauge BrokenWatches { get; }
 

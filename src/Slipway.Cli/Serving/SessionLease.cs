@@ -29,8 +29,10 @@ internal sealed class SessionLease : IAsyncDisposable
     /// <summary>False once all leases of the session have ended.</summary>
     public bool IsSessionOpen => Volatile.Read(ref _shared.Leases) > 0;
 
-    /// <summary>For gathering facts over the open connections. The session's own method would connect to Kubernetes anew.</summary>
-    public RunContext ReadOnlyContext() => (Session with { Clusters = _shared }).ReadOnlyContext();
+    /// <summary>This copy of the session uses the open connections. The session itself would connect to Kubernetes anew.</summary>
+    public ClusterSession Connected => Session with { Clusters = _shared };
+
+    public RunContext ReadOnlyContext() => Connected.ReadOnlyContext();
 
     /// <summary>Returns another lease of the same session. This one must not have ended.</summary>
     public SessionLease Share() => new(_shared);

@@ -44,6 +44,7 @@ internal sealed class ValidatorMetrics
             Many("lacks_own_block", "1 while it stands before its own block; run 'slipway validator switch'.", ["pair"], (report, _) =>
                 report.LacksOwnBlock ? [([report.Pair ?? ""], 1)] : []
             ),
+            One("stopped", "1 from 'slipway validator stop' to 'slipway validator start'.", report => report.StoppedOnPurpose ? 1 : null),
             Many("disk_size_bytes", "Size of a data disk of its node.", ["disk"], (report, _) => OfDisks(report, disk => disk.SizeBytes)),
             Many("disk_free_bytes", "Free space on a data disk of its node.", ["disk"], (report, _) =>
                 OfDisks(report, disk => disk.FreeBytes)

@@ -48,11 +48,34 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
     private volatile StateFolder? _folder;
     private volatile LastCheck? _last;
     private OpenSession? _open;
+    private SessionLease? _lastGood;
+    private long? _loadingSince;
 
     /// <summary>Gets the result of each check, with the context that holds its facts.</summary>
     public Func<RunContext, ClusterStatus, CancellationToken, Task>? Review { get; set; }
 
     public bool HasKeys => sessions.HasKeys;
+
+    /// <summary>The files have failed to load for this long.</summary>
+    public TimeSpan TimeWithoutGoodSpec
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _loadingSince is { } since ? _time.GetElapsedTime(since) : TimeSpan.Zero;
+            }
+        }
+    }
+
+    /// <summary>This method lends a session also while the spec has errors: a typo must cost neither leadership nor a failover.</summary>
+    public SessionLease? BorrowLastGood()
+    {
+        lock (_gate)
+        {
+            return _lastGood?.Share();
+        }
+    }
 
     /// <summary>Lends the open session; the caller must dispose the lease. Null while the spec is being loaded or has errors.</summary>
     public SessionLease? Borrow()
@@ -128,6 +151,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
             TaskScheduler.Default
         );
         await CloseAsync();
+        await KeepAsLastGoodAsync(null);
     }
 
     private void PollFiles(CancellationToken cancellationToken)
@@ -143,7 +167,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
 
     private async Task<OpenSession> LoadAsync(CancellationToken cancellationToken)
     {
-        // First, so that nobody works by a spec that is gone, also when the new one has errors.
+        // First, so that no check works by a spec that is gone, also when the new one has errors.
         await CloseAsync();
         var files = new SpecFiles();
         (_files, _mustReload) = (files, false);
@@ -157,6 +181,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
             }
         );
         await using var lease = new SessionLease(session);
+        OpenSession open;
         lock (_gate)
         {
             // A check that hung on a file has timed out, and the next one may have loaded the spec.
@@ -165,7 +190,24 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
             _sessions.RemoveAll(other => !other.IsSessionOpen);
             _sessions.Add(lease);
             context.Output.Redactor.Replace(_sessions.SelectMany(other => other.Session.Secrets));
-            return _open;
+            open = _open;
+        }
+
+        // Without its file a session gets new secrets, which the cluster refuses.
+        if (!HasKeys || File.Exists(session.Desired.SecretsPath))
+        {
+            await KeepAsLastGoodAsync(lease);
+        }
+
+        return open;
+    }
+
+    private ValueTask KeepAsLastGoodAsync(SessionLease? lease)
+    {
+        lock (_gate)
+        {
+            (var former, _lastGood, _loadingSince) = (_lastGood, lease?.Share(), null);
+            return former?.DisposeAsync() ?? ValueTask.CompletedTask;
         }
     }
 
@@ -174,6 +216,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
         watches.Suspend();
         lock (_gate)
         {
+            _loadingSince ??= _time.GetTimestamp();
             (var closed, _open, _last) = (_open, null, null);
             return closed?.Lease.DisposeAsync() ?? ValueTask.CompletedTask;
         }

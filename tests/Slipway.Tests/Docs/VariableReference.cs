@@ -17,6 +17,7 @@ internal static partial class VariableReference
             "as `--request-timeout`, such as `1m`: the time for one answer of a node or of Kubernetes; else 10 s for most. Connecting "
                 + "to a node gets half of it; calls to Kubernetes never get less than by default."
         ),
+        ("SLIPWAY_WEBHOOK_URL", "URL of the [webhook](../failover.md#get-messages) of `serve`, unless `--webhook-file` is given"),
         ("SLIPWAY_HELM", $"path of helm; {Search}"),
         ("SLIPWAY_KUBECTL", $"path of kubectl, for `hubble ui`; {Search}"),
         ("SLIPWAY_CILIUM", $"path of Cilium's CLI, for `verify --connectivity-test`; {Search}"),

@@ -19,6 +19,7 @@ using Slipway.Cli.Serving;
 using Slipway.Core.Daemon.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
+using Slipway.MachineConfig;
 
 namespace Slipway.Cli.Commands.Clusters;
 
@@ -57,6 +58,8 @@ internal sealed class ServeCommand : SlipwayCommand
         HelpName = "/var/run/secrets",
     };
 
+    private readonly FailoverOptions _failover = new();
+
     public ServeCommand()
         : base("serve", "Watch a cluster until stopped: report differences from the spec, and repair them if daemon.policy allows it")
     {
@@ -70,7 +73,7 @@ internal sealed class ServeCommand : SlipwayCommand
             }
         });
         Options.Add(_listen);
-        AddOptions(_interval, _lease, _runsOn, _serviceAccounts);
+        AddOptions(_interval, _lease, _runsOn, _serviceAccounts, _failover.Fence, _failover.FenceTimeout, _failover.WebhookFile);
         Subcommands.Add(new ServeManifestCommand());
     }
 
@@ -98,6 +101,7 @@ internal sealed class ServeCommand : SlipwayCommand
             ThrowIfGoneOnceRead(session.Spec.SecretsFile, "secrets");
         }
 
+        var (fence, webhookUrl) = (_failover.ReadFence(context), await _failover.ReadWebhookAsync(context, cancellationToken));
         var listen = ParseListen(context.Get(_listen)!)!;
         ThrowIfTaken(listen);
         // The other builders read and watch appsettings.json in the working folder, which may be somebody else's.
@@ -149,10 +153,11 @@ internal sealed class ServeCommand : SlipwayCommand
             provider.GetRequiredService<WatchedCluster>(),
             provider.GetRequiredService<DriftWatcher>(),
             provider.GetRequiredService<RepairService>(),
+            provider.GetRequiredService<FailoverService>(),
             time,
             provider.GetRequiredService<ILogger<DaemonLeader>>()
         ));
-        // Services stop in the opposite order: the repairs before their leader.
+        // Services stop in the opposite order: failovers and repairs before their leader.
         builder.Services.AddHostedService(provider => provider.GetRequiredService<DaemonLeader>());
         builder.Services.AddSingleton(provider => new RepairService(
             context,
@@ -162,6 +167,7 @@ internal sealed class ServeCommand : SlipwayCommand
             provider.GetRequiredService<ILogger<RepairService>>()
         ));
         builder.Services.AddHostedService(provider => provider.GetRequiredService<RepairService>());
+        AddFailover(builder.Services, context, leadership, fence, webhookUrl);
 
         await using var host = builder.Build();
         host.Services.GetRequiredService<WatchedCluster>().Review = host.Services.GetRequiredService<DaemonLeader>().ReviewAsync;
@@ -195,6 +201,35 @@ internal sealed class ServeCommand : SlipwayCommand
 
         await host.RunAsync(cancellationToken);
         return ExitCodes.Ok;
+    }
+
+    private static void AddFailover(
+        IServiceCollection services,
+        CommandContext context,
+        Leadership leadership,
+        FenceCommand? fence,
+        Sensitive? webhookUrl
+    )
+    {
+        var time = context.Environment.Time;
+        if (webhookUrl is not null)
+        {
+            services.AddSingleton(provider => new Webhook(webhookUrl, time, provider.GetRequiredService<ILogger<Webhook>>()));
+            services.AddHostedService(provider => provider.GetRequiredService<Webhook>());
+        }
+
+        services.AddSingleton(provider =>
+        {
+            var cluster = provider.GetRequiredService<WatchedCluster>();
+            var announcer = new Announcer(
+                provider.GetService<Webhook>(),
+                provider.GetRequiredService<DriftWatcher>().Metrics.Failovers,
+                context.Output.Redactor,
+                provider.GetRequiredService<ILogger<Announcer>>()
+            );
+            return new FailoverService(cluster, () => new(context, cluster, leadership, fence, announcer), webhookUrl is not null, time);
+        });
+        services.AddHostedService(provider => provider.GetRequiredService<FailoverService>());
     }
 
     private static IPEndPoint? ParseListen(string text)

@@ -1,0 +1,86 @@
+using System.CommandLine;
+using Slipway.Cli.Input;
+using Slipway.Cli.Serving;
+using Slipway.MachineConfig;
+
+namespace Slipway.Cli.Commands.Clusters;
+
+/// <summary>These options give the daemon its fence and its webhook. Both are checked at the start, long before they are needed.</summary>
+internal sealed class FailoverOptions
+{
+    public Option<string?> Fence { get; } =
+        new("--fence-command")
+        {
+            Description = "path of a program that cuts a machine's power in a failover; it gets the node's name and address",
+            HelpName = "program",
+        };
+
+    public Option<TimeSpan?> FenceTimeout { get; } =
+        DurationOption.Named(
+            "--fence-timeout",
+            "time after which that program is killed and counts as failed (default 60s)",
+            TimeSpan.FromSeconds(1),
+            TimeSpan.FromMinutes(10)
+        );
+
+    public Option<string?> WebhookFile { get; } =
+        new("--webhook-file")
+        {
+            Description = $"file with the URL of a Slack or Discord webhook for news of validators (default: {Webhook.Variable})",
+            HelpName = "file",
+        };
+
+    public FenceCommand? ReadFence(CommandContext context)
+    {
+        if (context.Get(Fence) is not { } program)
+        {
+            return null;
+        }
+
+        return program.Length > 0 && FenceCommand.IsExecutable(context.FullPath(program))
+            ? new(context.FullPath(program), context.Get(FenceTimeout) ?? TimeSpan.FromMinutes(1), context.Environment.Time)
+            : throw TextFiles.Bad(
+                Fence.Name,
+                "names no file that this user may execute",
+                "the path of a program, without arguments",
+                "write the command into a script, and run 'chmod +x' on it"
+            );
+    }
+
+    /// <summary>This method passes the fence on to a daemon in a pod.</summary>
+    public IEnumerable<string> ListPodArguments(CommandContext context)
+    {
+        if (context.Get(Fence) is { } program)
+        {
+            yield return program.StartsWith('/') && !program.Any(char.IsWhiteSpace)
+                ? $"{Fence.Name}={program}"
+                : throw TextFiles.Bad(Fence.Name, "is no full path", "the path of a program in the image, such as /usr/local/bin/fence");
+        }
+
+        if (context.Get(FenceTimeout) is { } timeout)
+        {
+            yield return $"{FenceTimeout.Name}={(int)timeout.TotalSeconds}s";
+        }
+    }
+
+    public async Task<Sensitive?> ReadWebhookAsync(CommandContext context, CancellationToken cancellationToken) =>
+        context.Get(WebhookFile) switch
+        {
+            null => context.Environment.Variable(Webhook.Variable) is { Length: > 0 } text ? ParseUrl(Webhook.Variable, text) : null,
+
+            // The error about a missing file would quote a URL that was given in its place.
+            var file when file.Length == 0 || file.Contains("://", StringComparison.Ordinal) => throw TextFiles.Bad(
+                WebhookFile.Name,
+                "names no file",
+                $"a file with the URL, or the URL in {Webhook.Variable}"
+            ),
+            var file => ParseUrl(file, await TextFiles.ReadAsync(context, file, cancellationToken)),
+        };
+
+    private static Sensitive ParseUrl(string source, string text) =>
+        !text.Trim().Any(char.IsWhiteSpace)
+        && Uri.TryCreate(text.Trim(), UriKind.Absolute, out var url)
+        && url is { Scheme: "https" or "http", UserInfo: "" }
+            ? new(url.AbsoluteUri)
+            : throw TextFiles.Bad(source, "does not hold the URL of a webhook", "one https:// or http:// URL without a user name");
+}

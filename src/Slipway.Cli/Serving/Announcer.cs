@@ -1,0 +1,62 @@
+using Microsoft.Extensions.Logging;
+using Prometheus;
+using Slipway.Cli.Output;
+using Slipway.Core.Failover;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Spec;
+
+namespace Slipway.Cli.Serving;
+
+/// <summary>This class brings the news of validators to the log, the metrics and the webhook, without secrets.</summary>
+internal sealed partial class Announcer(Webhook? webhook, Counter failovers, Redactor redactor, ILogger<Announcer> log) : IReporter
+{
+    public void NoteWatch(ValidatorSpec validator)
+    {
+        // Prometheus sees the first failover as an increase only if it has seen the zero.
+        failovers.WithLabels(validator.Name).Publish();
+        var mode = validator.Failover.ToString().ToLowerInvariant();
+        Log(LogLevel.Information, $"watching the votes of {validator.Name}; failover: {mode}");
+    }
+
+    public void Note(ValidatorNews news)
+    {
+        if (news.Kind == NewsKind.FailedOver)
+        {
+            failovers.WithLabels(news.Validator).Inc();
+        }
+
+        var level = news.Kind switch
+        {
+            NewsKind.NeedsPerson => LogLevel.Error,
+            NewsKind.ResumedVoting => LogLevel.Information,
+            _ => LogLevel.Warning,
+        };
+        Log(level, $"{news.Text} {news.Command}".TrimEnd());
+    }
+
+    public void Send(string cluster, ValidatorNews news)
+    {
+        var name = SimulationWatch.IsSimulated ? $"{cluster} (simulated)" : cluster;
+        webhook?.Post(WebhookBody.Write(name, news with { Text = redactor.Redact(news.Text) }));
+    }
+
+    public void Warn(string text) => Log(LogLevel.Warning, text);
+
+    public void Report(RunEvent runEvent)
+    {
+        if (runEvent is Notice notice)
+        {
+            Log(notice.IsWarning ? LogLevel.Warning : LogLevel.Information, $"during a failover: {notice.Message}");
+        }
+    }
+
+    private void Log(LogLevel level, string text)
+    {
+        var redacted = redactor.Redact(text);
+        LogNews(level, redacted);
+    }
+
+    [LoggerMessage(Message = "{News}")]
+    private partial void LogNews(LogLevel level, string news);
+}

@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Hosting;
+using Slipway.Core.Spec;
+
+namespace Slipway.Cli.Serving;
+
+/// <summary>This service keeps a <see cref="VoteLoop"/> running for each validator that the last good spec wants watched.</summary>
+internal sealed class FailoverService(WatchedCluster cluster, Func<VoteLoop> createLoop, bool hasWebhook, TimeProvider time)
+    : BackgroundService
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<string, (VoteLoop Loop, Task Running)> _loops = [];
+
+    /// <summary>A failover has begun to change the cluster, so the daemon must not give its Lease back.</summary>
+    public bool IsActing => _loops.Values.Any(one => one.Loop.IsActing);
+
+    public bool NeedsLeader(ClusterSpec spec) => cluster.HasKeys && spec.Validators.Any(IsWatched);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            await StartLoopsAsync(stoppingToken);
+            await Task.Delay(s_interval, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await Task.WhenAll(_loops.Values.Select(one => one.Running));
+    }
+
+    private async Task StartLoopsAsync(CancellationToken cancellationToken)
+    {
+        await using var lease = cluster.BorrowLastGood();
+        foreach (var validator in lease?.Session.Spec.Validators.Where(IsWatched) ?? [])
+        {
+            if (!_loops.TryGetValue(validator.Name, out var known) || known.Running.IsCompleted)
+            {
+                var loop = createLoop();
+                _loops[validator.Name] = (loop, loop.RunAsync(spec => FindAgain(spec, validator), cancellationToken));
+            }
+        }
+    }
+
+    /// <summary>The slots that a loop has counted say nothing about another account or another chain.</summary>
+    private ValidatorSpec? FindAgain(ClusterSpec spec, ValidatorSpec first) =>
+        spec.Validators.FirstOrDefault(now =>
+            IsWatched(now) && (now.Name, now.VoteAccount, now.Cluster) == (first.Name, first.VoteAccount, first.Cluster)
+        );
+
+    private bool IsWatched(ValidatorSpec validator) =>
+        validator.VoteAccount is not null && (hasWebhook || validator.Failover != FailoverMode.Off);
+}

@@ -1,0 +1,55 @@
+using Slipway.Core.Failover;
+
+namespace Slipway.Cli.Serving;
+
+/// <summary>
+/// This class lets one of several daemons send the news of a validator, which all of them see. Where a daemon cannot know that another
+/// has sent a message, it sends it too.
+/// </summary>
+/// <param name="takeover">A standby leads at most this long after its leader has died.</param>
+internal sealed class NewsRelay(Action<ValidatorNews> send, TimeSpan takeover, TimeProvider time)
+{
+    private (ValidatorNews News, long Since)? _held;
+
+    /// <summary>
+    /// This daemon has told of a silence while it was cut off. The leader may have seen none, and would not tell its end.
+    /// </summary>
+    private bool _owesEnd;
+
+    public void Pass(ValidatorNews news, DaemonRole role)
+    {
+        if (role == DaemonRole.Standby && !(_owesEnd && news.Kind == NewsKind.ResumedVoting))
+        {
+            _held = (news, time.GetTimestamp());
+            return;
+        }
+
+        _held = null;
+        _owesEnd = news.Kind switch
+        {
+            NewsKind.StoppedVoting => role == DaemonRole.CutOff,
+            NewsKind.ResumedVoting => false,
+            _ => _owesEnd,
+        };
+        send(news);
+    }
+
+    /// <summary>This call sends the last news if it was left to a leader that may have been dead already.</summary>
+    public void CatchUp(DaemonRole role)
+    {
+        if (role != DaemonRole.Standby && _held is { } held && time.GetElapsedTime(held.Since) <= takeover)
+        {
+            Pass(held.News, role);
+        }
+    }
+}
+
+internal enum DaemonRole
+{
+    Leader,
+
+    Standby,
+
+    /// <summary>The daemon cannot read the Lease, so it does not know whether anybody leads.</summary>
+    CutOff,
+}

@@ -1,0 +1,166 @@
+using Slipway.Cli.Commands;
+using Slipway.Core.Daemon.Effects;
+using Slipway.Core.Failover;
+using Slipway.Core.Failover.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Spec;
+
+namespace Slipway.Cli.Serving;
+
+/// <summary>This loop steps one <see cref="VoteWatch"/>, lets it act within the leader's term, and outlasts its errors.</summary>
+internal sealed class VoteLoop(
+    CommandContext context,
+    WatchedCluster cluster,
+    Leadership leadership,
+    IPowerFence? fence,
+    Announcer announcer
+) : ILeader
+{
+    /// <summary>A series of this many errors calls for a person.</summary>
+    private const int LastingErrors = 5;
+
+    /// <summary>A standby takes over after the six pauses of the Lease and up to two of its own. The rest is for slow answers.</summary>
+    private const int PausesToTakeOver = 10;
+
+    private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(2);
+
+    /// <summary>A series ends after this long without an error. One good step proves little, because most steps only count.</summary>
+    private static readonly TimeSpan s_seriesEnd = TimeSpan.FromMinutes(3);
+
+    private static readonly TimeSpan s_longestEdit = TimeSpan.FromMinutes(10);
+
+    private readonly TimeProvider _time = context.Environment.Time;
+    private string _clusterName = "";
+    private FailoverMode? _mode;
+    private (int Count, long Last) _errors;
+    private bool _wasSpecBroken;
+    private volatile bool _isActing;
+
+    /// <summary>The present step began in this term. It is null on a standby.</summary>
+    private CancellationToken? _term;
+
+    public bool IsActing => _isActing;
+
+    string ILeader.Name => leadership.State.Me;
+
+    private VoteWatch Watch => field ??= new(fence, Tell, _time);
+
+    private NewsRelay Relay => field ??= new(news => announcer.Send(_clusterName, news), leadership.Pause * PausesToTakeOver, _time);
+
+    private DaemonRole Role =>
+        _term switch
+        {
+            _ when !cluster.HasKeys || leadership.State.Problem is not null => DaemonRole.CutOff,
+            null => DaemonRole.Standby,
+            _ => DaemonRole.Leader,
+        };
+
+    /// <param name="find">The loop ends when this finds no validator. It is asked between steps, so no edit interrupts a failover.</param>
+    public async Task RunAsync(Func<ClusterSpec, ValidatorSpec?> find, CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            await using var lease = cluster.BorrowLastGood();
+            if (lease is null || find(lease.Session.Spec) is not { } validator)
+            {
+                return;
+            }
+
+            (_clusterName, _term) = (lease.Session.Spec.Name, leadership.Term);
+            Relay.CatchUp(Role);
+            TellOfSpec(validator);
+            var pause = cluster.HasKeys ? await StepAsync(validator, lease, cancellationToken) : s_retry;
+            await Task.Delay(pause, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>A failover plans no reboot.</summary>
+    void ILeader.ThrowIfOwnNodeGoesDown(PlannedAction action) { }
+
+    /// <summary>This check reads the clocks, because the term's token is cancelled late in a process that was frozen.</summary>
+    Task ILeader.BeforeEffectAsync(string runFolder)
+    {
+        _isActing = true;
+        return _term is not null && leadership.Term == _term ? Task.CompletedTask : throw new OperationCanceledException();
+    }
+
+    private async Task<TimeSpan> StepAsync(ValidatorSpec validator, SessionLease lease, CancellationToken cancellationToken)
+    {
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _term ?? CancellationToken.None);
+        try
+        {
+            var runner = lease.Connected.Operations(context, announcer);
+            runner = runner with { Ports = runner.Ports with { Leader = this }, Note = _ => { }, Warn = announcer.Warn };
+            return await Watch.StepAsync(validator, runner, leads: _term is not null, linked.Token);
+        }
+#pragma warning disable CA1031 // Any error may be temporary; the next step tries again.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            if (!linked.IsCancellationRequested)
+            {
+                CountError(validator.Name, error);
+            }
+            else if (_isActing)
+            {
+                CallPerson(validator.Name, "its failover was interrupted, and goes on only when a daemon leads again");
+            }
+
+            return s_retry;
+        }
+        finally
+        {
+            _isActing = false;
+        }
+    }
+
+    private void TellOfSpec(ValidatorSpec validator)
+    {
+        var name = validator.Name;
+        if (cluster.HasKeys && _mode != validator.Failover)
+        {
+            announcer.NoteWatch(validator);
+        }
+        else if (_mode is null)
+        {
+            var text = $"This daemon has no keys of the cluster, so it cannot see the votes of {name} or fail over. Run one with the keys.";
+            Tell(new(NewsKind.NeedsPerson, name, text));
+        }
+
+        // The certificates of the last good session last a day.
+        var isSpecBroken = cluster.HasKeys && cluster.TimeWithoutGoodSpec >= s_longestEdit;
+        if (isSpecBroken && !_wasSpecBroken)
+        {
+            var text = $"The daemon cannot load its spec, and watches {name} by the last good one for less than a day. To see why, run:";
+            Tell(new(NewsKind.NeedsPerson, name, text) { Command = "slipway validate" });
+        }
+
+        (_mode, _wasSpecBroken) = (validator.Failover, isSpecBroken);
+    }
+
+    private void CountError(string name, Exception error)
+    {
+        _errors = (_time.GetElapsedTime(_errors.Last) < s_seriesEnd ? _errors.Count + 1 : 1, _time.GetTimestamp());
+        if (_errors.Count == 1)
+        {
+            announcer.Warn($"could not watch {name}, retrying: {error.Message}");
+        }
+        else if (_errors.Count == LastingErrors)
+        {
+            CallPerson(name, $"the daemon keeps failing to watch it or to fail over: {error.Message.TrimEnd('.')}");
+        }
+    }
+
+    private void CallPerson(string name, string reason)
+    {
+        var text = $"{name} needs a person: {reason}. To see its nodes, run:";
+        Tell(new(NewsKind.NeedsPerson, name, text) { Command = $"slipway validator status {name}" });
+    }
+
+    private void Tell(ValidatorNews news)
+    {
+        announcer.Note(news);
+        Relay.Pass(news, Role);
+    }
+}

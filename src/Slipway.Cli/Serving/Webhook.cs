@@ -1,0 +1,84 @@
+using System.Net;
+using System.Text;
+using System.Threading.Channels;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Slipway.MachineConfig;
+
+namespace Slipway.Cli.Serving;
+
+/// <summary>This service posts messages in their order from a queue, so that a dead receiver delays nothing else.</summary>
+/// <param name="url">Errors and answers may quote it, so the log gets only their codes.</param>
+internal sealed partial class Webhook(Sensitive url, TimeProvider time, ILogger<Webhook> log) : BackgroundService
+{
+    public const string Variable = "SLIPWAY_WEBHOOK_URL";
+
+    public const int MostWaiting = 32;
+
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan s_lastChance = TimeSpan.FromSeconds(2);
+
+    private static readonly int[] s_retrySeconds = [2, 10, 30, 60];
+
+    private readonly Channel<string> _queue = Channel.CreateBounded<string>(
+        new BoundedChannelOptions(MostWaiting) { FullMode = BoundedChannelFullMode.DropOldest },
+        _ => LogLost(log, "too many messages wait")
+    );
+
+    public void Post(string body) => _queue.Writer.TryWrite(body);
+
+    /// <summary>The messages that wait get a moment to go out.</summary>
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        _queue.Writer.TryComplete();
+        var sending = ExecuteTask ?? Task.CompletedTask;
+        await sending.WaitAsync(s_lastChance, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await base.StopAsync(cancellationToken);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        // A redirect would turn the POST into a GET, whose success delivers nothing.
+        using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false }) { Timeout = s_timeout };
+        http.DefaultRequestHeaders.Add("User-Agent", "slipway");
+        await foreach (var body in _queue.Reader.ReadAllAsync(stoppingToken))
+        {
+            var failure = await SendAsync(http, body, stoppingToken);
+            for (var retry = 0; failure is { IsTransient: true } && retry < s_retrySeconds.Length; retry++)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(s_retrySeconds[retry]), time, stoppingToken);
+                failure = await SendAsync(http, body, stoppingToken);
+            }
+
+            if (failure is not null)
+            {
+                LogLost(log, failure.Reason);
+            }
+        }
+    }
+
+    private async Task<Failure?> SendAsync(HttpClient http, string body, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, url.Reveal());
+            request.Content = new StringContent(body, Encoding.UTF8, "application/json");
+            using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            var isTransient = answer.StatusCode is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError;
+            return answer.IsSuccessStatusCode ? null : new($"it answered with status {(int)answer.StatusCode}", isTransient);
+        }
+#pragma warning disable CA1031 // An error of a hosted service would end the daemon.
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+#pragma warning restore CA1031
+        {
+            var cause = error is HttpRequestException failed ? $" ({failed.HttpRequestError})" : "";
+            return new($"it did not answer{cause}", IsTransient: true);
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "the webhook did not get a message: {Problem}; check its URL and its receiver")]
+    private static partial void LogLost(ILogger log, string problem);
+
+    private sealed record Failure(string Reason, bool IsTransient);
+}

@@ -1,0 +1,42 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Slipway.Core.Failover;
+
+namespace Slipway.Cli.Serving;
+
+/// <summary>This class writes one JSON body for both Slack and Discord. Each reads its own fields, and ignores the others.</summary>
+internal static class WebhookBody
+{
+    /// <summary>Discord refuses more than 2,000 characters. This leaves room for a command, also if each character counts twice.</summary>
+    private const int LongestText = 800;
+
+    public static string Write(string cluster, ValidatorNews news)
+    {
+        var text = Shorten($"Cluster {cluster}: {news.Text}");
+        string[] parts = news.Command is { } command ? [text, command] : [text];
+        return new JsonObject
+        {
+            ["text"] = EscapeForSlack(string.Join('\n', parts)),
+            ["mrkdwn"] = false,
+            ["unfurl_links"] = false,
+            ["unfurl_media"] = false,
+            // Discord cannot turn markdown off, but it leaves a block of code as it is.
+            ["content"] = string.Join('\n', parts.Select(part => $"```\n{part.Replace('`', '\'')}\n```")),
+            ["allowed_mentions"] = new JsonObject { ["parse"] = new JsonArray() },
+        }.ToJsonString();
+    }
+
+    /// <summary>This makes one line, and cuts its middle: the end says what a person must check before the command.</summary>
+    private static string Shorten(string text)
+    {
+        const int Half = LongestText / 2;
+        var letters = text.EnumerateRunes().Select(letter => Rune.IsControl(letter) ? new Rune(' ') : letter).ToList();
+        return letters.Count <= LongestText
+            ? string.Concat(letters)
+            : $"{string.Concat(letters.Take(Half))} … {string.Concat(letters.TakeLast(Half))}";
+    }
+
+    /// <summary>Slack makes mentions and links from angle brackets, and decodes only these three entities.</summary>
+    private static string EscapeForSlack(string text) =>
+        new StringBuilder(text).Replace("&", "&amp;").Replace("<", "&lt;").Replace(">", "&gt;").ToString();
+}
