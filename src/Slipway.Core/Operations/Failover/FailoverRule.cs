@@ -85,6 +85,10 @@ internal static class FailoverRule
             _ => null,
         };
 
+    /// <summary>Tells whether the holder that a failover has made misses its own votes. That takes no spare to see.</summary>
+    public static bool WasInVain(SwitchEntry last, PairObservation pair, VoteTally tally) =>
+        last.IsFailover && last.IsOpen() && pair.Voter?.Node == last.To && tally.MissesVotes(last.To);
+
     private static bool WouldGoBack(Outage outage, SwitchEntry last) => outage.Kind != OutageKind.NoHolder && outage.From == last.To;
 
     private static string? FindLeaver(SwitchEntry? last) => last?.IsOpen() == true ? last.From : null;

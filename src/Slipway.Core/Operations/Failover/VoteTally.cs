@@ -20,18 +20,20 @@ internal sealed class VoteTally
 
     private readonly Dictionary<string, Count> _counts = [];
 
+    private bool _hasLostPulse;
+
     /// <summary>These nodes have answered the last look.</summary>
     public IReadOnlyDictionary<string, Pulse> Pulses { get; private set; } = new Dictionary<string, Pulse>();
 
-    /// <summary>The last look has shown a vote that no node had shown before, and no node that replays misses the votes.</summary>
+    /// <summary>The last look has shown a recent vote that no node had shown before, and no node that replays misses the votes.</summary>
     public bool HasNewVote { get; private set; }
 
     public bool IsSilent => Pulses.Keys.Any(MissesVotes);
 
     public bool IsSuspect => IsSilent || Pulses.Keys.Any(Stands);
 
-    /// <summary>A count is on its way to the limit, so it is worth looking more often.</summary>
-    public bool IsCounting => Pulses.Keys.Any(node => _counts[node] is { Passed: > 0, Silent: >= Limit / 2 and < Limit });
+    /// <summary>A node has just fallen silent, or a count is on its way to the limit, so it is worth looking more often.</summary>
+    public bool IsCounting => _hasLostPulse || Pulses.Keys.Any(node => _counts[node] is { Passed: > 0, Silent: >= Limit / 2 and < Limit });
 
     public bool Replays(string node) => Pulses.ContainsKey(node) && _counts[node].Passed > 0;
 
@@ -56,8 +58,9 @@ internal sealed class VoteTally
             _counts[node] = pulse.HasStake ? new(pulse, passed[node], silent, standing) : new(pulse, passed[node], 0, 0);
         }
 
+        _hasLostPulse = Pulses.Keys.Except(pulses.Keys).Any();
         Pulses = pulses;
-        HasNewVote = !IsSilent && pulses.Values.Any(pulse => pulse.LastVote > newest);
+        HasNewVote = !IsSilent && pulses.Values.Any(pulse => pulse.LastVote > newest && pulse.Slot - pulse.LastVote < Limit);
     }
 
     /// <summary>Starts all counts again, because a new holder does not answer for the silence of the last one.</summary>

@@ -41,6 +41,11 @@ internal sealed class FailoverAttempt(
         var (pair, last) = (await looking, await FindLastSwitchAsync(cancellationToken));
         if (FailoverRule.FindOutage(validator, pair, tally, last) is not { } outage)
         {
+            if (last is not null && FailoverRule.WasInVain(last, pair, tally))
+            {
+                TellOfFailedTarget($"{Name} needs a person: the failover to {last.To} did not help.", last.To);
+            }
+
             return AttemptResult.Declined;
         }
 
@@ -108,7 +113,11 @@ internal sealed class FailoverAttempt(
         };
         try
         {
-            await IdentitySwitch.For(run).MoveAsync(request, cancellationToken);
+            if (!await IdentitySwitch.For(run).MoveAsync(request, cancellationToken))
+            {
+                tell(new(NewsKind.CalledOff, Name, $"The failover of {Name} is called off: {outage.Target} is the holder already."));
+                return AttemptResult.Switched;
+            }
         }
         catch (SlipwayException error) when (guard.WasCalledOff)
         {
@@ -118,8 +127,15 @@ internal sealed class FailoverAttempt(
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested)
         {
             var cause = error.Found is { } found ? $"{error.Message}: {found}" : error.Message;
-            var mayStillRun = isLost || (error.Reason == FailureReason.Unsafe && error.Node == outage.From && outage.From != outage.Target);
-            Tell(NewsKind.NeedsPerson, $"{Name} needs a person: the failover has failed: {cause}.", outage, mayStillRun);
+            var text = $"{Name} needs a person: the failover has failed: {cause}.";
+            if (error.Node == outage.Target)
+            {
+                TellOfFailedTarget(text, outage.Target);
+                return AttemptResult.Failed;
+            }
+
+            var mayStillRun = isLost || (error.Reason == FailureReason.Unsafe && error.Node == outage.From);
+            Tell(NewsKind.NeedsPerson, text, outage, mayStillRun);
             return SwitchFailures.IsOfApi(error) ? AttemptResult.Declined : AttemptResult.Failed;
         }
 
@@ -163,6 +179,13 @@ internal sealed class FailoverAttempt(
         {
             return false;
         }
+    }
+
+    /// <summary>The line names no node, so the switch chooses the one that is best when the person runs it.</summary>
+    private void TellOfFailedTarget(string text, string target)
+    {
+        var step = $"Make sure that the machine {validator.Nodes.FirstOrDefault(node => node != target, target)} is running, then run:";
+        tell(new(NewsKind.NeedsPerson, Name, $"{text} {step}") { Command = $"slipway validator switch {Name}" });
     }
 
     private void Tell(NewsKind kind, string text, Outage outage, bool isLost)

@@ -31,7 +31,8 @@ internal sealed class IdentitySwitch(
         );
     }
 
-    public async Task MoveAsync(SwitchRequest request, CancellationToken cancellationToken)
+    /// <returns>False when it has found the identity at its place.</returns>
+    public async Task<bool> MoveAsync(SwitchRequest request, CancellationToken cancellationToken)
     {
         // A look at a dead machine takes its whole deadline. An operator's word that it is off is still checked that way.
         var looks = request.Failover is null ? pairs : pairs.WithDeadline(request.SwitchedOff, TimeSpan.Zero);
@@ -48,6 +49,7 @@ internal sealed class IdentitySwitch(
         }
 
         await notes.EndAsync(SwitchResult.Done, loop.Holder, cancellationToken);
+        return loop.HasTaken;
     }
 
     /// <summary>Gives an identity without a holder to a node. It waits for every member, and leaves a holder that shows up alone.</summary>
@@ -86,16 +88,20 @@ internal sealed class IdentitySwitch(
     /// <summary>
     /// Closes the entry of a switch that did not end well, now that the validator works. Its holder may still lack a record.
     /// </summary>
+    /// <exception cref="SlipwayException">The holder is not seen to work.</exception>
     public async Task NoteRecoveryAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
         if (
             await history.ReadAsync(validator, cancellationToken) is [var last, ..]
             && last.IsOpen()
-            && await pairs.ObserveAsync(validator, cancellationToken) is { Voter: not null } pair
+            && await pairs.ObserveAsync(validator, cancellationToken) is { Voter.Node: var holder } pair
         )
         {
             await steps.RecordAsync(pair, cancellationToken);
+
+            // The vote that the caller has seen may have been the last one of the former holder.
+            await waits.AwaitVotesAsync(pair, holder, canGoBack: true, cancellationToken);
             await history.UpdateAsync(validator, last with { HasRecovered = true }, cancellationToken);
         }
     }

@@ -270,8 +270,6 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         Report(holder, "waiting until the cluster counts its votes", limit, null);
         if (await PollAsync(WatchAsync, limit, cancellationToken) is { } problem)
         {
-            // This throws while the Kubernetes API is away, which says nothing about the holder.
-            await kubernetes.NodesAsync(cancellationToken);
             throw SwitchFailures.NoVotes(pair, holder, problem, stands);
         }
 
@@ -287,6 +285,9 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         {
             if (await rpc.FindVotesAsync(pair.VoteAccount!, token) is not { } votes)
             {
+                // This throws while the Kubernetes API is away, which says nothing about the holder, and may have hidden its pod.
+                await kubernetes.NodesAsync(token);
+                rpc = await pairs.RpcAsync(holder, token);
                 return "its validator does not tell the last vote";
             }
 
