@@ -7,7 +7,7 @@ using Slipway.Core.Layouts;
 
 namespace Slipway.Cli.Serving;
 
-/// <summary>Answers requests for the status page. The filters are read only while somebody looks, so an idle daemon pays nothing.</summary>
+/// <summary>Answers requests for the status page. Filters and switches are read only while somebody looks.</summary>
 internal sealed class StatusEndpoint(
     DriftWatcher watcher,
     RepairService repairs,
@@ -28,14 +28,16 @@ internal sealed class StatusEndpoint(
         + "style-src 'unsafe-inline'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     private readonly Lock _gate = new();
-    private (Task<IReadOnlyList<NodeFilterReport>?> Reports, long Started)? _read;
+    private Reading? _read;
 
     public async Task AnswerAsync(HttpContext http)
     {
-        var filters = await Filters().WaitAsync(http.RequestAborted);
+        var read = Read();
+        await read.Whole.WaitAsync(http.RequestAborted);
         var status = new StatusContent(watcher.Latest, watcher.Problem, repairs.State)
         {
-            Filters = filters,
+            Filters = await read.Filters,
+            Pairs = await read.Pairs,
             OtherLeader = leader.State is { Leads: false } state ? state.Leader : null,
         };
         var page = new StatusPage(status, redactor, time.GetUtcNow()).Render();
@@ -45,16 +47,16 @@ internal sealed class StatusEndpoint(
         await http.Response.WriteAsync(page, http.RequestAborted);
     }
 
-    private Task<IReadOnlyList<NodeFilterReport>?> Filters()
+    private Reading Read()
     {
         lock (_gate)
         {
-            if (_read is not { } read || (read.Reports.IsCompleted && time.GetElapsedTime(read.Started) > s_fresh))
+            if (_read is not { } read || (read.Whole.IsCompleted && time.GetElapsedTime(read.Started) > s_fresh))
             {
-                _read = read = (Task.Run(ReadFiltersAsync), time.GetTimestamp());
+                _read = read = new(Task.Run(ReadFiltersAsync), Task.Run(ReadPairsAsync), time.GetTimestamp());
             }
 
-            return read.Reports;
+            return read;
         }
     }
 
@@ -68,5 +70,19 @@ internal sealed class StatusEndpoint(
 
         var nodes = session.Spec.Nodes.Where(node => AgentConfigJson.IsWanted(session.Spec, node));
         return await new FilterReader(session.Fleet, time).ReadWithinAsync(nodes, s_patience);
+    }
+
+    private async Task<PairHistory[]> ReadPairsAsync()
+    {
+        await using var lease = cluster.BorrowLastGood();
+        using var patience = new CancellationTokenSource(s_patience, time);
+        var kubernetes = cluster.HasKeys ? lease?.Kubernetes : null;
+        var voting = lease?.Session.Spec.Validators.Where(validator => validator.VoteAccount is not null) ?? [];
+        return await Task.WhenAll(voting.Select(validator => PairHistory.ReadAsync(validator, kubernetes, patience.Token)));
+    }
+
+    private sealed record Reading(Task<IReadOnlyList<NodeFilterReport>?> Filters, Task<PairHistory[]> Pairs, long Started)
+    {
+        public Task Whole { get; } = Task.WhenAll(Filters, Pairs);
     }
 }

@@ -19,6 +19,8 @@ internal sealed record StatusContent(ClusterView? View, string? Problem, RepairS
     /// <summary>Null when they could not be asked.</summary>
     public IReadOnlyList<NodeFilterReport>? Filters { get; init; }
 
+    public IReadOnlyList<PairHistory> Pairs { get; init; } = [];
+
     /// <summary>The daemon that makes the repairs, if it is another than this one.</summary>
     public string? OtherLeader { get; init; }
 }
@@ -99,6 +101,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
                 {Section("stopped", "Failed repairs", Repairs.Failures.Select(Card))}
                 {Section("running", "Run in progress", new[] { Repairs.Running }.OfType<RepairRun>().Select(Card))}
                 {Section("validators", "Validators", Validators.Select(Card), small: true, isOld)}
+                {Section("switches", "Holders and last switches", status.Pairs.Select(Card))}
                 {Section("drift", "Differences from the spec", Drifts.OrderBy(drift => drift.Since).Select(Card), isOld: isOld)}
                 {Section("held", "Not repaired now", Repairs.Held.Where(IsNoApproval).Select(Card))}
                 {Section("parts", "Cluster", parts.Select(Card), small: true, isOld)}
@@ -129,7 +132,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
         status switch
         {
             { View: null } or { Problem: not null } => ("warn", "State unknown"),
-            _ when Validators.Count(report => !IsWell(report)) is > 0 and var count => (
+            _ when Validators.Count(report => !IsWell(report) && !report.StoppedOnPurpose) is > 0 and var count => (
                 "bad",
                 $"{Count(count, "validator is", "validators are")} not well"
             ),
@@ -148,6 +151,10 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
                 "warn",
                 $"{Count(count, "filter has", "filters have")} a problem"
             ),
+            _ when Validators.Count(report => report.StoppedOnPurpose) is > 0 and var count => (
+                "info",
+                $"{Count(count, "validator is", "validators are")} stopped on purpose"
+            ),
             _ when status.View.Status.NotChecked is not null => ("good", "The checked parts match the spec"),
             _ => ("good", "The cluster matches its spec"),
         };
@@ -162,8 +169,16 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
         ];
 
     private string Checked() =>
-        $"Policy {Repairs.Policy.ToString().ToLowerInvariant()}{(Repairs.Policy == DaemonPolicy.Observe ? ": changes nothing" : "")}. "
+        $"Policy {Repairs.Policy.ToString().ToLowerInvariant()}{DescribePolicy()}. "
         + (status.View is { } view ? $"Last check: {Time(view.Time)}." : "");
+
+    private string DescribePolicy() =>
+        Repairs.Policy switch
+        {
+            DaemonPolicy.Observe when status.Pairs.Any(pair => pair.Validator.Failover == FailoverMode.On) => ": repairs nothing",
+            DaemonPolicy.Observe => ": changes nothing",
+            _ => "",
+        };
 
     private bool IsNoApproval(HeldRepair held) => !Repairs.Approvals.Any(request => request.Node == held.Target);
 
@@ -221,7 +236,12 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
 
     private string Card(ValidatorReport report) =>
         Card(
-            IsWell(report) ? "good" : "bad",
+            report switch
+            {
+                { StoppedOnPurpose: true } => "none",
+                _ when IsWell(report) => "good",
+                _ => "bad",
+            },
             report.Node,
             ValidatorsView.Health(report) + (report.Delinquent == true ? ", delinquent" : ""),
             Values(
@@ -229,6 +249,8 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
                 ("behind", Number(report.SlotsBehind)),
                 ("pod", report.Pod?.State),
                 ("role", ValidatorsView.Role(report)),
+                ("client", ValidatorsView.Client(report)),
+                ("identity", report.Identity),
                 (
                     "next leader slot",
                     report.SecondsToLeaderSlot is { } seconds
@@ -237,6 +259,31 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
                 )
             ) + Lines(ValidatorsView.Notes(report), "soft")
         );
+
+    private string Card(PairHistory pair)
+    {
+        var (name, mode) = (pair.Validator.Name, pair.Validator.Failover);
+        var holders = Validators.Where(report => report.Pair == name && report.Role == ValidatorRoles.Holder).Select(report => report.Node);
+
+        // A switch shows at once, but the validators are asked less often.
+        var holder = pair.Switches is [var last, ..] && last.Time > status.View?.ValidatorsTime ? last.Holder : string.Join(", ", holders);
+        var obstacle = mode != FailoverMode.Off && pair.Obstacle is { } reason ? $"No failover now: {reason}." : null;
+        return Card(
+            obstacle is null ? "info" : "warn",
+            name,
+            $"failover: {mode.ToString().ToLowerInvariant()}",
+            Values(("holder", holder is { Length: > 0 } ? holder : "not seen"), ("vote account", pair.Validator.VoteAccount))
+                + Lines([obstacle])
+                + Lines(pair.Switches?.Select(Describe) ?? ["Its switches could not be read."], "soft")
+        );
+    }
+
+    private string Describe(SwitchEntry entry)
+    {
+        var (kind, source) = (entry.IsFailover ? "failover" : "switch", entry.From is null ? "" : $" from {entry.From}");
+        var result = entry.Result.ToString().ToLowerInvariant();
+        return $"{Time(entry.Time)}: {kind}{source} to {entry.To} by {entry.By}, {result}. Reason: {entry.Reason}.";
+    }
 
     private string Card(NodeFilterReport report)
     {

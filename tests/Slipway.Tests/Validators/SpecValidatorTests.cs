@@ -128,6 +128,20 @@ public sealed class SpecValidatorTests
         Assert.Contains("connections to its Service are refused", (await folder.Run("validate")).Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("[w1]", "on", true)]
+    [InlineData("[w1]", "report", true)]
+    [InlineData("[w1]", "off", false)]
+    [InlineData("[w1, w2]", "on", false)]
+    public async Task A_failover_without_a_spare_gets_a_warning(string nodes, string mode, bool warns)
+    {
+        using var folder = new CommandFolder(Spec.Replace("[w1, w2]", nodes, StringComparison.Ordinal) + $"    failover: {mode}");
+
+        var run = await folder.Run("validate");
+
+        Assert.Equal((0, warns), (run.ExitCode, run.Error.Contains("no node can take over", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void A_patch_adds_to_the_pod_and_keeps_what_is_there()
     {

@@ -14,7 +14,7 @@ internal sealed class PauseCommand : SlipwayCommand
     private readonly Option<string?> _reason = new("--reason") { Description = "why, for colleagues; 'slipway status' shows it" };
 
     public PauseCommand()
-        : base("pause", "Stop the repairs of 'slipway serve' until 'slipway resume'; it goes on watching")
+        : base("pause", "Stop the repairs and failovers of 'slipway serve' until 'slipway resume'; it goes on watching")
     {
         _reason.Validators.Add(result =>
         {

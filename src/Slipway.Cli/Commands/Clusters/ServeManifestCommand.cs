@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output;
+using Slipway.Cli.Serving;
 using Slipway.Core.Daemon;
 using Slipway.Core.Daemon.Effects;
 using Slipway.Core.Planning;
@@ -39,9 +40,17 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         Description = "only observe, by read-only service accounts; the pods get no key of the cluster, and check less",
     };
 
+    private readonly Option<string?> _variablesFrom = new("--variables-from")
+    {
+        Description = $"your Secret in {DaemonManifest.Namespace} whose keys become variables, such as {Webhook.Variable}",
+        HelpName = "secret",
+    };
+
+    private readonly FailoverOptions _failover = new();
+
     public ServeManifestCommand()
         : base("manifest", "Print the Kubernetes objects that run 'slipway serve' in the cluster; contacts no cluster") =>
-        AddOptions(_image, _nodes, _withSecrets, _withoutKeys);
+        AddOptions(_image, _nodes, _withSecrets, _withoutKeys, _variablesFrom, _failover.Fence, _failover.FenceTimeout);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
@@ -70,7 +79,12 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         };
         var name = context.Settings.File is null or TextFiles.StandardInput ? GlobalOptions.DefaultFile : Path.GetFileName(input.File);
         var nodes = ChosenNodes.Select(session.Spec, [], context.Get(_nodes) ?? []);
-        var manifest = new DaemonManifest(session.Spec, image, files.Read(name, input.Text), nodes) { IsKeyless = isKeyless };
+        var manifest = new DaemonManifest(session.Spec, image, files.Read(name, input.Text), nodes)
+        {
+            IsKeyless = isKeyless,
+            Arguments = [.. _failover.ListPodArguments(context)],
+            VariablesFrom = context.Get(_variablesFrom) is { } secret ? CheckedText.SecretName(_variablesFrom.Name, secret) : null,
+        };
         if (isKeyless)
         {
             ThrowIfKeysAreNeeded(input.File, session.Desired, manifest.Files);
@@ -163,6 +177,10 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         if (manifest.IsKeyless)
         {
             output.Warn($"without the cluster's keys the daemon does not check {KeylessCheck.LeftOut}");
+            if (manifest.VariablesFrom is not null || manifest.Spec.Validators.Any(validator => validator.Failover != FailoverMode.Off))
+            {
+                output.Warn("without the keys it cannot fail over or tell a webhook of votes; for that, leave out --without-keys");
+            }
         }
         else if (manifest.Replicas == 1)
         {

@@ -18,6 +18,9 @@ tests:
       - {series: 'slipway_repairs_held{reason="operator"}', values: "2x100 0x19"}
       - {series: 'slipway_repairs_held{reason="window"}', values: "3x120"}
       - {series: 'slipway_repairs_stopped', values: "0x120"}
+      # A stop on purpose.
+      - {series: 'slipway_validator_up{node="w3"}', values: "0x120"}
+      - {series: 'slipway_validator_stopped{node="w3"}', values: "1x120"}
       # A quick restart.
       - {series: 'slipway_validator_up{node="w1"}', values: "1x10 0x3 1x106"}
       - {series: 'slipway_validator_caught_up{node="w1"}', values: "1x10 stale _x3 0x5 1x99"}

@@ -90,12 +90,12 @@ groups:
   - name: slipway-validators
     rules:
       - alert: ValidatorDown
-        expr: slipway_validator_up == 0
+        expr: slipway_validator_up == 0 unless slipway_validator_stopped == 1
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "the validator of {{ $labels.node }} does not answer"
-          description: "It is stopped, still starts, or cannot be asked. Run: slipway validator status {{ $labels.node }}"
+          description: "It has ended, still starts, or cannot be asked. Run: slipway validator status {{ $labels.node }}"
       - alert: ValidatorDelinquent
         expr: slipway_validator_delinquent == 1
         for: 1m

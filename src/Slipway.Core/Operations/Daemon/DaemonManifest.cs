@@ -37,6 +37,12 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
     /// <summary>True for a daemon that has <see cref="ReaderAccounts"/> in place of the cluster's keys.</summary>
     internal bool IsKeyless { get; init; }
 
+    /// <summary>'slipway serve' gets these arguments too.</summary>
+    internal IReadOnlyList<string> Arguments { get; init; } = [];
+
+    /// <summary>The keys of this Secret become variables. The operator makes it.</summary>
+    internal string? VariablesFrom { get; init; }
+
     /// <summary>A second replica on the same node would be of no use.</summary>
     public int Replicas => Math.Min(2, Nodes.Count > 0 ? Nodes.Count : Spec.ControlPlanes.Count());
 
@@ -155,7 +161,7 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
                     )
                 ),
             },
-            ["containers"] = PolicyJson.List(CreateContainer()),
+            ["containers"] = PolicyJson.List(WithOperatorSettings(CreateContainer())),
             ["volumes"] = PolicyJson.List(
                 new JsonObject
                 {
@@ -185,6 +191,24 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
         return pod;
     }
 
+    private JsonObject WithOperatorSettings(JsonObject container)
+    {
+        foreach (var argument in Arguments)
+        {
+            container["args"]!.AsArray().Add((JsonNode)EscapeVariables(argument));
+        }
+
+        if (VariablesFrom is not null)
+        {
+            container["envFrom"] = PolicyJson.List(new JsonObject { ["secretRef"] = new JsonObject { ["name"] = VariablesFrom } });
+        }
+
+        return container;
+    }
+
+    /// <summary>Kubernetes would put a variable in the place of $(NAME).</summary>
+    private static string EscapeVariables(string argument) => argument.Replace("$", "$$", StringComparison.Ordinal);
+
     private JsonObject CreateContainer() =>
         new()
         {
@@ -192,8 +216,7 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
             ["image"] = Image,
             ["args"] = PolicyJson.Texts(
                 "serve",
-                // Kubernetes would put a variable in the place of $(NAME).
-                $"--file={SpecFolder}/{Files[0].Path.Replace("$", "$$", StringComparison.Ordinal)}",
+                $"--file={SpecFolder}/{EscapeVariables(Files[0].Path)}",
                 // Everybody may write to an emptyDir itself, so Slipway would refuse it.
                 $"--state-dir={StateVolume}/state",
                 $"--listen={(HasIpv6 ? "[::]" : "0.0.0.0")}:{Port}",

@@ -85,6 +85,11 @@ internal static class SpecValidatorFindings
             };
         }
 
+        if (validator is { Failover: not FailoverMode.Off, Nodes.Count: < 2 })
+        {
+            yield return Warning("failover", "without a spare no node can take over", "a voteAccount and two nodes, or failover: off");
+        }
+
         if (validator.HasRpcService && pod.Arguments.IsRpcOnLoopback)
         {
             yield return Warning(

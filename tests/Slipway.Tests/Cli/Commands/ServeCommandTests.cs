@@ -43,6 +43,25 @@ public sealed class ServeCommandTests
         Assert.DoesNotContain(password, run.Out + run.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("--fence-command", "plain", "may execute")]
+    [InlineData("--fence-command", ".", "may execute")]
+    [InlineData("--fence-command", "/bin/true -P TOKEN", "without arguments")]
+    [InlineData("--webhook-file", "plain", "does not hold the URL")]
+    [InlineData("--webhook-file", "https://hooks.example/TOKEN", "names no file")]
+    public async Task A_fence_or_webhook_that_cannot_work_is_refused_at_the_start_and_not_quoted(string option, string value, string says)
+    {
+        using var folder = new CommandFolder();
+        var token = $"{Guid.NewGuid():N}";
+        await File.WriteAllTextAsync(folder.At("plain"), $"hooks.example/{token}", TestContext.Current.CancellationToken);
+
+        var run = await folder.Run("serve", option, value.Replace("TOKEN", token, StringComparison.Ordinal));
+
+        Assert.Equal(ExitCodes.BadInput, run.ExitCode);
+        Assert.Contains(says, run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain(token, run.Out + run.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Secrets_that_can_be_read_only_once_are_refused()
     {

@@ -248,6 +248,18 @@ public sealed class ServeManifestCommandTests
                 .All(node => policies.Judge(NetworkEnd.Pod(ns, labels), node, 50000, Transport.Tcp).Outcome != PolicyOutcome.Dropped);
     }
 
+    [Fact]
+    public async Task The_pods_get_the_fence_and_the_variables_of_a_Secret()
+    {
+        using var folder = new CommandFolder();
+
+        var run = await folder.Run([.. s_manifest, "--fence-command", "/bin/$(x)", "--fence-timeout", "2m", "--variables-from", "night"]);
+
+        var container = Objects(run)["Deployment"].Items("spec", "template", "spec", "containers").Single();
+        Assert.Equal("--fence-command=/bin/$$(x) --fence-timeout=120s", string.Join(' ', container["args"]!.AsArray().TakeLast(2)));
+        Assert.Equal("night", container.Items("envFrom").Single().Text("secretRef", "name"));
+    }
+
     private static Dictionary<string, JsonObject> Objects(CliRun run) =>
         YamlValues.ReadAll("manifest", run.Out, []).ToDictionary(item => item.Text("kind")!);
 

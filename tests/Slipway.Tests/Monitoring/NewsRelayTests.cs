@@ -1,0 +1,40 @@
+using Microsoft.Extensions.Time.Testing;
+using Slipway.Cli.Serving;
+using Slipway.Core.Failover;
+
+namespace Slipway.Tests.Monitoring;
+
+public sealed class NewsRelayTests
+{
+    private readonly FakeTimeProvider _time = new();
+    private readonly List<string> _sent = [];
+
+    private NewsRelay Relay => field ??= new(news => _sent.Add(news.Text), TimeSpan.FromSeconds(100), _time);
+
+    [Theory]
+    [InlineData("Leader", "Leader", "stopped resumed")]
+    [InlineData("Standby", "Standby", "")]
+    [InlineData("Leader", "Standby", "stopped")]
+    [InlineData("CutOff", "Standby", "stopped resumed")]
+    public void A_daemon_is_silent_only_while_another_is_known_to_speak(string first, string then, string sent)
+    {
+        Relay.Pass(new(NewsKind.StoppedVoting, "main", "stopped"), Enum.Parse<DaemonRole>(first));
+        Relay.Pass(new(NewsKind.ResumedVoting, "main", "resumed"), Enum.Parse<DaemonRole>(then));
+        Relay.CatchUp(Enum.Parse<DaemonRole>(then));
+
+        Assert.Equal(sent, string.Join(' ', _sent));
+    }
+
+    [Theory]
+    [InlineData(80, 1)]
+    [InlineData(101, 0)]
+    public void A_new_leader_sends_once_what_a_dead_one_may_have_missed(int seconds, int sent)
+    {
+        Relay.Pass(new(NewsKind.StoppedVoting, "main", "stopped"), DaemonRole.Standby);
+        _time.Advance(TimeSpan.FromSeconds(seconds));
+        Relay.CatchUp(DaemonRole.Leader);
+        Relay.CatchUp(DaemonRole.Leader);
+
+        Assert.Equal(sent, _sent.Count);
+    }
+}
