@@ -22,12 +22,15 @@ internal sealed class FailoverGuard(Outage outage, ClusterSpec spec, PairAccess 
     /// <summary>Asks the clients again whether the outage lasts. No answer means no.</summary>
     public static async Task<bool> LastsAsync(Outage outage, PairAccess pairs, PairObservation pair, CancellationToken cancellationToken)
     {
-        var votes = await (await pairs.RpcAsync(outage.Target, cancellationToken)).FindVotesAsync(pair.VoteAccount!, cancellationToken);
+        // The slot is asked before the final one, or slow answers would look like a chain that does not finalize.
+        var target = await pairs.RpcAsync(outage.Target, cancellationToken);
+        var slot = await target.AskSlotAsync(cancellationToken);
+        var votes = await target.FindVotesAsync(pair.VoteAccount!, cancellationToken);
         var holderSlot =
             outage.Kind == OutageKind.Stands
                 ? await (await pairs.RpcAsync(outage.From!, cancellationToken)).AskSlotAsync(cancellationToken)
                 : null;
-        return votes is not null && FailoverRule.Lasts(outage, votes, holderSlot);
+        return slot is not null && votes is not null && FailoverRule.Lasts(outage, votes with { Slot = slot.Value }, holderSlot);
     }
 
     public async Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
