@@ -12,7 +12,10 @@ public sealed partial class PairTests
         CultureInfo.InvariantCulture
     );
 
-    private double LastGap => Chain("holders").Split('\n')[^2..].Select(ParseTime).Aggregate((left, took) => took - left);
+    private double LastGap => MeasureLastGap("holders");
+
+    private double MeasureLastGap(string file) =>
+        Chain(file).Split('\n')[^2..].Select(ParseTime).Aggregate((began, ended) => ended - began);
 
     private static double ParseTime(string line) => double.Parse(line.Split(' ')[0], CultureInfo.InvariantCulture);
 
@@ -25,7 +28,10 @@ public sealed partial class PairTests
         }
 
         times.Sort();
-        TestContext.Current.TestOutputHelper!.WriteLine($"{what}: median {times[s_rounds / 2]:0.00} s, at most {times[^1]:0.00} s");
+        var load = (await File.ReadAllTextAsync("/proc/loadavg", Cancel)).Split(' ')[0];
+        TestContext.Current.TestOutputHelper!.WriteLine(
+            $"{what}: median {times[s_rounds / 2]:0.00} s, at most {times[^1]:0.00} s, load {load}"
+        );
     }
 
     private async Task MeasureAsync()
@@ -35,6 +41,7 @@ public sealed partial class PairTests
             return;
         }
 
+        await AwaitReadyPairAsync();
         var near = IPEndPoint.Parse(cluster.Host.Endpoint.Authority);
         using var far = new DistantEndpoint(near, TimeSpan.FromMilliseconds(150));
         await WriteVariantAsync($"{near}", $"{far.Address}");
@@ -42,8 +49,48 @@ public sealed partial class PairTests
         await PrintAsync("without a holder, from near", () => MeasureGapAsync("cluster.yaml"));
         await PrintAsync("without a holder, from 150 ms away", () => MeasureGapAsync(Variant));
         await PrintAsync("without a holder, by kubectl from near", MeasureKubectlAsync);
-        await PrintAsync("from the command to the first vote, after a crash", () => MeasureRescueAsync(CrashForGood));
-        await PrintAsync("from the command to the first vote, after a hang", () => MeasureRescueAsync(Freeze));
+        await MeasureRescuesAsync();
+        await WithDaemonsAsync(MeasureFailoversAsync);
+        await WithDaemonsAsync(FailOverInMoreWaysAsync);
+    }
+
+    /// <summary>The operator gives the command at the moment of the failure.</summary>
+    private Task MeasureRescuesAsync() =>
+        MeasureOutagesAsync(
+            "by hand",
+            holder => SwitchAsync(holder),
+            holder => SwitchAsync(holder, "--switched-off", "--to", Other(holder))
+        );
+
+    private async Task MeasureFailoversAsync(FailoverDaemons daemons)
+    {
+        // The first check of a daemon that has just started would be measured too.
+        await AwaitCalmAsync(daemons);
+        await AssertVotesOnAsync(daemons, slots: 64);
+        await MeasureOutagesAsync(
+            "by the daemon",
+            holder => AwaitFailoverAsync(daemons, holder),
+            async holder =>
+            {
+                FailoverDaemons.AnswerFence(await AwaitFenceCallAsync(daemons, holder), exitCode: 0);
+                await AwaitFailoverAsync(daemons, holder);
+            }
+        );
+    }
+
+    /// <summary>Each rescue replaces the pod that was struck, so no round meets the kubelet's backoff after a crash.</summary>
+    private async Task MeasureOutagesAsync(string how, Func<string, Task> rescue, Func<string, Task> rescueWithoutPower)
+    {
+        await PrintOutageAsync("killed", async () => await rescue(await StrikeHolderAsync(KillAndReplay)));
+        await PrintOutageAsync("frozen", async () => await rescue(await StrikeHolderAsync(Freeze)));
+        await PrintOutageAsync("without power", () => WithoutPowerAsync(Voter, () => rescueWithoutPower(Voter)));
+
+        Task PrintOutageAsync(string what, Func<Task> outage) => PrintAsync($"from the last vote to the next, {what}, {how}", async () =>
+            {
+                await AwaitReadyPairAsync();
+                await outage();
+                return MeasureLastGap("vote-gaps");
+            });
     }
 
     private async Task<double> MeasureGapAsync(string spec)
@@ -65,13 +112,5 @@ public sealed partial class PairTests
         }
 
         return LastGap;
-    }
-
-    private async Task<double> MeasureRescueAsync(string misfortune)
-    {
-        var holder = await StrikeHolderAsync(misfortune);
-        var began = (DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).TotalSeconds;
-        await SwitchAsync(holder);
-        return ParseTime(Chain("first-vote")) - began;
     }
 }

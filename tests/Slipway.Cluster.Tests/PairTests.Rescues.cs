@@ -10,6 +10,9 @@ public sealed partial class PairTests
 
     private const string Kill = "kill -KILL $(<pid)";
 
+    /// <summary>The kubelet starts a killed client again, and a real one then needs minutes until it votes.</summary>
+    private const string KillAndReplay = $"touch long-replay; {Kill}";
+
     /// <summary>Without its vote history a holder fails at the end of each start.</summary>
     private const string CrashForGood = $"{Freeze}; rm vote_history-*; {Kill}";
 
@@ -56,7 +59,7 @@ public sealed partial class PairTests
 
     private async Task FailOverFromAStartingHolderAsync()
     {
-        var holder = await StrikeHolderAsync($"touch long-replay; {Kill}");
+        var holder = await StrikeHolderAsync(KillAndReplay);
         await TestCluster.UntilAsync("the holder replays its ledger", () => TryExecAsync(holder, "[[ $(</tmp/progress) == *' 0' ]]"));
 
         await SwitchAsync(holder);

@@ -51,8 +51,9 @@ public sealed partial class PairTests(RealCluster cluster)
             await FailOverFromAFrozenPodOfFormat4Async();
             await FailOverFromAStandingHolderAsync();
             await FailOverFromAStartingHolderAsync();
+            await WithDaemonsAsync(FailOverUnattendedAsync);
             await MeasureAsync();
-            await AwaitSpareAsync();
+            await AwaitReadyPairAsync();
         }
         finally
         {
@@ -253,9 +254,9 @@ public sealed partial class PairTests(RealCluster cluster)
 
     private string Record(string node) => Ledger(node, $"slipway-holder-{node}-{VoteAccount}");
 
-    private string Ledger(string node, string file) => cluster.ReadOnNode(node, $"/var/mnt/ledger/{file}").Trim();
+    private string Ledger(string node, string file) => File.ReadAllText(cluster.HostOf(node).OnVolume("ledger", file)).Trim();
 
-    private string Chain(string file) => Ledger("w1", $"chain/{file}");
+    private string Chain(string file) => cluster.ReadChain(file).Trim();
 
     private Task<string> UidAsync(string node) => cluster.KubectlAsync($"get -n pair pod/{node}-0 -o jsonpath={{.metadata.uid}}");
 

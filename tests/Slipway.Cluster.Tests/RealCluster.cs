@@ -25,6 +25,9 @@ public sealed class RealCluster : TestCluster
 
     internal string ReadOnNode(string node, string path) => HostOf(node).Read(path);
 
+    /// <summary>Reads a file that the stand-ins for Agave share.</summary>
+    internal string ReadChain(string file) => File.ReadAllText(_programs.At("chain", file));
+
     internal NodeHost HostOf(string node) => _kubernetes!.HostAt(Host.Nodes.Single(one => one.Name == node).Address);
 
     /// <inheritdoc cref="RealKubernetes.AddMachine"/>

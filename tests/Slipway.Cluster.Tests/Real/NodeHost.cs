@@ -29,6 +29,10 @@ internal sealed class NodeHost : IDisposable
     /// <summary>Its data disks, which outlast a boot.</summary>
     private readonly HashSet<string> _volumes = [];
 
+    /// <summary>A test may cut the power while the cluster's loop checks the node.</summary>
+    private readonly Lock _power = new();
+
+    private string[] _command = [];
     private Daemon? _node;
 
     public NodeHost(IPAddress address, string bridge, IPAddress router, string folder)
@@ -79,22 +83,25 @@ internal sealed class NodeHost : IDisposable
         }
 
         var hardware = machine.Info.Hardware;
-        _node = new Daemon(
-            Path.Combine(_folder, "node.log"),
-            [
-                .. $"nsenter --net={_network.Path} unshare --uts --ipc --pid --fork --kill-child --mount-proc bash".Split(' '),
-                Path.Combine(AppContext.BaseDirectory, "Real", "node.sh"),
-                _folder,
-                machine.Hostname,
-                $"{Address}",
-                .. new[] { hardware.Threads, hardware.Cores, hardware.MemoryMiB }.Select(size =>
-                    size.ToString(CultureInfo.InvariantCulture)
-                ),
-                machine.BootId,
-                .. volumes,
-            ]
-        );
+        _command =
+        [
+            .. $"nsenter --net={_network.Path} unshare --uts --ipc --pid --fork --kill-child --mount-proc bash".Split(' '),
+            Path.Combine(AppContext.BaseDirectory, "Real", "node.sh"),
+            _folder,
+            machine.Hostname,
+            $"{Address}",
+            .. new[] { hardware.Threads, hardware.Cores, hardware.MemoryMiB }.Select(size => size.ToString(CultureInfo.InvariantCulture)),
+            machine.BootId,
+            .. volumes,
+        ];
+        PowerOn();
     }
+
+    /// <summary>Starts the node with the settings of its last boot.</summary>
+    public void PowerOn() => _node = new Daemon(Path.Combine(_folder, "node.log"), _command);
+
+    /// <summary>This path leads to a file on a data disk, also while the node is off.</summary>
+    public string OnVolume(string volume, string file) => Path.Combine(_folder, "volumes", volume, file);
 
     /// <summary>Gives pods a network, as Cilium's agent does when it starts. The kubelet turns Ready for it.</summary>
     public void InstallCni(string podCidr)
@@ -122,13 +129,23 @@ internal sealed class NodeHost : IDisposable
             [$"--address=/proc/{_node!.Id}/root/run/containerd/containerd.sock", "-n", "k8s.io", "images", "import", archive]
         );
 
-    public void ThrowIfEnded() => _node?.ThrowIfEnded();
+    public void ThrowIfEnded()
+    {
+        lock (_power)
+        {
+            _node?.ThrowIfEnded();
+        }
+    }
 
     /// <summary>Ends the kubelet and all containers at once.</summary>
     public void PowerOff()
     {
-        _node?.Dispose();
-        _node = null;
+        lock (_power)
+        {
+            _node?.Dispose();
+            _node = null;
+        }
+
         File.Delete(Path.Combine(_folder, "cni", "pods.conflist"));
     }
 
