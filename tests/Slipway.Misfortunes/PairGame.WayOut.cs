@@ -166,6 +166,7 @@ internal sealed partial class PairGame
     {
         _story.Step("all troubles pass");
         _pods.FullDisks.Clear();
+        Workers.ForEach(machine => machine.Reach = Reach.All);
         foreach (var client in Workers.Select(_pods.On).OfType<PairClient>())
         {
             client.Trouble = Trouble.None;

@@ -71,21 +71,7 @@ internal sealed partial class PairGame
 
     public async Task<Story> PlayAsync()
     {
-        _desk.Clear();
-        _spec = _spec with
-        {
-            Nodes = [.. ((string[])["cp1", "w1", "w2"]).Select(name => Entry.For(name, _site.AddMachine(_spec.Talos), true))],
-        };
-        var blank = await ExecuteAsync(["up", "--trust-fingerprint", $"cp1={_site.Machines[0].Fingerprint}"]);
-        if (blank.ExitCode != 0)
-        {
-            _story.Fault("day 0 failed");
-            return _story;
-        }
-
-        await ApproachLeaderSlotsAsync(_random.Next(Chain.LeaderEvery));
-        Change(data => data with { Objects = data.Objects.Add(s_secret) });
-        await RunAsync("up", ["up"], mayFail: false);
+        await SetUpAsync();
         await SnapshotAsync();
         for (var move = 0; move < Moves && _story.Faults.Count == 0; move++)
         {
@@ -116,6 +102,25 @@ internal sealed partial class PairGame
         }
 
         return _story;
+    }
+
+    private async Task SetUpAsync()
+    {
+        _desk.Clear();
+        _spec = _spec with
+        {
+            Nodes = [.. ((string[])["cp1", "w1", "w2"]).Select(name => Entry.For(name, _site.AddMachine(_spec.Talos), true))],
+        };
+        var blank = await ExecuteAsync(["up", "--trust-fingerprint", $"cp1={_site.Machines[0].Fingerprint}"]);
+        if (blank.ExitCode != 0)
+        {
+            _story.Fault("day 0 failed");
+            return;
+        }
+
+        await ApproachLeaderSlotsAsync(_random.Next(Chain.LeaderEvery));
+        Change(data => data with { Objects = data.Objects.Add(s_secret) });
+        await RunAsync("up", ["up"], mayFail: false);
     }
 
     private async Task SwitchAsync(string operation, params string[] flags)

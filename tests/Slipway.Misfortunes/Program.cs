@@ -26,7 +26,7 @@ return await Task.Run(() =>
 
 async Task<int> PlayAsync(int first, int count)
 {
-    var operations = hasPairs ? PairGame.Operations : Game.Operations.Concat(DaemonGame.Operations);
+    var operations = hasPairs ? PairGame.Operations.Concat(PairGame.Nights) : Game.Operations.Concat(DaemonGame.Operations);
     var (failed, successes) = (0, operations.ToDictionary(operation => operation, _ => 0));
     for (var seed = first; seed - first < count; seed++)
     {
@@ -56,9 +56,16 @@ async Task<int> PlayAsync(int first, int count)
 }
 
 Task<Story> PlayOneAsync(int seed) =>
-    hasPairs ? new PairGame(seed, desk).PlayAsync()
+    hasPairs ? PlayPairAsync(seed)
     : seed % 4 == 0 ? new DaemonGame(seed, desk).PlayAsync()
     : new Game(seed, desk).PlayAsync();
+
+async Task<Story> PlayPairAsync(int seed)
+{
+    var story = await new PairGame(seed, desk).PlayAsync();
+    story.Append(await new PairGame(seed, desk).PlayNightsAsync(seed));
+    return story;
+}
 
 async Task<int> ReplayAsync(int seed)
 {

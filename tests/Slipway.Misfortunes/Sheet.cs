@@ -85,6 +85,8 @@ internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
     /// <summary>The CPUs of a second container in the validator's pod; 0 for a pod without one.</summary>
     public int SidecarCpus { get; init; }
 
+    public string? Failover { get; init; }
+
     public bool HasWindow { get; init; }
 
     public string Talos => $"v1.{TalosMinor}.{TalosPatch}";
@@ -119,7 +121,7 @@ internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
         Client is null
             ? ""
             : $"\nvalidators:\n- {{name: main, image: 'registry.example/agave:v4.5.{Client}', cluster: mainnet, nodes: [w1, w2],"
-                + $" voteAccount: {PairPods.VoteAccount}{Sidecar}}}";
+                + $" voteAccount: {PairPods.VoteAccount}{(Failover is null ? "" : $", failover: {Failover}")}{Sidecar}}}";
 
     private string Sidecar =>
         SidecarCpus == 0

@@ -14,6 +14,13 @@ internal sealed class Story(SteppedClock clock)
 
     public void Detail(string text) => Step($"    {text}");
 
+    public void Append(Story next)
+    {
+        Lines.AddRange(next.Lines);
+        Faults.AddRange(next.Faults);
+        Successes.AddRange(next.Successes);
+    }
+
     public void Fault(string text)
     {
         Faults.Add(text);

@@ -10,6 +10,8 @@ internal sealed record ClientView(string Identity, long Slot, long Received)
     /// <summary>Is null for a validator outside a pair, which always votes and is never leader.</summary>
     public long? LastVoteOfPair { get; init; }
 
+    public bool IsAdmitted { get; init; } = true;
+
     /// <param name="request">JSON-RPC.</param>
     public string Answer(string request)
     {
@@ -32,10 +34,13 @@ internal sealed record ClientView(string Identity, long Slot, long Received)
     }
 
     private string OwnAccount =>
-        LastVoteOfPair is { } vote ? Account(PairPods.VoteAccount, PairPods.Staked, Math.Min(vote, Slot - 4)) : Account("", Identity, Slot);
+        LastVoteOfPair is { } vote
+            ? Account(PairPods.VoteAccount, PairPods.Staked, Math.Min(vote, Slot - 4), IsAdmitted)
+            : Account("", Identity, Slot);
 
-    private static string Account(string address, string identity, long vote) =>
-        $$"""{"votePubkey":"{{address}}","nodePubkey":"{{identity}}","lastVote":{{vote}},"activatedStake":100}""";
+    private static string Account(string address, string identity, long vote, bool isAdmitted = true) =>
+        $$"""{"votePubkey":"{{address}}","nodePubkey":"{{identity}}","lastVote":{{vote}},"activatedStake":100,"""
+        + $$""" "epochVoteAccount":{{(isAdmitted ? "true" : "false")}} }""";
 }
 
 /// <summary>The Solana cluster has four slots a second, and the pair's identity leads some of them.</summary>

@@ -166,6 +166,7 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
             {
                 if (id.Kind == "Pod" && site.Pair is { } pair)
                 {
+                    referee.JudgeDisplacement("deletes the pod of", id.Name.Split('-')[0]);
                     return pair.Delete(id.Name);
                 }
 
@@ -202,6 +203,11 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
 
                 var live = manifest.Content.DeepClone().AsObject();
                 live["status"] = JsonNode.Parse("""{"conditions":[{"type":"Valid","status":"True"}]}""");
+                if (manifest.Id.Kind == "Pod")
+                {
+                    site.Pair?.Work(live);
+                }
+
                 Data = Data with { Objects = Data.Objects.RemoveAll(other => other.Id == manifest.Id).Add(new(manifest.Id, live)) };
                 return live;
             },
@@ -261,6 +267,12 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
         CancellationToken cancellationToken
     )
     {
+        if (!IsAway && site.Machines.Exists(machine => machine.Reach != Reach.All && machine.Saved?.Hostname == pod.Node))
+        {
+            await Task.Delay(deadline, site.Clock, cancellationToken);
+            throw new SlipwayException(FailureReason.TimedOut, "Kubernetes: no answer in time");
+        }
+
         var result = await AskAsync(() => Run(pod.Node, container, command, input), cancellationToken);
         if (result.ExitCode == TimedOut)
         {
@@ -313,6 +325,11 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
     {
         site.Pair?.Settle();
         var machine = site.Behind(node) ?? throw new SlipwayException(FailureReason.Kubernetes, "the kubelet is away");
+        if (command is [_, _, _, _, _, HolderScripts.Name, "release" or "kill", ..])
+        {
+            referee.JudgeDisplacement($"sends '{command[6]}' to", node);
+        }
+
         var runs = machine.ValidatorStarted is not null;
         return command switch
         {

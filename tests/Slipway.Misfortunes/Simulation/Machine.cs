@@ -12,6 +12,14 @@ internal enum Power
     On,
 }
 
+/// <summary>These APIs reach a machine. Its traffic with Solana does not depend on them.</summary>
+internal enum Reach
+{
+    All,
+    TalosOnly,
+    None,
+}
+
 internal sealed class Disk(string device, string serial, ulong size)
 {
     public string Device { get; } = device;
@@ -49,6 +57,8 @@ internal sealed class Machine(Site site, int number, string address, string imag
     ];
 
     public Power Power { get; private set; } = Power.On;
+
+    public Reach Reach { get; set; }
 
     public int Boots { get; private set; }
 

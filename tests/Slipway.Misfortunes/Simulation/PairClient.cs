@@ -16,6 +16,9 @@ internal enum Trouble
     /// <summary>It gets no more shreds, so its own ledger looks caught up.</summary>
     Stalled,
 
+    /// <summary>Its replay stands until it lets go of the identity, and it goes on voting to skip.</summary>
+    Stands,
+
     /// <summary>It takes the identity, and casts no votes.</summary>
     Mute,
 
@@ -86,6 +89,7 @@ internal sealed class PairClient(Machine machine, SteppedClock clock, VotingCont
         (Replayed, Received) = Age switch
         {
             _ when Trouble is Trouble.Frozen or Trouble.Stalled => (Replayed, Received),
+            _ when Trouble == Trouble.Stands => (Replayed, now),
             _ when IsStarting => (_snapshot, 0),
             < SeesTheCluster => (_snapshot + Math.Min(16, (long)((Age - Runs) * Chain.SlotsPerSecond)), _snapshot + 16),
             < CatchesUp => (now - 100, now),

@@ -40,6 +40,8 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
     /// <summary>Happens once, right after a holder has let go.</summary>
     public Action? InTheGap { get; set; }
 
+    public bool IsAdmitted { get; set; } = true;
+
     public long Slot => Chain.SlotAt(site.Clock.Elapsed);
 
     public IEnumerable<Machine> Holders => _clients.Where(IsHolder).Select(client => client.Machine);
@@ -59,7 +61,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
         if (site.Serving is { } etcd)
         {
             etcd.Data = Reconcile(etcd.Data);
-            site.Machines.FindAll(machine => machine.Runs).ForEach(machine => RunKubelet(machine, etcd));
+            site.Machines.FindAll(machine => machine is { Runs: true, Reach: Reach.All }).ForEach(machine => RunKubelet(machine, etcd));
         }
 
         Identities.Advance(Slot, _clients.Select(client => client.Container));
@@ -101,6 +103,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
             ? new(IsHolder(client) ? Staked : $"Unstaked{machine.Number}".PadRight(40, 'x'), client.Replayed, client.Received)
             {
                 LastVoteOfPair = Identities.FindLastVote(VoteAccount) ?? 0,
+                IsAdmitted = IsAdmitted,
             }
             : null;
 
@@ -126,6 +129,11 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
             InTheGap = null;
         }
 
+        if (wasHolder && !IsHolder(client) && client.Trouble == Trouble.Stands)
+        {
+            client.Trouble = Trouble.None;
+        }
+
         if (words[0] == "kill")
         {
             client.Machine.ValidatorStarted = null;
@@ -134,6 +142,24 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
 
         return result;
     }
+
+    /// <summary>Runs the program of a work pod, which ends at once.</summary>
+    public void Work(JsonObject pod)
+    {
+        var command = pod["spec"]!["containers"]![0]!["command"]!.AsArray().Select(word => (string)word!).ToList();
+        if (command is [_, _, _, DataFolders.ScriptName, var key, ..])
+        {
+            Identities.Empty(key);
+            LoseBlocks(site.Behind((string)pod["spec"]!["nodeName"]!)!);
+        }
+
+        (pod["metadata"]!["uid"], pod["status"]) = ($"pod {++_starts}", new JsonObject { ["phase"] = "Succeeded" });
+    }
+
+    private static bool IsWanted(Manifest set) => $"{set.Content["spec"]!["replicas"]}" != "0";
+
+    private static bool Owns(Manifest set, Manifest pod) =>
+        DeployedValidator.PodOf(set) == pod.Id ? IsWanted(set) : WorkPod.IdOf(set) == pod.Id;
 
     private static string UidOf(Manifest pod) => (string)pod.Content["metadata"]!["uid"]!;
 
@@ -183,10 +209,8 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
     private KubernetesData Reconcile(KubernetesData data)
     {
         var sets = data.Objects.FindAll(one => one.Id.Kind == "StatefulSet" && data.Nodes.ContainsKey(one.Id.Name));
-        var objects = data.Objects.RemoveAll(one =>
-            one.Id.Kind == "Pod" && (!sets.Exists(set => DeployedValidator.PodOf(set) == one.Id) || HasEnded(one))
-        );
-        foreach (var set in sets)
+        var objects = data.Objects.RemoveAll(one => one.Id.Kind == "Pod" && (!sets.Exists(set => Owns(set, one)) || HasEnded(one)));
+        foreach (var set in sets.Where(IsWanted))
         {
             var (id, node) = (DeployedValidator.PodOf(set), set.Id.Name);
             if (!objects.Exists(one => one.Id == id) && !data.Nodes[node].IsCordoned && site.Behind(node) is not null)

@@ -83,7 +83,8 @@ internal sealed class Site
     public Machine? Owning(string serial) => Machines.Find(machine => machine.FindDisk(serial) is not null);
 
     /// <summary>The machine whose kubelet keeps this Node ready.</summary>
-    public Machine? Behind(string node) => Machines.Find(machine => machine.Runs && machine.Active!.Hostname == node);
+    public Machine? Behind(string node) =>
+        Machines.Find(machine => machine is { Runs: true, Reach: Reach.All } && machine.Active!.Hostname == node);
 
     public void StartEtcd(Machine first, KubernetesData data)
     {

@@ -35,7 +35,10 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
     public NodeSpec Spec { get; } = spec;
 
     private Machine? Answering =>
-        site.At(Spec.Address) is { Power: Power.On } machine && int.IsEvenInteger(machine.Active?.Resolver ?? 0) ? machine : null;
+        site.At(Spec.Address) is { Power: Power.On, Reach: not Simulation.Reach.None } machine
+        && int.IsEvenInteger(machine.Active?.Resolver ?? 0)
+            ? machine
+            : null;
 
     public Task<NodeObservation> ObserveAsync(ObservationDepth depth, CancellationToken cancellationToken) =>
         Reply.WithAsync(() => Observe(depth), killed, cancellationToken);

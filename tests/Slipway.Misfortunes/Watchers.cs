@@ -1,0 +1,161 @@
+using Slipway.Core.Failover;
+using Slipway.Core.Failover.Effects;
+using Slipway.Core.Failures;
+using Slipway.Core.Ports;
+using Slipway.Core.Spec;
+using Slipway.Misfortunes.Simulation;
+
+namespace Slipway.Misfortunes;
+
+internal enum Fence
+{
+    Works,
+    Missing,
+    Fails,
+
+    /// <summary>It succeeds, but takes longer than the lock of an identity lasts.</summary>
+    Slow,
+
+    /// <summary>It misses its deadline, and cuts the power afterwards.</summary>
+    Late,
+}
+
+/// <summary>These daemons each run a <see cref="VoteWatch"/> whenever time passes, also during a command. The oldest one leads.</summary>
+internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
+{
+    private readonly Referee _referee = new(site, story) { JudgesFailovers = true };
+    private readonly List<CancellationTokenSource> _processes = [];
+
+    private (Sheet? Spec, Fence Fence) _setup;
+    private (int Lines, Action? Strike) _ambush;
+    private TimeSpan _election;
+
+    public List<ValidatorNews> News { get; } = [];
+
+    /// <summary>While this set names a reason, any change by a daemon is a fault.</summary>
+    public SortedSet<string> Bans => _referee.Bans;
+
+    /// <summary>A daemon that has these settings already runs on, with all that it remembers.</summary>
+    public void Run(Sheet spec, Fence fence)
+    {
+        if (_setup != (spec, fence))
+        {
+            KillAll();
+            _setup = (spec, fence);
+            Add();
+        }
+    }
+
+    public void Add() => _ = ServeAsync();
+
+    /// <summary>Strikes once, at this line of the journals from now on. Each effect has one line before it and one after.</summary>
+    public void AtLine(int line, Action? strike) => _ambush = (line, strike);
+
+    /// <summary>The leader sends nothing more, and gives no lease back. A follower leads after the delay, or else a new daemon.</summary>
+    public void KillLeader(TimeSpan delay)
+    {
+        story.Step("the leader is killed");
+        _election = site.Clock.Elapsed + delay;
+        Kill(_processes[0]);
+        if (_processes.Count == 0)
+        {
+            Add();
+        }
+    }
+
+    public void KillAll() => _processes.ToList().ForEach(Kill);
+
+    public async Task<string?> CutPowerAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        _referee.JudgeDisplacement("cuts the power of", node.Name);
+        var (fence, machine) = (_setup.Fence, site.Machines.Single(one => one.Address == node.Address));
+        if (fence == Fence.Fails)
+        {
+            return "exit code 1";
+        }
+
+        var answer = TimeSpan.FromSeconds(fence == Fence.Works ? 2 : 25);
+        site.Clock.After(answer + TimeSpan.FromSeconds(fence == Fence.Late ? 20 : 0), () =>
+        {
+            story.Detail($"the fence switches off {machine}");
+            machine.SwitchOff();
+            site.Settle();
+        });
+        await Task.Delay(answer, site.Clock, cancellationToken);
+        return fence == Fence.Late ? "it did not end in time" : null;
+    }
+
+    private void Kill(CancellationTokenSource process)
+    {
+        _processes.Remove(process);
+        process.Cancel();
+    }
+
+    private async Task ServeAsync()
+    {
+        using var process = new CancellationTokenSource();
+        _processes.Add(process);
+        var killed = process.Token;
+        var watch = new VoteWatch(_setup.Fence == Fence.Missing ? null : this, Tell, site.Clock);
+        var runner = desk.OpenDaemon(_setup.Spec!, site, _referee, killed) with
+        {
+            Journal = file => new Journal(file.Folder, this, killed),
+        };
+        while (!killed.IsCancellationRequested)
+        {
+            var wait = TimeSpan.FromSeconds(2);
+            try
+            {
+                var leads = _processes[0] == process && site.Clock.Elapsed >= _election;
+                wait = await watch.StepAsync(runner.Desired.Spec.Validators[0], runner, leads, killed);
+            }
+            catch (SlipwayException error)
+            {
+                story.Detail($"the daemon's look fails: {error.Reason}");
+            }
+            catch (Exception error) when (!killed.IsCancellationRequested)
+            {
+                story.Fault($"the daemon crashed: {error}");
+            }
+
+            await Task.Delay(wait, site.Clock, killed);
+        }
+    }
+
+    private void Tell(ValidatorNews news)
+    {
+        News.Add(news);
+        story.Step($"daemon: {news.Text} {news.Command}".TrimEnd());
+    }
+
+    private void CountLine(CancellationToken killed)
+    {
+        if (!killed.IsCancellationRequested && --_ambush.Lines == 0)
+        {
+            _ambush.Strike?.Invoke();
+        }
+
+        killed.ThrowIfCancellationRequested();
+    }
+
+    private sealed class Journal(string folder, Watchers watchers, CancellationToken killed) : IJournal
+    {
+        public string Folder => folder;
+
+        public EffectId Intend(string phase, string target, string summary)
+        {
+            watchers.CountLine(killed);
+            watchers._referee.JudgeDaemon($"{target}: {summary}", null);
+            return default;
+        }
+
+        public void Done(EffectId effect) => watchers.CountLine(killed);
+
+        public void Failed(EffectId effect, string reason) { }
+
+        public void Note(string kind, object payload) { }
+
+        public void Keep(string name, string content) { }
+    }
+}
