@@ -50,6 +50,7 @@ internal static class FailoverRule
         var holder = pair.Voter?.Node ?? (unseen is [var silent, ..] ? silent.Node : null);
         return (holder, tally.MissesVotes(target)) switch
         {
+            (null, _) when IsBeingStarted(pair, last) => null,
             (null, true) => new(OutageKind.NoHolder, source?.Node ?? FindLeaver(last), target, tally.Pulses[target].LastVote),
             (_, true) => new(OutageKind.NoVotes, holder, target, tally.Pulses[target].LastVote),
             ({ } node, _) when pair.Voter is not null && tally.Stands(node) => new(
@@ -88,6 +89,11 @@ internal static class FailoverRule
     /// <summary>Tells whether the holder that a failover has made misses its own votes. That takes no spare to see.</summary>
     public static bool WasInVain(SwitchEntry last, PairObservation pair, VoteTally tally) =>
         last.IsFailover && last.IsOpen() && pair.Voter?.Node == last.To && tally.MissesVotes(last.To);
+
+    /// <summary>'validator start' gives the identity back to a holder that was emptied, once that has caught up.</summary>
+    private static bool IsBeingStarted(PairObservation pair, SwitchEntry? last) =>
+        last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false }
+        || pair.Members.Any(member => member.Record is { IsEmptiedHolder: true } record && record.Term >= pair.Term);
 
     private static bool WouldGoBack(Outage outage, SwitchEntry last) => outage.Kind != OutageKind.NoHolder && outage.From == last.To;
 

@@ -89,6 +89,10 @@ internal sealed class FailoverAttempt(
         if ((await pairs.ObserveAsync(validator, cancellationToken)).Voter is { } voter && tally.Replays(voter.Node))
         {
             await RunUnlockedAsync(CloseAsync, cancellationToken);
+            if (last is { IsFailover: true, Result: SwitchResult.Unfinished })
+            {
+                tell(new(NewsKind.ResumedVoting, Name, $"{Name} votes on {voter.Node}, after a failover that was interrupted."));
+            }
         }
 
         return false;
