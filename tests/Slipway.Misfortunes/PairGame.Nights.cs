@@ -32,6 +32,7 @@ internal sealed partial class PairGame
         ("a holder that votes out of sight", game => game.LoseSightAsync()),
         ("a spare that fails", game => game.LoseSpareAsync()),
         ("a holder that recovers", game => game.RecoverAsync()),
+        ("a holder that recovers while the fence hangs", game => game.OutrunFenceAsync()),
         ("the API away", game => game.InterruptAsync(game.LoseApi)),
         ("a killed leader", game => game.InterruptAsync(game.KillLeader)),
         ("a killed leader with a follower", game => game.PromoteFollowerAsync()),
@@ -126,6 +127,16 @@ internal sealed partial class PairGame
     {
         _random.Pick<Action<Machine>>([Freeze, Stand, Mute, Stall, Isolate])(Holder);
         Daemons.AtLine(_random.Next(1, 3), Mend);
+        await NeedNewsAsync(NewsKind.CalledOff);
+    }
+
+    private async Task OutrunFenceAsync()
+    {
+        await WatchAsync(_spec, Fence.Unreachable);
+        Isolate(Holder);
+        await NeedNewsAsync(NewsKind.FailingOver);
+        await PassAsync(8);
+        Mend();
         await NeedNewsAsync(NewsKind.CalledOff);
     }
 

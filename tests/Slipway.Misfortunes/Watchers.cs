@@ -18,6 +18,9 @@ internal enum Fence
 
     /// <summary>It misses its deadline, and cuts the power afterwards.</summary>
     Late,
+
+    /// <summary>Its request gets through only after most of a minute.</summary>
+    Unreachable,
 }
 
 /// <summary>These daemons each run a <see cref="VoteWatch"/> whenever time passes, also during a command. The oldest one leads.</summary>
@@ -67,7 +70,7 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
 
     public async Task<string?> CutPowerAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        cancellationToken.ThrowIfCancellationRequested();
+        await Task.Delay(TimeSpan.FromSeconds(_setup.Fence == Fence.Unreachable ? 50 : 0), site.Clock, cancellationToken);
         _referee.JudgeDisplacement("cuts the power of", node.Name);
         var (fence, machine) = (_setup.Fence, site.Machines.Single(one => one.Address == node.Address));
         if (fence == Fence.Fails)

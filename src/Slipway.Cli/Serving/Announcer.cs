@@ -16,7 +16,10 @@ internal sealed partial class Announcer(Webhook? webhook, Counter failovers, Red
         // Prometheus sees the first failover as an increase only if it has seen the zero.
         failovers.WithLabels(validator.Name).Publish();
         var mode = validator.Failover.ToString().ToLowerInvariant();
-        Log(LogLevel.Information, $"watching the votes of {validator.Name}; failover: {mode}");
+        Log(
+            LogLevel.Information,
+            $"watching the votes of {validator.Name}; failover: {mode}; webhook: {(webhook is null ? "none" : "set")}"
+        );
     }
 
     public void Note(ValidatorNews news)

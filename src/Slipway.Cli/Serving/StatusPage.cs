@@ -281,7 +281,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
     private string Describe(SwitchEntry entry)
     {
         var (kind, source) = (entry.IsFailover ? "failover" : "switch", entry.From is null ? "" : $" from {entry.From}");
-        var result = entry.Result.ToString().ToLowerInvariant();
+        var result = entry.Result == SwitchResult.VotedElsewhere ? "voted elsewhere" : entry.Result.ToString().ToLowerInvariant();
         return $"{Time(entry.Time)}: {kind}{source} to {entry.To} by {entry.By}, {result}. Reason: {entry.Reason}.";
     }
 

@@ -52,6 +52,23 @@ public sealed class OldRunsTests : IDisposable
         static bool HasFormer(string run) => Directory.Exists(Path.Combine(run, FileJournal.FormerFolder));
     }
 
+    [Fact]
+    public void Attempts_at_a_failover_push_out_only_each_other()
+    {
+        var up = Run(PhaseIds.Workers);
+        var attempts = Enumerable.Range(0, OldRuns.Kept + 2).Select(_ => Attempt()).ToList();
+
+        Assert.True(Directory.Exists(Path.Combine(up, FileJournal.FormerFolder)));
+        Assert.False(Directory.Exists(attempts[0]));
+
+        string Attempt()
+        {
+            using var journal = FileJournal.Start(_folder, _clock);
+            journal.Keep(JournalReader.FailoverMark, "");
+            return journal.Folder;
+        }
+    }
+
     private string Run(string phase)
     {
         using var journal = FileJournal.Start(_folder, _clock);

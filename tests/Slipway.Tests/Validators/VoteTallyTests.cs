@@ -26,6 +26,16 @@ public sealed class VoteTallyTests
     }
 
     [Fact]
+    public void A_former_holder_that_replays_its_outage_raises_no_alarm()
+    {
+        for (var slot = 1016; slot < 1100; slot += 16)
+        {
+            Look(Sees(slot, 1000), Sees(slot + 400, slot + 398));
+            Assert.Equal((false, true), (_tally.IsSuspect, _tally.HasNewVote));
+        }
+    }
+
+    [Fact]
     public void A_holder_that_votes_out_of_sight_is_not_suspected()
     {
         for (var slot = 1008; slot < 1400; slot += 8)

@@ -33,6 +33,9 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     public PairMember? Recorded =>
         Members.Where(member => member.Record is { State: HolderRecord.Holder } record && record.Term >= Term).MaxBy(TermOf);
 
+    /// <summary>Every member answers, and none runs with the staked identity.</summary>
+    public bool IsSeenVacant => Identity is not null && Members.All(member => member.Identity is not null && !IsStaked(member));
+
     public bool IsStaked(PairMember member) => Identity is not null && member.Identity == Identity;
 
     /// <summary>

@@ -159,8 +159,10 @@ internal static class OldRuns
     /// <summary>Keeps the newest, and however old it is the one that tells how etcd was bootstrapped.</summary>
     public static void Remove(StateFolder folder, DateTimeOffset now)
     {
-        var runs = JournalReader.RunFolders(folder);
-        foreach (var (run, _) in runs.SkipLast(Kept))
+        // A night of attempts at a failover must not push out the runs that an operator may want to undo.
+        var kinds = JournalReader.RunFolders(folder).ToLookup(run => JournalReader.IsFailover(run.Path));
+        var runs = kinds[false].ToList();
+        foreach (var (run, _) in kinds.SelectMany(kind => kind.SkipLast(Kept)))
         {
             Try(() =>
             {

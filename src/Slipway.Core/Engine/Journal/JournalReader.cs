@@ -11,6 +11,9 @@ public static class JournalReader
     /// <summary>A file in the folder of a change that took no lock, such as an emergency switch.</summary>
     internal const string UnlockedMark = "unlocked";
 
+    /// <summary>This file is in the folder of a daemon's attempt at a failover.</summary>
+    internal const string FailoverMark = "failover";
+
     /// <summary>A file in the folder of a daemon's run that was copied from the cluster.</summary>
     internal const string DaemonMark = "from-daemon";
 
@@ -31,6 +34,8 @@ public static class JournalReader
     /// <summary>The runs that a later one may continue: a change that took no lock does not come between them.</summary>
     internal static IEnumerable<string> LockedRuns(StateFolder folder, DateTimeOffset now) =>
         Runs(folder, now).Where(run => !File.Exists(Path.Combine(run, UnlockedMark)));
+
+    internal static bool IsFailover(string run) => File.Exists(Path.Combine(run, FailoverMark));
 
     /// <summary>The newest run's record, or null when there was none.</summary>
     /// <param name="now">As for <see cref="Runs"/>.</param>

@@ -80,6 +80,7 @@ internal static class FailoverRule
         last switch
         {
             _ when !pair.Members.All(member => Handover.IsAsInSpec(member, validator)) => "it does not run as the daemon's spec says",
+            { Result: SwitchResult.VotedElsewhere } => "the identity has voted on another machine, which must be stopped for good first",
             { IsFailover: true } when last.IsOpen() && (last.Result == SwitchResult.Failed || WouldGoBack(outage, last)) =>
                 $"the failover to {last.To} did not help, and is not repeated",
             _ when outage.From is null => "no switch left it so, and the identity may be meant to run elsewhere",

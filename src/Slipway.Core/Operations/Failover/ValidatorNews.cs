@@ -12,6 +12,7 @@ internal enum NewsKind
 {
     StoppedVoting,
     ResumedVoting,
+    CannotFailOver,
     FailingOver,
     FailedOver,
     CalledOff,

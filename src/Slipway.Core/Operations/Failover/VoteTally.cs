@@ -1,7 +1,13 @@
+using Slipway.Core.Validators;
+
 namespace Slipway.Core.Failover;
 
 /// <summary>A pulse is what one client tells of the chain: the newest slot that it has replayed, and the validator's last vote.</summary>
-internal sealed record Pulse(long Slot, long LastVote, bool HasStake);
+internal sealed record Pulse(long Slot, long LastVote, bool HasStake)
+{
+    /// <summary>It runs with the staked identity. Only a node that <see cref="VoteTally.Lags"/> is asked.</summary>
+    public bool IsHolder { get; init; }
+}
 
 /// <summary>
 /// Counts the slots in which a validator did not work. Only slots count that a client was seen to replay, so neither a chain that stands
@@ -38,10 +44,14 @@ internal sealed class VoteTally
     public bool Replays(string node) => Pulses.ContainsKey(node) && _counts[node].Passed > 0;
 
     /// <summary>Tells whether a node replays, and has seen no vote for <see cref="Limit"/> slots.</summary>
-    public bool MissesVotes(string node) => Replays(node) && _counts[node].Silent >= Limit;
+    public bool MissesVotes(string node) => Replays(node) && _counts[node].Silent >= Limit && !ReplaysThePast(node);
 
     /// <summary>Tells whether a node has told the same slot while another replayed <see cref="Limit"/> slots.</summary>
     public bool Stands(string node) => Pulses.ContainsKey(node) && _counts[node].Standing >= Limit;
+
+    /// <summary>Tells whether a node is so far behind another that it can make no blocks.</summary>
+    public bool Lags(string node) =>
+        Pulses.TryGetValue(node, out var own) && Pulses.Values.Any(other => other.Slot - own.Slot > CatchUp.HealthyBehind);
 
     public void Add(IReadOnlyDictionary<string, Pulse> pulses)
     {
@@ -71,6 +81,9 @@ internal sealed class VoteTally
             _counts[node] = new(count.Pulse, 0, 0, 0);
         }
     }
+
+    /// <summary>A former holder that catches up replays the very outage that it has caused.</summary>
+    private bool ReplaysThePast(string node) => Pulses.Values.Any(other => other.LastVote > Pulses[node].Slot + (Limit / 2));
 
     /// <param name="Passed">The slots that count for the node's last look.</param>
     private sealed record Count(Pulse Pulse, long Passed, long Silent, long Standing)

@@ -30,4 +30,7 @@ internal enum SwitchResult
 
     /// <summary>The target was told to take the identity, and was not seen to vote.</summary>
     Failed,
+
+    /// <summary>The identity was seen to vote while no node of the validator had it.</summary>
+    VotedElsewhere,
 }

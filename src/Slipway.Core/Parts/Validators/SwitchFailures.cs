@@ -6,6 +6,8 @@ namespace Slipway.Core.Validators;
 /// <summary>Words the failures of a switch, and tells their kinds apart. A failure names a node when that node is its cause.</summary>
 internal static class SwitchFailures
 {
+    private const string Elsewhere = "votes somewhere else";
+
     public static SlipwayException StepFailed(string node, string step, int exitCode, string found) =>
         new(
             exitCode == HolderScripts.Postponed ? FailureReason.NotYet : FailureReason.Kubernetes,
@@ -31,6 +33,8 @@ internal static class SwitchFailures
                 or FailureReason.Kubernetes
                 or FailureReason.NotFound
                 or FailureReason.NotYet;
+
+    public static bool IsVoteElsewhere(SlipwayException error) => error.Message.EndsWith(Elsewhere, StringComparison.Ordinal);
 
     /// <summary>Adds where the identity is now.</summary>
     public static SlipwayException WithOutcome(SlipwayException error, string validator, string? holder) =>
@@ -181,7 +185,7 @@ internal static class SwitchFailures
         };
 
     public static SlipwayException VotesElsewhere(PairObservation pair, long slot) =>
-        new(FailureReason.Unsafe, $"the identity of {pair.Name} votes somewhere else")
+        new(FailureReason.Unsafe, $"the identity of {pair.Name} {Elsewhere}")
         {
             Expected = $"no new votes in the vote account {pair.VoteAccount}",
             Found = $"a vote for slot {slot}",

@@ -1,5 +1,7 @@
 using Slipway.Core.Daemon;
 using Slipway.Core.Failures;
+using Slipway.Core.Journal;
+using Slipway.Core.Observing;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
@@ -30,6 +32,9 @@ internal sealed class FailoverAttempt(
     /// <summary>A switch that cannot go on ends after this long, and the daemon judges anew.</summary>
     private static readonly TimeSpan s_mostWait = TimeSpan.FromMinutes(2);
 
+    /// <summary>The votes have been missing for so long that people would expect a failover by now.</summary>
+    public bool IsOverdue { get; init; }
+
     private string Name => validator.Name;
 
     public async Task<AttemptResult> RunAsync(VoteTally tally, CancellationToken cancellationToken)
@@ -45,6 +50,10 @@ internal sealed class FailoverAttempt(
             {
                 TellOfFailedTarget($"{Name} needs a person: the failover to {last.To} did not help.", last.To);
             }
+            else if (pair.Voter is not null && tally.IsSilent && FailoverRule.IsMeantToVote(pair))
+            {
+                TellOfDelay("no spare follows the chain");
+            }
 
             return AttemptResult.Declined;
         }
@@ -54,10 +63,15 @@ internal sealed class FailoverAttempt(
         await Task.WhenAll(spare, lasts);
         if (!await lasts || (await spare).State != ValidatorState.CaughtUp)
         {
+            var state = await spare is { State: not ValidatorState.CaughtUp } behind ? behind.Reason : "sees no new final slots";
+            TellOfDelay($"{outage.Target} {state}");
             return AttemptResult.Unproven;
         }
 
-        var isLost = !await probing && pair.On(pulseless[0]) is { Problem: not null };
+        var isLost =
+            !await probing
+            && pair.On(pulseless[0]) is { Problem: not null } silent
+            && !await HasOnlyCrashedAsync(silent, cancellationToken);
         var objection = FailoverRule.FindObjection(validator, pair, outage, last) ?? await FindObjectionAsync(isLost, cancellationToken);
         if (objection is not null)
         {
@@ -80,13 +94,19 @@ internal sealed class FailoverAttempt(
     /// <returns>True when no entry was open.</returns>
     public async Task<bool> NoteRecoveryAsync(VoteTally tally, CancellationToken cancellationToken)
     {
-        if (await FindLastSwitchAsync(cancellationToken) is not { } last || !last.IsOpen())
+        if (await FindLastSwitchAsync(cancellationToken) is not { Result: not SwitchResult.VotedElsewhere } last || !last.IsOpen())
         {
             return true;
         }
 
+        var pair = await pairs.ObserveAsync(validator, cancellationToken);
+        if (pair.IsSeenVacant)
+        {
+            await RunUnlockedAsync(CloseAsync, cancellationToken);
+        }
+
         // A holder that stands still votes too.
-        if ((await pairs.ObserveAsync(validator, cancellationToken)).Voter is { } voter && tally.Replays(voter.Node))
+        if (pair.Voter is { } voter && tally.Replays(voter.Node))
         {
             await RunUnlockedAsync(CloseAsync, cancellationToken);
             if (last is { IsFailover: true, Result: SwitchResult.Unfinished })
@@ -106,7 +126,7 @@ internal sealed class FailoverAttempt(
 
     private async Task<AttemptResult> SwitchAsync(RunContext run, Outage outage, bool isLost, CancellationToken cancellationToken)
     {
-        var guard = FailoverGuard.For(run, outage, fence);
+        var guard = FailoverGuard.For(run, outage, fence, AnswersAsync);
         var request = new SwitchRequest(validator, outage.Target)
         {
             Reason = outage.Reason,
@@ -134,7 +154,8 @@ internal sealed class FailoverAttempt(
             var text = $"{Name} needs a person: the failover has failed: {cause}.";
             if (error.Node == outage.Target)
             {
-                TellOfFailedTarget(text, outage.Target);
+                var caution = isLost ? $" Pause the daemon and take a snapshot of etcd before you switch {outage.From} on." : "";
+                TellOfFailedTarget(text + caution, outage.Target);
                 return AttemptResult.Failed;
             }
 
@@ -155,7 +176,13 @@ internal sealed class FailoverAttempt(
     {
         var options = runner.Options with { Drain = new() { RestartWindow = new() { Timeout = s_mostWait } } };
         var unattended = runner with { Approver = new YesApprover(), Options = options };
-        return unattended.RunUnlockedAsync(new(new Plan([], []), new RunPhases()), change, cancellationToken);
+        return unattended.RunUnlockedAsync(new(new Plan([], []), new RunPhases()), MarkAsync, cancellationToken);
+
+        Task<T> MarkAsync(RunContext run)
+        {
+            run.Effects.Keep(JournalReader.FailoverMark, "");
+            return change(run);
+        }
     }
 
     private async Task<string?> FindObjectionAsync(bool isLost, CancellationToken cancellationToken)
@@ -167,6 +194,12 @@ internal sealed class FailoverAttempt(
 
         return await new DaemonRecords(kubernetes).FindAsync(cancellationToken) is { Pause: not null } ? "the daemon is paused" : null;
     }
+
+    /// <summary>A kubelet that reports its crashed container can end the pod, also where the Talos API is out of reach.</summary>
+    private async Task<bool> HasOnlyCrashedAsync(PairMember member, CancellationToken cancellationToken) =>
+        member.Pod.Field("metadata", "deletionTimestamp") is null
+        && PodJson.IsDown(member.Pod)
+        && (await kubernetes.NodesAsync(cancellationToken)).Any(node => node.Name == member.Node && node.Ready);
 
     private async Task<SwitchEntry?> FindLastSwitchAsync(CancellationToken cancellationToken) =>
         await new SwitchHistory(kubernetes).ReadAsync(validator, cancellationToken) is [var last, ..] ? last : null;
@@ -182,6 +215,14 @@ internal sealed class FailoverAttempt(
         catch (Exception error) when (error is SlipwayException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             return false;
+        }
+    }
+
+    private void TellOfDelay(string reason)
+    {
+        if (IsOverdue)
+        {
+            tell(new(NewsKind.CannotFailOver, Name, $"{Name} cannot fail over yet: {reason}. The daemon keeps watching."));
         }
     }
 

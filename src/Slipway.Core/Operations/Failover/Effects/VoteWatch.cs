@@ -21,19 +21,13 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
 
     private static readonly TimeSpan s_alert = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>
-    /// Where no client can count slots, people are told after this long without a vote. Nothing is ever done on that ground.
-    /// </summary>
-    private static readonly TimeSpan s_unseen = TimeSpan.FromSeconds(30);
+    /// <summary>Each look starts programs on the validator's CPUs, and a message alone is in no hurry.</summary>
+    private static readonly TimeSpan s_withoutFailover = TimeSpan.FromSeconds(5);
 
     private readonly VoteTally _tally = new();
 
-    /// <summary>This was told during the present outage, and is not told again at each attempt.</summary>
-    private readonly HashSet<(NewsKind Kind, string? Command)> _told = [];
-
-    private long _lastVote = time.GetTimestamp();
+    private readonly VoteNews _news = new(tell, time);
     private (long Since, TimeSpan Length) _rest;
-    private bool _hasStopped;
     private bool _isHistoryClosed;
 
     /// <summary>
@@ -44,17 +38,26 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
     /// <exception cref="SlipwayException">Kubernetes has failed in the middle. The next call goes on.</exception>
     public async Task<TimeSpan> StepAsync(ValidatorSpec validator, OperationRunner runner, bool leads, CancellationToken cancellationToken)
     {
-        var isLate = time.GetElapsedTime(_lastVote) >= s_unseen;
+        var isLate = _news.IsVoteOverdue;
         var look = runner.ReadOnlyContext();
         var sets = await TakePulsesAsync(validator, look, cancellationToken);
-        TellOfVotes(validator.Name, sets, isLate);
+        if (_news.NoteLook(validator.Name, _tally, sets, isLate))
+        {
+            _rest = default;
+        }
+
         _isHistoryClosed &= leads && !_tally.IsSilent;
         if (leads && validator.Failover != FailoverMode.Off && time.GetElapsedTime(_rest.Since) >= _rest.Length)
         {
-            await ActAsync(validator, new(validator, runner, PairAccess.For(look), look.Kubernetes, fence, TellOnce), cancellationToken);
+            await ActAsync(
+                validator,
+                new(validator, runner, PairAccess.For(look), look.Kubernetes, fence, _news.TellOnce) { IsOverdue = isLate },
+                cancellationToken
+            );
         }
 
-        return _tally.IsCounting ? s_alert : s_calm;
+        var calm = validator.Failover == FailoverMode.Off ? s_withoutFailover : s_calm;
+        return _tally.IsCounting ? s_alert : calm;
     }
 
     private async Task ActAsync(ValidatorSpec validator, FailoverAttempt attempt, CancellationToken cancellationToken)
@@ -81,7 +84,6 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
         if (result == AttemptResult.Switched)
         {
             _tally.Restart();
-            _told.Clear();
         }
     }
 
@@ -111,55 +113,16 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
             var rpc = new ValidatorRpc(ClientShell.ForWitness(look.Kubernetes, set, seconds), look.Desired.Spec.Policies, time);
 
             // The slot is asked first, or a slow answer would look like missing votes.
-            return
-                await rpc.AskSlotAsync(cancellationToken) is { } slot
-                && await rpc.FindVoteAccountAsync(validator.VoteAccount, "", cancellationToken) is { } account
-                ? (node, new(slot, account.LastVote ?? 0, account is { HasStake: true, LastVote: not null }))
-                : (node, null);
-        }
-    }
-
-    private void TellOfVotes(string name, List<Manifest>? sets, bool isLate)
-    {
-        if (_tally.HasNewVote)
-        {
-            if (_hasStopped)
+            if (
+                await rpc.AskSlotAsync(cancellationToken) is not { } slot
+                || await rpc.FindVoteAccountAsync(validator.VoteAccount, "", cancellationToken) is not { } account
+            )
             {
-                tell(new(NewsKind.ResumedVoting, name, $"{name} votes again."));
+                return (node, null);
             }
 
-            if (_hasStopped || _tally.Pulses.Keys.Count(_tally.Replays) == sets?.Count)
-            {
-                _told.Clear();
-                _rest = default;
-            }
-
-            (_lastVote, _hasStopped) = (time.GetTimestamp(), false);
-        }
-        else if (!_hasStopped && sets is not [] && (_tally.IsSilent || isLate))
-        {
-            _hasStopped = true;
-            var text = $"{name} {DescribeSilence(sets)}. To see its nodes, run:";
-            tell(new(NewsKind.StoppedVoting, name, text) { Command = $"slipway validator status {name}" });
-        }
-    }
-
-    private string DescribeSilence(List<Manifest>? sets) =>
-        sets switch
-        {
-            null => "is not seen to vote: the Kubernetes API does not answer, and without it there is no failover",
-            _ when sets.TrueForAll(DeployedValidator.IsStoppedOnPurpose) => "has stopped voting: it was stopped on purpose",
-            _ when _tally.IsSilent => $"has stopped voting: its last vote is for slot {_tally.Pulses.Values.Max(pulse => pulse.LastVote)}",
-            _ when _tally.Pulses.Count == 0 => "is not seen to vote: none of its clients answers",
-            _ when _tally.Pulses.Values.All(pulse => !pulse.HasStake) => "is not seen to vote: its account has no stake or is not admitted",
-            _ => "is not seen to vote: the Solana cluster stands still, or the clients that answer do not follow it",
-        };
-
-    private void TellOnce(ValidatorNews news)
-    {
-        if (_told.Add((news.Kind, news.Command)))
-        {
-            tell(news);
+            var isHolder = _tally.Lags(node) && (await rpc.IdentifyAsync(cancellationToken)).Identity is { } key && key == account.Identity;
+            return (node, new(slot, account.LastVote ?? 0, account is { HasStake: true, LastVote: not null }) { IsHolder = isHolder });
         }
     }
 }

@@ -252,7 +252,7 @@ internal static class IdentityOperations
 
     /// <summary>A switch that was killed after its last step must not be taken for one that moves the identity back.</summary>
     private static string? FindUnfinished(RunContext run, ValidatorSpec validator) =>
-        JournalReader.Runs(run.Folder, run.Ports.Time.GetUtcNow()) is [.., var last]
+        JournalReader.Runs(run.Folder, run.Ports.Time.GetUtcNow()).LastOrDefault(other => !JournalReader.IsFailover(other)) is { } last
         && Path.Combine(last, TargetFile) is var file
         && File.Exists(file)
         && !JournalReader.Read(last).Finished

@@ -44,7 +44,12 @@ internal sealed class IdentitySwitch(
         }
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested && !error.IsBusy)
         {
-            await notes.EndAsync(loop.HasTaken ? SwitchResult.Failed : SwitchResult.Abandoned, loop.Holder, cancellationToken);
+            var result = loop.HasTaken ? SwitchResult.Failed : SwitchResult.Abandoned;
+            await notes.EndAsync(
+                SwitchFailures.IsVoteElsewhere(error) ? SwitchResult.VotedElsewhere : result,
+                loop.Holder,
+                cancellationToken
+            );
             throw;
         }
 
@@ -92,11 +97,17 @@ internal sealed class IdentitySwitch(
     public async Task NoteRecoveryAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
-        if (
-            await history.ReadAsync(validator, cancellationToken) is [var last, ..]
-            && last.IsOpen()
-            && await pairs.ObserveAsync(validator, cancellationToken) is { Voter.Node: var holder } pair
-        )
+        if (await history.ReadAsync(validator, cancellationToken) is not [var last, ..] || !last.IsOpen())
+        {
+            return;
+        }
+
+        var pair = await pairs.ObserveAsync(validator, cancellationToken);
+        if (pair.IsSeenVacant && await waits.SeesVotesAsync(pair, Handover.ChooseTarget(pair, validator.Nodes), cancellationToken))
+        {
+            await history.UpdateAsync(validator, last with { Result = SwitchResult.VotedElsewhere }, cancellationToken);
+        }
+        else if (pair.Voter?.Node is { } holder)
         {
             await steps.RecordAsync(pair, cancellationToken);
 
@@ -129,7 +140,7 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
     public string Reason { get; init; } = "an operator asked for it";
 
     /// <summary>This is null unless the daemon has started the switch by itself.</summary>
-    public IFailover? Failover { get; init; }
+    public IFailoverGuard? Failover { get; init; }
 
     /// <summary>A holder that shows up by itself keeps the identity.</summary>
     public bool AcceptsAnyHolder { get; init; }
@@ -150,7 +161,7 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
 /// <summary>
 /// A failover does for a switch what an operator would: it judges that the holder does not work, and switches machines off.
 /// </summary>
-internal interface IFailover
+internal interface IFailoverGuard
 {
     /// <summary>The node that the identity leaves; null when it is not known.</summary>
     string? From { get; }

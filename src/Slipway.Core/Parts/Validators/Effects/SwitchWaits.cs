@@ -239,6 +239,20 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         }
     }
 
+    /// <summary>Tells whether a member sees votes that are too new to be the last ones of a former holder.</summary>
+    public async Task<bool> SeesVotesAsync(PairObservation pair, string witness, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await AwaitSilenceAsync(pair, witness, hasHistory: true, cancellationToken);
+            return false;
+        }
+        catch (SlipwayException error) when (SwitchFailures.IsVoteElsewhere(error))
+        {
+            return true;
+        }
+    }
+
     /// <summary>A holder whose RPC hangs may still vote. Ending it only to give it the identity again costs minutes of votes.</summary>
     public async Task ThrowIfVotingAsync(PairObservation pair, PairMember silent, PairMember? other, CancellationToken cancellationToken)
     {
