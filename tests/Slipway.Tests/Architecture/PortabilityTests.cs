@@ -6,7 +6,7 @@ namespace Slipway.Tests.Architecture;
 public sealed class PortabilityTests
 {
     /// <summary>Functions of POSIX that take no structure.</summary>
-    private static readonly string[] s_everywhere = ["dup", "execv", "fchown", "geteuid", "link", "open"];
+    private static readonly string[] s_everywhere = ["access", "dup", "execv", "fchown", "geteuid", "link", "open"];
 
     private static readonly string[] s_needLinux = ["Attaching", "Chaining", "Interop", "Loading", "Maps", "Network"];
 
