@@ -17,12 +17,16 @@ public sealed class HangWatch : INotifyTestLifecycle, INotifyTestCollectionLifec
 
     private static readonly TimeSpan s_afterInterrupt = TimeSpan.FromMinutes(1);
 
+    private static long s_events;
+
     private readonly ConcurrentDictionary<object, string> _running = new(ReferenceEqualityComparer.Instance);
     private readonly CancellationToken _interrupted = TestContext.Current.CancellationToken;
-    private long _events;
 
     // On a thread of its own, because a test may have blocked the pool.
     public HangWatch() => new Thread(Watch) { IsBackground = true, Name = "hang watch" }.Start();
+
+    /// <summary>A test that is a long story calls this between its steps.</summary>
+    internal static void NoteProgress() => Interlocked.Increment(ref s_events);
 
     public void OnTestStarting(IXunitTest test) => Begin(test, test.TestDisplayName);
 
@@ -37,13 +41,13 @@ public sealed class HangWatch : INotifyTestLifecycle, INotifyTestCollectionLifec
     private void Begin(object work, string name)
     {
         _running[work] = name;
-        Interlocked.Increment(ref _events);
+        NoteProgress();
     }
 
     private void End(object work)
     {
         _running.TryRemove(work, out _);
-        Interlocked.Increment(ref _events);
+        NoteProgress();
     }
 
     private void Watch()
@@ -54,7 +58,7 @@ public sealed class HangWatch : INotifyTestLifecycle, INotifyTestCollectionLifec
         while (silent < (_interrupted.IsCancellationRequested ? s_afterInterrupt : s_silence))
         {
             Thread.Sleep(step);
-            var events = Interlocked.Read(ref _events);
+            var events = Interlocked.Read(ref s_events);
             (silent, seen) = (events == seen ? silent + step : TimeSpan.Zero, events);
         }
 

@@ -98,6 +98,7 @@ public sealed partial class PairTests
         const string KeepsUp = "read -r slot _ </tmp/progress && ((slot + 8 > $(<chain/last-vote)))";
         await TestCluster.UntilAsync("the former holder is a spare", async () => Holders.Count == 1 && await TryExecAsync(Spare, KeepsUp));
         Assert.DoesNotContain("holder", Record(Spare), StringComparison.Ordinal);
+        HangWatch.NoteProgress();
     }
 
     private Task AwaitStatusAsync(string cause) => TestCluster.UntilAsync($"the status says '{cause}', and names the switch", async () =>
