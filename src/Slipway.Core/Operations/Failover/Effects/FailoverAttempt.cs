@@ -24,11 +24,6 @@ internal sealed class FailoverAttempt(
     Action<ValidatorNews> tell
 )
 {
-    /// <summary>
-    /// A node without a pulse gets this long to answer by Kubernetes or by Talos. A look waits 2 seconds for a frozen client.
-    /// </summary>
-    private static readonly TimeSpan s_answer = TimeSpan.FromSeconds(4);
-
     /// <summary>A switch that cannot go on ends after this long, and the daemon judges anew.</summary>
     private static readonly TimeSpan s_mostWait = TimeSpan.FromMinutes(2);
 
@@ -40,7 +35,7 @@ internal sealed class FailoverAttempt(
     public async Task<AttemptResult> RunAsync(VoteTally tally, CancellationToken cancellationToken)
     {
         List<string> pulseless = [.. validator.Nodes.Except(tally.Pulses.Keys)];
-        var looking = pairs.WithDeadline(pulseless, s_answer).ObserveAsync(validator, cancellationToken);
+        var looking = pairs.WithDeadline(pulseless, PairAccess.ShortLook).ObserveAsync(validator, cancellationToken);
         var probing = pulseless is [var node] ? AnswersAsync(node, cancellationToken) : Task.FromResult(true);
         await Task.WhenAll(looking, probing);
         var (pair, last) = (await looking, await FindLastSwitchAsync(cancellationToken));
@@ -204,19 +199,8 @@ internal sealed class FailoverAttempt(
     private async Task<SwitchEntry?> FindLastSwitchAsync(CancellationToken cancellationToken) =>
         await new SwitchHistory(kubernetes).ReadAsync(validator, cancellationToken) is [var last, ..] ? last : null;
 
-    private async Task<bool> AnswersAsync(string node, CancellationToken cancellationToken)
-    {
-        using var deadline = new CancellationTokenSource(s_answer, runner.Ports.Time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
-        try
-        {
-            return await IdentityOperations.AnswersAsync(runner.ReadOnlyContext(), node, linked.Token);
-        }
-        catch (Exception error) when (error is SlipwayException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
-        {
-            return false;
-        }
-    }
+    private Task<bool> AnswersAsync(string node, CancellationToken cancellationToken) =>
+        IdentityOperations.AnswersAsync(runner.ReadOnlyContext(), node, PairAccess.ShortLook, cancellationToken);
 
     private void TellOfDelay(string reason)
     {

@@ -20,6 +20,9 @@ internal static class IdentityOperations
     /// <summary>In the folder of a switch: the validator and the node that it was for.</summary>
     private const string TargetFile = "switch-target";
 
+    /// <summary>A machine that an operator calls switched off gets this long to prove otherwise.</summary>
+    private static readonly TimeSpan s_lastChance = TimeSpan.FromSeconds(10);
+
     /// <param name="to">Null for the spare, or the node of a switch that was not finished.</param>
     /// <param name="switchedOff">An operator has confirmed that the machines which do not answer are switched off.</param>
     public static Operation Switch(ValidatorSpec validator, string? to, bool switchedOff) =>
@@ -43,7 +46,7 @@ internal static class IdentityOperations
             var (off, refusal) = (new List<string>(), FindRefusal(validator, pair, target, readOnly.Facts.Cluster));
             foreach (var node in silent)
             {
-                if (switchedOff && node != target && !await AnswersAsync(readOnly, node, cancellationToken))
+                if (switchedOff && node != target && !await AnswersAsync(readOnly, node, s_lastChance, cancellationToken))
                 {
                     off.Add(node);
                 }
@@ -262,9 +265,22 @@ internal static class IdentityOperations
             ? node
             : null;
 
-    public static async Task<bool> AnswersAsync(RunContext run, string name, CancellationToken cancellationToken) =>
-        run.Desired.Spec.Nodes.FirstOrDefault(node => node.Name == name) is { } node
-        && await run.Ports.Fleet.Node(node).ObserveAsync(ObservationDepth.Stage, cancellationToken) is { Mode: NodeMode.Configured };
+    /// <summary>Asks a machine by the Talos API. One without power says nothing, and nobody votes while that is waited for.</summary>
+    public static async Task<bool> AnswersAsync(RunContext run, string name, TimeSpan patience, CancellationToken cancellationToken)
+    {
+        using var deadline = new CancellationTokenSource(patience, run.Ports.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        try
+        {
+            return run.Desired.Spec.Nodes.FirstOrDefault(node => node.Name == name) is { } node
+                && await run.Ports.Fleet.Node(node).ObserveAsync(ObservationDepth.Stage, linked.Token) is { Mode: NodeMode.Configured };
+        }
+        catch (Exception error) when (error is SlipwayException or OperationCanceledException && deadline.IsCancellationRequested)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
 
     private static SlipwayException Answers(string node) =>
         new(FailureReason.Unsafe, $"{node} is not switched off: it answers")

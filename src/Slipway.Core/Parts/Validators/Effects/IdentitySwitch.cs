@@ -34,8 +34,8 @@ internal sealed class IdentitySwitch(
     /// <returns>False when it has found the identity at its place.</returns>
     public async Task<bool> MoveAsync(SwitchRequest request, CancellationToken cancellationToken)
     {
-        // A look at a dead machine takes its whole deadline. An operator's word that it is off is still checked that way.
-        var looks = request.Failover is null ? pairs : pairs.WithDeadline(request.SwitchedOff, TimeSpan.Zero);
+        // A look at a dead machine takes its whole deadline. An operator's word that it is off is still checked, but briefly.
+        var looks = pairs.WithDeadline(request.SwitchedOff, request.Failover is null ? PairAccess.ShortLook : TimeSpan.Zero);
         var notes = new SwitchNotes(request, history, log, clock.Time);
         await using var loop = new SwitchLoop(request, looks, steps, waits, locks, notes, log, clock);
         try

@@ -26,6 +26,9 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     /// <summary>A look may wait 10 seconds for the lock of a step.</summary>
     private static readonly TimeSpan s_lookDeadline = TimeSpan.FromSeconds(15);
 
+    /// <summary>A node that is taken for dead gets this long to answer. A look waits 2 seconds for a frozen client.</summary>
+    public static TimeSpan ShortLook { get; } = TimeSpan.FromSeconds(4);
+
     private Dictionary<string, TimeSpan> Deadlines { get; init; } = [];
 
     public static PairAccess For(RunContext run) => new(run.Desired.Spec, run.Kubernetes, ValidatorClients.For(run));
