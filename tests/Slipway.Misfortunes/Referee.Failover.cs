@@ -1,5 +1,3 @@
-using Slipway.Misfortunes.Simulation;
-
 namespace Slipway.Misfortunes;
 
 internal sealed partial class Referee
