@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Slipway.Cli.Output;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
@@ -85,7 +86,7 @@ internal sealed class LiveReporter : IReporter, IAsyncDisposable
 }
 
 /// <summary>Draws a <see cref="RunProgress"/>: phases with their times, active nodes and open conditions.</summary>
-internal static class RunView
+internal static partial class RunView
 {
     /// <summary>Number of lines reserved for title, blank lines, conditions and actions.</summary>
     private const int Frame = 8;
@@ -151,10 +152,12 @@ internal static class RunView
             return new Text("");
         }
 
-        var table = new Table().Border(TableBorder.None).AddColumns("node", "state", "", "for");
+        // A grid keeps its gaps when the terminal is narrow; a table without borders loses them.
+        var table = new Grid().AddColumns(new GridColumn().NoWrap(), new GridColumn(), new GridColumn(), new GridColumn().NoWrap());
+        table.AddRow("node", "state", "", "for");
         // Show the nodes that changed last.
         var shown = state.Nodes.Count <= room ? state.Nodes : [.. state.Nodes.OrderByDescending(node => node.Since).Take(room - 1)];
-        foreach (var node in shown)
+        foreach (var node in shown.OrderBy(node => PadNumbers(node.Node), StringComparer.Ordinal))
         {
             table.AddRow(
                 new Text(node.Node),
@@ -174,4 +177,10 @@ internal static class RunView
     }
 
     private static Text Line(string color, string text) => new(text.ReplaceLineEndings(" "), Style.Parse(color));
+
+    /// <summary>Pads the numbers in a name, so that worker2 sorts before worker10.</summary>
+    private static string PadNumbers(string name) => Number().Replace(name, number => number.Value.PadLeft(10, '0'));
+
+    [GeneratedRegex("[0-9]+")]
+    private static partial Regex Number();
 }

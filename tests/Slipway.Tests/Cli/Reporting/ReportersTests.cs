@@ -119,6 +119,25 @@ public sealed class ReportersTests
     }
 
     [Fact]
+    public void At_80_columns_the_nodes_are_sorted_and_their_cells_stay_apart()
+    {
+        var state = new RunProgress();
+        foreach (var name in "worker10 cp1 worker2".Split(' '))
+        {
+            state.Nodes.Add(new(name, "installing", new string('x', 120), Recorded.Start));
+        }
+
+        var rows = Drawn(state, Recorded.At(12), width: 80)
+            .Split('\n')
+            .Where(line => line.Contains("12 s", StringComparison.Ordinal))
+            .ToList();
+
+        Assert.Equal(["cp1", "worker2", "worker10"], rows.Select(row => row.Split(' ')[0]));
+        Assert.All(rows, row => Assert.Matches(@"^\w+ {2,}installing {2,}x+ {2,}12 s *$", row));
+        Assert.All(rows, row => Assert.True(row.Length <= 80, row));
+    }
+
+    [Fact]
     public void More_nodes_than_the_screen_has_lines_are_counted()
     {
         var state = new RunProgress();
@@ -186,14 +205,14 @@ public sealed class ReportersTests
         }
     }
 
-    private static string Drawn(RunProgress state, DateTimeOffset now)
+    private static string Drawn(RunProgress state, DateTimeOffset now, int width = 200)
     {
         using var text = new StringWriter();
-        Plain(text).Write(RunView.Draw(state, now, 24));
+        Plain(text, width).Write(RunView.Draw(state, now, 24));
         return text.ToString();
     }
 
-    private static IAnsiConsole Plain(TextWriter writer)
+    private static IAnsiConsole Plain(TextWriter writer, int width = 200)
     {
         var console = AnsiConsole.Create(
             new AnsiConsoleSettings
@@ -203,7 +222,7 @@ public sealed class ReportersTests
                 Out = new AnsiConsoleOutput(writer),
             }
         );
-        console.Profile.Width = 200;
+        console.Profile.Width = width;
         return console;
     }
 }
