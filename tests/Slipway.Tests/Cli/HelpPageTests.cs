@@ -64,6 +64,14 @@ public sealed class HelpPageTests
         Assert.All(examples, example => Assert.DoesNotMatch(@"\b(w|val-)\d\b", $"{example.Line} {example.Purpose}"));
     }
 
+    [Fact]
+    public void Examples_never_pipe_into_the_current_context_of_kubectl()
+    {
+        var examples = Below([], _root).Select(entry => entry.Command).OfType<SlipwayCommand>().SelectMany(own => own.Examples);
+
+        Assert.All(examples, example => Assert.DoesNotMatch(@"\| kubectl (?!--kubeconfig )", example.Line));
+    }
+
     /// <summary>Joins wrapped lines, and those that a backslash continues.</summary>
     internal static string Unfold(string text) => Regex.Replace(text, @"( \\\n)?\s+", " ");
 

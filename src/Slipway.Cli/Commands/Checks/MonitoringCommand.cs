@@ -33,7 +33,10 @@ internal sealed class MonitoringCommand : SlipwayCommand
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway monitoring", "write the folder 'monitoring': rules.yaml and scrape.yaml for Prometheus, dashboards for Grafana"),
-        new("slipway monitoring --manifests monitoring | kubectl apply -f -", "for kube-prometheus-stack in the namespace 'monitoring'"),
+        new(
+            "slipway monitoring --manifests monitoring | kubectl --kubeconfig .slipway/solana/kubeconfig apply -f -",
+            "for kube-prometheus-stack in the namespace 'monitoring'"
+        ),
     ];
 
     public override Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)

@@ -55,7 +55,8 @@ internal sealed class ServeManifestCommand : SlipwayCommand
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new(
-            "slipway serve manifest --image registry.example/slipway:1 --with-secrets | kubectl apply --server-side -f -",
+            "slipway serve manifest --image registry.example/slipway:1 --with-secrets"
+                + " | kubectl --kubeconfig .slipway/solana/kubeconfig apply --server-side -f -",
             "starts the daemon, or gives it the edited spec"
         ),
         new(

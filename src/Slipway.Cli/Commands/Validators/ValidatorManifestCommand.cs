@@ -71,7 +71,8 @@ internal sealed class ValidatorManifestCommand : SlipwayCommand
             "a node of the test cluster that does not vote"
         ),
         new(
-            "slipway validator manifest --node worker1 --image registry.example/agave:v4.5.0 --memory 480Gi | kubectl diff -f -",
+            "slipway validator manifest --node worker1 --image registry.example/agave:v4.5.0 --memory 480Gi"
+                + " | kubectl --kubeconfig .slipway/solana/kubeconfig diff -f -",
             "what an edited spec would change"
         ),
     ];
