@@ -18,6 +18,17 @@ internal static class CommandNames
             );
     }
 
+    /// <summary>Returns the hint for a word that people type out of habit from other tools, or null for any other word.</summary>
+    public static string? SuggestForHabit(Command command, string word) =>
+        (command, word) switch
+        {
+            (RootCommand, "apply") => "did you mean 'slipway up'?",
+            (RootCommand or { Name: "node" or "validator" }, "upgrade") =>
+                "did you mean 'slipway up'? Change the version in the spec first",
+            (RootCommand or { Name: "validator" }, "switch" or "failover") => "did you mean 'slipway validator switch'?",
+            _ => null,
+        };
+
     private static IEnumerable<Command> Above(Command command) =>
         command.Parents.OfType<Command>().SelectMany(parent => Above(parent).Prepend(parent));
 }

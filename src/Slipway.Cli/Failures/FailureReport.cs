@@ -45,6 +45,11 @@ public sealed record FailureReport
     public static FailureReport OfUsage(ParseResult parsed)
     {
         var (command, path) = (parsed.CommandResult.Command, CommandPath(parsed));
+        if (parsed.UnmatchedTokens is [var habit, ..] && CommandNames.SuggestForHabit(command, habit) is { } hint)
+        {
+            return For(FailureReason.BadInput, $"'{path}' has no command '{habit}'") with { Hint = hint };
+        }
+
         // After a mistyped subcommand, its options are unknown too.
         if (
             parsed.UnmatchedTokens is [[not '-', ..] first, ..]

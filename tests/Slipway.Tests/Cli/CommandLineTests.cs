@@ -11,6 +11,13 @@ public sealed class CommandLineTests
 {
     [Theory]
     [InlineData("vesion", "did you mean 'version'?")]
+    [InlineData("apply -f cluster.yaml", "did you mean 'slipway up'?")]
+    [InlineData("upgrade --image a/b:1", "did you mean 'slipway up'?")]
+    [InlineData("node upgrade worker1", "did you mean 'slipway up'?")]
+    [InlineData("switch main --to worker2", "did you mean 'slipway validator switch'?")]
+    [InlineData("failover", "did you mean 'slipway validator switch'?")]
+    [InlineData("validator failover main", "did you mean 'slipway validator switch'?")]
+    [InlineData("up --dry-run --bootstrap-etcd", "leave out --bootstrap-etcd")]
     [InlineData("version --ouptut json", "did you mean '--output'?")]
     [InlineData("validate my.yaml", "did you mean 'slipway validate -f my.yaml'?")]
     [InlineData("version -o xml", "--help")]

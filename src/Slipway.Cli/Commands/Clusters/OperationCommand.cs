@@ -8,7 +8,7 @@ namespace Slipway.Cli.Commands.Clusters;
 /// <summary>Base of the commands that run an operation and print its report, or only its plan.</summary>
 internal abstract class OperationCommand : SlipwayCommand
 {
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "show the plan and change nothing" };
+    private readonly Option<bool> _dryRun = CreateDryRunOption();
 
     protected OperationCommand(string name, string description)
         : base(name, description) => AddOptions(_dryRun);
@@ -40,10 +40,12 @@ internal abstract class OperationCommand : SlipwayCommand
         return true;
     }
 
+    internal static Option<bool> CreateDryRunOption() => new("--dry-run") { Description = "show the plan and change nothing" };
+
     protected bool IsDryRun(CommandContext context) => context.Get(_dryRun);
 
     /// <summary>Prints the result of a dry run, and throws its refusal.</summary>
-    protected static void Print(CommandContext context, Proposal proposal)
+    internal static void Print(CommandContext context, Proposal proposal)
     {
         foreach (var note in proposal.Notes)
         {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Output.Views;
+using Slipway.Core.Failures;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
@@ -10,6 +11,8 @@ namespace Slipway.Cli.Commands.Clusters;
 
 public sealed class UpCommand : SlipwayCommand
 {
+    private readonly Option<bool> _dryRun = OperationCommand.CreateDryRunOption();
+
     private readonly Option<bool> _untested = new("--allow-untested-network-change")
     {
         Description = "apply network changes that cannot be tested first; if they are wrong, only the console reaches the node",
@@ -42,7 +45,8 @@ public sealed class UpCommand : SlipwayCommand
         : base("up", "Create the cluster, or change it to match the spec; safe to repeat")
     {
         _renamedUntested = new RenamedFlag("--yes-i-may-lose-it", _untested);
-        AddOptions([_identity, _untested, _renamedUntested, _outage, _bootstrap, _nodes, _trusted.Option, .. _drain.All, .. _rollout.All]);
+        AddOptions([_dryRun, _identity, _untested, _renamedUntested, _outage, _bootstrap, _nodes, _trusted.Option]);
+        AddOptions([.. _drain.All, .. _rollout.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -59,10 +63,22 @@ public sealed class UpCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var input = await SpecInput.ReadAsync(context, cancellationToken);
+        var isDryRun = context.Get(_dryRun);
+        if (isDryRun && context.Get(_bootstrap))
+        {
+            throw new SlipwayException(FailureReason.BadInput, "--bootstrap-etcd has no dry run, because the state folder remembers it")
+            {
+                Hint = "leave out --bootstrap-etcd to see the rest of the plan",
+            };
+        }
 
-        // This comes before the spec is judged: one with an error is committed too.
-        await KeyFiles.KeepOutOfGitAsync(context, input.Folder, _identity.ListPaths(context), cancellationToken);
+        var input = await SpecInput.ReadAsync(context, cancellationToken);
+        if (!isDryRun)
+        {
+            // This comes before the spec is judged: one with an error is committed too.
+            await KeyFiles.KeepOutOfGitAsync(context, input.Folder, _identity.ListPaths(context), cancellationToken);
+        }
+
         await using var whole = ClusterSession.Open(context, input with { Place = spec => _trusted.Into(spec, context) });
         var session = await _identity.AddKeysAsync(context, _nodes.Limit(context, whole), cancellationToken);
         session = session with { Desired = session.Desired with { AllowsPodNetworkOutage = context.Get(_outage) } };
@@ -75,9 +91,29 @@ public sealed class UpCommand : SlipwayCommand
             context
         );
         TalosconfigWarnings.Print(context, session);
-        var report = await session.Operations(context).RunAsync(UpOperation.Create(context.Get(_bootstrap)), cancellationToken);
-        context.Output.Write("RunReport", report, console => ReportView.Write(console, report));
-        return ExitCodes.Ok;
+        var (operations, up) = (session.Operations(context), UpOperation.Create(context.Get(_bootstrap)));
+        if (isDryRun)
+        {
+            OperationCommand.Print(context, await operations.PlanAsync(up, cancellationToken));
+            return ExitCodes.Ok;
+        }
+
+        var secrets = session.Desired.SecretsPath;
+        var hadSecrets = File.Exists(secrets);
+        try
+        {
+            var report = await operations.RunAsync(up, cancellationToken);
+            context.Output.Write("RunReport", report, console => ReportView.Write(console, report));
+            return ExitCodes.Ok;
+        }
+        finally
+        {
+            // A run that fails says it too, because the next one finds the file and says nothing.
+            if (!hadSecrets && File.Exists(secrets))
+            {
+                context.Output.Message("note: ", "yellow", $"back up {secrets} now: it is new, and holds all keys of the cluster");
+            }
+        }
     }
 
     /// <summary>Shows the plan of 'up', asks for approval and applies it. The caller holds the lock of the state folder.</summary>
