@@ -146,7 +146,7 @@ public sealed class ValidatorTests(RealCluster cluster)
     /// <summary>By the command in the manifest's comment.</summary>
     private async Task CreateIdentityAsync(string manifest)
     {
-        const string Kubectl = "#   kubectl ";
+        const string Kubectl = "#   kubectl --kubeconfig KUBECONFIG ";
         await File.WriteAllTextAsync(cluster.Folder.At("identity.json"), "[]", Cancel);
         await cluster.KubectlAsync(
             manifest.Split('\n').Single(line => line.StartsWith($"{Kubectl}create", StringComparison.Ordinal))[Kubectl.Length..]
