@@ -40,7 +40,7 @@ internal static class FailoverRule
     /// <returns>Null when the holder works, no spare sees it fail, or the validator is not meant to vote now.</returns>
     public static Outage? FindOutage(ValidatorSpec validator, PairObservation pair, VoteTally tally, SwitchEntry? last)
     {
-        var target = Handover.ChooseTarget(pair, validator.Nodes);
+        var target = ChooseTarget(pair, validator.Nodes, last);
         if (!IsMeantToVote(pair) || pair.On(target) is not { Identity: not null } spare || pair.IsStaked(spare))
         {
             return null;
@@ -61,6 +61,13 @@ internal static class FailoverRule
             ),
             _ => null,
         };
+    }
+
+    /// <summary>Among equal spares, an open switch goes on to its own target: the holder that has failed may be a spare by now.</summary>
+    public static string ChooseTarget(PairObservation pair, IReadOnlyList<string> nodes, SwitchEntry? last)
+    {
+        var wanted = last is { Result: not SwitchResult.Failed } && last.IsOpen() ? last.To : null;
+        return Handover.ChooseTarget(pair, [.. nodes.OrderByDescending(node => node == wanted)]);
     }
 
     /// <summary>The first holder is an operator's choice, since the identity may still run elsewhere. So is the end of a stop.</summary>
