@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes the README's pictures from real output: run.svg of a rehearsal on a terminal, and status.png of the page of 'slipway serve'.
-# Start ./run once before, which builds Slipway. Needs chromium, curl, kubectl and util-linux' script.
+# Start ./run once before, which builds Slipway. Needs chromium, curl and util-linux' script.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 PATH="$here/../../src/Slipway.Rehearsal/bin/Release/net10.0:$here/../../.tools/bin:$PATH"
@@ -58,19 +58,16 @@ run="slipway rehearse -f jupiter.yaml --verify"
 env -u NO_COLOR TERM=xterm LANG=C.UTF-8 script -qec "stty cols 80 rows 50; $run" /dev/null </dev/null >run.txt
 { echo "\$ $run" && last_screen <run.txt; } | to_svg >"$here/run.svg"
 
-slipway rehearse --keep --dir lab --progress none >lab.log 2>&1 &
+slipway rehearse --blank --dir lab >lab.log 2>&1 &
 started+=($!)
 await grep -q "press Ctrl-C" lab.log
+nodes="$(grep -oP -- '--nodes \K\S+' lab.log)"
 cd lab
-export KUBECONFIG="$PWD/.slipway/rehearsal/kubeconfig"
-for node in w1 w2; do
-  slipway validator manifest --node "$node" --image registry.example/agave:v4.2.1 -- --entrypoint entrypoint.example:8001 |
-    kubectl apply -f -
-  # Any identity starts a simulated validator.
-  kubectl create secret generic "$node-keys" -n validators --from-literal=identity.json="[${node#w}]"
-done
-caught_up() { [ "$(slipway validator status | grep -c "caught up")" -ge 2 ]; }
-await caught_up
+# The simulated image factory has the filter, so no installer is built.
+slipway init --nodes "$nodes" --offline --image registry.example/agave:v4.5.0 --cluster mainnet \
+  --vote-account YourVoteAccount1111111111111111111111111111 | sed '/^talos:/a\  extensions: [example/slipway-xdp]' >cluster.yaml
+slipway up --identity practice-key.json --yes --progress none >up.log
+slipway validator switch main --yes --progress none >switch.log
 slipway serve --listen "$listen" >serve.log &
 started+=($!)
 shows_validators() { [[ "$(curl -s --noproxy '*' "http://$listen/")" == *'id="validators"'* ]]; }
