@@ -15,7 +15,7 @@ internal static class ValidatorRefusals
             from set in observed.Cluster.StatefulSets
             where DeployedValidator.NodeOf(set) is not null && DeployedValidator.VoteAccountOf(set) == one.Validator.VoteAccount
             where one.Pair.Members.All(member => member.Set.Id != set.Id)
-            where $"{set.Content["spec"]?["replicas"]}" != "0" || DeployedValidator.IsStoppedOnPurpose(set)
+            where !DeployedValidator.IsScaledToZero(set) || DeployedValidator.IsStoppedOnPurpose(set)
             select new ChangeRefusal(
                 [DeployedValidator.NodeOf(set)!],
                 $"{set.Id} has the vote account of {one.Validator.Name}, and could start with its identity at any time",

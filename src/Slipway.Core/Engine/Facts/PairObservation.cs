@@ -62,6 +62,10 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     /// <summary>Tells the identity that a member would take: during a change it is the new one as soon as its Secret has that.</summary>
     public string? IdentityFor(PairMember member) => member.SecretKey is { } key && key == AccountIdentity ? key : Identity;
 
+    /// <summary>This member was the last holder when its disks were emptied.</summary>
+    public PairMember? EmptiedHolder =>
+        Members.FirstOrDefault(member => member.Record is { IsEmptiedHolder: true } record && record.Term >= Term);
+
     public PairMember? On(string node) => Members.FirstOrDefault(member => member.Node == node);
 
     public static long TermOf(PairMember member) => member.Record?.Term ?? 0;

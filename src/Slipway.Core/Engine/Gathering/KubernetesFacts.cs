@@ -25,6 +25,20 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
         }
     }
 
+    /// <summary>Observes the API once, for a command that has nothing to plan without it.</summary>
+    public async Task RequireAsync(CancellationToken cancellationToken)
+    {
+        await ObserveAsync(cancellationToken);
+        if (latest.Cluster.Gaps.Kubernetes is { } gap)
+        {
+            throw new SlipwayException(FailureReason.Unreachable, "the Kubernetes API does not answer")
+            {
+                Found = gap,
+                Hint = "'slipway status' shows the control planes",
+            };
+        }
+    }
+
     /// <summary>Before there is a cluster: a load balancer must have the endpoint's address, and a virtual IP must be free.</summary>
     public async Task ObserveForeignEndpointAsync(CancellationToken cancellationToken)
     {

@@ -72,7 +72,7 @@ internal static class FailoverRule
 
     /// <summary>The first holder is an operator's choice, since the identity may still run elsewhere. So is the end of a stop.</summary>
     public static bool IsMeantToVote(PairObservation pair) =>
-        pair.Term > 0 && pair.Members.All(member => member.Set.Content.FieldText("spec", "replicas") != "0");
+        pair.Term > 0 && !pair.Members.Any(member => DeployedValidator.IsScaledToZero(member.Set));
 
     /// <summary>Tells whether the target sees the chain finalize slots without the holder's work.</summary>
     /// <param name="holderSlot">The slot that a standing holder tells now.</param>
@@ -100,8 +100,7 @@ internal static class FailoverRule
 
     /// <summary>'validator start' gives the identity back to a holder that was emptied, once that has caught up.</summary>
     private static bool IsBeingStarted(PairObservation pair, SwitchEntry? last) =>
-        last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false }
-        || pair.Members.Any(member => member.Record is { IsEmptiedHolder: true } record && record.Term >= pair.Term);
+        last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false } || pair.EmptiedHolder is not null;
 
     private static bool WouldGoBack(Outage outage, SwitchEntry last) => outage.Kind != OutageKind.NoHolder && outage.From == last.To;
 

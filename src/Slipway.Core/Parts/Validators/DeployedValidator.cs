@@ -58,11 +58,13 @@ public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secre
 
     /// <summary>The StatefulSets that are to run a validator on the node.</summary>
     internal static IEnumerable<Manifest> FindWanted(NodeSpec node, IEnumerable<Manifest> workloads) =>
-        workloads.Where(set => IsValidatorOf(node, set) && set.Content["spec"]?["replicas"]?.ToString() != "0");
+        workloads.Where(set => IsValidatorOf(node, set) && !IsScaledToZero(set));
+
+    internal static bool IsScaledToZero(Manifest set) => set.Content.FieldText("spec", "replicas") == "0";
 
     /// <summary>Tells whether 'validator stop' has stopped it. The mark does not count once somebody has scaled it up by hand.</summary>
     internal static bool IsStoppedOnPurpose(Manifest set) =>
-        set.Content.FieldText("spec", "replicas") == "0" && set.Content.Field("metadata", "annotations", StopMark) is not null;
+        IsScaledToZero(set) && set.Content.Field("metadata", "annotations", StopMark) is not null;
 
     /// <summary>Whether the node has a validator by the spec, by its label in Kubernetes or by a StatefulSet.</summary>
     internal static bool MayRunOn(NodeSpec node, ClusterObservation cluster, IEnumerable<Manifest> workloads) =>

@@ -152,9 +152,7 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
     /// <returns>Null when there never was a holder, or it may be a member that cannot be asked.</returns>
     public static string? ChooseAfterStart(PairObservation pair)
     {
-        if (
-            pair.Members.FirstOrDefault(member => member.Record is { IsEmptiedHolder: true } record && record.Term >= pair.Term) is { } last
-        )
+        if (pair.EmptiedHolder is { } last)
         {
             return last.Node;
         }

@@ -27,7 +27,7 @@ internal static class SecondHolders
         bool IsRival(Manifest other) =>
             other.Id != set.Id
             && DeployedValidator.NodeOf(other) is not null
-            && other.Content.FieldText("spec", "replicas") != "0"
+            && !DeployedValidator.IsScaledToZero(other)
             && DeployedValidator.VoteAccountOf(other) is { } account
             && (
                 (DeployedValidator.PairOf(other) is not null && account == DeployedValidator.VoteAccountOf(set))

@@ -70,14 +70,19 @@ internal sealed class FailoverAttempt(
         var objection = FailoverRule.FindObjection(validator, pair, outage, last) ?? await FindObjectionAsync(isLost, cancellationToken);
         if (objection is not null)
         {
-            Tell(NewsKind.NeedsPerson, $"{Name} needs a person: {outage.Reason}, but {objection}.", outage, isLost);
+            TellWithSwitchCommand(NewsKind.NeedsPerson, $"{Name} needs a person: {outage.Reason}, but {objection}.", outage, isLost);
             return AttemptResult.Declined;
         }
 
         var deed = (isLost ? $"cut the power of {outage.From} and " : "") + $"move the identity of {Name} to {outage.Target}";
         if (validator.Failover == FailoverMode.Report)
         {
-            Tell(NewsKind.WouldFailOver, $"With 'failover: on' the daemon would now {deed}, because {outage.Reason}.", outage, isLost);
+            TellWithSwitchCommand(
+                NewsKind.WouldFailOver,
+                $"With 'failover: on' the daemon would now {deed}, because {outage.Reason}.",
+                outage,
+                isLost
+            );
             return AttemptResult.Declined;
         }
 
@@ -155,7 +160,7 @@ internal sealed class FailoverAttempt(
             }
 
             var mayStillRun = isLost || (error.Reason == FailureReason.Unsafe && error.Node == outage.From);
-            Tell(NewsKind.NeedsPerson, text, outage, mayStillRun);
+            TellWithSwitchCommand(NewsKind.NeedsPerson, text, outage, mayStillRun);
             return SwitchFailures.IsOfApi(error) ? AttemptResult.Declined : AttemptResult.Failed;
         }
 
@@ -217,7 +222,7 @@ internal sealed class FailoverAttempt(
         tell(new(NewsKind.NeedsPerson, Name, $"{text} {step}") { Command = $"slipway validator switch {Name}" });
     }
 
-    private void Tell(NewsKind kind, string text, Outage outage, bool isLost)
+    private void TellWithSwitchCommand(NewsKind kind, string text, Outage outage, bool isLost)
     {
         var step = isLost ? $"Make sure that the machine {outage.From} is switched off, then run:" : $"To vote on {outage.Target}, run:";
         var command = $"slipway validator switch {Name}{(isLost ? " --switched-off" : "")} --to {outage.Target}";

@@ -42,15 +42,13 @@ internal sealed class FailoverGuard(
     /// <summary>Asks the clients again whether the outage lasts. No answer means no.</summary>
     public static async Task<bool> LastsAsync(Outage outage, PairAccess pairs, PairObservation pair, CancellationToken cancellationToken)
     {
-        // The slot is asked before the final one, or slow answers would look like a chain that does not finalize.
         var target = await pairs.RpcAsync(outage.Target, cancellationToken);
-        var slot = await target.AskSlotAsync(cancellationToken);
         var votes = await target.FindVotesAsync(pair.VoteAccount!, cancellationToken);
         var holderSlot =
             outage.Kind == OutageKind.Stands
                 ? await (await pairs.RpcAsync(outage.From!, cancellationToken)).AskSlotAsync(cancellationToken)
                 : null;
-        return slot is not null && votes is not null && FailoverRule.Lasts(outage, votes with { Slot = slot.Value }, holderSlot);
+        return votes is not null && FailoverRule.Lasts(outage, votes, holderSlot);
     }
 
     public async Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)

@@ -28,7 +28,7 @@ internal static class IdentityOperations
     public static Operation Switch(ValidatorSpec validator, string? to, bool switchedOff) =>
         async (readOnly, cancellationToken) =>
         {
-            await ThrowIfAwayAsync(readOnly, cancellationToken);
+            await KubernetesFacts.For(readOnly).RequireAsync(cancellationToken);
             var pairs = PairAccess.For(readOnly);
             var pair = await pairs.ObserveAsync(validator, cancellationToken);
             var target = to ?? FindUnfinished(readOnly, validator) ?? Handover.ChooseTarget(pair, validator.Nodes);
@@ -81,7 +81,7 @@ internal static class IdentityOperations
     public static Operation Remove(string validatorOrNode) =>
         async (readOnly, cancellationToken) =>
         {
-            await ThrowIfAwayAsync(readOnly, cancellationToken);
+            await KubernetesFacts.For(readOnly).RequireAsync(cancellationToken);
             var all = await ValidatorFacts.StatefulSetsAsync(readOnly.Kubernetes, cancellationToken);
             var name = FindName(all, validatorOrNode);
             if (readOnly.Desired.Spec.Validators.Any(validator => validator.Name == name))
@@ -288,19 +288,6 @@ internal static class IdentityOperations
             Node = node,
             Hint = "run the same command without --switched-off, or switch the machine off",
         };
-
-    private static async Task ThrowIfAwayAsync(RunContext run, CancellationToken cancellationToken)
-    {
-        await KubernetesFacts.For(run).ObserveAsync(cancellationToken);
-        if (run.Facts.Cluster is { ApiReady: false } or { Nodes: null })
-        {
-            throw new SlipwayException(FailureReason.Unreachable, "no validator was changed: the Kubernetes API does not answer")
-            {
-                Found = run.Facts.Cluster.Gaps.Kubernetes,
-                Hint = "'slipway status' shows the control planes",
-            };
-        }
-    }
 
     private static RunPhases Phases(
         string title,

@@ -105,7 +105,7 @@ internal sealed class ValidatorStart(
         var sets = await ValidatorFacts.StatefulSetsAsync(kubernetes, cancellationToken);
         var started = StopMarks.Scale(target.Set, 1);
         var running = sets.Select(set => all.Any(named => named.Set.Id == set.Id) ? StopMarks.Scale(set, 1) : set)
-            .Where(set => DeployedValidator.NodeOf(set) is not null && set.Content.FieldText("spec", "replicas") != "0");
+            .Where(set => DeployedValidator.NodeOf(set) is not null && !DeployedValidator.IsScaledToZero(set));
         foreach (var (set, rival) in running.SelectMany(other => new[] { (started, other), (other, started) }))
         {
             if (SecondHolders.Find(set, [rival]) is { } twice)

@@ -43,16 +43,7 @@ internal static class WorkOperations
         CancellationToken cancellationToken
     )
     {
-        await KubernetesFacts.For(run).ObserveAsync(cancellationToken);
-        if (run.Facts.Cluster.Gaps.Kubernetes is { } gap)
-        {
-            throw new SlipwayException(FailureReason.Unreachable, "the Kubernetes API does not answer")
-            {
-                Found = gap,
-                Hint = "'slipway status' shows the control planes",
-            };
-        }
-
+        await KubernetesFacts.For(run).RequireAsync(cancellationToken);
         var sets = (await ValidatorFacts.StatefulSetsAsync(run.Kubernetes, cancellationToken)).ToLookup(DeployedValidator.NodeOf);
         var isAll = nodes.Count == run.Desired.Spec.Nodes.Count && nodes.Any(node => sets.Contains(node.Name));
         List<WorkTarget> targets = [];

@@ -43,7 +43,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         member switch
         {
             { IsStopped: true } => throw SwitchFailures.Stopped(pair.Name, member.Node),
-            { Pod: null } when $"{member.Set.Content["spec"]?["replicas"]}" == "0" => throw SwitchFailures.DoesNotStart(
+            { Pod: null } when DeployedValidator.IsScaledToZero(member.Set) => throw SwitchFailures.DoesNotStart(
                 pair.Name,
                 member.Node,
                 "its StatefulSet is scaled to 0",

@@ -145,8 +145,9 @@ internal sealed class ValidatorRpc(
     /// <returns>Null when the validator does not tell.</returns>
     public async Task<VoteProgress?> FindVotesAsync(string address, CancellationToken cancellationToken)
     {
-        var final = await AskAsync("getSlot", """[{"commitment":"finalized"}]""", ValidatorAnswers.Slot, cancellationToken);
+        // The slot is asked before the final one, or slow answers would look like a chain that does not finalize.
         var (received, slot) = (await AskReceivedAsync(cancellationToken), await AskSlotAsync(cancellationToken));
+        var final = await AskAsync("getSlot", """[{"commitment":"finalized"}]""", ValidatorAnswers.Slot, cancellationToken);
         var account = await AskAsync(
             "getVoteAccounts",
             $$"""[{"commitment":"processed","keepUnstakedDelinquents":true,"votePubkey":"{{address}}"}]""",
