@@ -5,7 +5,7 @@ using Slipway.Kernel.Tests.Service;
 
 namespace Slipway.Kernel.Tests.Recorded;
 
-/// <summary>Frames that arrived at a real Agave validator, and the answers of its RPC. They lie beside the repository.</summary>
+/// <summary>Frames that arrived at a real Agave validator, and the answers of its RPC.</summary>
 internal sealed class AgaveRecording
 {
     public const string Validator = "198.51.100.12";
@@ -23,8 +23,7 @@ internal sealed class AgaveRecording
         _answers = alpenglow
             ? ("before-identity-h", "before-vote-accounts", "before-cluster-nodes")
             : ("identity", "vote-accounts", "cluster-nodes");
-        var folder = Path.Combine(AgentBuild.Root(), "..", "shared", "vectors", "agave");
-        Assert.SkipUnless(Directory.Exists(folder), "the recordings are not beside the repository (../shared/vectors)");
+        var folder = Path.Combine(AgentBuild.Root(), "tests", "Recordings", "agave");
         _rpc = JsonNode.Parse(File.ReadAllText(Path.Combine(folder, $"{rpc}.json")))!;
         var rows = File.ReadLines(Path.Combine(folder, $"{traffic}.tsv")).Skip(1).Select(line => line.Split('\t')).ToList();
         var frames = ReadPcap(File.ReadAllBytes(Path.Combine(folder, $"{traffic}.pcap")));

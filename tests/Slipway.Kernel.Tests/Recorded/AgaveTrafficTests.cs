@@ -10,7 +10,6 @@ namespace Slipway.Kernel.Tests.Recorded;
 /// The packets of a real validator's life pass the real agent's filter while it drops. One sender sends all kinds at once, each at twice
 /// its peak. The agent has the default limits and the recorded answers of the validator's RPC.
 /// </summary>
-[Trait("Needs", "vectors")]
 [Collection(nameof(Alone))]
 public sealed class AgaveTrafficTests : IDisposable
 {

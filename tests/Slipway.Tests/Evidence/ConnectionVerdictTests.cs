@@ -7,7 +7,6 @@ using static Slipway.Tests.Evidence.ProvenCluster;
 namespace Slipway.Tests.Evidence;
 
 /// <summary>With flows of a real agent.</summary>
-[Trait("Needs", "vectors")]
 public sealed class ConnectionVerdictTests
 {
     private static readonly Answer<FlowLog> s_none = Told(new FlowLog([], 0, 0));
@@ -46,5 +45,6 @@ public sealed class ConnectionVerdictTests
         Assert.Equal(expected, lines.Single(line => line.Id == "policies.blocking").Outcome);
     }
 
-    private static Answer<FlowLog> Read(string file) => Told(FlowReader.Read(CiliumRecordings.Read($"3-enforced/flows-{file}.jsonl")));
+    private static Answer<FlowLog> Read(string file) =>
+        Told(FlowReader.Read(RecordedFiles.Read("cilium", $"3-enforced/flows-{file}.jsonl")));
 }

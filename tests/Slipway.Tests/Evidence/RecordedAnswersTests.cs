@@ -5,7 +5,6 @@ using Slipway.Core.Evidence.Criteria;
 namespace Slipway.Tests.Evidence;
 
 /// <summary>Answers of real agents are read, and judged as what they were when they were recorded.</summary>
-[Trait("Needs", "vectors")]
 public sealed class RecordedAnswersTests
 {
     [Theory]
@@ -19,22 +18,22 @@ public sealed class RecordedAnswersTests
         Assert.Equal(
             outcome,
             Finding
-                .From(HostPolicyJudge.Judge(EndpointPolicy.Read(CiliumRecordings.Read($"{moment}/endpoint-list.json"))!, audit, []))
+                .From(HostPolicyJudge.Judge(EndpointPolicy.Read(RecordedFiles.Read("cilium", $"{moment}/endpoint-list.json"))!, audit, []))
                 .Outcome
         );
 
     [Fact]
     public void The_status_tells_host_routing_and_since_when_Hubble_runs()
     {
-        var status = CiliumAgentStatus.Read(CiliumRecordings.Read("2-audit/status.json"))!;
+        var status = CiliumAgentStatus.Read(RecordedFiles.Read("cilium", "2-audit/status.json"))!;
         Assert.Equal(("Legacy", new HubbleBuffer(TimeSpan.FromSeconds(9), false, 124)), (status.HostRouting, status.Buffer));
     }
 
     [Fact]
     public void A_single_endpoint_reads_as_in_the_list_of_all()
     {
-        var single = Assert.Single(EndpointPolicy.Read(CiliumRecordings.Read("2-audit/endpoint-get-host.json"))!);
-        var listed = EndpointPolicy.Read(CiliumRecordings.Read("2-audit/endpoint-list.json"))!.Single(endpoint => endpoint.IsHost);
+        var single = Assert.Single(EndpointPolicy.Read(RecordedFiles.Read("cilium", "2-audit/endpoint-get-host.json"))!);
+        var listed = EndpointPolicy.Read(RecordedFiles.Read("cilium", "2-audit/endpoint-list.json"))!.Single(endpoint => endpoint.IsHost);
         Assert.Equal((listed.Enabled, listed.Revision, listed.State), (single.Enabled, single.Revision, single.State));
         Assert.Contains("slipway-validators", single.Policies);
         Assert.Equal(listed.Policies.Order(), single.Policies.Order());
@@ -46,7 +45,7 @@ public sealed class RecordedAnswersTests
     [InlineData("3-enforced")]
     public void A_status_tells_how_services_and_routes_work(string moment)
     {
-        var status = CiliumAgentStatus.Read(CiliumRecordings.Read($"{moment}/status.json"))!;
+        var status = CiliumAgentStatus.Read(RecordedFiles.Read("cilium", $"{moment}/status.json"))!;
         Assert.All(status.Components, component => Assert.Equal("Ok", component.State));
         Assert.Equal(
             ("True", "DSR", "Native", true),
@@ -65,7 +64,7 @@ public sealed class RecordedAnswersTests
     [InlineData("3-enforced")]
     public void Rules_that_remain_are_all_Ciliums_own(string moment)
     {
-        var rules = IptablesRule.Read(CiliumRecordings.Read($"{moment}/iptables-save.txt"))!;
+        var rules = IptablesRule.Read(RecordedFiles.Read("cilium", $"{moment}/iptables-save.txt"))!;
         Assert.NotEmpty(rules);
         Assert.All(rules, rule => Assert.StartsWith("cilium", rule.Comment, StringComparison.Ordinal));
         Assert.Equal(EvidenceOutcome.Proven, Finding.From(IptablesJudge.Judge(rules)).Outcome);
@@ -74,7 +73,7 @@ public sealed class RecordedAnswersTests
     [Fact]
     public void The_relay_knows_all_three_nodes()
     {
-        var nodes = HubbleNode.Read(CiliumRecordings.Read("relay/nodes.json"))!;
+        var nodes = HubbleNode.Read(RecordedFiles.Read("cilium", "relay/nodes.json"))!;
         Assert.Equal(["cp1", "w1", "w2"], nodes.Select(node => node.Name));
         Assert.All(nodes, node => Assert.True(node is { IsConnected: true, SeenFlows: > 0 }));
     }
@@ -84,7 +83,7 @@ public sealed class RecordedAnswersTests
         Assert.Equal(
             ["w2"],
             HealthProbe
-                .Read(CiliumRecordings.Read("cilium-health-status.json"))!
+                .Read(RecordedFiles.Read("cilium", "cilium-health-status.json"))!
                 .Where(probe => probe.Problem is not null)
                 .Select(probe => probe.Node)
         );
@@ -92,9 +91,9 @@ public sealed class RecordedAnswersTests
     [Fact]
     public void Metrics_are_read_with_their_labels()
     {
-        var samples = MetricSample.Read(CiliumRecordings.Read("3-enforced/hubble-metrics.txt"), "hubble_drop_total")!;
+        var samples = MetricSample.Read(RecordedFiles.Read("cilium", "3-enforced/hubble-metrics.txt"), "hubble_drop_total")!;
         Assert.Equal(140, samples.Single(sample => sample.Label("protocol") == "TCP" && sample.Label("reason") == "POLICY_DENIED").Value);
-        var agent = CiliumRecordings.Read("3-enforced/agent-metrics.txt");
+        var agent = RecordedFiles.Read("cilium", "3-enforced/agent-metrics.txt");
         Assert.Equal(0, Assert.Single(MetricSample.Read(agent, "cilium_unreachable_nodes")!).Value);
         Assert.True(MetricSample.Read(agent, AgentQuestions.Forwarded)!.Sum(sample => sample.Value) > 20_000);
     }

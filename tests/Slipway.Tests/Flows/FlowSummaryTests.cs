@@ -7,10 +7,9 @@ public sealed class FlowSummaryTests
     private static readonly Dictionary<string, string> s_nodes = new() { ["10.9.0.11"] = "cp1", ["10.9.0.22"] = "w2" };
 
     [Fact]
-    [Trait("Needs", "vectors")]
     public void What_audit_mode_let_pass_is_told_by_pod_port_and_reason()
     {
-        var log = FlowReader.Read(CiliumRecordings.Read("2-audit/flows-audit.jsonl"));
+        var log = FlowReader.Read(RecordedFiles.Read("cilium", "2-audit/flows-audit.jsonl"));
         var summary = FlowSummary.Create(log.Flows, s_nodes);
 
         Assert.Equal(0, log.DamagedLines);
@@ -23,10 +22,9 @@ public sealed class FlowSummaryTests
     }
 
     [Fact]
-    [Trait("Needs", "vectors")]
     public void A_refused_packet_counts_once_and_routers_make_no_noise()
     {
-        var log = FlowReader.Read(CiliumRecordings.Read("3-enforced/flows-dropped.jsonl"));
+        var log = FlowReader.Read(RecordedFiles.Read("cilium", "3-enforced/flows-dropped.jsonl"));
         var summary = FlowSummary.Create(log.Flows, s_nodes);
 
         Assert.Empty(summary.WouldDrop);
@@ -58,10 +56,9 @@ public sealed class FlowSummaryTests
     }
 
     [Fact]
-    [Trait("Needs", "vectors")]
     public void Every_recorded_flow_is_read()
     {
-        foreach (var file in CiliumRecordings.Find("flows-*.jsonl"))
+        foreach (var file in RecordedFiles.Find("cilium", "flows-*.jsonl"))
         {
             var lines = File.ReadAllLines(file).Count(line => line.Length > 0);
             var log = FlowReader.Read(File.ReadAllText(file));

@@ -47,7 +47,6 @@ public sealed partial class MonitoringFilesTests
     }
 
     [Fact]
-    [Trait("Needs", "vectors")]
     public async Task Every_metric_is_served_by_somebody()
     {
         var drift = new DriftMetrics();
@@ -59,7 +58,7 @@ public sealed partial class MonitoringFilesTests
                 string.Join(
                     '\n',
                     [
-                        .. CiliumRecordings.Find("*-metrics.txt").Select(File.ReadAllText),
+                        .. RecordedFiles.Find("cilium", "*-metrics.txt").Select(File.ReadAllText),
                         AgentMetrics.Render(Samples.Full),
                         System.Text.Encoding.UTF8.GetString(serve.ToArray()),
                     ]

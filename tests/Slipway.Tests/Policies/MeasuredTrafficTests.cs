@@ -2,12 +2,10 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Slipway.Core.Policies;
 using Slipway.Core.Policies.Simulation;
-using Slipway.Tests.Cilium;
 
 namespace Slipway.Tests.Policies;
 
 /// <summary>Holds the simulation against traffic that was sent through real Cilium agents, with the policies that they had.</summary>
-[Trait("Needs", "vectors")]
 public sealed class MeasuredTrafficTests
 {
     private static readonly NetworkEnd s_validator = Node("w1", validator: true);
@@ -120,7 +118,7 @@ public sealed class MeasuredTrafficTests
 
     private static JsonNode Read(string file)
     {
-        var text = File.ReadAllText(Repository.Vector($"cilium/recorded/{file}"));
+        var text = RecordedFiles.Read("cilium", file);
         // The agent's command adds a line with the revision.
         return JsonNode.Parse(text[..(text.LastIndexOfAny([']', '}']) + 1)])!;
     }

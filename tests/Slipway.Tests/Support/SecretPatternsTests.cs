@@ -102,10 +102,9 @@ public sealed class SecretPatternsTests
     public void What_a_helper_needs_stays(string text) => Assert.Equal(text, SecretPatterns.Mask(text));
 
     [Fact]
-    [Trait("Needs", "vectors")]
     public void Real_answers_of_agents_stay_readable()
     {
-        foreach (var file in CiliumRecordings.Find("*.*").Where(file => !file.EndsWith("README.md", StringComparison.Ordinal)))
+        foreach (var file in RecordedFiles.Find("cilium", "*.*"))
         {
             var text = File.ReadAllText(file);
             var masked = SecretPatterns.Mask(text);

@@ -10,7 +10,6 @@ using Slipway.Tests.Talos.Server;
 namespace Slipway.Tests.Talosctl;
 
 /// <summary>Serves the resources that were recorded of real Talos to Slipway's own readers.</summary>
-[Trait("Needs", "vectors")]
 public sealed class RecordedReadersTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -150,7 +149,7 @@ public sealed class RecordedReadersTests
 
     private static FakeNode WithRecordings(FakeNode node, string state)
     {
-        var files = TalosVectors.Files("recorded", state).Where(file => file.EndsWith(".json", StringComparison.Ordinal));
+        var files = RecordedFiles.Find($"talos/{state}", "*.json");
         foreach (var resource in files.SelectMany(file => Recordings.Read(state, Path.GetFileNameWithoutExtension(file))))
         {
             var kind = new CosiKind(resource.Metadata("namespace"), resource.Metadata("type"));

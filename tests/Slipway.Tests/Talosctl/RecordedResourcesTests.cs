@@ -5,7 +5,6 @@ using Slipway.Core.Filter;
 namespace Slipway.Tests.Talosctl;
 
 /// <summary>Compares the resources of rehearsed nodes with those of real Talos, by real talosctl: every field, type and value.</summary>
-[Trait("Needs", "vectors")]
 [Trait("Needs", "programs")]
 public sealed partial class RecordedResourcesTests(RecordedMachines machines) : IClassFixture<RecordedMachines>
 {
@@ -46,10 +45,7 @@ public sealed partial class RecordedResourcesTests(RecordedMachines machines) : 
     public void Every_recording_is_compared() =>
         Assert.Equal(
             s_files.Keys.Select(file => file + ".json"),
-            TalosVectors
-                .Folders("recorded")
-                .SelectMany(state => TalosVectors.Files("recorded", state).Select(file => $"{state}/{file}"))
-                .Where(file => file.EndsWith(".json", StringComparison.Ordinal))
+            RecordedFiles.Find("talos", "*.json").Select(file => Path.GetRelativePath(RecordedFiles.Locate("talos"), file))
         );
 
     [Theory]

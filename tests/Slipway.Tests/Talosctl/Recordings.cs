@@ -6,7 +6,7 @@ namespace Slipway.Tests.Talosctl;
 /// <summary>Reads the output of <c>talosctl get -o json</c>, such as that which was recorded of Talos 1.13.9.</summary>
 internal static class Recordings
 {
-    public static List<JsonElement> Read(string state, string type) => Parse(TalosVectors.Read("recorded", state, type + ".json"));
+    public static List<JsonElement> Read(string state, string type) => Parse(RecordedFiles.Read("talos", state, type + ".json"));
 
     public static List<JsonElement> Parse(string output)
     {

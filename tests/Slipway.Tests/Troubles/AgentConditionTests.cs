@@ -8,12 +8,11 @@ namespace Slipway.Tests.Troubles;
 public sealed class AgentConditionTests
 {
     [Fact]
-    [Trait("Needs", "vectors")]
     public void A_healthy_agent_passes()
     {
         foreach (var state in (string[])["1-no-policies", "2-audit", "3-enforced"])
         {
-            var status = CiliumAgentStatus.Read(CiliumRecordings.Read(state, "status.json"))!;
+            var status = CiliumAgentStatus.Read(RecordedFiles.Read("cilium", state, "status.json"))!;
 
             Assert.All(AgentCondition.Judge("w1", status, [], "IPv4: 5/254 allocated from 10.244.1.0/24, "), line =>
                 Assert.Equal(CheckOutcome.Pass, line.Outcome)
@@ -22,10 +21,9 @@ public sealed class AgentConditionTests
     }
 
     [Fact]
-    [Trait("Needs", "vectors")]
     public void A_node_that_is_away_is_named()
     {
-        var line = AgentCondition.Judge("cp1", HealthProbe.Read(CiliumRecordings.Read("cilium-health-status.json"))!);
+        var line = AgentCondition.Judge("cp1", HealthProbe.Read(RecordedFiles.Read("cilium", "cilium-health-status.json"))!);
 
         Assert.Equal(CheckOutcome.Fail, line.Outcome);
         Assert.StartsWith("w2: ", line.Got, StringComparison.Ordinal);

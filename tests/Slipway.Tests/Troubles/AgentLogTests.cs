@@ -6,10 +6,9 @@ namespace Slipway.Tests.Troubles;
 public sealed class AgentLogTests
 {
     [Fact]
-    [Trait("Needs", "vectors")]
     public void Every_recorded_failure_is_recognised()
     {
-        foreach (var file in CiliumRecordings.Find("*.log"))
+        foreach (var file in RecordedFiles.Find("cilium", "*.log"))
         {
             var lines = Examine(File.ReadAllText(file));
 
@@ -19,7 +18,6 @@ public sealed class AgentLogTests
     }
 
     [Theory]
-    [Trait("Needs", "vectors")]
     [InlineData("xdp-native-slot-taken", "cilium.xdp.slot", CheckOutcome.Fail)]
     [InlineData("xdp-best-effort-slot-taken", "cilium.xdp.slot", CheckOutcome.Warn)]
     [InlineData("xdp-native-mtu-9000", "cilium.xdp.mtu", CheckOutcome.Fail)]
@@ -29,7 +27,7 @@ public sealed class AgentLogTests
     [InlineData("policy-invalid-port-range", "cilium.policy.port", CheckOutcome.Fail)]
     public void A_failure_has_its_own_cause(string recording, string check, CheckOutcome outcome)
     {
-        var line = Assert.Single(Examine(CiliumRecordings.Read($"agent-log/{recording}.log")));
+        var line = Assert.Single(Examine(RecordedFiles.Read("cilium", $"agent-log/{recording}.log")));
 
         Assert.Equal((check, outcome), (line.Check, line.Outcome));
         Assert.NotEmpty(line.Fix!);

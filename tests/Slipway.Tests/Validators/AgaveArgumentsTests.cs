@@ -1,7 +1,6 @@
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.MachineConfig.Diagnostics;
-using Slipway.Tests.Cilium;
 
 namespace Slipway.Tests.Validators;
 
@@ -146,7 +145,7 @@ public sealed class AgaveArgumentsTests
     [Fact]
     public void The_option_that_a_recorded_refusal_calls_dangerous_gets_a_warning()
     {
-        var option = File.ReadAllText(Repository.Vector("agave/alpenglow-cli.tsv")).Split("(dangerous) use ")[1].Split(' ')[0];
+        var option = RecordedFiles.Read("agave/alpenglow-cli.tsv").Split("(dangerous) use ")[1].Split(' ')[0];
 
         A_version_or_an_option_that_may_not_work_gets_a_warning("v4.3.0", option, "conflicting votes");
     }
@@ -154,7 +153,7 @@ public sealed class AgaveArgumentsTests
     [Fact]
     public void Every_flag_of_the_recorded_Agave_is_known_and_needs_a_value_where_it_does()
     {
-        var flags = File.ReadLines(Repository.Vector("agave/flags.tsv")).Skip(1).Select(line => line.Split('\t'));
+        var flags = File.ReadLines(RecordedFiles.Locate("agave/flags.tsv")).Skip(1).Select(line => line.Split('\t'));
 
         Assert.All(flags.Where(flag => flag[0] is not ("--help" or "--version")), flag =>
         {
@@ -167,7 +166,7 @@ public sealed class AgaveArgumentsTests
     [Fact]
     public void No_flag_of_Agave_reaches_it_twice_in_any_spelling()
     {
-        var flags = File.ReadLines(Repository.Vector("agave/flags.tsv")).Skip(1).Select(line => line.Split('\t')).ToList();
+        var flags = File.ReadLines(RecordedFiles.Locate("agave/flags.tsv")).Skip(1).Select(line => line.Split('\t')).ToList();
         Assert.Subset(flags.Select(flag => flag[0]).ToHashSet(), Render("").All.Select(argument => argument.Split('=')[0]).ToHashSet());
         foreach (var flag in flags.Where(flag => flag[0] is not ("--help" or "--version")))
         {

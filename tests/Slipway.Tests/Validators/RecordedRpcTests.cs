@@ -6,20 +6,16 @@ using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Kubernetes.Containers;
-using Slipway.Tests.Architecture;
 using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Validators;
 
 /// <summary>The answers of a real Agave 4.2.1: what Slipway makes of them, and that the simulated validator gives their like.</summary>
-[Trait("Needs", "vectors")]
 public sealed class RecordedRpcTests : IDisposable
 {
     private const string Identity = "FUG5h6hK4Z43xyvsrku4bs3cZB3nvKCaG3eZc49zjGvo";
 
-    private readonly JsonNode _recorded = JsonNode.Parse(
-        File.ReadAllText(Path.Combine(SourceTree.Root, "..", "shared", "vectors", "agave", "rpc.json"))
-    )!;
+    private readonly JsonNode _recorded = JsonNode.Parse(RecordedFiles.Read("agave/rpc.json"))!;
 
     private readonly FakeCluster _world = new(controlPlanes: 1, workers: 1);
 

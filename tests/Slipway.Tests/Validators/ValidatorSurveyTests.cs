@@ -74,7 +74,7 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
     [InlineData("after", "w2")]
     public async Task The_recorded_switch_under_Alpenglow_moves_the_role(string moment, string holder)
     {
-        var recorded = JsonNode.Parse(await File.ReadAllTextAsync(Cilium.Repository.Vector("agave/alpenglow-rpc.json"), Cancel))!;
+        var recorded = JsonNode.Parse(RecordedFiles.Read("agave/alpenglow-rpc.json"))!;
         await DeployAsync("D7Y26FTz5ody4ab1toXNjT8LoAZ3DpkDMjTZq2EGHy8c");
         var usual = _world.OnExec!;
         _world.OnExec = (node, words) =>

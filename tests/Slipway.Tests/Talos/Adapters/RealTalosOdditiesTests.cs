@@ -20,7 +20,6 @@ public sealed class RealTalosOdditiesTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Needs", "vectors")]
     public async Task Doctor_fails_the_recorded_volumes_with_Talos_reason_and_one_that_is_ready_but_not_mounted()
     {
         var node = FakeNode.Configured();

@@ -32,7 +32,6 @@ public sealed class MaintenanceCertificateTests
     }
 
     [Fact]
-    [Trait("Needs", "vectors")]
     public void The_recorded_certificate_is_read_unchanged_and_has_the_fingerprint_of_its_console()
     {
         using var recorded = Recorded();
@@ -44,7 +43,6 @@ public sealed class MaintenanceCertificateTests
     }
 
     [Fact]
-    [Trait("Needs", "vectors")]
     public async Task A_rehearsed_blank_machine_shows_a_certificate_like_the_recorded_one()
     {
         using var recorded = Recorded();
@@ -76,7 +74,7 @@ public sealed class MaintenanceCertificateTests
     }
 
     private static X509Certificate2 Recorded() =>
-        X509Certificate2.CreateFromPem(TalosVectors.Read("recorded", "maintenance", "certificate.pem"));
+        X509Certificate2.CreateFromPem(RecordedFiles.Read("talos", "maintenance", "certificate.pem"));
 
     private static TlsIdentity Blank() =>
         TlsIdentity.FromPem(ServerCertificates.IssueForMaintenance(IPAddress.Loopback, TestPki.Now, TimeSpan.FromDays(1)), "a machine");
