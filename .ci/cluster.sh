@@ -9,14 +9,13 @@ CLUSTER_DEBIAN=(containerd containernetworking-plugins bash-static busybox-stati
 prepare_cluster() {
   local stamp="${CLUSTER_CONDA[*]} ${CLUSTER_DEBIAN[*]}"
   [[ "$(cat "$SLIPWAY_CLUSTER_TOOLS/packages" 2>/dev/null)" != "$stamp" ]] || return 0
-  say "fetching Kubernetes, etcd and containerd into .tools/cluster (once) ..."
   # Made beside its place and renamed, so that an interrupted fetch leaves nothing that looks whole.
   local work="$SLIPWAY_CLUSTER_TOOLS.new" file
   rm -rf "$work"
   mkdir -p "$work/tools"
   fetch_from_conda "$work/conda" "${CLUSTER_CONDA[@]}"
   download_debian_packages "$work" 2>/dev/null || { apt-get update -qq && download_debian_packages "$work"; } ||
-    die "could not fetch from Debian: ${CLUSTER_DEBIAN[*]}" "is this machine offline?"
+    lack "could not fetch from Debian: ${CLUSTER_DEBIAN[*]}" "is this machine offline?"
   for file in "$work"/*.deb; do dpkg -x "$file" "$work/debian"; done
   mv "$work"/conda/bin/{etcd,kube-{apiserver,controller-manager,scheduler,proxy},kubelet} "$work/tools"
   for file in bin/{containerd,containerd-shim-runc-v2,ctr,bash-static,busybox} cni/{ptp,host-local,loopback}; do

@@ -1,15 +1,8 @@
 # shellcheck shell=bash
-# Sourced after prepare.sh: builds the release that the tests install and run, and gets buildah, shellcheck and actionlint.
+# Sourced after prepare.sh: builds the release that the tests install and run.
 
 export SLIPWAY_RELEASE="$SLIPWAY_ROOT/artifacts/release"
 export SLIPWAY_IMAGE="${SLIPWAY_IMAGE:-$SLIPWAY_ROOT/artifacts/image/slipway.tar}"
-BUILDAH="$SLIPWAY_ROOT/.tools/buildah"
-ACTIONLINT="$SLIPWAY_ROOT/.tools/actionlint/bin/actionlint"
-SHELLCHECK="$SLIPWAY_ROOT/.tools/shellcheck/bin/shellcheck"
-
-prepare_buildah() { prepare_conda_package buildah=1.43.0; }
-prepare_shellcheck() { prepare_conda_package shellcheck=0.10.0; }
-prepare_actionlint() { prepare_conda_package actionlint=1.7.12; }
 
 # clone_working_tree FOLDER: commits the working tree as it is to FOLDER/origin.git, and clones that to FOLDER/clone.
 # Neither the checkout's repository nor the user's settings of git have a part in it.

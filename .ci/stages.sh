@@ -5,6 +5,7 @@
 RESULTS="$SLIPWAY_ROOT/artifacts/results"
 declare -A running_stages=()
 first_failure=0
+. "$SLIPWAY_ROOT/.ci/skips.sh"
 
 # lock_checkout: until this script ends. A process of its own holds the lock, because the compiler's server would inherit it and stay.
 lock_checkout() {
@@ -18,7 +19,8 @@ lock_checkout() {
 begin_stages() {
   lock_checkout
   rm -rf "$RESULTS"
-  mkdir -p "$RESULTS/unfinished"
+  mkdir -p "$RESULTS/unfinished" "$SURVEY"
+  touch "$SKIPS"
   trap stop_stages EXIT
 }
 
@@ -73,6 +75,7 @@ hurry_stage() { pgrep -g "${running_stages[$1]}" | xargs -rn 1 chrt --all-tasks 
 # finish_stage NAME: waits for it, and returns its exit code.
 finish_stage() {
   local ended=0
+  ! grep -q " stage:$1$" "$SKIPS" || return 0
   wait "${running_stages[$1]}" || ended=$?
   unset "running_stages[$1]"
   [[ $ended == 0 ]] || say "error: the stage '$1' ended with $ended"
@@ -91,7 +94,7 @@ keep_going() { "$@" || first_failure=$((first_failure ? first_failure : $?)); }
 # count_tests NAME RUNNER ARGUMENT...: runs a suite so that end_stages counts it. Without a single test the runner ends with 8.
 count_tests() {
   local ended=0
-  "${@:2}" --progress off --results-directory "$RESULTS" --report-xunit-xml --report-xunit-xml-filename "$1.xml" || ended=$?
+  run_possible_tests "$@" || ended=$?
   [[ $ended != 8 ]] || say "error: no test of '$1' matches; a filter takes a full name, or a pattern such as '*DrainTests'"
   # A suite that hung or crashed has written no results, and the last line must not read as a success.
   if [[ $ended != 0 && ! -s $RESULTS/$1.xml ]]; then
@@ -107,6 +110,8 @@ list_results() {
     { class = value("type"); sub(/.*\./, "", class); print value("result"), value("time"), class "." value("method") }' || true
 }
 
+refuse() (die "$@")
+
 end_stages() {
   local results
   results="$(list_results)"
@@ -116,8 +121,13 @@ end_stages() {
   LC_ALL=C sort -k 2,2gr <<<"$results" | awk 'NF && NR <= 20 { printf "  %4.0f s  %s\n", $2, $3 }'
   # Where no test has failed, a stage that did counts as one: the last line must not read as a success.
   grep -q '^Fail' <<<"$results" || results+="$(find "$RESULTS/unfinished" -type f -printf '\nFail 0 stage:%f')"
+  record_own_skips <<<"$results"
+  print_skips
+  results="$(sed '/^Skip/d' <<<"$results"; list_skips)"
+  grep -qE '^(Pass|Fail)' <<<"$results" || keep_going refuse "none of the chosen tests can run here"
+  ! grep -q '^Fail 0 skipped:' <<<"$results" || keep_going refuse "in .ci/run a skipped test or stage is a failure"
   awk '
-    $1 == "Fail" { print (count["Fail"] ? "" : "\nfailed:\n") "  " $3 }
+    $1 == "Fail" && $3 !~ /^skipped:/ { print (count["Fail"] ? "" : "\nfailed:\n") "  " $3 }
     { count[$1]++ }
     END { printf "\n%d passed, %d failed, %d skipped\n", count["Pass"], count["Fail"], count["Skip"] }' <<<"$results"
   exit "$first_failure"

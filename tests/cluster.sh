@@ -6,9 +6,7 @@ set -euo pipefail
 . "$SLIPWAY_ROOT/.ci/cluster.sh"
 . "$SLIPWAY_ROOT/.ci/release.sh"
 prepare_dotnet
-prepare_tools
-prepare_kernel_tests
-prepare_cluster
+require cluster
 # Slipway.Kernel.Tests builds it.
 export SLIPWAY_PROBE="$SLIPWAY_ROOT/artifacts/probe/slipway-probe"
 # The first process there is a shell: it reaps orphans, and everything ends when it does.

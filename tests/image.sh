@@ -8,9 +8,8 @@ set -euo pipefail
 programs="${1:-$SLIPWAY_RELEASE/slipway}"
 [[ -x $programs/slipway ]] || die "there is no $programs/slipway" "src/release/build.sh builds it"
 prepare_dotnet
-prepare_tools
-prepare_kernel_tests
-prepare_buildah
+require image
+BUILDAH="$SLIPWAY_ROOT/.tools/buildah"
 umask 022
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT

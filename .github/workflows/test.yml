@@ -30,7 +30,7 @@ jobs:
     needs: quick
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    # The filter needs Debian 12's clang. The tests load it into the kernel, and start containers and virtual machines.
+    # The release is built on Debian 12. The tests load the filter into the kernel, and start containers and virtual machines.
     container:
       image: debian:12
       options: --privileged --init
@@ -48,4 +48,7 @@ jobs:
           init-shell: none
       # In a container the checkout belongs to another user.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: ./test
+      - run: .ci/run
+        env:
+          # Files that other projects published are no part of the repository.
+          SLIPWAY_MAY_LACK: vectors

@@ -4,9 +4,8 @@
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/../../.ci/prepare.sh"
 [[ $# == 0 ]] || die "src/release/build.sh takes no arguments" "it writes the release to artifacts/release"
-[[ $(uname -sm) == "Linux x86_64" ]] || die "the release is built on Linux x86_64, and this is $(uname -sm)"
 prepare_dotnet
-need_all "${RELEASE_NEEDS[@]}"
+require compilers
 cd "$SLIPWAY_ROOT"
 umask 022
 # ./test runs the analyzers; they do not change what is compiled.
@@ -20,7 +19,7 @@ folder="$work/slipway"
 rm -rf "$work" artifacts/{probe,build}
 trap 'rm -rf "$work"' EXIT
 
-# First, because it is quick and insists on one version of clang.
+# First, because it is quick and checks the version of clang.
 bash bpf/build.sh artifacts/bpf >&2
 
 # A publish for one runtime cannot use the lock files. This checks its packages against them, except .NET's own compilers and runtime.

@@ -26,6 +26,7 @@ complete_folder() (
   find . -type d -exec chmod 755 {} +
   find . -type f -exec chmod 644 {} +
   chmod 755 slipway slipway-rehearsal slipway-probe createdump
+  # shellcheck disable=SC2094  # find leaves that file out
   find . -type f ! -name SHA256SUMS -printf '%P\0' | LC_ALL=C sort -z | xargs -0 sha256sum >SHA256SUMS
 )
 

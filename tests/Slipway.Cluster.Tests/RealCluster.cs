@@ -2,7 +2,7 @@ using Slipway.Cluster.Tests.Real;
 using Slipway.EndToEnd.Tests;
 using Slipway.Rehearsal.Clusters;
 
-[assembly: Trait("Needs", "root")]
+[assembly: Trait("Needs", "cluster")]
 
 namespace Slipway.Cluster.Tests;
 

@@ -5,7 +5,8 @@ using Xunit.v3;
 // Runs also wait, and each has machines of its own. Ten keep two cores busy; more only starve the deadlines of connections and kubelets.
 [assembly: Parallelization(Mode = ParallelMode.All, MaxThreads = 10)]
 [assembly: TestCollectionOrderer(typeof(TestOrder))]
-[assembly: Trait("Needs", "programs")]
+[assembly: Trait("Needs", "helm")]
+[assembly: Trait("Needs", "kubectl")]
 
 namespace Slipway.EndToEnd.Tests;
 

@@ -4,7 +4,7 @@ using Xunit.v3;
 // Most tests wait for the kernel or for the next status of an agent.
 [assembly: Parallelization(MaxThreads = 5)]
 [assembly: TestCollectionOrderer(typeof(TestOrder))]
-[assembly: Trait("Needs", "root")]
+[assembly: Trait("Needs", "kernel")]
 
 namespace Slipway.Kernel.Tests;
 

@@ -4,7 +4,7 @@ using Xunit.v3;
 // One for each kernel. A machine waits for the agent's next status half of the time.
 [assembly: Parallelization(MaxThreads = 3)]
 [assembly: TestCollectionOrderer(typeof(TestOrder))]
-[assembly: Trait("Needs", "root")]
+[assembly: Trait("Needs", "machines")]
 
 namespace Slipway.Machines.Tests;
 

@@ -115,7 +115,7 @@ internal sealed class WatchedCluster(string program) : IAsyncDisposable
     {
         var address = File.ReadLines(Spec).Last(line => line.Contains(" address: ", StringComparison.Ordinal)).Split(' ')[^1];
         Programs.Run(
-            Environment.GetEnvironmentVariable("SLIPWAY_TALOSCTL") ?? ".tools/talosctl/bin/talosctl",
+            Environment.GetEnvironmentVariable("SLIPWAY_TALOSCTL") ?? ".tools/bin/talosctl",
             [$"--talosconfig={State}/talosconfig", "-e", address, "-n", address, "patch", "mc", "-p", "machine: {nodeLabels: {rack: r7}}"]
         );
     }

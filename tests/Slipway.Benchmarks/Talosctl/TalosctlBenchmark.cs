@@ -17,7 +17,7 @@ internal static class TalosctlBenchmark
         var talosctl = new Option<string>("--talosctl")
         {
             Description = "the talosctl to compare with; ./test leaves one",
-            DefaultValueFactory = _ => ".tools/talosctl/bin/talosctl",
+            DefaultValueFactory = _ => ".tools/bin/talosctl",
         };
         var rounds = new Option<int>("--rounds") { Description = "runs of each command", DefaultValueFactory = _ => 41 };
         var only = new Option<string>("--only") { Description = "only the rows that begin so", DefaultValueFactory = _ => "" };

@@ -25,6 +25,7 @@ public sealed class ConsentTests
 
     /// <summary>On a real terminal, which keeps what is typed until somebody reads it.</summary>
     [Fact]
+    [Trait("Needs", "script")]
     public async Task A_yes_that_was_typed_before_the_plan_appeared_approves_nothing()
     {
         var cancellationToken = TestContext.Current.CancellationToken;

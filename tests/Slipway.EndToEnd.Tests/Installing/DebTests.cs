@@ -2,6 +2,7 @@ namespace Slipway.EndToEnd.Tests.Installing;
 
 /// <summary>Real dpkg, in a root of its own.</summary>
 [Trait("Needs", "release")]
+[Trait("Needs", "namespaces")]
 public sealed class DebTests
 {
     private const string Dpkg = "dpkg --root=\"$PWD/root\" --log=/dev/null";

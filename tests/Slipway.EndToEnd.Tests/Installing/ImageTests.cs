@@ -6,6 +6,7 @@ namespace Slipway.EndToEnd.Tests.Installing;
 
 /// <summary>What buildah made of the Dockerfile, in real runc.</summary>
 [Trait("Needs", "release")]
+[Trait("Needs", "image")]
 public sealed class ImageTests
 {
     [Fact]

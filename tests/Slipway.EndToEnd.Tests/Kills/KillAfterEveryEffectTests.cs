@@ -10,6 +10,7 @@ namespace Slipway.EndToEnd.Tests.Kills;
 /// is bootstrapped once, no machine is installed twice and the one that is sent its installer is upgraded to it once. All effects, not a
 /// sample.
 /// </summary>
+[Trait("Needs", "clang")]
 public sealed class KillAfterEveryEffectTests
 {
     /// <summary>As a shell tells SIGKILL.</summary>

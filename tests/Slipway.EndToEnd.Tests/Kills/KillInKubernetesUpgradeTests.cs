@@ -7,6 +7,7 @@ namespace Slipway.EndToEnd.Tests.Kills;
 /// Killed by SIGKILL right after any effect of a Kubernetes upgrade, before the journal knows of it, the next run converges. All effects,
 /// in turn, on the same machines: patch releases go either way.
 /// </summary>
+[Trait("Needs", "clang")]
 public sealed class KillInKubernetesUpgradeTests
 {
     private const int Killed = 128 + 9;

@@ -8,6 +8,7 @@ namespace Slipway.EndToEnd.Tests.Kills;
 /// The same promise for nodes that come and go: killed by SIGKILL right after any effect, before the journal knows of it, the same
 /// command converges when it is run again, and no machine is wiped twice. All effects, in turn, on the same machines.
 /// </summary>
+[Trait("Needs", "clang")]
 public sealed class KillInLeavingTests
 {
     private const int Killed = 128 + 9;

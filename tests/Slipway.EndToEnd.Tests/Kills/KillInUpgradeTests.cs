@@ -9,6 +9,7 @@ namespace Slipway.EndToEnd.Tests.Kills;
 /// the journal knows of it, the next run converges, no installer has run and no node has rebooted twice, and nothing stays cordoned. All
 /// effects, in turn, on the same machines: each time they are wanted with yet another kernel argument.
 /// </summary>
+[Trait("Needs", "clang")]
 public sealed class KillInUpgradeTests
 {
     private const int Killed = 128 + 9;

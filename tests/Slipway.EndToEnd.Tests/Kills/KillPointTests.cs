@@ -10,6 +10,7 @@ public sealed class KillPointTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Trait("Needs", "clang")]
     [InlineData(CrashStage.Intended)]
     [InlineData(CrashStage.Effected)]
     public async Task The_program_is_killed_right_before_or_after_the_effect(CrashStage stage)

@@ -6,6 +6,7 @@ namespace Slipway.EndToEnd.Tests.Kills;
 /// <summary>
 /// Killed by SIGKILL between the trial of a new network and its confirmation: the node goes back, and the next run goes on.
 /// </summary>
+[Trait("Needs", "clang")]
 public sealed class KilledInTrialTests
 {
     /// <summary>A trial ends when the test says so, however long a command takes to start.</summary>

@@ -6,6 +6,7 @@ public sealed class StopSignalsTests
 {
     /// <summary>Impatient fingers, and whoever sends a signal to a whole group, of which more than one process hands it on.</summary>
     [Theory]
+    [Trait("Needs", "procps")]
     [InlineData("INT", 1)]
     [InlineData("INT", 2)]
     [InlineData("INT", 5)]

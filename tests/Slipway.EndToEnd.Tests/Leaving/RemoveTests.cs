@@ -48,6 +48,7 @@ public sealed class RemoveTests
     }
 
     [Fact]
+    [Trait("Needs", "clang")]
     public async Task Of_a_dead_machine_nothing_is_left_in_kubernetes_and_spec_also_after_a_kill()
     {
         await using var upgrades = await UpgradeLab.StartAsync(Cancel);

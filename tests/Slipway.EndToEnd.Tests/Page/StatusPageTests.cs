@@ -14,6 +14,7 @@ using Slipway.MachineConfig;
 namespace Slipway.EndToEnd.Tests.Page;
 
 /// <summary>The page of <c>slipway serve</c> in a real browser.</summary>
+[Trait("Needs", "chromium")]
 public sealed class StatusPageTests(Browser browser) : IClassFixture<Browser>
 {
     private const string Markup = "<img src=x onerror=alert(1)>";

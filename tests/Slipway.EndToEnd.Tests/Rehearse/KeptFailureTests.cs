@@ -6,6 +6,7 @@ namespace Slipway.EndToEnd.Tests.Rehearse;
 public sealed class KeptFailureTests
 {
     [Fact]
+    [Trait("Needs", "procps")]
     public async Task Kept_machines_stay_when_their_run_fails_and_the_exit_code_still_tells_it()
     {
         using var rehearsal = SlipwayProcess.Launch(

@@ -13,6 +13,7 @@ public sealed class ServeTests(StandingCluster cluster)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "procps")]
     public async Task It_tells_drift_while_there_is_some_and_is_not_ready_while_the_spec_cannot_be_read()
     {
         var spec = Path.Combine(cluster.Folder, "watched.yaml");
@@ -74,6 +75,7 @@ public sealed class ServeTests(StandingCluster cluster)
     }
 
     [Fact]
+    [Trait("Needs", "procps")]
     public async Task Changes_behind_its_back_show_in_the_metrics_without_polling_and_it_needs_no_helm()
     {
         await using var lab = await Lab.StartAsync(1, 1, Cancel);
@@ -148,6 +150,7 @@ public sealed class ServeTests(StandingCluster cluster)
     }
 
     [Fact]
+    [Trait("Needs", "procps")]
     public async Task Under_repair_it_keeps_out_while_paused_then_restores_a_policy_and_leaves_a_rollback_alone()
     {
         await using var lab = await Lab.StartAsync(1, 1, Cancel);

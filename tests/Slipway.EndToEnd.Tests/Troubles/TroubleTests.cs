@@ -71,6 +71,7 @@ public sealed class TroubleTests
     }
 
     [Fact]
+    [Trait("Needs", "procps")]
     public async Task Hubbles_pages_are_open_on_loopback_until_somebody_stops_the_command()
     {
         await using var lab = await Lab.StartAsync(1, 1, Cancel);

@@ -29,6 +29,7 @@ public sealed class StoppedValidatorTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
+    [Trait("Needs", "clang")]
     public async Task A_stop_lasts_until_a_start_and_the_identity_ends_with_one_holder()
     {
         await _lab.Lab.ChangeSpecAsync(spec => spec + Pair, Cancel);

@@ -87,7 +87,7 @@ public sealed class ValuesYamlTests
             );
 
     [Fact]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "helm")]
     public async Task Scalars_mean_what_they_mean_to_the_real_helm()
     {
         const string Values = """

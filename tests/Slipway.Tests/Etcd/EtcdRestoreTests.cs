@@ -44,7 +44,7 @@ public sealed class EtcdRestoreTests : RunTests
     }
 
     [Theory]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "git")]
     [InlineData("etcd.db", "")]
     [InlineData("etcd [1]*.db ", "")]
     [InlineData("etcd.db", "*\n!*.db\n")]

@@ -4,7 +4,7 @@ using Slipway.Tests.Extension;
 
 namespace Slipway.Tests.Files;
 
-[Trait("Needs", "programs")]
+[Trait("Needs", "git")]
 public sealed class GitIgnoreTests : IDisposable
 {
     private readonly CommandFolder _folder = new();

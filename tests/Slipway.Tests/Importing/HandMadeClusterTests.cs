@@ -5,7 +5,9 @@ using Slipway.Core.Validators;
 namespace Slipway.Tests.Importing;
 
 /// <summary>Clusters that the real talosctl and helm made are imported, and a plan then changes nothing that runs.</summary>
-[Trait("Needs", "programs")]
+[Trait("Needs", "helm")]
+[Trait("Needs", "kubectl")]
+[Trait("Needs", "talosctl")]
 public sealed class HandMadeClusterTests
 {
     private const string Spec = "imported/cluster.yaml";

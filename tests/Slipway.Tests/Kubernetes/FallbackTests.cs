@@ -21,7 +21,7 @@ public sealed class FallbackTests : IDisposable
     private string Silent => $"https://{_silent.LocalEndPoint}";
 
     [Fact]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "helm")]
     public async Task Calls_and_helm_go_to_a_control_plane()
     {
         await using var cluster = await RehearsedCluster.StartAsync();

@@ -68,7 +68,7 @@ public sealed class KubernetesClusterTests
     }
 
     [Fact]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "helm")]
     public async Task Our_policies_pass_strict_validation_once_Cilium_runs()
     {
         await using var rehearsed = await RehearsedCluster.StartAsync();

@@ -5,7 +5,8 @@ using Slipway.Tests.Rehearsal.Kubernetes;
 
 namespace Slipway.Tests.Kubernetes;
 
-[Trait("Needs", "programs")]
+[Trait("Needs", "helm")]
+[Trait("Needs", "kubectl")]
 public sealed class PodsTests
 {
     private const string Pod = """

@@ -7,17 +7,14 @@ namespace Slipway.Tests.Misfortunes;
 public sealed class MisfortunesTests
 {
     [Fact]
-    [Trait("Needs", "programs")]
     public Task In_200_seeds_nothing_is_hit_that_the_plan_did_not_name_and_each_operation_does_its_work() => PlayAsync("--seeds", "200");
 
     [Fact]
-    [Trait("Needs", "programs")]
     public Task In_30_seeds_an_identity_never_has_two_holders_and_always_has_a_way_back_to_voting() =>
         PlayAsync("--pairs", "--seeds", "30");
 
     /// <summary>Somebody edits one node while the daemon reboots another.</summary>
     [Fact]
-    [Trait("Needs", "programs")]
     public Task An_edit_during_a_run_does_not_stop_the_daemon() => PlayAsync("--seed", "4212");
 
     private static async Task PlayAsync(params string[] arguments)

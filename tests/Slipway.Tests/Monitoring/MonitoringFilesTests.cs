@@ -20,7 +20,7 @@ public sealed partial class MonitoringFilesTests
     private static readonly string s_prometheus = Path.Combine(SourceTree.Root, "src", "Slipway.Cli", "Monitoring", "prometheus");
 
     [Fact]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "promtool")]
     public async Task Each_alert_fires_for_its_trouble_and_stays_silent_otherwise()
     {
         using var process = Process.Start(

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Net;
 using Slipway.MachineConfig;
@@ -7,7 +6,7 @@ using Slipway.Talos.Pki;
 namespace Slipway.Tests.Pki;
 
 /// <summary>A second opinion, by another implementation.</summary>
-[Trait("Needs", "programs")]
+[Trait("Needs", "openssl")]
 public sealed class OpenSslTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("slipway-pki-").FullName;
@@ -65,17 +64,9 @@ public sealed class OpenSslTests : IDisposable
 
     private static int OpenSsl(params string[] arguments)
     {
-        try
-        {
-            using var process = Process.Start(new ProcessStartInfo("openssl", arguments) { RedirectStandardError = true })!;
-            process.StandardError.ReadToEnd();
-            process.WaitForExit();
-            return process.ExitCode;
-        }
-        catch (Win32Exception)
-        {
-            Assert.Skip("there is no openssl program on this machine");
-            return -1;
-        }
+        using var process = Process.Start(new ProcessStartInfo("openssl", arguments) { RedirectStandardError = true })!;
+        process.StandardError.ReadToEnd();
+        process.WaitForExit();
+        return process.ExitCode;
     }
 }

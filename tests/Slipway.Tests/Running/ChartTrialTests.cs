@@ -13,7 +13,7 @@ using Slipway.Tests.Rehearsal.Kubernetes;
 namespace Slipway.Tests.Running;
 
 /// <summary>Real helm asks the chart before a run changes anything.</summary>
-[Trait("Needs", "programs")]
+[Trait("Needs", "helm")]
 public sealed class ChartTrialTests : RunTests
 {
     private const string Refusal = """{{ fail "this chart refuses its values" }}""";

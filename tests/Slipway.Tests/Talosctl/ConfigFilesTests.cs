@@ -3,7 +3,7 @@ using Slipway.Tests.Cli.Commands;
 namespace Slipway.Tests.Talosctl;
 
 /// <summary>Machine configs, patches and secrets, judged by real talosctl and by Slipway in turn.</summary>
-[Trait("Needs", "programs")]
+[Trait("Needs", "talosctl")]
 public sealed class ConfigFilesTests : IDisposable
 {
     /// <summary>Both roles, every client, bonds, VLANs, data disks, the firewall and the filter.</summary>

@@ -4,7 +4,9 @@ namespace Slipway.Tests.Talosctl;
 
 /// <summary>Real talosctl on rehearsed nodes. The tests run in any order, so each leaves the cluster as it found it.</summary>
 [Collection(nameof(TalosctlLab))]
-[Trait("Needs", "programs")]
+[Trait("Needs", "helm")]
+[Trait("Needs", "talosctl")]
+[Trait("Needs", "script")]
 public sealed class EverydayCommandsTests(TalosctlLab lab)
 {
     /// <summary>A command, and a pattern that its output has.</summary>

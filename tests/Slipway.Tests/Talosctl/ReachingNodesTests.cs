@@ -12,7 +12,7 @@ namespace Slipway.Tests.Talosctl;
 
 /// <summary>Rehearsed nodes behind a proxy that lets only the control planes and Kubernetes be reached.</summary>
 [Collection(nameof(TalosctlLab))]
-[Trait("Needs", "programs")]
+[Trait("Needs", "talosctl")]
 public sealed class ReachingNodesTests : IAsyncDisposable
 {
     private readonly TalosctlLab _lab;

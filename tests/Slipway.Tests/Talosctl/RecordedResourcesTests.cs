@@ -5,7 +5,7 @@ using Slipway.Core.Filter;
 namespace Slipway.Tests.Talosctl;
 
 /// <summary>Compares the resources of rehearsed nodes with those of real Talos, by real talosctl: every field, type and value.</summary>
-[Trait("Needs", "programs")]
+[Trait("Needs", "talosctl")]
 public sealed partial class RecordedResourcesTests(RecordedMachines machines) : IClassFixture<RecordedMachines>
 {
     /// <summary>Each recorded file, and the fields that depend on hardware or image; of these only the types must agree.</summary>

@@ -7,7 +7,7 @@ using Slipway.Tests.Rehearsal.Kubernetes;
 namespace Slipway.Tests.Validators;
 
 /// <summary>The manifest, applied by the real kubectl to an API that guards namespaces as Talos configures it.</summary>
-[Trait("Needs", "programs")]
+[Trait("Needs", "kubectl")]
 public sealed class AppliedManifestTests
 {
     private static readonly PodSecurityDefaults Talos = new("baseline", ["kube-system"]) { Warn = "restricted" };

@@ -31,7 +31,7 @@ public sealed class AgentMetricsTests
     }
 
     [Fact]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "promtool")]
     public async Task Promtool_accepts_every_family()
     {
         var tool = Environment

@@ -4,7 +4,7 @@ using Slipway.Core.Files;
 
 namespace Slipway.Tests.Cli.Commands;
 
-[Trait("Needs", "programs")]
+[Trait("Needs", "helm")]
 public sealed class CiliumRenderTests
 {
     private const string Template = """

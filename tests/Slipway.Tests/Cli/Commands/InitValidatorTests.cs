@@ -56,7 +56,7 @@ public sealed class InitValidatorTests : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "git")]
     public async Task Git_takes_no_keypair_beside_the_spec_and_one_that_it_tracks_is_named()
     {
         await File.WriteAllTextAsync(_folder.At("new.json"), Keypairs.Generate().Json.Reveal(), Cancel);

@@ -43,7 +43,7 @@ public sealed class NetworkCommandsTests : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "helm")]
     public async Task Real_helm_renders_a_chart_from_a_folder_without_a_cluster()
     {
         var chart = StandInChart.Copy(_folder.At("chart"), "v1.16.19");

@@ -8,7 +8,7 @@ using Slipway.Tests.Talosctl;
 namespace Slipway.Tests.Cli.Commands;
 
 /// <summary>These tests run 'up' on blank rehearsed machines, in a folder without secrets.</summary>
-[Trait("Needs", "programs")]
+[Trait("Needs", "helm")]
 public sealed class UpCommandTests : IAsyncLifetime
 {
     private readonly ScratchFolder _folder = new();

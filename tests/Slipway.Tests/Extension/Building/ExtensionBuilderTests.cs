@@ -60,7 +60,7 @@ public sealed class ExtensionBuilderTests : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "skopeo")]
     public async Task Skopeo_reads_the_image()
     {
         await LayoutWriter.WriteAsync(SampleParts.Image(), _folder["image.tar"], TestContext.Current.CancellationToken);
@@ -74,7 +74,7 @@ public sealed class ExtensionBuilderTests : IDisposable
     }
 
     [Fact]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "umoci")]
     public async Task Umoci_unpacks_the_image_to_the_files_that_Talos_looks_for()
     {
         await LayoutWriter.WriteAsync(SampleParts.Image(), _folder["layout"], TestContext.Current.CancellationToken);

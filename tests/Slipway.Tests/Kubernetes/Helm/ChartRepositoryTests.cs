@@ -9,7 +9,7 @@ using Slipway.Tests.Rehearsal.Kubernetes;
 namespace Slipway.Tests.Kubernetes.Helm;
 
 /// <summary>Charts that real helm fetches from a repository over HTTP.</summary>
-[Trait("Needs", "programs")]
+[Trait("Needs", "helm")]
 public sealed class ChartRepositoryTests : IAsyncDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("slipway-charts-");

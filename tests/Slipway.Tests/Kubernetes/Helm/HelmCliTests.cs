@@ -10,7 +10,7 @@ using Slipway.Tests.Rehearsal.Kubernetes;
 namespace Slipway.Tests.Kubernetes.Helm;
 
 /// <summary>Real helm against the rehearsed API.</summary>
-[Trait("Needs", "programs")]
+[Trait("Needs", "helm")]
 public sealed class HelmCliTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -7,7 +7,7 @@ using Slipway.Tests.Rehearsal.Kubernetes;
 namespace Slipway.Tests.Kubernetes.Helm;
 
 /// <summary>Secrets that helm would not write. <see cref="HelmCliTests"/> reads those that it does write.</summary>
-[Trait("Needs", "programs")]
+[Trait("Needs", "helm")]
 public sealed class ReleaseRecordTests
 {
     private const string Head = """{"info": {"status": "deployed"}, "chart": {"metadata": {"name": "cilium", "version": "1.16.19"}}""";

@@ -6,7 +6,7 @@ using Slipway.Tests.Cilium;
 
 namespace Slipway.Tests.Kubernetes.Helm;
 
-[Trait("Needs", "programs")]
+[Trait("Needs", "helm")]
 public sealed class StandInChartTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("slipway-chart-");

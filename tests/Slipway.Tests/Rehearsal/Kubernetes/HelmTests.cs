@@ -1,6 +1,7 @@
 namespace Slipway.Tests.Rehearsal.Kubernetes;
 
-[Trait("Needs", "programs")]
+[Trait("Needs", "helm")]
+[Trait("Needs", "kubectl")]
 public sealed class HelmTests
 {
     [Fact]
@@ -67,6 +68,7 @@ public sealed class HelmTests
     }
 
     [Fact]
+    [Trait("Needs", "helm-4")]
     public async Task A_field_that_somebody_else_owns_is_a_conflict_until_it_is_forced()
     {
         await using var cluster = await RehearsedCluster.StartAsync();

@@ -1,6 +1,6 @@
 namespace Slipway.Tests.Rehearsal.Kubernetes;
 
-[Trait("Needs", "programs")]
+[Trait("Needs", "kubectl")]
 public sealed class KubectlTests
 {
     private const string Web = """

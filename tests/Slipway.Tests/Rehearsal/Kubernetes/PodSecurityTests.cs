@@ -63,7 +63,7 @@ public sealed class PodSecurityTests
     }
 
     [Fact]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "kubectl")]
     public async Task A_workload_is_taken_and_has_no_pods_until_its_namespace_allows_them()
     {
         await using var cluster = await RehearsedCluster.StartAsync();
@@ -99,7 +99,7 @@ public sealed class PodSecurityTests
     }
 
     [Fact]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "kubectl")]
     public async Task Pods_wait_on_a_node_whose_limits_let_no_container_start()
     {
         await using var cluster = await RehearsedCluster.StartAsync();

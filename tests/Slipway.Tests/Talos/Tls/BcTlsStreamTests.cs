@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Security;
@@ -250,7 +249,7 @@ public sealed class BcTlsStreamTests : IAsyncLifetime
 
     /// <summary>The nearest thing to talosctl that is at hand: another implementation with an Ed25519 client key.</summary>
     [Theory]
-    [Trait("Needs", "programs")]
+    [Trait("Needs", "openssl")]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
     public async Task Openssl_with_an_ed25519_client_key_gets_through(string version)
@@ -292,7 +291,7 @@ public sealed class BcTlsStreamTests : IAsyncLifetime
                     version,
                 },
             };
-            using var openssl = Start(start);
+            using var openssl = Process.Start(start)!;
             await openssl.StandardInput.WriteAsync("ping");
             await openssl.StandardInput.FlushAsync(Cancel);
             using var socket = await listener.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Limit, Cancel);
@@ -307,19 +306,6 @@ public sealed class BcTlsStreamTests : IAsyncLifetime
         finally
         {
             Directory.Delete(folder, recursive: true);
-        }
-    }
-
-    private static Process Start(ProcessStartInfo start)
-    {
-        try
-        {
-            return Process.Start(start)!;
-        }
-        catch (Win32Exception)
-        {
-            Assert.Skip("there is no openssl here");
-            throw;
         }
     }
 

@@ -1,0 +1,122 @@
+using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
+using Slipway.Tests.Architecture;
+
+namespace Slipway.Tests.Scripts;
+
+/// <summary>These tests run ./test offline, on a machine that has nothing but the SDK.</summary>
+public sealed class TestScriptTests : IDisposable
+{
+    private readonly Checkout _checkout = new();
+
+    public TestScriptTests()
+    {
+        WriteSuite("Slipway.Tests", "nothing", "git", "vectors");
+        WriteSuite("Slipway.EndToEnd.Tests", "helm");
+        WriteSuite("Slipway.Cluster.Tests", "cluster");
+        WriteSuite("Slipway.Kernel.Tests", "kernel");
+        WriteSuite("Slipway.Machines.Tests", "machines");
+    }
+
+    /// <summary>The first two suites are started twice, and their stand-ins ignore the trait that splits them.</summary>
+    [Theory]
+    [InlineData("./test", 0, "2 passed, 0 failed, 9 skipped")]
+    [InlineData(".ci/run", 1, "2 passed, 14 failed, 0 skipped")]
+    public async Task Tests_and_stages_that_cannot_run_are_counted_by_reason(string script, int exitCode, string counts)
+    {
+        var run = await _checkout.RunAsync(script);
+
+        Assert.True(run.ExitCode == exitCode, run.StandardError);
+        Assert.EndsWith($"\n{counts}\n", run.StandardOutput, StringComparison.Ordinal);
+        Assert.Contains("3 tests, the stage image: root is needed", run.StandardOutput, StringComparison.Ordinal);
+        Assert.Matches(@"2 tests: git is missing\s+on Debian: apt-get install git\n", run.StandardOutput);
+        Assert.Matches(@"2 tests: could not download \S+helm", run.StandardOutput);
+    }
+
+    [Theory]
+    [InlineData("vectors", 1, "1 passed, 1 failed, 1 skipped")]
+    [InlineData("vectors git", 0, "1 passed, 0 failed, 2 skipped")]
+    public async Task CI_may_lack_only_the_needs_that_it_names(string needs, int exitCode, string counts)
+    {
+        var run = await _checkout.RunAsync($"SLIPWAY_MAY_LACK={needs}", ".ci/run", "unit");
+
+        Assert.Equal((exitCode, counts), (run.ExitCode, run.StandardOutput.Split('\n')[^2]));
+    }
+
+    [Theory]
+    [InlineData("./test", 0, "1 passed, 0 failed, 1 skipped")]
+    [InlineData(".ci/run", 1, "1 passed, 1 failed, 0 skipped")]
+    public async Task A_test_that_skips_itself_counts_in_the_same_way(string script, int exitCode, string counts)
+    {
+        _checkout.Write(Runner("Slipway.Tests"), """printf '<test result="%s" time="0" type="A">' Pass Skip >artifacts/results/unit.xml""");
+        File.Delete(_checkout["tests/Slipway.Tests/Traits.cs"]);
+
+        var run = await _checkout.RunAsync(script, "unit");
+
+        Assert.Equal((exitCode, counts), (run.ExitCode, run.StandardOutput.Split('\n')[^2]));
+    }
+
+    [Theory]
+    [InlineData("kernel", "root is needed")]
+    [InlineData("end-to-end", "could not download")]
+    public async Task A_named_suite_that_cannot_run_fails_with_the_reason(string suite, string reason)
+    {
+        var run = await _checkout.RunAsync("./test", suite);
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains($"error: {reason}", run.StandardError, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_real_runner_lists_each_row_of_a_skipped_theory()
+    {
+        WriteSuite("Slipway.Tests", "curl");
+        _checkout.Write(Runner("Slipway.Tests"), $"exec '{AppContext.BaseDirectory}Slipway.Tests' \"$@\"");
+        _checkout.Variables.Add($"DOTNET_ROOT={Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory())}");
+        const string Theory = nameof(RunScriptTests.A_download_that_is_not_verified_leaves_nothing);
+
+        var run = await _checkout.RunAsync("./test", "unit", "--filter-method", $"*{Theory}");
+
+        Assert.Equal((1, "0 passed, 0 failed, 4 skipped"), (run.ExitCode, run.StandardOutput.Split('\n')[^2]));
+        Assert.Contains("none of the chosen tests can run here", run.StandardError, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Every_need_of_a_test_is_in_the_table()
+    {
+        var table = await _checkout.RunAsync("bash", "-ec", ". .ci/prepare.sh; echo ${!NEEDS[@]}");
+        var tests = Path.Combine(SourceTree.Root, "tests");
+        var named = SourceTree
+            .Files(tests)
+            .SelectMany(file => Regex.Matches(File.ReadAllText(Path.Combine(tests, file)), "\"Needs\", \"([^\"]+)"))
+            .Select(match => match.Groups[1].Value)
+            .ToList();
+
+        Assert.Contains("cluster", named);
+        Assert.Empty(named.Except(table.StandardOutput.Split()));
+    }
+
+    public void Dispose() => _checkout.Dispose();
+
+    private static string Runner(string project) => $"tests/{project}/bin/Release/net10.0/{project}";
+
+    /// <summary>Writes a runner that has a test for each need. A test passes unless its need is filtered out.</summary>
+    private void WriteSuite(string project, params string[] needs)
+    {
+        _checkout.Write(
+            Runner(project),
+            $"""
+            for report; do :; done
+            for need in {string.Join(' ', needs)}; do
+              case "$*" in
+                *--list-tests*) printf '"%s": "%s"\n' uid 1 typeName A methodName $need key Needs value $need ;;
+                *Needs=$need*) ;;
+                *) echo '<test result="Pass" time="0" type="A">' >>artifacts/results/$report ;;
+              esac
+            done
+            """
+        );
+        var traits = needs.Where(need => need != "nothing").Select(need => $"[Trait(\"Needs\", \"{need}\")]");
+        File.WriteAllLines(_checkout[$"tests/{project}/Traits.cs"], traits);
+    }
+}
