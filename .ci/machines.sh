@@ -11,6 +11,7 @@ MACHINE_RELEASE="trixie"
 # QEMU depends on ipxe-qemu, which has the iPXE of tests/netboot.sh.
 MACHINE_PROGRAMS=(qemu-system-x86 busybox-static kmod runc)
 # Before the path of one of those programs: it runs with the libraries that came with it.
+# shellcheck disable=SC2034  # for the scripts that source this
 MACHINE_LOADER=("$MACHINES/programs/usr/lib64/ld-linux-x86-64.so.2" --library-path "$MACHINES/programs/usr/lib/x86_64-linux-gnu")
 # Talos 1.10 and 1.11 run Linux 6.12, 1.12 to 1.14 run 6.18.
 MACHINE_KERNELS=(6.12 6.18 newest)
@@ -73,13 +74,13 @@ download_machine_packages() {
 # write_apt_configuration FOLDER APT: an apt that knows one release, has nothing installed and keeps its packages in FOLDER.
 write_apt_configuration() {
   local mirror="${SLIPWAY_DEBIAN_MIRROR:-}" suite
-  command -v apt-get >/dev/null || die "the virtual machines of the tests are made of Debian packages, and there is no apt-get here" \
+  command -v apt-get >/dev/null || lack "the virtual machines of the tests are made of Debian packages, and there is no apt-get here" \
     "set SLIPWAY_MACHINE_PACKAGES to a folder with the .deb files" \
     "on a Debian machine, 'tests/machine.sh --download FOLDER' fills one"
   # shellcheck disable=SC2016  # apt's variables
   [[ -n $mirror ]] || mirror="$(apt-get indextargets --no-release-info --format '$(RELEASE) $(REPO_URI)' 'Created-By: Packages' |
     awk '$1 !~ /-/ { print $2; exit }')"
-  [[ -n $mirror ]] || die "apt's sources name no Debian mirror" "set SLIPWAY_DEBIAN_MIRROR to the address of one"
+  [[ -n $mirror ]] || lack "apt's sources name no Debian mirror" "set SLIPWAY_DEBIAN_MIRROR to the address of one"
   for suite in "$MACHINE_RELEASE" "$MACHINE_RELEASE-backports"; do
     printf 'deb [arch=amd64 signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] %s %s main\n' "$mirror" "$suite"
   done >"$2/sources.list"
@@ -100,7 +101,7 @@ run_apt() {
   local log
   log="$(APT_CONFIG="$apt/apt.conf" "$@" -qq 2>&1)" || {
     tail -n 5 <<<"$log" >&2
-    die "the packages of the virtual machines could not be fetched ('$*')" \
+    lack "the packages of the virtual machines could not be fetched ('$*')" \
       "is this machine offline? then set SLIPWAY_MACHINE_PACKAGES to a folder with the .deb files"
   }
 }
@@ -160,7 +161,7 @@ pack_folder() { (cd "$1" && find . | "$MACHINES/programs/usr/bin/busybox" cpio -
 # It shares obj/ with the solution, so do not build that at the same time.
 prepare_agent() {
   (
-    cd "$SLIPWAY_ROOT"
+    cd "$SLIPWAY_ROOT" || exit
     mkdir -p artifacts
     exec 9>artifacts/lock
     flock 9
