@@ -120,9 +120,9 @@ public sealed class HelmCliTests
 
     [Theory]
     [InlineData("kubectl-edit", true)]
-    [InlineData("some-controller", false)]
+    [InlineData("some-controller", false, Traits = ["Needs", "helm-4"])]
     [InlineData("kubectl-edit", true, true)]
-    [InlineData("some-controller", false, true)]
+    [InlineData("some-controller", false, true, Traits = ["Needs", "helm-4"])]
     public async Task Fields_that_hands_changed_are_taken_back_and_a_controllers_are_not(string manager, bool taken, bool rollback = false)
     {
         await using var cluster = await RehearsedCluster.StartAsync();
