@@ -8,16 +8,16 @@ here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 mkdir -p "$1"
 out="$(cd "$1" && pwd)/solana_xdp.bpf.o"
 
-# Another compiler makes other code, and whether kernels take that is only known of this one's.
-version=14.0.6
-clang="${CLANG:-$(command -v clang-14 || echo clang)}"
-strip="${LLVM_STRIP:-$(command -v llvm-strip-14 || echo llvm-strip)}"
+# Each version of clang makes other code. The filter's figures are of the oldest, so that one is preferred.
+oldest=14
+clang="${CLANG:-$(command -v "clang-$oldest" || echo clang)}"
+strip="${LLVM_STRIP:-$(command -v "llvm-strip-$oldest" || echo llvm-strip)}"
 for tool in "$clang" "$strip"; do
-  command -v "$tool" >/dev/null || { echo "$0: $tool is not installed (Debian 12: clang-14, llvm-14, libbpf-dev)" >&2; exit 3; }
+  command -v "$tool" >/dev/null || { echo "$0: $tool is not installed (Debian: clang, llvm, libbpf-dev)" >&2; exit 3; }
 done
 found="$("$clang" -dumpversion)"
-[ "$found" = "$version" ] || {
-  echo "$0: $clang is version $found; the filter is built by clang $version alone (Debian 12: clang-14; or set CLANG)" >&2
+[ "${found%%.*}" -ge "$oldest" ] || {
+  echo "$0: $clang is version $found; the filter needs clang $oldest or later: install one, and name it in CLANG" >&2
   exit 3
 }
 
