@@ -26,13 +26,6 @@ internal static unsafe partial class Libc
     /// <summary>Gives the calling thread its CPU before all ordinary ones (SCHED_FIFO), or with 0 makes it ordinary again.</summary>
     public static void Before(int priority) => Check(SetScheduler(0, priority > 0 ? 1 : 0, &priority), $"running at priority {priority}");
 
-    /// <summary>Gives the calling thread its CPU when nobody else wants it (SCHED_IDLE).</summary>
-    public static void AfterAll()
-    {
-        var none = 0;
-        Check(SetScheduler(0, 5, &none), "running when nobody else does");
-    }
-
     private static void Check(int result, string what)
     {
         if (result != 0)

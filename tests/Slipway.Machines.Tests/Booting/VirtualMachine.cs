@@ -12,7 +12,7 @@ namespace Slipway.Machines.Tests.Booting;
 internal sealed class VirtualMachine : IAsyncDisposable
 {
     /// <summary>Frames that may wait on a cable: a test sends more at once than an emulated NIC takes.</summary>
-    public const int CableQueue = 16384;
+    private const int CableQueue = 16384;
 
     /// <summary>The kernel prints this after 21 s without the timer of a CPU (kernel/rcu/tree_stall.h).</summary>
     private const string LostTimer = "Possible timer handling issue";

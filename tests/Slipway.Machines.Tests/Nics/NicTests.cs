@@ -12,9 +12,9 @@ public abstract partial class NicTests(GuardedMachine machine)
     /// <summary>
     /// Frames at a time: an emulated NIC drops what its ring has no room for, as a real one does, and the smallest has 256 places.
     /// </summary>
-    private const int Window = 100;
+    private protected const int Window = 100;
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+    private protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_kernel_verifies_every_program()
