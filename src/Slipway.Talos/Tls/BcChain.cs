@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Org.BouncyCastle.Asn1.X509;
 using Org.BouncyCastle.Pkix;
 using Org.BouncyCastle.Security;
 using Org.BouncyCastle.Utilities.Collections;
@@ -7,7 +8,7 @@ using BcCertificate = Org.BouncyCastle.X509.X509Certificate;
 
 namespace Slipway.Talos.Tls;
 
-/// <summary>Builds and verifies a chain with BouncyCastle's implementation of RFC 5280, for systems that do not know Ed25519.</summary>
+/// <summary>Builds and verifies a chain with BouncyCastle's implementation of RFC 5280, which reads nothing of the system.</summary>
 internal static class BcChain
 {
     /// <summary>The search tries the peer's certificates in every order. Talos sends one.</summary>
@@ -23,12 +24,15 @@ internal static class BcChain
     {
         try
         {
-            // RFC 5280 leaves the root itself, and the extended key usage, to the application.
             var path = Build([.. chain.Take(MostCertificates).Select(Read)], roots.Select(Read), now.UtcDateTime);
-            return path[^1].GetBasicConstraints() < 0 ? X509ChainStatusFlags.InvalidBasicConstraints
-                : !path.All(one => one.IsValid(now.UtcDateTime)) ? X509ChainStatusFlags.NotTimeValid
-                : usage is not null && !path.All(one => Allows(one, usage)) ? X509ChainStatusFlags.NotValidForUsage
-                : null;
+            if (!path.All(one => one.IsValid(now.UtcDateTime)))
+            {
+                return X509ChainStatusFlags.NotTimeValid;
+            }
+
+            ValidateWithRoot(path, now.UtcDateTime);
+            // RFC 5280 leaves the extended key usage to the application.
+            return usage is null || path.All(one => Allows(one, usage)) ? null : X509ChainStatusFlags.NotValidForUsage;
         }
         catch (Exception error) when (error is GeneralSecurityException or IOException or ArgumentException or InvalidOperationException)
         {
@@ -40,7 +44,10 @@ internal static class BcChain
     private static BcCertificate[] Build(BcCertificate[] sent, IEnumerable<BcCertificate> roots, DateTime now)
     {
         var leaf = sent[0];
-        var anchors = roots.Select(root => new TrustAnchor(root, nameConstraints: null)).ToHashSet();
+        var anchors = roots
+            .Where(root => HasWantedKeyId(root, sent))
+            .Select(root => new TrustAnchor(root, nameConstraints: null))
+            .ToHashSet();
         var parameters = new PkixBuilderParameters(anchors, new X509CertStoreSelector { Certificate = leaf })
         {
             IsRevocationEnabled = false,
@@ -50,6 +57,25 @@ internal static class BcChain
         parameters.AddStoreCert(CollectionUtilities.CreateStore(sent));
         var result = new PkixCertPathBuilder().Build(parameters);
         return [.. result.CertPath.Certificates, result.TrustAnchor.TrustedCert];
+    }
+
+    /// <summary>
+    /// RFC 5280 takes only name and key from a trust anchor. As a part of the path, the root is held to its own constraints.
+    /// </summary>
+    private static void ValidateWithRoot(BcCertificate[] path, DateTime now)
+    {
+        HashSet<TrustAnchor> anchors = [new(path[^1], nameConstraints: null)];
+        var parameters = new PkixParameters(anchors) { IsRevocationEnabled = false, Date = now };
+        new PkixCertPathValidator().Validate(new PkixCertPath(path), parameters);
+    }
+
+    /// <summary>A root is left out if the certificate that names it as issuer asks for another key identifier, as OpenSSL does.</summary>
+    private static bool HasWantedKeyId(BcCertificate root, BcCertificate[] sent)
+    {
+        var issued = Array.Find(sent, one => one.IssuerDN.Equivalent(root.SubjectDN));
+        var wanted = AuthorityKeyIdentifier.FromExtensions(issued?.CertificateStructure.Extensions)?.KeyIdentifier?.GetOctets();
+        var own = SubjectKeyIdentifier.FromExtensions(root.CertificateStructure.Extensions)?.GetKeyIdentifier();
+        return wanted is null || own is null || wanted.AsSpan().SequenceEqual(own);
     }
 
     private static bool Allows(BcCertificate certificate, string usage) =>

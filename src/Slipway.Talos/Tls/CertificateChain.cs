@@ -39,8 +39,14 @@ internal static class CertificateChain
         DateTimeOffset now
     )
     {
-        // Only on Linux does .NET leave chains to OpenSSL. The verifiers of other systems do not know Ed25519.
-        var faults = OperatingSystem.IsLinux() ? FindFaults(chain, roots, usage, now) : BcChain.FindFaults(chain, roots, usage, now);
+        // .NET's verifier reads all the system's CAs first, so it only judges what BouncyCastle refuses: it names a fault more exactly.
+        // Outside Linux it does not know Ed25519.
+        var faults = BcChain.FindFaults(chain, roots, usage, now);
+        if (faults is not null && OperatingSystem.IsLinux())
+        {
+            faults = FindFaults(chain, roots, usage, now);
+        }
+
         return faults is { } status ? Explain(status, chain[0], now) : null;
     }
 

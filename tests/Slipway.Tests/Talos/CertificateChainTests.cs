@@ -6,7 +6,7 @@ using Slipway.Talos.Tls;
 
 namespace Slipway.Tests.Talos;
 
-/// <summary>The system's verifier, which Linux uses, and BouncyCastle's, which macOS uses, have to judge alike.</summary>
+/// <summary>BouncyCastle's verifier and the system's have to judge alike.</summary>
 public sealed class CertificateChainTests
 {
     private const string ServerAuth = "1.3.6.1.5.5.7.3.1";
@@ -73,6 +73,22 @@ public sealed class CertificateChainTests
         AssertBothRefuse([Read(authority.Issue(template))], s_root);
     }
 
+    [Theory]
+    [InlineData("2.5.29.19", true, "3000")] // no CA
+    [InlineData("2.5.29.15", true, "03020780")] // may not sign certificates
+    [InlineData("2.5.29.37", false, "300A06082B06010505070302")] // only for clients
+    [InlineData("2.5.29.30", true, "3007A0053003820178")] // only for the DNS name "x"
+    [InlineData("2.5.29.14", false, "040101")] // another key identifier
+    [InlineData("1.2.3.4", true, "0500")] // unknown
+    public void A_root_is_held_to_its_own_extensions(string oid, bool critical, string value)
+    {
+        var leaf = Read(ServerCertificates.Issue(TestPki.Cluster.Ca, [], ["node-1"], TestPki.Now));
+        var changed = new X509Extension(oid, Convert.FromHexString(value), critical);
+
+        AssertBoth(null, [leaf], [RootWith(s_root.Extensions)]);
+        AssertBothRefuse([leaf], RootWith([.. s_root.Extensions.Where(one => one.Oid!.Value != oid), changed]));
+    }
+
     [Fact]
     public void BouncyCastle_refuses_a_certificate_with_any_byte_changed()
     {
@@ -101,6 +117,18 @@ public sealed class CertificateChainTests
     {
         Assert.NotNull(CertificateChain.FindFaults(chain, [root], ServerAuth, TestPki.Now));
         Assert.NotNull(BcChain.FindFaults(chain, [root], ServerAuth, TestPki.Now));
+    }
+
+    private static X509Certificate2 RootWith(IEnumerable<X509Extension> extensions)
+    {
+        using var key = PrivateKeyPem.Read(TestPki.Cluster.Ca.Key!, "the test CA");
+        var request = new CertificateRequest(s_root.SubjectName, key.PublicKey, key.Hash);
+        foreach (var extension in extensions)
+        {
+            request.CertificateExtensions.Add(extension);
+        }
+
+        return request.Create(s_root.SubjectName, key.SignatureGenerator, s_root.NotBefore, s_root.NotAfter, [1]);
     }
 
     private static X509Certificate2? Damage(int at)
