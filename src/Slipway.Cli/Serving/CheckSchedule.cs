@@ -1,3 +1,5 @@
+using Slipway.Core.Timing;
+
 namespace Slipway.Cli.Serving;
 
 /// <summary>Decides when the next check starts: soon after a change, and after the interval at the latest. Thread-safe.</summary>
@@ -22,7 +24,7 @@ internal sealed class CheckSchedule(TimeSpan interval, TimeProvider time)
 
     private readonly Lock _gate = new();
     private readonly TimeSpan _interval = Min(interval, s_longest);
-    private readonly long _start = time.GetTimestamp();
+    private readonly Moment _start = new(time);
     private readonly HashSet<string> _changed = [];
 
     /// <summary>When each bucket is full again; full ones are left out.</summary>
@@ -33,7 +35,7 @@ internal sealed class CheckSchedule(TimeSpan interval, TimeProvider time)
     private TimeSpan _restsUntil;
     private TimeSpan _retry = s_firstRetry;
 
-    private TimeSpan Now => time.GetElapsedTime(_start);
+    private TimeSpan Now => _start.Age;
 
     /// <param name="source">The name of a watch.</param>
     public void ReportChange(string source)

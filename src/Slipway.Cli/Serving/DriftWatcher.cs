@@ -4,6 +4,7 @@ using Slipway.Cli.Output;
 using Slipway.Core.Identity;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
+using Slipway.Core.Timing;
 
 namespace Slipway.Cli.Serving;
 
@@ -66,7 +67,7 @@ internal sealed partial class DriftWatcher(
 
     internal async Task CheckAsync(CancellationToken cancellationToken)
     {
-        var started = time.GetTimestamp();
+        var started = new Moment(time);
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(TimeoutMinutes), time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         var token = linked.Token;
@@ -88,7 +89,7 @@ internal sealed partial class DriftWatcher(
                 return;
             }
 
-            Metrics.Succeed(time.GetUtcNow(), time.GetElapsedTime(started));
+            Metrics.Succeed(time.GetUtcNow(), started.Age);
             Problem = null;
             if (_known.Count == 0 && !matchedBefore)
             {

@@ -1,4 +1,5 @@
 using Slipway.Core.Failover;
+using Slipway.Core.Timing;
 
 namespace Slipway.Cli.Serving;
 
@@ -9,7 +10,7 @@ namespace Slipway.Cli.Serving;
 /// <param name="takeover">A standby leads at most this long after its leader has died.</param>
 internal sealed class NewsRelay(Action<ValidatorNews> send, TimeSpan takeover, TimeProvider time)
 {
-    private (ValidatorNews News, long Since)? _held;
+    private (ValidatorNews News, Moment Since)? _held;
 
     /// <summary>
     /// This daemon has told of a silence while it was cut off. The leader may have seen none, and would not tell its end.
@@ -20,7 +21,7 @@ internal sealed class NewsRelay(Action<ValidatorNews> send, TimeSpan takeover, T
     {
         if (role == DaemonRole.Standby && !(_owesEnd && news.Kind == NewsKind.ResumedVoting))
         {
-            _held = (news, time.GetTimestamp());
+            _held = (news, new Moment(time));
             return;
         }
 
@@ -37,7 +38,7 @@ internal sealed class NewsRelay(Action<ValidatorNews> send, TimeSpan takeover, T
     /// <summary>This call sends the last news if it was left to a leader that may have been dead already.</summary>
     public void CatchUp(DaemonRole role)
     {
-        if (role != DaemonRole.Standby && _held is { } held && time.GetElapsedTime(held.Since) <= takeover)
+        if (role != DaemonRole.Standby && _held is { } held && held.Since.IsWithin(takeover))
         {
             Pass(held.News, role);
         }

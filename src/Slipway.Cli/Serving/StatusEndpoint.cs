@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Slipway.Cli.Filter;
 using Slipway.Cli.Output;
 using Slipway.Core.Layouts;
+using Slipway.Core.Timing;
 
 namespace Slipway.Cli.Serving;
 
@@ -51,9 +52,9 @@ internal sealed class StatusEndpoint(
     {
         lock (_gate)
         {
-            if (_read is not { } read || (read.Whole.IsCompleted && time.GetElapsedTime(read.Started) > s_fresh))
+            if (_read is not { } read || (read.Whole.IsCompleted && !read.Started.IsWithin(s_fresh)))
             {
-                _read = read = new(Task.Run(ReadFiltersAsync), Task.Run(ReadPairsAsync), time.GetTimestamp());
+                _read = read = new(Task.Run(ReadFiltersAsync), Task.Run(ReadPairsAsync), new Moment(time));
             }
 
             return read;
@@ -81,7 +82,7 @@ internal sealed class StatusEndpoint(
         return await Task.WhenAll(voting.Select(validator => PairHistory.ReadAsync(validator, kubernetes, patience.Token)));
     }
 
-    private sealed record Reading(Task<IReadOnlyList<NodeFilterReport>?> Filters, Task<PairHistory[]> Pairs, long Started)
+    private sealed record Reading(Task<IReadOnlyList<NodeFilterReport>?> Filters, Task<PairHistory[]> Pairs, Moment Started)
     {
         public Task Whole { get; } = Task.WhenAll(Filters, Pairs);
     }

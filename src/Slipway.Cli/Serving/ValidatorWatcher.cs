@@ -1,3 +1,4 @@
+using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 
 namespace Slipway.Cli.Serving;
@@ -42,16 +43,16 @@ internal sealed class ValidatorWatcher(IWatchedCluster cluster, ValidatorMetrics
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var started = time.GetTimestamp();
+        var started = new Moment(time);
         while (true)
         {
-            if (CheckSchedule.Polling - time.GetElapsedTime(started) is var left && left > TimeSpan.Zero)
+            if (CheckSchedule.Polling - started.Age is var left && left > TimeSpan.Zero)
             {
                 await _checked.Task.WaitAsync(left, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            started = time.GetTimestamp();
+            started = new Moment(time);
             await AskAsync(cancellationToken);
         }
     }

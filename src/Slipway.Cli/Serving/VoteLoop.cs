@@ -5,6 +5,7 @@ using Slipway.Core.Failover.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 
 namespace Slipway.Cli.Serving;
 
@@ -33,7 +34,7 @@ internal sealed class VoteLoop(
     private readonly TimeProvider _time = context.Environment.Time;
     private string _clusterName = "";
     private FailoverMode? _mode;
-    private (int Count, long Last) _errors;
+    private (int Count, Moment? Last) _errors;
     private bool _wasSpecBroken;
     private volatile bool _isActing;
 
@@ -141,7 +142,7 @@ internal sealed class VoteLoop(
 
     private void CountError(string name, Exception error)
     {
-        _errors = (_time.GetElapsedTime(_errors.Last) < s_seriesEnd ? _errors.Count + 1 : 1, _time.GetTimestamp());
+        _errors = (_errors.Last?.IsWithin(s_seriesEnd) == true ? _errors.Count + 1 : 1, new Moment(_time));
         if (_errors.Count == 1)
         {
             announcer.Warn($"could not watch {name}, retrying: {error.Message}");

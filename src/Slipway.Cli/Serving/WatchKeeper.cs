@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Prometheus;
 using Slipway.Cli.Output;
 using Slipway.Core.Daemon;
+using Slipway.Core.Timing;
 
 namespace Slipway.Cli.Serving;
 
@@ -68,9 +69,9 @@ internal sealed partial class WatchKeeper(
         var (delay, failures) = (s_firstDelay, 0);
         while (!cancellationToken.IsCancellationRequested)
         {
-            var started = time.GetTimestamp();
+            var started = new Moment(time);
             var failure = await FollowAsync(watch, kept, cancellationToken);
-            if (time.GetElapsedTime(started) > CheckSchedule.Polling)
+            if (!started.IsWithin(CheckSchedule.Polling))
             {
                 (delay, failures) = (s_firstDelay, 0);
             }

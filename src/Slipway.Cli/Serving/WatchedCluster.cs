@@ -6,6 +6,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Running;
+using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 
@@ -49,7 +50,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
     private volatile LastCheck? _last;
     private OpenSession? _open;
     private SessionLease? _lastGood;
-    private long? _loadingSince;
+    private Moment? _loadingSince;
 
     /// <summary>Gets the result of each check, with the context that holds its facts.</summary>
     public Func<RunContext, ClusterStatus, CancellationToken, Task>? Review { get; set; }
@@ -63,7 +64,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
         {
             lock (_gate)
             {
-                return _loadingSince is { } since ? _time.GetElapsedTime(since) : TimeSpan.Zero;
+                return _loadingSince?.Age ?? TimeSpan.Zero;
             }
         }
     }
@@ -216,7 +217,7 @@ internal sealed class WatchedCluster(CommandContext context, DaemonSessions sess
         watches.Suspend();
         lock (_gate)
         {
-            _loadingSince ??= _time.GetTimestamp();
+            _loadingSince ??= new Moment(_time);
             (var closed, _open, _last) = (_open, null, null);
             return closed?.Lease.DisposeAsync() ?? ValueTask.CompletedTask;
         }

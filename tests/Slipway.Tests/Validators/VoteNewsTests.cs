@@ -2,6 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 using Slipway.Core.Failover;
 using Slipway.Core.Failover.Effects;
 using Slipway.Core.Policies;
+using Slipway.Core.Timing;
 
 namespace Slipway.Tests.Validators;
 
@@ -15,35 +16,35 @@ public sealed class VoteNewsTests
     public VoteNewsTests() => _news = new(_heard.Add, _time);
 
     [Fact]
-    public void A_lasting_silence_is_told_every_half_hour()
+    public async Task A_lasting_silence_is_told_every_half_hour()
     {
         for (var minute = 0; minute < 70; minute++)
         {
-            Look([.. PairBench.Sets], []);
+            await LookAsync([.. PairBench.Sets], []);
         }
 
         Assert.Equal(Enumerable.Repeat(NewsKind.StoppedVoting, 3), _heard.Select(news => news.Kind));
     }
 
     [Fact]
-    public void Deleted_StatefulSets_are_news_and_those_that_never_were_are_not()
+    public async Task Deleted_StatefulSets_are_news_and_those_that_never_were_are_not()
     {
-        Look([], new() { ["w1"] = new(1000, 1000, true) });
-        Look([.. PairBench.Sets], new() { ["w1"] = new(1008, 1008, true) });
+        await LookAsync([], new() { ["w1"] = new(1000, 1000, true) });
+        await LookAsync([.. PairBench.Sets], new() { ["w1"] = new(1008, 1008, true) });
         Assert.Empty(_heard);
 
-        Look([], []);
+        await LookAsync([], []);
         Assert.Contains("are gone", Assert.Single(_heard).Text, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(true, 1)]
     [InlineData(false, 0)]
-    public void A_node_that_crawls_needs_a_person_if_it_is_the_holder(bool isHolder, int calls)
+    public async Task A_node_that_crawls_needs_a_person_if_it_is_the_holder(bool isHolder, int calls)
     {
         for (var look = 0; look < 20; look++)
         {
-            Look(
+            await LookAsync(
                 [.. PairBench.Sets],
                 new()
                 {
@@ -66,10 +67,11 @@ public sealed class VoteNewsTests
         Assert.Equal(kinds[..3], _heard.Select(news => news.Kind));
     }
 
-    private void Look(List<Manifest> sets, Dictionary<string, Pulse> pulses)
+    private async Task LookAsync(List<Manifest> sets, Dictionary<string, Pulse> pulses)
     {
         _time.Advance(TimeSpan.FromMinutes(1));
         _tally.Add(pulses);
-        _news.NoteLook("main", _tally, sets, _news.IsVoteOverdue);
+        var (_, asked) = await _time.AskAsync(() => Task.FromResult(sets));
+        _news.NoteLook("main", _tally, sets, _news.IsVoteOverdue(asked));
     }
 }

@@ -4,6 +4,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Observing.Effects;
@@ -19,11 +20,20 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Fa
     /// <param name="expected">The awaited condition, as it reads in an error.</param>
     /// <param name="silence">Progress text for a node that does not answer, where that is as it should be.</param>
     /// <exception cref="SlipwayException">TimedOut; or what the node's refusal says, when it goes on refusing us.</exception>
-    public async Task<NodeObservation> WaitAsync(
+    public Task<NodeObservation> WaitAsync(
         NodeSpec node,
         string expected,
         TimeSpan timeout,
         Func<NodeObservation, bool> arrived,
+        CancellationToken cancellationToken,
+        string? silence = null
+    ) => WaitAsync(node, expected, timeout, (seen, _) => arrived(seen), cancellationToken, silence);
+
+    public async Task<NodeObservation> WaitAsync(
+        NodeSpec node,
+        string expected,
+        TimeSpan timeout,
+        Func<NodeObservation, Asked, bool> arrived,
         CancellationToken cancellationToken,
         string? silence = null
     )
@@ -37,22 +47,21 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Fa
             Timeout = timeout,
             Awaited = expected,
         };
-        long? refused = null;
+        var refusal = new Streak(clock.Options.RefusalTimeout);
         try
         {
             while (true)
             {
-                var seen = await fleet.Node(node).ObserveAsync(ObservationDepth.Full, either.Token);
+                var (seen, asked) = await clock.AskAsync(() => fleet.Node(node).ObserveAsync(ObservationDepth.Full, either.Token));
                 latest.Nodes[node.Name] = seen;
-                if (arrived(seen))
+                if (arrived(seen, asked))
                 {
                     ReportProgress(seen, last, waiting with { Timeout = null, Awaited = null, HasArrived = true }, silence);
                     return seen;
                 }
 
                 last = ReportProgress(seen, last, waiting, silence);
-                refused = NodeRefusal.Is(seen) ? refused ?? clock.Time.GetTimestamp() : null;
-                if (refused is { } since && clock.Time.GetElapsedTime(since) >= clock.Options.RefusalTimeout)
+                if (refusal.HasHeld(asked, NodeRefusal.Is(seen)))
                 {
                     throw NodeRefusal.Create(log.Phase, node, seen.Failure!, expected);
                 }

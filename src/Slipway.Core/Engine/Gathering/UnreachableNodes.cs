@@ -43,7 +43,7 @@ internal sealed class UnreachableNodes(RunLog log, RunClock clock, IReadOnlyList
 
     private async Task ReportAsync(CancellationToken cancellationToken)
     {
-        var started = clock.Time.GetTimestamp();
+        var started = clock.Now;
         while (true)
         {
             await Task.Delay(Interval, clock.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -52,7 +52,7 @@ internal sealed class UnreachableNodes(RunLog log, RunClock clock, IReadOnlyList
                 return;
             }
 
-            var left = clock.Options.ConnectTimeout - clock.Time.GetElapsedTime(started);
+            var left = clock.Options.ConnectTimeout - started.Age;
             var silent = nodes.Where(node => !_answered.ContainsKey(node.Name)).ToList();
             if (silent.Count > 0 && left > TimeSpan.Zero)
             {

@@ -10,6 +10,7 @@ using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Operating;
@@ -25,7 +26,7 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
     /// <exception cref="SlipwayException">The run ended before its end; the journal says where, and another run goes on.</exception>
     public async Task<RunReport> RunAsync(CancellationToken cancellationToken)
     {
-        var (started, clock) = (run.Ports.Time.GetUtcNow(), run.Ports.Time.GetTimestamp());
+        var (started, clock) = (run.Ports.Time.GetUtcNow(), run.Clock.Now);
         run.Log.Report(new RunStarted(run.Wanted.Spec.Name, run.Wanted.Spec.Nodes.Count, run.Journal.Folder) { Time = started });
         try
         {
@@ -57,12 +58,7 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         catch (Exception error)
         {
             var ended = Explain(error, cancellationToken);
-            run.Log.Report(
-                new RunFinished(false, run.Effects.Done.Count, run.Ports.Time.GetElapsedTime(clock), ended.Message)
-                {
-                    Time = run.Ports.Time.GetUtcNow(),
-                }
-            );
+            run.Log.Report(new RunFinished(false, run.Effects.Done.Count, clock.Age, ended.Message) { Time = run.Ports.Time.GetUtcNow() });
             if (ReferenceEquals(ended, error))
             {
                 throw;
@@ -76,7 +72,7 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
             await run.Lock.DisposeAsync();
         }
 
-        var report = Report(started, run.Ports.Time.GetElapsedTime(clock));
+        var report = Report(started, clock.Age);
         run.Journal.Keep("report.json", JsonSerializer.Serialize(report, RunJson.Default.RunReport));
         run.Log.Report(new RunFinished(true, run.Effects.Done.Count, report.Elapsed) { Time = run.Ports.Time.GetUtcNow() });
         return report;
@@ -125,7 +121,7 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
 
     private async Task PhaseAsync(PhaseDefinition phase, int number, CancellationToken cancellationToken)
     {
-        var (started, before) = (run.Ports.Time.GetTimestamp(), run.Effects.Done.Count);
+        var (started, before) = (run.Clock.Now, run.Effects.Done.Count);
         run.Log.Report(
             new PhaseStarted(phase.Id, phase.Title, number, phases.All.Count)
             {
@@ -199,9 +195,9 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
         return phase.Plan(run.Wanted, run.Facts.Snapshot());
     }
 
-    private void Finish(PhaseDefinition phase, PhaseOutcome outcome, int effects, long started, string? message)
+    private void Finish(PhaseDefinition phase, PhaseOutcome outcome, int effects, Moment started, string? message)
     {
-        var elapsed = run.Ports.Time.GetElapsedTime(started);
+        var elapsed = started.Age;
         _phases.Add(new PhaseReport(phase.Id, phase.Title, outcome, effects, elapsed));
         run.Log.Report(new PhaseFinished(phase.Id, outcome, elapsed, message) { Time = run.Ports.Time.GetUtcNow() });
     }

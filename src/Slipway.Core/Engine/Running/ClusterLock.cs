@@ -8,6 +8,7 @@ using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Running;
 
@@ -48,7 +49,7 @@ internal sealed class ClusterLock(
     private HeldLease? _held;
 
     /// <summary>When the API last was away, so that nobody could take the lease; null when it was not, and where none is needed.</summary>
-    private DateTimeOffset? _missed;
+    private Moment? _missed;
 
     /// <summary>Whether etcd got other data, in which the lease has a holder of that time.</summary>
     private bool _isOfFormerData;
@@ -70,8 +71,7 @@ internal sealed class ClusterLock(
 
         try
         {
-            await AcquireLeaseAsync(cancellationToken);
-            (_held, _missed) = (new HeldLease(kubernetes, Name, Duration, clock.Time), null);
+            (_held, _missed) = (await AcquireLeaseAsync(cancellationToken), null);
             return true;
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Unsafe)
@@ -82,7 +82,7 @@ internal sealed class ClusterLock(
                 log.Notice($"could not check whether another run is changing this cluster: {error.Message}", warning: true);
             }
 
-            _missed = clock.Time.GetUtcNow();
+            _missed = clock.Now;
             return false;
         }
     }
@@ -138,7 +138,7 @@ internal sealed class ClusterLock(
         await _acquiring.WaitAsync();
         try
         {
-            if (_missed is not { } last || (clock.Time.GetUtcNow() - last).Duration() < RetryEvery)
+            if (_missed is null || _missed.IsWithin(RetryEvery))
             {
                 return;
             }
@@ -150,7 +150,7 @@ internal sealed class ClusterLock(
         }
         catch (Exception error) when (error is SlipwayException { Reason: not FailureReason.Unsafe } or OperationCanceledException)
         {
-            _missed = clock.Time.GetUtcNow();
+            _missed = clock.Now;
         }
         finally
         {
@@ -158,21 +158,24 @@ internal sealed class ClusterLock(
         }
     }
 
-    private async Task AcquireLeaseAsync(CancellationToken cancellationToken)
+    private async Task<HeldLease> AcquireLeaseAsync(CancellationToken cancellationToken)
     {
-        var (first, started) = (await kubernetes.LeaseAsync(cancellationToken), clock.Time.GetTimestamp());
-        for (var seen = first; ; seen = await kubernetes.LeaseAsync(cancellationToken))
+        var unrenewed = new Streak(Duration);
+        SharedLease? first = null;
+        for (var isFirst = true; ; isFirst = false)
         {
+            var (seen, asked) = await clock.AskAsync(() => kubernetes.LeaseAsync(cancellationToken));
+            first ??= seen;
             var isFree =
                 seen.Holder is null
                 || seen.Holder == Name
                 || _isOfFormerData
                 || (leader is not null && seen.Holder.StartsWith(OfDaemon, StringComparison.Ordinal))
-                || (seen == first && clock.Time.GetElapsedTime(started) >= Duration);
-            if (isFree && await kubernetes.TryHoldAsync(seen, Name, Duration, cancellationToken))
+                || unrenewed.HasHeld(asked, seen == first);
+            if (isFree && await HeldLease.TryTakeAsync(kubernetes, seen, Name, Duration, clock.Time, cancellationToken) is { } held)
             {
                 _isOfFormerData = false;
-                return;
+                return held;
             }
 
             if (!isFree && seen != first)
@@ -180,7 +183,7 @@ internal sealed class ClusterLock(
                 throw Busy(seen.Holder!);
             }
 
-            if (!isFree && clock.Time.GetElapsedTime(started) < clock.Options.PollInterval)
+            if (!isFree && isFirst)
             {
                 log.Notice($"{seen.Holder} was changing this cluster; checking whether that run is still active");
             }

@@ -4,6 +4,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
+using Slipway.Core.Timing;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Running;
@@ -13,7 +14,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
 {
     public async Task WaitAsync(string phase, IReadOnlyList<Condition> conditions, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var started = time.GetTimestamp();
+        var started = new Moment(time);
         using var slots = new SemaphoreSlim(options.Parallelism);
         Exception? failure = null;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -29,7 +30,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
                 failure = failure is null || (NamesNode(error) && !NamesNode(failure)) ? error : failure;
                 // A failure stops the others: an operator waits for nothing. When time is up they end by themselves, and one of them
                 // may know the node.
-                if (time.GetElapsedTime(started) < timeout)
+                if (started.IsWithin(timeout))
                 {
                     await stop.CancelAsync();
                 }
@@ -48,7 +49,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
     private async Task WaitAsync(
         string phase,
         Condition condition,
-        long started,
+        Moment started,
         TimeSpan timeout,
         SemaphoreSlim slots,
         CancellationToken cancellationToken
@@ -59,12 +60,11 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
         while (true)
         {
             await slots.WaitAsync(cancellationToken);
-            // Only a look that begins after the timeout is the last. One that took minutes tells how things were long before it.
-            var isLast = time.GetElapsedTime(started) >= timeout;
             Verdict verdict;
+            Asked asked;
             try
             {
-                verdict = await CheckAsync(condition, cancellationToken);
+                (verdict, asked) = await time.AskAsync(() => CheckAsync(condition, cancellationToken));
             }
             finally
             {
@@ -91,7 +91,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
                     throw Failure(verdict.Cause ?? FailureReason.Rejected, phase, condition, verdict, timeout);
             }
 
-            if (isLast)
+            if (asked.IsAfter(started, timeout))
             {
                 throw Failure(TransientFailures.OutOfTime(verdict.Cause), phase, condition, verdict, timeout);
             }

@@ -5,6 +5,7 @@ using Slipway.Core.Maintenance.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
+using Slipway.Core.Timing;
 using Slipway.MachineConfig;
 
 namespace Slipway.Core.Running;
@@ -46,7 +47,7 @@ internal sealed class EffectRecorder(
     {
         await ThrowIfStoppedAsync();
         ThrowIfNotApproved(action);
-        var started = time.GetTimestamp();
+        var started = new Moment(time);
         try
         {
             await RecordAsync(action.Phase, action.Target, action.Summary, async () =>
@@ -57,12 +58,12 @@ internal sealed class EffectRecorder(
         }
         catch (Exception error)
         {
-            log.Report(new ActionFinished(action, false, time.GetElapsedTime(started), Describe(error)) { Time = time.GetUtcNow() });
+            log.Report(new ActionFinished(action, false, started.Age, Describe(error)) { Time = time.GetUtcNow() });
             throw;
         }
 
         Done.Enqueue(action);
-        log.Report(new ActionFinished(action, true, time.GetElapsedTime(started)) { Time = time.GetUtcNow() });
+        log.Report(new ActionFinished(action, true, started.Age) { Time = time.GetUtcNow() });
     }
 
     /// <summary>

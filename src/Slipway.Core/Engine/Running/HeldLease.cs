@@ -1,5 +1,6 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Ports;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Running;
 
@@ -15,19 +16,32 @@ internal sealed class HeldLease : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly Task _renewal;
 
-    /// <summary>When the lease was last seen to be ours, by the clock that goes on while a laptop sleeps.</summary>
-    private DateTimeOffset _renewed;
+    private volatile Validity _validity;
 
     private string? _successor;
 
-    public HeldLease(ILeases lease, string me, TimeSpan duration, TimeProvider time)
+    private HeldLease(ILeases lease, string me, TimeSpan duration, TimeProvider time, Validity validity)
     {
-        (_lease, _me, _duration, _time, _renewed) = (lease, me, duration, time, time.GetUtcNow());
+        (_lease, _me, _duration, _time, _validity) = (lease, me, duration, time, validity);
         _renewal = RenewAsync();
     }
 
     /// <summary>This is set when etcd gets other data, in which the lease has a holder of that time.</summary>
     public bool IsOfFormerData { get; set; }
+
+    /// <returns>Null when somebody has written the lease since it was seen.</returns>
+    public static async Task<HeldLease?> TryTakeAsync(
+        ILeases lease,
+        SharedLease seen,
+        string me,
+        TimeSpan duration,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        var validity = new Validity(time, duration);
+        return await lease.TryHoldAsync(seen, me, duration, cancellationToken) ? new(lease, me, duration, time, validity) : null;
+    }
 
     /// <summary>This method asks Kubernetes only when the lease was not renewed in time.</summary>
     /// <returns>The holder that took over the lease; null while it is ours, and after it was given back.</returns>
@@ -38,7 +52,7 @@ internal sealed class HeldLease : IAsyncDisposable
             return null;
         }
 
-        if (_successor is null && (_time.GetUtcNow() - _renewed).Duration() >= _duration)
+        if (_successor is null && _validity.IsOver)
         {
             using var brief = new CancellationTokenSource(s_brief, _time);
             await TryRenewAsync(brief.Token);
@@ -90,14 +104,14 @@ internal sealed class HeldLease : IAsyncDisposable
     {
         try
         {
-            var (asked, seen) = (_time.GetUtcNow(), await _lease.LeaseAsync(cancellationToken));
+            var (validity, seen) = (new Validity(_time, _duration), await _lease.LeaseAsync(cancellationToken));
             if (seen.Holder != _me && !IsOfFormerData)
             {
                 _successor = seen.Holder ?? "a run that has ended";
             }
             else if (await _lease.TryHoldAsync(seen, _me, _duration, cancellationToken))
             {
-                (_renewed, IsOfFormerData) = (asked, false);
+                (_validity, IsOfFormerData) = (validity, false);
             }
         }
         catch (Exception error) when (error is SlipwayException or OperationCanceledException)

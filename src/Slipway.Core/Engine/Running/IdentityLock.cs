@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Slipway.Core.Failures;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Running;
 
@@ -25,19 +26,18 @@ internal sealed class IdentityLock(Func<string, ILeases> leases, Func<string> me
     /// <exception cref="SlipwayException">Unsafe: the other switch did not end.</exception>
     public async Task<IAsyncDisposable> AcquireAsync(string validator, CancellationToken cancellationToken)
     {
-        var (lease, started) = (leases(LeaseName(validator)), time.GetTimestamp());
-        var (last, changed) = ((SharedLease?)null, started);
+        var (lease, started) = (leases(LeaseName(validator)), new Moment(time));
+        var (last, unrenewed) = ((SharedLease?)null, new Streak(Duration));
         while (true)
         {
-            var seen = await lease.LeaseAsync(cancellationToken);
-            changed = seen == last ? changed : time.GetTimestamp();
-            var isFree = seen.Holder is null || seen.Holder == me() || time.GetElapsedTime(changed) >= Duration;
-            if (isFree && await lease.TryHoldAsync(seen, me(), Duration, cancellationToken))
+            var (seen, asked) = await time.AskAsync(() => lease.LeaseAsync(cancellationToken));
+            var isFree = unrenewed.HasStayed(asked, seen) || seen.Holder is null || seen.Holder == me();
+            if (isFree && await HeldLease.TryTakeAsync(lease, seen, me(), Duration, time, cancellationToken) is { } held)
             {
-                return _held[validator] = new HeldLease(lease, me(), Duration, time);
+                return _held[validator] = held;
             }
 
-            if (time.GetElapsedTime(started) >= s_patience)
+            if (asked.IsAfter(started, s_patience))
             {
                 throw Busy(validator, $"another run is still switching {validator}: {seen.Holder}");
             }

@@ -104,7 +104,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
     /// <param name="patience">How long a stream that ends is opened again.</param>
     private async Task FollowAsync(NodeSpec node, TimeSpan patience, TaskCompletionSource opened, CancellationToken cancellationToken)
     {
-        var (started, backoff) = (clock.Time.GetTimestamp(), clock.StartBackoff());
+        var (started, backoff) = (clock.Now, clock.StartBackoff());
         do
         {
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -130,7 +130,7 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
             await ended.CancelAsync();
             await kernelLog;
             await UntilEndAsync(() => backoff.WaitAsync(cancellationToken));
-        } while (GoesOn(node, clock.Time.GetElapsedTime(started) < patience, cancellationToken));
+        } while (GoesOn(node, started.IsWithin(patience), cancellationToken));
     }
 
     private async Task ReadKernelLogAsync(NodeSpec node, CancellationToken cancellationToken)

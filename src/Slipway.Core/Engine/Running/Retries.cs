@@ -26,36 +26,6 @@ internal sealed class Backoff(TimeProvider time, RunOptions options)
     }
 }
 
-/// <summary>The loop of a wait with a time limit.</summary>
-internal static class Polling
-{
-    /// <param name="attempt">Null when it is done; else why not yet.</param>
-    /// <param name="pause">Waits between two attempts.</param>
-    /// <returns>Null when it is done; else the reason of an attempt that began after the timeout.</returns>
-    public static async Task<string?> UntilAsync(
-        TimeProvider time,
-        TimeSpan timeout,
-        Func<CancellationToken, Task<string?>> attempt,
-        Func<CancellationToken, Task> pause,
-        CancellationToken cancellationToken
-    )
-    {
-        var started = time.GetTimestamp();
-        while (true)
-        {
-            // Judged first: an attempt that outlasts the timeout may tell how things were long before it.
-            var isLast = time.GetElapsedTime(started) >= timeout;
-            var reason = await attempt(cancellationToken);
-            if (reason is null || isLast)
-            {
-                return reason;
-            }
-
-            await pause(cancellationToken);
-        }
-    }
-}
-
 /// <summary>Which failures pass by themselves while machines install, reboot and join.</summary>
 internal static class TransientFailures
 {

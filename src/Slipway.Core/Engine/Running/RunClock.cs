@@ -1,5 +1,6 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Reporting;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Running;
 
@@ -10,7 +11,15 @@ internal sealed class RunClock(TimeProvider time, RunOptions options, RunLog? lo
 
     public RunOptions Options => options;
 
+    public Moment Now => new(time);
+
     public Backoff StartBackoff() => new(time, options);
+
+    public Task<(T Answer, Asked Asked)> AskAsync<T>(Func<Task<T>> question) => time.AskAsync(question);
+
+    /// <summary>This is the loop of <see cref="Polling"/> with the run's backoff.</summary>
+    public IAsyncEnumerable<bool> AttemptsAsync(TimeSpan limit, CancellationToken cancellationToken) =>
+        time.AttemptsAsync(limit, StartBackoff().WaitAsync, cancellationToken);
 
     /// <summary>The same attempt again and again until it is done or out of time.</summary>
     /// <param name="attempt">Null when it is done; else why not yet.</param>
@@ -22,7 +31,7 @@ internal sealed class RunClock(TimeProvider time, RunOptions options, RunLog? lo
         CancellationToken cancellationToken
     )
     {
-        if (await Polling.UntilAsync(time, timeout, attempt, StartBackoff().WaitAsync, cancellationToken) is { } reason)
+        if (await AttemptsAsync(timeout, cancellationToken).UntilAsync(attempt, cancellationToken) is { } reason)
         {
             throw outOfTime(reason);
         }

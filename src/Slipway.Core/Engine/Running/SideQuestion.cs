@@ -1,4 +1,5 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Running;
 
@@ -11,7 +12,7 @@ internal sealed class SideQuestion<T>(Func<CancellationToken, Task<T?>> ask, Tim
     where T : class
 {
     private readonly Lock _gate = new();
-    private DateTimeOffset _due = time.GetUtcNow() + delay;
+    private (Moment Since, TimeSpan Length) _rest = (new(time), delay);
     private Task _open = Task.CompletedTask;
     private T? _answer;
 
@@ -22,9 +23,9 @@ internal sealed class SideQuestion<T>(Func<CancellationToken, Task<T?>> ask, Tim
         var asked = Task.CompletedTask;
         lock (_gate)
         {
-            if (_open.IsCompleted && time.GetUtcNow() >= _due)
+            if (_open.IsCompleted && !_rest.Since.IsWithin(_rest.Length))
             {
-                _due = time.GetUtcNow() + SideQuestion.Interval;
+                _rest = (new(time), SideQuestion.Interval);
                 asked = _open = AskAsync(cancellationToken);
             }
         }

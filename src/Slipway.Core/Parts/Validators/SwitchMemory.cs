@@ -1,4 +1,5 @@
 using Slipway.Core.Observing;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators;
 
@@ -14,7 +15,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
     private readonly HashSet<string> _refusing = [];
 
     private readonly HashSet<string> _silentInPlan = [.. silentInPlan];
-    private readonly Dictionary<string, long> _silentSince = [];
+    private readonly Dictionary<string, Streak> _silences = [];
     private string? _stuck = stuck;
     private long _fenceTerm;
 
@@ -44,8 +45,9 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
 
     public bool IsSilentSincePlan(PairMember member) => _silentInPlan.Contains(member.Node);
 
-    /// <summary>Returns the timestamp of the first look in a row at which the member was silent.</summary>
-    public long NoteSilence(PairMember member, long now) => _silentSince.TryAdd(member.Node, now) ? now : _silentSince[member.Node];
+    /// <summary>The streak is that of the looks in a row at which the member was silent.</summary>
+    public Streak SilenceOf(PairMember member, TimeSpan needed) =>
+        _silences[member.Node] = _silences.GetValueOrDefault(member.Node) ?? new(needed);
 
     /// <returns>False when the node has refused before.</returns>
     public bool NoteRefusal(string node) => _refusing.Add(node);
@@ -72,6 +74,6 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
     private void ForgetSilence(PairMember member)
     {
         _silentInPlan.Remove(member.Node);
-        _silentSince.Remove(member.Node);
+        _silences.Remove(member.Node);
     }
 }

@@ -5,6 +5,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Doctor.Effects;
@@ -28,7 +29,7 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
 
     public Verification Create(CheckStages stage, string description, IReadOnlyList<NodeSpec> nodes)
     {
-        long? firstFailure = null;
+        var failing = new Streak(clock.Options.CheckupTime);
         return nodes.Count == 0
             ? Verification.None
             : new Verification([new Condition(description, null, CheckAsync)], clock.Options.VerifyTimeout);
@@ -36,7 +37,7 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
         async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
         {
             var seen = nodes.Select(node => (node, latest.Nodes[node.Name])).ToList();
-            var checkups = await Checkup.RunAsync(fleet, desired, seen, stage, cancellationToken);
+            var (checkups, asked) = await clock.AskAsync(() => Checkup.RunAsync(fleet, desired, seen, stage, cancellationToken));
             var failed = Failures(checkups);
             if (failed.Count == 0)
             {
@@ -46,8 +47,7 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
 
             // The next look must not judge by what was seen before this one.
             await facts.ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
-            firstFailure ??= clock.Time.GetTimestamp();
-            return Judge(failed, isSettled: clock.Time.GetElapsedTime(firstFailure.Value) >= clock.Options.CheckupTime);
+            return Judge(failed, isSettled: failing.HasHeld(asked));
         }
     }
 

@@ -4,6 +4,7 @@ using Slipway.Core.Filter;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Evidence.Effects;
 
@@ -18,12 +19,15 @@ internal sealed class FilterStatusSampler(ITalosFleet fleet, TimeProvider time)
     /// <summary>An agent that has not written for so many of its periods will not write any more.</summary>
     private const int Periods = 3;
 
-    private readonly long _began = time.GetTimestamp();
+    private Moment _began = new(time);
     private IReadOnlyList<(NodeSpec Node, Answer<IReadOnlyList<FilterStatus>> First)> _begun = [];
 
     /// <summary>Reads the first of each node.</summary>
-    public async Task BeginAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken) =>
+    public async Task BeginAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
+    {
         _begun = await InParallel.SelectAsync(nodes, async (node, token) => (node, await ReadAsync(node, token)), cancellationToken);
+        _began = new(time);
+    }
 
     /// <summary>Reads the second ones, by the names of their nodes. Waits for them as long as agents may take since the first.</summary>
     public async Task<IReadOnlyDictionary<string, Answer<IReadOnlyList<FilterStatus>>>> EndAsync(CancellationToken cancellationToken)
@@ -43,18 +47,16 @@ internal sealed class FilterStatusSampler(ITalosFleet fleet, TimeProvider time)
             return begun;
         }
 
-        for (var period = TimeSpan.FromSeconds(Math.Clamp(first.EverySeconds, 1, 30)); ; await Task.Delay(period, time, cancellationToken))
+        var period = TimeSpan.FromSeconds(Math.Clamp(first.EverySeconds, 1, 30));
+        await foreach (var _ in time.AttemptsAsync((period * Periods) - _began.Age, period, cancellationToken))
         {
             if ((await ReadAsync(node, cancellationToken)).Value is [var next] && next.WrittenAt > first.WrittenAt)
             {
                 return begun with { Value = [first, next] };
             }
-
-            if (time.GetElapsedTime(_began) >= period * Periods)
-            {
-                return begun;
-            }
         }
+
+        return begun;
     }
 
     private async Task<Answer<IReadOnlyList<FilterStatus>>> ReadAsync(NodeSpec node, CancellationToken cancellationToken)

@@ -8,6 +8,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Evidence.Effects;
@@ -33,7 +34,7 @@ internal sealed class NodesConnected(
 
     private readonly ConcurrentDictionary<string, DateTimeOffset> _startedByNode = new();
 
-    private long? _started;
+    private Moment? _started;
 
     public static NodesConnected For(RunContext run) =>
         new(run.Kubernetes, run.Ports.Fleet, run.Wanted, run.Facts, run.Effects, run.Log, run.Clock);
@@ -63,9 +64,10 @@ internal sealed class NodesConnected(
 
     private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
     {
-        _started ??= clock.Time.GetTimestamp();
-        var isSettled = clock.Time.GetElapsedTime(_started.Value) >= Patience;
-        if (await kubernetes.NotReadyReasonAsync(cancellationToken) is { } away)
+        _started ??= clock.Now;
+        var (away, asked) = await clock.AskAsync(() => kubernetes.NotReadyReasonAsync(cancellationToken));
+        var isSettled = asked.IsAfter(_started, Patience);
+        if (away is not null)
         {
             return Verdict.Waiting(away);
         }
@@ -143,7 +145,7 @@ internal sealed class NodesConnected(
         }
 
         // Read before the call: otherwise its latency moves the start earlier, and an old probe counts.
-        var (elapsed, now) = (clock.Time.GetElapsedTime(_started!.Value), clock.Time.GetUtcNow());
+        var (elapsed, now) = (_started!.Age, clock.Time.GetUtcNow());
         ClockReading? reading = null;
         try
         {

@@ -95,12 +95,12 @@ internal sealed class NodeConnector(
         CancellationToken cancellationToken
     )
     {
-        var (silent, started) = (new UnreachableNodes(log, clock, nodes), clock.Time.GetTimestamp());
+        var (silent, started) = (new UnreachableNodes(log, clock, nodes), clock.Now);
         await silent.ReportDuringAsync(() => Parallel.ForEachAsync(nodes, clock.Parallel(cancellationToken), async (node, token) =>
                 {
                     try
                     {
-                        var left = clock.Options.ConnectTimeout - clock.Time.GetElapsedTime(started);
+                        var left = clock.Options.ConnectTimeout - started.Age;
                         var seen = await waiter.WaitAsync(
                             node,
                             "the node answers on its Talos API",

@@ -264,15 +264,15 @@ internal sealed class NodeDrain(
         CancellationToken cancellationToken
     )
     {
-        var (started, left, told) = (clock.Time.GetTimestamp(), pods.ToList(), "");
+        var (started, left, told) = (clock.Now, pods.ToList(), "");
         await UntilAsync(() => left.TrueForAll(pod => pod.IsTerminating), Options.Timeout);
         await (block?.DisposeAsync() ?? ValueTask.CompletedTask);
-        var granted = clock.Time.GetElapsedTime(started);
+        var granted = started.Age;
         await UntilAsync(() => left.Count == 0, left.Select(pod => granted + GraceLeft(pod) + s_killTime).Append(Options.Timeout).Max());
 
         Task UntilAsync(Func<bool> isDone, TimeSpan limit) =>
             clock.RetryUntilAsync(
-                limit - clock.Time.GetElapsedTime(started),
+                limit - started.Age,
                 async token =>
                     isDone() ? null
                     : await RoundAsync(limit, token) is var reason && isDone() ? null

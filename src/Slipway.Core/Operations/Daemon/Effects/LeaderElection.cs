@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Ports;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Daemon.Effects;
 
@@ -31,7 +32,7 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
 
     private readonly Sighting _lease = new(time);
     private readonly Sighting _standby = new(time);
-    private long? _resigned;
+    private Moment? _resigned;
     private volatile LeaderTerm? _term;
 
     public string Me { get; } = node is null ? name : $"{name}@{node}";
@@ -85,7 +86,7 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
         }
 
         EndTerm();
-        _resigned = standsBack ? time.GetTimestamp() : null;
+        _resigned = standsBack ? new Moment(time) : null;
         using var brief = new CancellationTokenSource(TimeSpan.FromSeconds(5), time);
         try
         {
@@ -113,19 +114,19 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
         }
 
         var isFree = holder is null || holder == Me || _lease.Unchanged >= (_lease.LastDuration ?? duration);
-        if (!isFree || (_resigned is { } resigned && time.GetElapsedTime(resigned) < duration))
+        if (!isFree || _resigned?.IsWithin(duration) == true)
         {
             return holder;
         }
 
-        var deadline = new LeaderTerm.Deadline(time, duration * 2 / 3);
+        var validity = new Validity(time, duration * 2 / 3);
         if (!await lease.TryHoldAsync(seen, Me, duration, cancellationToken))
         {
             return holder;
         }
 
         var term = Term ?? new LeaderTerm(time);
-        term.Extend(deadline);
+        term.Extend(validity);
         (_term, _lease.LastHolder) = (term, Me);
         return Me;
     }
@@ -133,7 +134,7 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
     private async Task<string?> FindStandbyAsync(ILeases lease, CancellationToken cancellationToken) =>
         (await _standby.ReadAsync(lease, cancellationToken)).Holder is { } holder
         && _standby.HasChanged
-        && _standby.Unchanged < (_standby.LastDuration ?? duration) / 2
+        && _standby.IsNewerThan((_standby.LastDuration ?? duration) / 2)
         && !holder.EndsWith($"@{node}", StringComparison.Ordinal)
             ? holder
             : null;
@@ -149,7 +150,7 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
     private sealed class Sighting(TimeProvider time)
     {
         private SharedLease? _seen;
-        private long _since;
+        private Moment _since = new(time);
 
         /// <summary>As of the last reading that found the Lease, as is <see cref="LastDuration"/>.</summary>
         public string? LastHolder { get; set; }
@@ -159,16 +160,19 @@ internal sealed class LeaderElection(string name, string? node, TimeSpan duratio
         /// <summary>False until a write was seen: the first reading does not tell how old it is.</summary>
         public bool HasChanged { get; private set; }
 
-        public TimeSpan Unchanged => time.GetElapsedTime(_since);
+        public TimeSpan Unchanged { get; private set; }
+
+        public bool IsNewerThan(TimeSpan age) => _since.IsWithin(age);
 
         public async Task<SharedLease> ReadAsync(ILeases lease, CancellationToken cancellationToken)
         {
-            var seen = await lease.LeaseAsync(cancellationToken);
+            var (seen, asked) = await time.AskAsync(() => lease.LeaseAsync(cancellationToken));
             if (seen != _seen)
             {
-                (HasChanged, _seen, _since) = (_seen is not null, seen, time.GetTimestamp());
+                (HasChanged, _seen, _since) = (_seen is not null, seen, new Moment(time));
             }
 
+            Unchanged = asked.Since(_since);
             if (seen.Version is not null)
             {
                 (LastHolder, LastDuration) = (seen.Holder, seen.Duration);

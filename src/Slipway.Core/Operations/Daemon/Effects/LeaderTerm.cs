@@ -1,10 +1,12 @@
+using Slipway.Core.Timing;
+
 namespace Slipway.Core.Daemon.Effects;
 
 /// <summary>The time in which one daemon may act. It ends by itself unless it is extended, and never begins again.</summary>
 internal sealed class LeaderTerm(TimeProvider time) : IDisposable
 {
     private readonly CancellationTokenSource _ended = new(Timeout.InfiniteTimeSpan, time);
-    private volatile Deadline? _deadline;
+    private volatile Validity? _validity;
 
     public CancellationToken Ended => _ended.Token;
 
@@ -13,7 +15,7 @@ internal sealed class LeaderTerm(TimeProvider time) : IDisposable
     {
         get
         {
-            if (_deadline?.Left <= TimeSpan.Zero)
+            if (_validity is { IsOver: true })
             {
                 _ended.Cancel();
             }
@@ -22,25 +24,15 @@ internal sealed class LeaderTerm(TimeProvider time) : IDisposable
         }
     }
 
-    public void Extend(Deadline deadline)
+    public void Extend(Validity validity)
     {
         if (!IsOver)
         {
-            _deadline = deadline;
-            _ended.CancelAfter(TimeSpan.FromTicks(Math.Max(deadline.Left.Ticks, 0)));
+            _validity = validity;
+            _ended.CancelAfter(TimeSpan.FromTicks(Math.Max(validity.Left.Ticks, 0)));
         }
     }
 
     /// <summary>Ends the term. A run may go on asking it.</summary>
     public void Dispose() => _ended.Cancel();
-
-    /// <summary>Counts by two clocks: the steady one stands still while a machine sleeps, and the other can be set back.</summary>
-    internal sealed class Deadline(TimeProvider time, TimeSpan length)
-    {
-        private readonly long _timestamp = time.GetTimestamp();
-        private readonly DateTimeOffset _began = time.GetUtcNow();
-
-        public TimeSpan Left =>
-            length - TimeSpan.FromTicks(Math.Max(time.GetElapsedTime(_timestamp).Ticks, (time.GetUtcNow() - _began).Ticks));
-    }
 }

@@ -7,6 +7,7 @@ using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Daemon;
 
@@ -80,10 +81,8 @@ public sealed class ReinstallApprovals(DaemonRecords records, ITalosFleet fleet,
     /// <exception cref="SlipwayException">Unsafe: the plan does not hold any more. TimedOut: no daemon has begun.</exception>
     public async Task AwaitUseAsync(ReinstallApproval given, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var started = time.GetTimestamp();
-        do
+        await foreach (var _ in time.AttemptsAsync(timeout, s_interval, cancellationToken))
         {
-            await Task.Delay(s_interval, time, cancellationToken);
             var record = await records.FindAsync(cancellationToken) ?? new();
             if (record.Approvals.Any(approval => approval.Digest == given.Digest && approval.IsUsed))
             {
@@ -100,7 +99,7 @@ public sealed class ReinstallApprovals(DaemonRecords records, ITalosFleet fleet,
                         + $"'slipway approve {given.Node}' shows how it is now",
                 };
             }
-        } while (time.GetElapsedTime(started) < timeout);
+        }
 
         var until = (given.Given + ReinstallApproval.Life).UtcDateTime.ToString("HH:mm", CultureInfo.InvariantCulture);
         throw new SlipwayException(

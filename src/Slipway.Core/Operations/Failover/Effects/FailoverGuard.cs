@@ -2,6 +2,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 
@@ -22,7 +23,7 @@ internal sealed class FailoverGuard(
 
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
 
-    private readonly long _judgedAt = time.GetTimestamp();
+    private readonly Moment _judgedAt = new(time);
 
     /// <summary>Asks a machine by the Talos API.</summary>
     public required Func<string, CancellationToken, Task<bool>> AnswersAsync { get; init; }
@@ -74,7 +75,7 @@ internal sealed class FailoverGuard(
 
     public async Task CutPowerAsync(PairObservation pair, string node, CancellationToken cancellationToken)
     {
-        if (time.GetElapsedTime(_judgedAt) >= s_recent && await AnswersAsync(node, cancellationToken))
+        if (!_judgedAt.IsWithin(s_recent) && await AnswersAsync(node, cancellationToken))
         {
             throw CallOff($"the machine {node} answers again");
         }

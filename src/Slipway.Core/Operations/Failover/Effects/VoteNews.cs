@@ -1,4 +1,5 @@
 using Slipway.Core.Policies;
+using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 
 namespace Slipway.Core.Failover.Effects;
@@ -13,20 +14,19 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
     private static readonly TimeSpan s_reminder = TimeSpan.FromMinutes(30);
 
     private readonly HashSet<(NewsKind Kind, string? Command)> _told = [];
-    private long _lastVote = time.GetTimestamp();
-    private long _lastTold;
+    private Moment _lastVote = new(time);
+    private Moment _lastTold = new(time);
     private bool _hasStopped;
     private bool _hasExisted;
 
-    /// <summary>Read this before a look, whose answer may come late.</summary>
-    public bool IsVoteOverdue => time.GetElapsedTime(_lastVote) >= s_unseen;
+    public bool IsVoteOverdue(Asked asked) => asked.IsAfter(_lastVote, s_unseen);
 
     /// <param name="sets">The validator's StatefulSets; null when Kubernetes does not answer.</param>
     /// <returns>True when no outage is going on.</returns>
     public bool NoteLook(string name, VoteTally tally, List<Manifest>? sets, bool wasOverdue)
     {
         _hasExisted |= sets is not [];
-        if (time.GetElapsedTime(_lastTold) >= s_reminder && !IsSilenceExpected(tally, sets))
+        if (!_lastTold.IsWithin(s_reminder) && !IsSilenceExpected(tally, sets))
         {
             Forget();
         }
@@ -49,7 +49,7 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
             tell(new(NewsKind.ResumedVoting, name, $"{name} votes again."));
         }
 
-        (_lastVote, _hasStopped) = (time.GetTimestamp(), false);
+        (_lastVote, _hasStopped) = (new Moment(time), false);
         if (isOver)
         {
             Forget();
@@ -80,7 +80,7 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
                 break;
         }
 
-        _lastTold = time.GetTimestamp();
+        _lastTold = new Moment(time);
         tell(news);
     }
 

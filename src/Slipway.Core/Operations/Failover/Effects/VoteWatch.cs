@@ -3,6 +3,7 @@ using Slipway.Core.Operating;
 using Slipway.Core.Policies;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 
@@ -27,7 +28,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
     private readonly VoteTally _tally = new();
 
     private readonly VoteNews _news = new(tell, time);
-    private (long Since, TimeSpan Length) _rest;
+    private (Moment? Since, TimeSpan Length) _rest;
     private bool _isHistoryClosed;
 
     /// <summary>
@@ -38,16 +39,16 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
     /// <exception cref="SlipwayException">Kubernetes has failed in the middle. The next call goes on.</exception>
     public async Task<TimeSpan> StepAsync(ValidatorSpec validator, OperationRunner runner, bool leads, CancellationToken cancellationToken)
     {
-        var isLate = _news.IsVoteOverdue;
         var look = runner.ReadOnlyContext();
-        var sets = await TakePulsesAsync(validator, look, cancellationToken);
+        var (sets, asked) = await time.AskAsync(() => TakePulsesAsync(validator, look, cancellationToken));
+        var isLate = _news.IsVoteOverdue(asked);
         if (_news.NoteLook(validator.Name, _tally, sets, isLate))
         {
             _rest = default;
         }
 
         _isHistoryClosed &= leads && !_tally.IsSilent;
-        if (leads && validator.Failover != FailoverMode.Off && time.GetElapsedTime(_rest.Since) >= _rest.Length)
+        if (leads && validator.Failover != FailoverMode.Off && _rest.Since?.IsWithin(_rest.Length) != true)
         {
             await ActAsync(
                 validator,
@@ -80,7 +81,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
             AttemptResult.Declined => 5,
             _ => 0,
         };
-        _rest = (time.GetTimestamp(), TimeSpan.FromSeconds(seconds));
+        _rest = (new Moment(time), TimeSpan.FromSeconds(seconds));
         if (result == AttemptResult.Switched)
         {
             _tally.Restart();

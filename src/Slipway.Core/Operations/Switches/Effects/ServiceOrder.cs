@@ -38,7 +38,7 @@ public static class ServiceOrder
 
         async Task<IReadOnlyList<ServiceAnswer>> AskAsync(RunContext run)
         {
-            var (answers, started, failed) = (new List<ServiceAnswer>(), run.Ports.Time.GetTimestamp(), false);
+            var (answers, started, failed) = (new List<ServiceAnswer>(), run.Clock.Now, false);
             foreach (var (node, action) in nodes.Zip(plan.Actions).TakeWhile(_ => !failed))
             {
                 try
@@ -63,7 +63,7 @@ public static class ServiceOrder
             }
 
             var time = run.Ports.Time;
-            run.Log.Report(new RunFinished(!failed, run.Effects.Done.Count, time.GetElapsedTime(started)) { Time = time.GetUtcNow() });
+            run.Log.Report(new RunFinished(!failed, run.Effects.Done.Count, started.Age) { Time = time.GetUtcNow() });
             var skipped = nodes.Skip(answers.Count);
             return
             [

@@ -6,6 +6,7 @@ using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
+using Slipway.Core.Timing;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Evidence.Effects;
@@ -28,7 +29,7 @@ internal sealed class CriteriaHold(
     /// <summary>For an agent's controllers and Hubble's relay to try again after a start or a reboot.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
 
-    private long? _started;
+    private Moment? _started;
 
     public static CriteriaHold For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Effects, run.Log, run.Clock);
 
@@ -40,14 +41,13 @@ internal sealed class CriteriaHold(
 
     private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
     {
-        _started ??= clock.Time.GetTimestamp();
-        var waited = clock.Time.GetElapsedTime(_started.Value);
-        var lines = await WeighAsync(cancellationToken);
+        _started ??= clock.Now;
+        var (lines, asked) = await clock.AskAsync(() => WeighAsync(cancellationToken));
         var failed = FindFailed(lines);
         if (failed.FindAll(failure => !failure.OnlyWarns) is [var first, ..] binding)
         {
             var found = ShortList.Sentences([.. binding.Select(failure => failure.Text)], Named);
-            return waited < s_patience
+            return !asked.IsAfter(_started, s_patience)
                 ? Verdict.Waiting(found, first.Node)
                 : Verdict.Failed(found, first.Node, FailureReason.Unfit) with
                 {
@@ -56,7 +56,7 @@ internal sealed class CriteriaHold(
         }
 
         // Components that this run just started may need a moment.
-        if (failed.Count > 0 && !effects.Done.IsEmpty && waited < clock.Options.CheckupTime)
+        if (failed.Count > 0 && !effects.Done.IsEmpty && !asked.IsAfter(_started, clock.Options.CheckupTime))
         {
             return Verdict.Waiting(ShortList.Sentences([.. failed.Select(failure => failure.Text)], Named));
         }

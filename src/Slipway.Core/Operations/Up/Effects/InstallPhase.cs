@@ -9,6 +9,7 @@ using Slipway.Core.Policies;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Configs.Effects;
@@ -87,15 +88,15 @@ internal sealed class InstallPhase(
     private async Task<NodeObservation> WaitAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         string? failure = null;
-        long? alone = null;
-        var started = clock.Time.GetTimestamp();
+        var alone = new Streak(WorkersFollow);
+        var started = clock.Now;
         try
         {
             return await waiter.WaitAsync(
                 node,
                 Booted,
                 clock.Options.InstallTimeout,
-                seen =>
+                (seen, asked) =>
                 {
                     if (
                         seen
@@ -108,17 +109,12 @@ internal sealed class InstallPhase(
 
                     var isBlank = seen.IsBlank && seen.Stage is NodeStage.Maintenance or NodeStage.Unknown;
 
-                    if (watch.FindFailure(node) is not null || (isBlank && clock.Time.GetElapsedTime(started) >= LeavesMaintenance))
+                    if (watch.FindFailure(node) is not null || (isBlank && asked.IsAfter(started, LeavesMaintenance)))
                     {
                         throw Failed(node, seen, isBlank);
                     }
 
-                    alone = MayLackCertificate(node) ? alone ?? clock.Time.GetTimestamp() : null;
-                    if (
-                        alone is { } since
-                        && clock.Time.GetElapsedTime(since) >= WorkersFollow
-                        && Interlocked.Exchange(ref _hasWarned, 1) == 0
-                    )
+                    if (alone.HasHeld(asked, MayLackCertificate(node)) && Interlocked.Exchange(ref _hasWarned, 1) == 0)
                     {
                         log.Notice($"{node.Name} is still silent: {DescribeWayToCertificate()}", warning: true);
                     }

@@ -179,7 +179,8 @@ internal sealed class ValidatorStart(
             }
 
             node = silent.Node;
-            if (await troubles.FindAsync(node.Name, token) is { } trouble && troubles.Lasts(node.Name, trouble))
+            var (trouble, asked) = await clock.AskAsync(() => troubles.FindAsync(node.Name, token));
+            if (trouble is not null && troubles.Lasts(node.Name, trouble, asked))
             {
                 throw GateTexts.StaysDown(node, trouble);
             }

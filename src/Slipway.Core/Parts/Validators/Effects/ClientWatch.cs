@@ -1,3 +1,5 @@
+using Slipway.Core.Timing;
+
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Reads a client and its witness until <see cref="CatchUp"/> can judge it. It serves for one status.</summary>
@@ -43,9 +45,9 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
 
     private async Task<bool> StandsAsync(SlotReading first, CancellationToken cancellationToken)
     {
-        for (var (started, pause) = (time.GetTimestamp(), s_firstPause); time.GetElapsedTime(started) < s_stall; pause = s_pause)
+        await Task.Delay(s_firstPause, time, cancellationToken);
+        await foreach (var _ in time.AttemptsAsync(s_stall - s_firstPause, s_pause, cancellationToken))
         {
-            await Task.Delay(pause, time, cancellationToken);
             if ((await ReadAsync(cancellationToken))?.Replayed != first.Replayed)
             {
                 return false;
@@ -83,31 +85,30 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
     /// <returns>Signs that more waiting would not change; null when the client stops answering.</returns>
     private async Task<ReplaySigns?> WatchAsync(SlotReading first, CancellationToken cancellationToken)
     {
-        var (signs, started, moved) = (new ReplaySigns(first, first), time.GetTimestamp(), time.GetTimestamp());
+        var (signs, started, moved) = (new ReplaySigns(first, first), new Moment(time), new Moment(time));
         for (var pause = s_firstPause; ; pause = s_pause)
         {
             var pausing = Task.Delay(pause, time, cancellationToken);
             var witness = await ReadWitnessAsync(signs.Witness, cancellationToken);
             await pausing;
 
-            // Taken first: an answer that comes late says nothing of the time that it was on its way.
-            var (watched, stalled) = (time.GetElapsedTime(started), time.GetElapsedTime(moved));
-            if (await ReadAsync(cancellationToken) is not { } now)
+            var (now, asked) = await time.AskAsync(() => ReadAsync(cancellationToken));
+            if (now is null)
             {
                 return null;
             }
 
-            signs = await ConfirmAsync(new(signs.Before, now) { Witness = witness, KeptUpFor = watched }, cancellationToken);
+            signs = await ConfirmAsync(new(signs.Before, now) { Witness = witness, KeptUpFor = asked.Since(started) }, cancellationToken);
 
             // One shred that a leader sent far too early stays the newest for hours. getHealth would know of a true lag so large.
             var mayBeStray = now.Received - now.Replayed > CatchUp.HealthyBehind;
             switch (CatchUp.Judge(signs))
             {
                 case ReplayState.Unconfirmed:
-                    (signs, moved) = (signs with { Before = now }, time.GetTimestamp());
+                    (signs, moved) = (signs with { Before = now }, new Moment(time));
                     break;
-                case ReplayState.Stands or ReplayState.GetsNoShreds when stalled < s_stall:
-                case ReplayState.GetsNoShreds when mayBeStray && stalled < CatchUp.SettleTime:
+                case ReplayState.Stands or ReplayState.GetsNoShreds when !asked.IsAfter(moved, s_stall):
+                case ReplayState.GetsNoShreds when mayBeStray && !asked.IsAfter(moved, CatchUp.SettleTime):
                     break;
                 case ReplayState.GetsNoShreds when mayBeStray:
                     return await ConfirmAsync(signs with { Now = now with { Received = null } }, cancellationToken);

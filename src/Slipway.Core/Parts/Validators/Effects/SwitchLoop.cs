@@ -3,6 +3,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
@@ -43,8 +44,8 @@ internal sealed class SwitchLoop(
     private SlipwayException? _firstFailure;
     private IAsyncDisposable? _lock;
     private Backoff _backoff = clock.StartBackoff();
-    private long? _letGoAt;
-    private long _movedAt;
+    private Moment? _letGoAt;
+    private Moment _movedAt = clock.Now;
     private int _failures;
     private bool _isFinished;
 
@@ -58,17 +59,17 @@ internal sealed class SwitchLoop(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var started = _movedAt = clock.Time.GetTimestamp();
+        var started = _movedAt = clock.Now;
         _lock = await locks.AcquireAsync(Name, cancellationToken);
         while (!_isFinished)
         {
-            var isLast = HasPassed(Timeout, started);
-            if (await TryMoveAsync(cancellationToken) is not { } reason)
+            var (reason, asked) = await clock.AskAsync(() => TryMoveAsync(cancellationToken));
+            if (reason is null)
             {
                 continue;
             }
 
-            if (isLast || (_firstFailure is not null && Holder is not null && HasPassed(s_giveBack, _movedAt)))
+            if (asked.IsAfter(started, Timeout) || (_firstFailure is not null && Holder is not null && asked.IsAfter(_movedAt, s_giveBack)))
             {
                 throw SwitchFailures.WithOutcome(_firstFailure ?? SwitchFailures.NotReady(Name, _target, reason), Name, Holder);
             }
@@ -89,7 +90,8 @@ internal sealed class SwitchLoop(
     {
         try
         {
-            return await MoveAsync(await ObserveAsync(cancellationToken), cancellationToken);
+            var (pair, asked) = await clock.AskAsync(() => ObserveAsync(cancellationToken));
+            return await MoveAsync(pair, asked, cancellationToken);
         }
         catch (SlipwayException error) when (SwitchFailures.IsPostponed(error))
         {
@@ -131,7 +133,7 @@ internal sealed class SwitchLoop(
 
     private MemberState StateOf(PairObservation pair, PairMember? member) => _memory.StateOf(pair, member, _target);
 
-    private async Task<string?> MoveAsync(PairObservation pair, CancellationToken cancellationToken)
+    private async Task<string?> MoveAsync(PairObservation pair, Asked asked, CancellationToken cancellationToken)
     {
         var target = pair.On(_target) ?? throw SwitchFailures.NotAsInSpec(Name);
         var other = pair.Members.Where(member => member != target).MaxBy(member => StateOf(pair, member));
@@ -143,9 +145,9 @@ internal sealed class SwitchLoop(
             // A fence would also revoke the record with which the holder is starting.
             SwitchMove.FenceTarget when other is not null && other == pair.Recorded && pair.Voter is null =>
                 await waits.ExplainSilenceAsync(pair, target, cancellationToken),
-            SwitchMove.FenceTarget => FindReprieve(pair, target),
-            SwitchMove.FenceOther => FindReprieve(pair, other!),
-            SwitchMove.DisplaceOther => FindReprieve(pair, other!) ?? await waits.FindObstacleAsync(pair, target, cancellationToken),
+            SwitchMove.FenceTarget => FindReprieve(pair, asked, target),
+            SwitchMove.FenceOther => FindReprieve(pair, asked, other!),
+            SwitchMove.DisplaceOther => FindReprieve(pair, asked, other!) ?? await waits.FindObstacleAsync(pair, target, cancellationToken),
             SwitchMove.HandOver or SwitchMove.Take => await waits.FindObstacleAsync(pair, target, cancellationToken),
             SwitchMove.Free => await waits.FindKeyObstacleAsync(pair, target, cancellationToken),
             _ => null,
@@ -201,7 +203,7 @@ internal sealed class SwitchLoop(
         // From here on nobody votes, so Ctrl-C must not come between the two steps.
         cancellationToken.ThrowIfCancellationRequested();
         NoteMove(holder);
-        _letGoAt = clock.Time.GetTimestamp();
+        _letGoAt = clock.Now;
         var (_, history) = await steps.ReleaseAsync(pair, holder, _target, term, window.ForRelease(), CancellationToken.None);
         Holder = null;
 
@@ -234,7 +236,7 @@ internal sealed class SwitchLoop(
             target = source.Node == _target ? source : target;
         }
 
-        var isFresh = _letGoAt is { } letGo && !HasPassed(s_shortGap, letGo);
+        var isFresh = _letGoAt?.IsWithin(s_shortGap) == true;
         var (window, obstacle) = await waits.AwaitVacancyAsync(pair, _target, history.Count > 0, isFresh, cancellationToken);
         if (obstacle is not null)
         {
@@ -333,7 +335,7 @@ internal sealed class SwitchLoop(
     }
 
     /// <returns>Why a member is not fenced off yet. One lost answer is no reason to end a validator.</returns>
-    private string? FindReprieve(PairObservation pair, PairMember member)
+    private string? FindReprieve(PairObservation pair, Asked asked, PairMember member)
     {
         if (StateOf(pair, member) != MemberState.Silent || _memory.IsSilentSincePlan(member))
         {
@@ -345,14 +347,14 @@ internal sealed class SwitchLoop(
             return $"{SwitchWaits.DescribeSilence(pair, member)}; 'slipway validator switch {Name}' does not wait for it";
         }
 
-        var since = _memory.NoteSilence(member, clock.Time.GetTimestamp());
-        return HasPassed(s_patience, since) ? null : $"the validator of {member.Node} does not answer";
+        return _memory.SilenceOf(member, s_patience).HasHeld(asked) ? null : $"the validator of {member.Node} does not answer";
     }
 
     /// <summary>A wait gives the lock up, so that it never holds up a rescue.</summary>
     private async Task<string?> WaitOrTurnBackAsync(PairObservation pair, string reason)
     {
-        if (CanTurnBack(pair) && HasPassed(s_patience, _movedAt))
+        // Slow answers count against the target too: nobody votes meanwhile.
+        if (CanTurnBack(pair) && !_movedAt.IsWithin(s_patience))
         {
             TurnBack(SwitchFailures.NotReady(Name, _target, reason));
             return null;
@@ -373,7 +375,7 @@ internal sealed class SwitchLoop(
         }
 
         _firstFailure ??= failure;
-        (_target, _fallback, _movedAt) = (_fallback!, _target, clock.Time.GetTimestamp());
+        (_target, _fallback, _movedAt) = (_fallback!, _target, clock.Now);
     }
 
     /// <summary>From its first move on, the switch goes on until a node has the identity.</summary>
@@ -381,13 +383,11 @@ internal sealed class SwitchLoop(
     {
         var mayTakeOver = member.Node != _target && !request.SwitchedOff.Contains(member.Node);
         _fallback = mayTakeOver ? member.Node : _fallback ?? _target;
-        (_movedAt, _backoff) = (clock.Time.GetTimestamp(), clock.StartBackoff());
+        (_movedAt, _backoff) = (clock.Now, clock.StartBackoff());
     }
 
     private Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken) =>
         request.Failover?.ConfirmAsync(pair, member, cancellationToken) ?? Task.CompletedTask;
-
-    private bool HasPassed(TimeSpan span, long since) => clock.Time.GetElapsedTime(since) >= span;
 
     private ValueTask UnlockAsync()
     {

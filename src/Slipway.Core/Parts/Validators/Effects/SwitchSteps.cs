@@ -5,6 +5,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
@@ -91,11 +92,11 @@ internal sealed class SwitchSteps(
         );
 
     /// <param name="letGoAt">When the holder was told to let go; null if this run has not seen one.</param>
-    public async Task TakeAsync(PairObservation pair, StartedStep take, IReadOnlyList<string> history, long? letGoAt)
+    public async Task TakeAsync(PairObservation pair, StartedStep take, IReadOnlyList<string> history, Moment? letGoAt)
     {
         await effects.StepAsync(take.Node, "take the staked identity", () => take.FinishAsync(history));
         var gap = letGoAt is { } since
-            ? string.Create(CultureInfo.InvariantCulture, $", after at most {time.GetElapsedTime(since).TotalSeconds:0.00} s without one")
+            ? string.Create(CultureInfo.InvariantCulture, $", after at most {since.Age.TotalSeconds:0.00} s without one")
             : "";
         log.Notice($"{take.Node} is the holder of {pair.Name}{gap}");
     }

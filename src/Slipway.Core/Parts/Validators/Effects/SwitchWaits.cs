@@ -3,6 +3,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
@@ -32,7 +33,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     /// <summary>While an identity has no holder, each second of waiting costs votes.</summary>
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(250);
 
-    private readonly TroubleWatch _troubles = new(kubernetes, clock.Time);
+    private readonly TroubleWatch _troubles = new(kubernetes);
 
     public static SwitchWaits For(RunContext run) => new(PairAccess.For(run), run.Kubernetes, run.Log, run.Clock);
 
@@ -63,13 +64,14 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     public async Task<string> ExplainSilenceAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
     {
         var (node, silence) = (target.Node, DescribeSilence(pair, target));
-        var trouble =
+        var (trouble, asked) = await clock.AskAsync(async () =>
             pair.Voter is not null && await IsLostAsync(node, cancellationToken)
                 ? SwitchFailures.LostSpare(pair.Name, node)
-                : await _troubles.FindAsync(node, cancellationToken);
+                : await _troubles.FindAsync(node, cancellationToken)
+        );
         if (trouble is not null)
         {
-            return _troubles.Lasts(node, trouble)
+            return _troubles.Lasts(node, trouble, asked)
                 ? throw SwitchFailures.DoesNotStart(pair.Name, node, trouble.Cause, trouble.Hint)
                 : trouble.Cause;
         }
@@ -91,10 +93,10 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         // By getHealth alone, which tells no distance, it may be 128 slots behind: more than any margin of a switch.
         var rpc = await pairs.RpcAsync(target.Node, cancellationToken);
         var hasWitness = pair.Members.Any(member => member.Node != target.Node && member.Identity is not null);
-        var status = await (hasWitness ? rpc : rpc.WithoutWitness()).AskStatusAsync(cancellationToken);
+        var (status, asked) = await clock.AskAsync(() => (hasWitness ? rpc : rpc.WithoutWitness()).AskStatusAsync(cancellationToken));
 
         // An identity without a holder is worth the wait, unless the wait is for a restart of the cluster, which takes hours.
-        if (_troubles.HaltLasts(target.Node, status) && (pair.Voter is not null || status.Halt == HaltSign.Supermajority))
+        if (_troubles.HaltLasts(target.Node, status, asked) && (pair.Voter is not null || status.Halt == HaltSign.Supermajority))
         {
             throw SwitchFailures.ClusterHalted(pair.Name, target.Node, status.Reason);
         }
@@ -200,12 +202,13 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     private async Task<string?> AwaitSilenceAsync(PairObservation pair, string target, bool hasHistory, CancellationToken cancellationToken)
     {
         var rpc = await pairs.RpcAsync(target, cancellationToken);
-        var (began, first, replayed) = (clock.Time.GetTimestamp(), (long?)null, 0L);
+        var (began, first, replayed) = (clock.Now, (long?)null, 0L);
         Report(target, "making sure that nobody else votes with the identity", s_patience, null);
         while (true)
         {
             var before = replayed;
-            if (await PollAsync(WatchAsync, s_round, cancellationToken) is not { } problem)
+            var (problem, asked) = await clock.AskAsync(() => PollAsync(WatchAsync, s_round, cancellationToken));
+            if (problem is null)
             {
                 return null;
             }
@@ -215,7 +218,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
                 return $"its replay does not advance, so it cannot see whether the identity votes elsewhere: {problem}";
             }
 
-            if (clock.Time.GetElapsedTime(began) >= s_patience)
+            if (asked.IsAfter(began, s_patience))
             {
                 throw SwitchFailures.NothingFinal(pair.Name, target, problem);
             }
@@ -378,5 +381,5 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
 
     /// <returns>Null when it is done; else the last reason.</returns>
     private Task<string?> PollAsync(Func<CancellationToken, Task<string?>> ask, TimeSpan limit, CancellationToken cancellationToken) =>
-        Polling.UntilAsync(clock.Time, limit, ask, token => Task.Delay(s_poll, clock.Time, token), cancellationToken);
+        clock.Time.AttemptsAsync(limit, s_poll, cancellationToken).UntilAsync(ask, cancellationToken);
 }

@@ -5,6 +5,7 @@ using Slipway.Core.Reporting;
 using Slipway.Core.Rollouts;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
@@ -103,7 +104,7 @@ internal sealed class ValidatorGate(
         }
 
         await pairs.EnterAsync(node, cancellationToken);
-        var (turn, wait) = (new Turn(node, clock.Time.GetTimestamp()), (Wait?)null);
+        var (turn, wait) = (new Turn(node, clock.Now), (Wait?)null);
         await clock.RetryUntilAsync(Options.Timeout, FindReasonAsync, OutOfTime, cancellationToken);
 
         async Task<string?> FindReasonAsync(CancellationToken token)
@@ -158,7 +159,7 @@ internal sealed class ValidatorGate(
     private async Task<Wait?> TryLetThroughAsync(Turn turn, CancellationToken cancellationToken)
     {
         var node = turn.Node;
-        var role = await switches.CheckRoleAsync(node, cancellationToken);
+        var (role, asked) = await clock.AskAsync(() => switches.CheckRoleAsync(node, cancellationToken));
         if (
             role == PairRole.Holder
             && !Options.SkipCatchUp
@@ -166,7 +167,7 @@ internal sealed class ValidatorGate(
             && await troubles.FindAsync(spare.Name, cancellationToken) is { } trouble
         )
         {
-            return WaitForOthers(node, role, [new(spare, ValidatorStatus.Stopped.Reason, trouble)], allowed: 0);
+            return WaitForOthers(node, role, asked, [new(spare, ValidatorStatus.Stopped.Reason, trouble)], allowed: 0);
         }
 
         var own = await roster.AskAsync(node, cancellationToken);
@@ -185,7 +186,7 @@ internal sealed class ValidatorGate(
         var down = needsOthers && !isHalted ? await roster.FindDownAsync(node, _late.Keys, cancellationToken) : [];
         var needsWindow = runs && !isHalted && !Options.Skip && MayVote(node, role, own);
         var busy = needsWindow ? await FindWindowAsync(turn, own, cancellationToken) : null;
-        turn.Answered = busy is null ? clock.Time.GetTimestamp() : turn.Answered;
+        turn.Answered = busy is null ? clock.Now : turn.Answered;
 
         // One step, or two nodes that ask side by side would both take the last place.
         lock (_lock)
@@ -196,7 +197,7 @@ internal sealed class ValidatorGate(
             // No --at-once takes both nodes of a pair down.
             var partner = down.FindAll(other => other.Node.Name == FindPartner(node)?.Name);
             var (counted, allowed) = partner.Count > 0 ? (partner, 0) : (down, (clock.Options.AtOnce ?? 1) - 1);
-            var wait = needsOthers && counted.Count > allowed ? WaitForOthers(node, role, counted, allowed) : busy;
+            var wait = needsOthers && counted.Count > allowed ? WaitForOthers(node, role, asked, counted, allowed) : busy;
             if (wait is null)
             {
                 LetThrough(node, own);
@@ -221,9 +222,9 @@ internal sealed class ValidatorGate(
 
     /// <param name="allowed">So many of them may stay down.</param>
     /// <exception cref="SlipwayException">TimedOut: too many will not come back by themselves.</exception>
-    private Wait WaitForOthers(NodeSpec node, PairRole role, List<DownValidator> down, int allowed)
+    private Wait WaitForOthers(NodeSpec node, PairRole role, Asked asked, List<DownValidator> down, int allowed)
     {
-        var lasting = down.FindAll(other => other.Trouble is { } trouble && troubles.Lasts(other.Node.Name, trouble));
+        var lasting = down.FindAll(other => other.Trouble is { } trouble && troubles.Lasts(other.Node.Name, trouble, asked));
         var pair = down[0].Node.Name != FindPartner(node)?.Name ? null : spec.ValidatorOn(node.Name);
         var hint = GateTexts.HintForOther(node, down[0].Node.Name, pair, role == PairRole.Holder);
         if (lasting.Count > allowed)
@@ -253,13 +254,14 @@ internal sealed class ValidatorGate(
         }
 
         var rpc = await clients.FindAsync(node, cancellationToken);
-        if (await rpc.FindObstacleAsync(Options, cancellationToken) is not { } busy)
+        var (busy, asked) = await clock.AskAsync(() => rpc.FindObstacleAsync(Options, cancellationToken));
+        if (busy is null)
         {
             return null;
         }
 
-        turn.Answered = busy.IsSilence ? turn.Answered : clock.Time.GetTimestamp();
-        if (clock.Time.GetElapsedTime(turn.Answered) >= Options.SilenceTimeout)
+        turn.Answered = busy.IsSilence ? turn.Answered : clock.Now;
+        if (asked.IsAfter(turn.Answered, Options.SilenceTimeout))
         {
             throw GateTexts.Silent(node, busy.Reason);
         }
@@ -282,18 +284,19 @@ internal sealed class ValidatorGate(
 
     public async Task AwaitUpAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        var started = clock.Time.GetTimestamp();
+        var started = clock.Now;
         await clock.RetryUntilAsync(Options.Timeout, FindReasonAsync, OutOfTime, cancellationToken);
         roster.NoteCaughtUp(node);
 
         async Task<string?> FindReasonAsync(CancellationToken token)
         {
-            if (await roster.AskAsync(node, token) is not { IsDown: true } own)
+            var (own, asked) = await clock.AskAsync(() => roster.AskAsync(node, token));
+            if (!own.IsDown)
             {
                 return null;
             }
 
-            if (troubles.HaltLasts(node.Name, own))
+            if (troubles.HaltLasts(node.Name, own, asked))
             {
                 // Slots passed before the restart, so the change may be the cause. It must not reach the next validator.
                 if (_wereUp.Contains(node.Name))
@@ -306,13 +309,13 @@ internal sealed class ValidatorGate(
             }
 
             var trouble = await roster.FindTroubleAsync(node, own, token);
-            if (trouble is not null && troubles.Lasts(node.Name, trouble))
+            if (trouble is not null && troubles.Lasts(node.Name, trouble, asked))
             {
                 throw GateTexts.StaysDown(node, trouble);
             }
 
             log.ReportWait(node, "waiting until its validator has caught up", Options.Timeout, $"it {WithCause(own.Reason, trouble)}");
-            if (clock.Time.GetElapsedTime(started) >= s_usualStart)
+            if (asked.IsAfter(started, s_usualStart))
             {
                 HintOnce(node, GateTexts.CatchUpHint);
             }
@@ -373,11 +376,11 @@ internal sealed class ValidatorGate(
     private sealed record Wait(string Reason, string Hint, bool IsForOthers);
 
     /// <summary>A turn holds what the gate remembers from one look at a node to the next.</summary>
-    private sealed class Turn(NodeSpec node, long started)
+    private sealed class Turn(NodeSpec node, Moment started)
     {
         public NodeSpec Node => node;
 
-        public long Answered { get; set; } = started;
+        public Moment Answered { get; set; } = started;
 
         public bool HasCheckedGaps { get; set; }
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
@@ -254,7 +255,7 @@ internal sealed class ValidatorRpc(
     )
     {
         var first = await AskEpochAsync(cancellationToken);
-        var started = time.GetTimestamp();
+        var started = new Moment(time);
         if (first.Value is not { } epoch)
         {
             return new(first.Command, null, first.Problem);
@@ -295,8 +296,8 @@ internal sealed class ValidatorRpc(
                 return new(again.Command, new(later, schedule, null));
             }
 
-            slotTime = new(Math.Min(slotTime.Ticks, time.GetElapsedTime(started).Ticks / (later - slot)));
-            (slot, started) = (later, time.GetTimestamp());
+            slotTime = new(Math.Min(slotTime.Ticks, started.Age.Ticks / (later - slot)));
+            (slot, started) = (later, new Moment(time));
         }
 
         return new(own.Command, new(slot, schedule, slotTime));

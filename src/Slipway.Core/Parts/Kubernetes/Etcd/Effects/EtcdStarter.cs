@@ -77,7 +77,7 @@ internal sealed class EtcdStarter(
 
     private async Task StartAsync(NodeSpec node, Func<Task> call, CancellationToken cancellationToken)
     {
-        var started = clock.Time.GetTimestamp();
+        var started = clock.Now;
         SlipwayException? answer = null;
         // Talos holds the first question about the members until etcd runs, which takes about 30 s.
         log.ReportWait(node, "bootstrap: etcd is starting", clock.Options.BootstrapTimeout);
@@ -86,7 +86,7 @@ internal sealed class EtcdStarter(
             async token =>
             {
                 answer = await TryAsync(call);
-                if (answer is null && await HasMemberAsync(node, started, token))
+                if (answer is null && await HasMemberAsync(node, clock.Options.BootstrapTimeout - started.Age, token))
                 {
                     return null;
                 }
@@ -137,10 +137,9 @@ internal sealed class EtcdStarter(
         }
     }
 
-    private async Task<bool> HasMemberAsync(NodeSpec node, long started, CancellationToken cancellationToken)
+    private async Task<bool> HasMemberAsync(NodeSpec node, TimeSpan left, CancellationToken cancellationToken)
     {
-        var (asked, backoff) = (clock.Time.GetTimestamp(), clock.StartBackoff());
-        while (clock.Time.GetElapsedTime(asked) < ConfirmWithin && clock.Time.GetElapsedTime(started) < clock.Options.BootstrapTimeout)
+        await foreach (var _ in clock.AttemptsAsync(left < ConfirmWithin ? left : ConfirmWithin, cancellationToken))
         {
             try
             {
@@ -162,8 +161,6 @@ internal sealed class EtcdStarter(
                 log.ReportWait(node, "bootstrap: etcd is starting", clock.Options.BootstrapTimeout);
                 await services.ReportAsync(node.Name, cancellationToken);
             }
-
-            await backoff.WaitAsync(cancellationToken);
         }
 
         return false;

@@ -21,14 +21,21 @@ internal sealed class RegistrationPhase(
     /// <summary>Gives a kubelet that has just started, or whose API server has, the time to register by itself.</summary>
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
-        var (started, backoff) = (clock.Time.GetTimestamp(), clock.StartBackoff());
-        while (
-            RegistrationPlanner.Plan(desired, latest.Snapshot()).Count > 0 && clock.Time.GetElapsedTime(started) < clock.Options.CheckupTime
-        )
+        if (AreAllRegistered())
         {
-            await backoff.WaitAsync(cancellationToken);
-            await facts.ObserveAsync(cancellationToken);
+            return;
         }
+
+        await foreach (var _ in clock.AttemptsAsync(clock.Options.CheckupTime, cancellationToken))
+        {
+            await facts.ObserveAsync(cancellationToken);
+            if (AreAllRegistered())
+            {
+                return;
+            }
+        }
+
+        bool AreAllRegistered() => RegistrationPlanner.Plan(desired, latest.Snapshot()).Count == 0;
     }
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)

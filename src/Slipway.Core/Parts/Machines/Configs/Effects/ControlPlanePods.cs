@@ -6,6 +6,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.ControlPlane.Effects;
 
@@ -126,13 +127,13 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
         CancellationToken cancellationToken
     )
     {
-        var (last, steady) = ("", new CrashLoopDetector(clock.Time));
-        long? failing = null;
+        var (last, steady) = ("", new CrashLoopDetector());
+        var failing = new Streak(clock.Options.ControlPlaneFailureTime);
         return clock.RetryUntilAsync(
             clock.Options.ControlPlaneTimeout,
             async token =>
             {
-                var problem = await CheckPodsAsync(node, judge, steady, token);
+                var (problem, asked) = await clock.AskAsync(() => CheckPodsAsync(node, judge, steady, token));
                 if (problem is not { Reason: var reason, Fails: var fails })
                 {
                     return null;
@@ -144,10 +145,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
                 }
 
                 // Between two attempts a container runs for a moment: that alone does not clear it.
-                failing ??= fails ? clock.Time.GetTimestamp() : null;
-                return fails && clock.Time.GetElapsedTime(failing!.Value) >= clock.Options.ControlPlaneFailureTime
-                    ? throw giveUp(reason)
-                    : reason;
+                return fails && failing.HasHeld(asked) ? throw giveUp(reason) : reason;
             },
             giveUp,
             cancellationToken
@@ -163,10 +161,10 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
     {
         try
         {
-            var pods = await fleet.Node(node).ControlPlanePodsAsync(cancellationToken);
+            var (pods, asked) = await clock.AskAsync(() => fleet.Node(node).ControlPlanePodsAsync(cancellationToken));
             return judge(pods)
                 ?? (
-                    steady.Problem(pods, (await fleet.Node(node).ClockAsync(cancellationToken))?.Earliest) is { } young
+                    steady.Problem(pods, asked, (await fleet.Node(node).ClockAsync(cancellationToken))?.Earliest) is { } young
                         ? (young, false)
                         : null
                 );
@@ -198,28 +196,22 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
 /// Tells containers that stay up from those that crash again and again. Both look the same for a moment: up to Talos 1.13 kube-apiserver
 /// has no readiness probe, so "Ready" only means that it was started.
 /// </summary>
-internal sealed class CrashLoopDetector(TimeProvider time)
+internal sealed class CrashLoopDetector
 {
     /// <summary>Talos asks kubelet every 15 seconds (KubeletStaticPodController), so this is three different answers.</summary>
     private static readonly TimeSpan Needed = TimeSpan.FromSeconds(45);
 
-    private string _seen = "";
-    private long _since;
+    private readonly Streak _running = new(Needed);
 
     /// <summary>
     /// Why the pods, which all run, are not believed yet; null when they have run long enough, by the node's clock or since we look.
     /// </summary>
     /// <param name="now">Lower bound of the node's clock; null when it does not tell.</param>
-    public string? Problem(IReadOnlyList<ControlPlanePod> pods, DateTimeOffset? now)
+    public string? Problem(IReadOnlyList<ControlPlanePod> pods, Asked asked, DateTimeOffset? now)
     {
         var young = pods.Where(pod => now is null || now - pod.Started < Needed).ToList();
         var seen = string.Join(", ", young.Select(pod => $"{pod.Name} {pod.Started:O}"));
-        if (seen != _seen)
-        {
-            (_seen, _since) = (seen, time.GetTimestamp());
-        }
-
-        return young.Count == 0 || time.GetElapsedTime(_since) >= Needed
+        return _running.HasStayed(asked, seen) || young.Count == 0
             ? null
             : $"{string.Join(", ", young.Select(pod => pod.Name))} just started; checking that it stays up";
     }

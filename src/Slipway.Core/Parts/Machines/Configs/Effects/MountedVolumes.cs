@@ -5,6 +5,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Configs.Effects;
 
@@ -33,12 +34,13 @@ internal sealed class MountedVolumes(ITalosFleet fleet, DesiredState desired, IF
 
     private Condition Create(NodeSpec node, IReadOnlyList<string> names)
     {
-        long? failing = null;
+        var failing = new Streak(Patience);
         return new Condition($"the volumes of {node.Name} are mounted: {string.Join(", ", names)}", node.Name, CheckAsync);
 
         async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
         {
-            if (await fleet.Node(node).VolumesAsync(cancellationToken) is not { } volumes)
+            var (volumes, asked) = await clock.AskAsync(() => fleet.Node(node).VolumesAsync(cancellationToken));
+            if (volumes is null)
             {
                 return new Verdict(ConditionState.Skipped, $"unknown: {node.Name} does not report its volumes");
             }
@@ -49,9 +51,9 @@ internal sealed class MountedVolumes(ITalosFleet fleet, DesiredState desired, IF
                 .ToList();
             var reason = $"{node.Name}: {string.Join("; ", problems)}";
 
-            failing = volumes.Any(volume => volume.Phase == "failed") ? failing ?? clock.Time.GetTimestamp() : null;
+            var staysFailed = failing.HasHeld(asked, volumes.Any(volume => volume.Phase == "failed"));
             return problems.Count == 0 ? Verdict.Met
-                : failing is { } since && clock.Time.GetElapsedTime(since) >= Patience ? Verdict.Failed(reason, cause: FailureReason.Unfit)
+                : staysFailed ? Verdict.Failed(reason, cause: FailureReason.Unfit)
                 : Verdict.Waiting(reason);
         }
     }

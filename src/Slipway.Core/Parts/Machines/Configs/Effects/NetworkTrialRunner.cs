@@ -9,6 +9,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 using Slipway.MachineConfig;
 
 namespace Slipway.Core.Configs.Effects;
@@ -34,7 +35,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
         for (var attempt = 1; ; attempt++)
         {
             // Counted from before it is sent: the node does not revert within this time.
-            var started = clock.Time.GetTimestamp();
+            var started = clock.Now;
             var lost = await SendAsync(node, config, trial);
 
             // Links take their settings a moment after the call; an answer before that proves nothing.
@@ -94,7 +95,7 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
         NodeSpec node,
         Sensitive config,
         NetworkTrial trial,
-        long started,
+        Moment started,
         NodeObservation seen,
         CancellationToken cancellationToken
     )
@@ -112,14 +113,14 @@ internal sealed class NetworkTrialRunner(ITalosFleet fleet, NodeWaiter waiter, D
             {
                 answer ??= "an answer, but the new settings are not active";
             }
-            else if ((answer = Shortfall(node, seen)) is null && clock.Time.GetElapsedTime(started) < trial.Length)
+            else if ((answer = Shortfall(node, seen)) is null && started.IsWithin(trial.Length))
             {
                 NodeConnector.Identify(node, seen);
                 return null;
             }
 
             await backoff.WaitAsync(cancellationToken);
-            if (clock.Time.GetElapsedTime(started) >= trial.Length)
+            if (!started.IsWithin(trial.Length))
             {
                 // A node that was silent and answers only at the very end has already reverted.
                 return silence ?? answer ?? "an answer, but too late to know whether the new settings are active";

@@ -5,6 +5,7 @@ using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
+using Slipway.Core.Timing;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 
@@ -37,19 +38,16 @@ internal sealed class CiliumInstaller(
     /// <summary>helm gives up at once when the API goes away under it; its requests are safe to retry.</summary>
     private async Task RepeatAsync(Func<Task> call, CancellationToken cancellationToken)
     {
-        var started = clock.Time.GetTimestamp();
-        while (true)
+        await foreach (var isLast in clock.Time.AttemptsAsync(clock.Options.CiliumTimeout, facts.AwaitAsync, cancellationToken))
         {
             try
             {
                 await call();
                 return;
             }
-            catch (SlipwayException error)
-                when (error.Reason == FailureReason.Unreachable && clock.Time.GetElapsedTime(started) < clock.Options.CiliumTimeout)
+            catch (SlipwayException error) when (error.Reason == FailureReason.Unreachable && !isLast)
             {
                 log.Notice("lost the Kubernetes API while helm was running; waiting for it");
-                await facts.AwaitAsync(cancellationToken);
             }
         }
     }

@@ -21,7 +21,7 @@ internal sealed class FilterSettingsSender(ITalosFleet fleet, DesiredState desir
         CancellationToken cancellationToken
     )
     {
-        var (started, problems) = (clock.Time.GetTimestamp(), new ConcurrentDictionary<string, string>(StringComparer.Ordinal));
+        var (started, problems) = (clock.Now, new ConcurrentDictionary<string, string>(StringComparer.Ordinal));
         await Parallel.ForEachAsync(plan.Actions, clock.Parallel(cancellationToken), async (action, _) =>
         {
             try
@@ -37,9 +37,7 @@ internal sealed class FilterSettingsSender(ITalosFleet fleet, DesiredState desir
                 problems[action.Target] = error.Message;
             }
         });
-        log.Report(
-            new RunFinished(problems.IsEmpty, effects.Done.Count, clock.Time.GetElapsedTime(started)) { Time = clock.Time.GetUtcNow() }
-        );
+        log.Report(new RunFinished(problems.IsEmpty, effects.Done.Count, started.Age) { Time = clock.Time.GetUtcNow() });
         return problems;
     }
 }

@@ -53,15 +53,12 @@ public sealed class EnforcementStop
         CancellationToken cancellationToken
     )
     {
-        var started = run.Ports.Time.GetTimestamp();
+        var started = run.Clock.Now;
         run.Log.Phase = PhaseIds.Cilium;
         var stopped = await EnforcementStop.For(run).RunAsync(openRpc, cancellationToken);
         // Else the next run would take this one for interrupted.
         run.Log.Report(
-            new RunFinished(stopped.Problems.Count == 0, stopped.Nodes.Count, run.Ports.Time.GetElapsedTime(started))
-            {
-                Time = run.Ports.Time.GetUtcNow(),
-            }
+            new RunFinished(stopped.Problems.Count == 0, stopped.Nodes.Count, started.Age) { Time = run.Ports.Time.GetUtcNow() }
         );
         return stopped;
     }

@@ -9,6 +9,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Policies.Effects;
 
@@ -63,11 +64,12 @@ internal sealed class EnforcementTrial(
     private async Task TryAsync(NodeSpec node, AgentQueries agent, long host, CancellationToken cancellationToken)
     {
         log.Report(node, "testing enforced policies for some seconds");
-        var started = clock.Time.GetTimestamp();
+        var started = clock.Now;
         (string Cause, string Found)? problem;
         try
         {
-            var begun = await agent.RunAsync(EnforcementSwitch.Begin(host, s_longest, $"{started}"), text => text, cancellationToken);
+            var mark = $"{clock.Time.GetUtcNow().UtcTicks}";
+            var begun = await agent.RunAsync(EnforcementSwitch.Begin(host, s_longest, mark), text => text, cancellationToken);
             problem = begun.Value is null
                 ? (Untried, begun.Problem ?? "no answer")
                 : await WatchAsync(node, agent, started, cancellationToken);
@@ -97,43 +99,38 @@ internal sealed class EnforcementTrial(
     private async Task<(string Cause, string Found)?> WatchAsync(
         NodeSpec node,
         AgentQueries agent,
-        long started,
+        Moment started,
         CancellationToken cancellationToken
     )
     {
         var backoff = clock.StartBackoff();
         // Kept when the timer ends the trial: it is what the policies did.
         string? silence = null;
-        long? enforced = null;
-        while (clock.Time.GetElapsedTime(started) < s_longest)
+        var enforced = new Streak(s_watched);
+        while (started.IsWithin(s_longest))
         {
-            // Decided before asking, so that the wait for a slow answer does not count as watched.
-            var isLast = enforced is { } since && clock.Time.GetElapsedTime(since) >= s_watched;
             // Every command is a new connection from a control plane to the node's kubelet.
-            var answer = await agent.AskHostAsync(cancellationToken);
+            var (answer, asked) = await clock.AskAsync(() => agent.AskHostAsync(cancellationToken));
             if (answer.Value is { } endpoints && !endpoints.Any(IsEnforced))
             {
-                enforced = null;
+                enforced.Break();
             }
             else if ((answer.Problem ?? await FindSilenceAsync(node, cancellationToken)) is { } now)
             {
-                (silence, enforced) = (now, null);
+                silence = now;
+                enforced.Break();
             }
             // A later answer may have got through only because the timer has ended the trial.
-            else if (isLast && clock.Time.GetElapsedTime(started) < s_longest)
+            else if (enforced.HasHeld(asked) && started.IsWithin(s_longest))
             {
                 return null;
-            }
-            else
-            {
-                enforced ??= clock.Time.GetTimestamp();
             }
 
             await backoff.WaitAsync(cancellationToken);
         }
 
         return silence is not null ? ("the node could not be reached with them", silence)
-            : enforced is not null ? (Slow, $"less than {s_watched.TotalSeconds} s of answers in a trial of {s_longest.TotalSeconds} s")
+            : enforced.HasBegun ? (Slow, $"less than {s_watched.TotalSeconds} s of answers in a trial of {s_longest.TotalSeconds} s")
             : (Untried, "the agent has not enforced the policies yet");
     }
 

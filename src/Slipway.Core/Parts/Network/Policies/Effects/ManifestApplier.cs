@@ -15,8 +15,8 @@ internal sealed class ManifestApplier(ICluster kubernetes, DesiredState desired,
     /// <summary>Cilium's operator makes the CRDs some seconds after it starts: until then their kind is not found.</summary>
     public async Task ApplyAsync(Manifest manifest, CancellationToken cancellationToken)
     {
-        var (started, backoff, waited) = (clock.Time.GetTimestamp(), clock.StartBackoff(), false);
-        while (true)
+        var waited = false;
+        await foreach (var isLast in clock.AttemptsAsync(clock.Options.PolicyTimeout, cancellationToken))
         {
             try
             {
@@ -36,10 +36,8 @@ internal sealed class ManifestApplier(ICluster kubernetes, DesiredState desired,
                     Hint = "'kubectl get -o yaml' shows the finalizers that delay the deletion",
                 };
             }
-            catch (SlipwayException error)
-                when (TransientFailures.IsTransient(error.Reason) && clock.Time.GetElapsedTime(started) < clock.Options.PolicyTimeout)
+            catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason) && !isLast)
             {
-                await backoff.WaitAsync(cancellationToken);
                 waited = true;
             }
         }

@@ -11,7 +11,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Probes.Reports;
-using Slipway.Core.Running;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Probes.Effects;
 
@@ -107,9 +107,9 @@ public sealed class ProbePods : IAsyncDisposable
         try
         {
             // The next measurement must not meet pods that are still terminating.
-            for (var began = _time.GetTimestamp(); ; await Task.Delay(s_poll, _time, deadline.Token))
+            await foreach (var _ in _time.AttemptsAsync(s_removal, s_poll, deadline.Token))
             {
-                if (await RemoveAsync(_manifests.IsOwn, deadline.Token) == 0 || _time.GetElapsedTime(began) > s_removal)
+                if (await RemoveAsync(_manifests.IsOwn, deadline.Token) == 0)
                 {
                     return;
                 }
@@ -243,7 +243,7 @@ public sealed class ProbePods : IAsyncDisposable
     {
         var (ns, name) = (_manifests.NamespaceOf(pod), _manifests.Name(pod));
         IReadOnlyList<ClusterPod> found = [];
-        var problem = await Polling.UntilAsync(_time, s_start, LookAsync, token => Task.Delay(s_poll, _time, token), cancellationToken);
+        var problem = await _time.AttemptsAsync(s_start, s_poll, cancellationToken).UntilAsync(LookAsync, cancellationToken);
         return problem is null
             ? found[0]
             : throw new SlipwayException(
