@@ -13,6 +13,7 @@ internal static class ProjectArrows
         ["Slipway.Xdp"] = [],
         ["Slipway.Agent"] = ["Slipway.Xdp"],
         ["Slipway.Probe"] = [],
+        ["Slipway.Analyzers"] = [],
         // The command explains a packet with the filter's own reference, and reads the tables that the node agent writes.
         ["Slipway.Cli"] =
         [

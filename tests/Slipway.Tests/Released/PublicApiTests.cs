@@ -9,7 +9,11 @@ public sealed class PublicApiTests
 {
     // slipway-probe is shipped as native code only, so nothing can reference it.
     public static TheoryData<string> Projects =>
-        [.. SourceTree.References(Path.Combine(SourceTree.Root, "src")).Keys.Where(project => project != "Slipway.Probe")];
+        [
+            .. SourceTree
+                .References(Path.Combine(SourceTree.Root, "src"))
+                .Keys.Where(project => project is not ("Slipway.Probe" or "Slipway.Analyzers")),
+        ];
 
     public static TheoryData<string> ProjectsThatAreNoLibraries =>
         [.. Projects.Select(row => row.Data).Where(project => !IsLibrary(project))];
