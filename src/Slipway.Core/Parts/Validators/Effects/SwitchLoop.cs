@@ -120,6 +120,12 @@ internal sealed class SwitchLoop(
             TurnBack(error);
             return null;
         }
+        catch (SlipwayException error) when (SwitchFailures.IsVoteElsewhere(error))
+        {
+            // Late renewals may have cost the lock, and then the votes are the work of the run that took it.
+            await locks.ThrowIfLostAsync();
+            throw;
+        }
     }
 
     private async Task<PairObservation> ObserveAsync(CancellationToken cancellationToken)
@@ -172,7 +178,7 @@ internal sealed class SwitchLoop(
                 SwitchMove.FenceOther => FenceAsync(pair, other!, cancellationToken),
                 SwitchMove.DisplaceOther => DisplaceAsync(pair, other!, cancellationToken),
                 SwitchMove.Free => FreeAsync(pair, target, cancellationToken),
-                SwitchMove.HandOver => HandOverAsync(pair, target, other!, cancellationToken),
+                SwitchMove.HandOver => HandOverAsync(pair, other!, cancellationToken),
                 SwitchMove.Take => TakeAsync(pair, target, cancellationToken),
                 SwitchMove.Finish => FinishAsync(pair, cancellationToken),
                 _ => throw new UnreachableException(),
@@ -180,16 +186,11 @@ internal sealed class SwitchLoop(
         );
     }
 
-    private async Task<string?> HandOverAsync(
-        PairObservation pair,
-        PairMember target,
-        PairMember holder,
-        CancellationToken cancellationToken
-    )
+    private async Task<string?> HandOverAsync(PairObservation pair, PairMember holder, CancellationToken cancellationToken)
     {
         var term = steps.NextTerm(pair);
         await steps.MarkSparesAsync(pair, _memory.Bystanders(pair, holder, _target), term, cancellationToken);
-        target = await steps.PrepareAsync(pair, target, term, cancellationToken);
+        var target = await steps.PrepareAsync(pair, pair.On(_target)!, term, cancellationToken);
         var isUrgent = _firstFailure is not null || request.Failover is not null;
         var (window, obstacle) = await waits.AwaitWindowAsync(pair, _target, isUrgent, cancellationToken);
         if (window is null)

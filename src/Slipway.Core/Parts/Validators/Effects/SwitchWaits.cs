@@ -285,7 +285,13 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         var rpc = await pairs.RpcAsync(holder, cancellationToken);
         var (first, hasStake, stands, limit) = ((long?)null, true, false, canGoBack ? s_firstVote : s_patience);
         Report(holder, "waiting until the cluster counts its votes", limit, null);
-        if (await PollAsync(WatchAsync, limit, cancellationToken) is { } problem)
+        // The first answer sets the slot that the votes must pass, so their time begins when it has arrived.
+        var silence = await PollAsync(
+            async token => await WatchAsync(token) is var why && first is null ? why : null,
+            limit,
+            cancellationToken
+        );
+        if ((silence ?? await PollAsync(WatchAsync, limit, cancellationToken)) is { } problem)
         {
             throw SwitchFailures.NoVotes(pair, holder, problem, stands);
         }
