@@ -14,7 +14,7 @@ internal sealed partial class DaemonGame
 
     private readonly Random _random;
     private readonly Desk _desk;
-    private readonly Site _site = new();
+    private readonly Site _site;
     private readonly Story _story;
     private readonly Referee _operators;
     private readonly Referee _daemons;
@@ -31,6 +31,7 @@ internal sealed partial class DaemonGame
 
     public DaemonGame(int seed, Desk desk)
     {
+        _site = new(seed);
         (_random, _desk, _story) = (new Random(seed), desk, new Story(_site.Clock));
         _operators = new Referee(_site, _story);
         _daemons = _operators.ForDaemon();

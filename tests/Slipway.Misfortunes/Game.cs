@@ -14,7 +14,7 @@ internal sealed partial class Game
 
     private readonly Random _random;
     private readonly Desk _desk;
-    private readonly Site _site = new();
+    private readonly Site _site;
     private readonly Referee _referee;
     private readonly Story _story;
     private readonly Mishaps _mishaps;
@@ -39,6 +39,7 @@ internal sealed partial class Game
 
     public Game(int seed, Desk desk)
     {
+        _site = new(seed);
         (_random, _desk, _story) = (new Random(seed), desk, new Story(_site.Clock));
         _referee = new Referee(_site, _story);
         _mishaps = new Mishaps(_site, _referee, _story, _random);

@@ -265,7 +265,12 @@ internal sealed partial class PairGame
         Mend();
         Off?.Reboot();
         await NeedAsync("both nodes are well", () => IsWell && _site.Clock.Elapsed >= _site.ApiReturns, 180);
-        await PassAsync(30);
+        var rested = _site.Reply.PromptTime + TimeSpan.FromSeconds(30);
+        while (_site.Reply.PromptTime < rested)
+        {
+            await PassAsync(5);
+        }
+
         Daemons.Bans.Clear();
         if (Daemons.News.FindLast(news => news.Kind is NewsKind.StoppedVoting or NewsKind.ResumedVoting)?.Kind == NewsKind.StoppedVoting)
         {
@@ -317,7 +322,8 @@ internal sealed partial class PairGame
 
     private async Task NeedAsync(string goal, Func<bool> isReached, int seconds)
     {
-        for (var waited = 1; waited <= seconds; waited++)
+        var limit = _site.Reply.PromptTime + TimeSpan.FromSeconds(seconds);
+        for (var waited = 1; _site.Reply.PromptTime < limit; waited++)
         {
             await PassAsync(1);
             if (isReached())

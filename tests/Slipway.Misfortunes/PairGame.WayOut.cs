@@ -127,9 +127,9 @@ internal sealed partial class PairGame
 
     private async Task NeedWayOutAsync(string operation, string[] words)
     {
-        var began = _site.Clock.Elapsed;
+        var began = _site.Reply.PromptTime;
         await ExecuteAsync(words);
-        _laws.JudgeWayOut(operation, _pods.Voter, _site.Clock.Elapsed - began);
+        _laws.JudgeWayOut(operation, _pods.Voter, _site.Reply.PromptTime - began);
     }
 
     /// <summary>Lets the holder make blocks, and returns so many slots before it is leader again.</summary>

@@ -17,7 +17,7 @@ internal sealed partial class PairGame
 
     private readonly Random _random;
     private readonly Desk _desk;
-    private readonly Site _site = new();
+    private readonly Site _site;
     private readonly Story _story;
     private readonly Referee _referee;
     private readonly PairReferee _laws;
@@ -27,6 +27,7 @@ internal sealed partial class PairGame
 
     public PairGame(int seed, Desk desk)
     {
+        _site = new(seed);
         (_random, _desk, _story) = (new Random(seed), desk, new Story(_site.Clock));
         _referee = new Referee(_site, _story);
         _laws = new PairReferee(_story);

@@ -56,7 +56,7 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
     public void Dispose() { }
 
     public Task<string?> NotReadyReasonAsync(CancellationToken cancellationToken) =>
-        Reply.WithAsync(() => IsAway ? "connection refused" : null, killed, cancellationToken);
+        site.Reply.WithAsync(() => IsAway ? "connection refused" : null, killed, cancellationToken);
 
     public Task<IReadOnlyList<KubernetesNode>> NodesAsync(CancellationToken cancellationToken) =>
         ListAsync(
@@ -273,7 +273,7 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
             throw new SlipwayException(FailureReason.TimedOut, "Kubernetes: no answer in time");
         }
 
-        var result = await AskAsync(() => Run(pod.Node, container, command, input), cancellationToken);
+        var result = await AskAsync(() => Run(pod.Node, container, command, input), cancellationToken, deadline);
         if (result.ExitCode == TimedOut)
         {
             await Task.Delay(TimeSpan.FromSeconds(double.Parse(command[1], CultureInfo.InvariantCulture)), site.Clock, cancellationToken);
@@ -402,10 +402,11 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
     private Task<IReadOnlyList<T>> ListAsync<T>(Func<IEnumerable<T>> list, CancellationToken cancellationToken) =>
         AskAsync<IReadOnlyList<T>>(() => [.. list()], cancellationToken);
 
-    private Task<T> AskAsync<T>(Func<T> ask, CancellationToken cancellationToken) =>
-        Reply.WithAsync(
+    private Task<T> AskAsync<T>(Func<T> ask, CancellationToken cancellationToken, TimeSpan? timeout = null) =>
+        site.Reply.WithAsync(
             () => IsAway ? throw new SlipwayException(FailureReason.Unreachable, "Kubernetes: connection refused") : ask(),
             killed,
-            cancellationToken
+            cancellationToken,
+            timeout
         );
 }

@@ -43,13 +43,15 @@ internal sealed record KubernetesData
 }
 
 /// <summary>The machines in a rack, and what they do among themselves.</summary>
-internal sealed class Site
+internal sealed class Site(int seed)
 {
     private readonly List<Etcd> _clusters = [];
 
     private ulong _members;
 
     public SteppedClock Clock { get; } = new();
+
+    public Reply Reply => field ??= new(Clock, seed);
 
     public List<Machine> Machines { get; } = [];
 

@@ -41,7 +41,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
             : null;
 
     public Task<NodeObservation> ObserveAsync(ObservationDepth depth, CancellationToken cancellationToken) =>
-        Reply.WithAsync(() => Observe(depth), killed, cancellationToken);
+        site.Reply.WithAsync(() => Observe(depth), killed, cancellationToken);
 
     public void Disconnect() { }
 
@@ -60,7 +60,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
                 : request.Mode == ApplyMode.Try ? TalosCall.Trial
                 : TalosCall.Config,
             _ =>
-                Reply.WithAsync(
+                site.Reply.WithAsync(
                     () => new ApplyOutcome(request.Maintenance ? Install(request) : Configure(request), [], new Sensitive("")),
                     killed,
                     cancellationToken
@@ -450,7 +450,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
         };
 
     private Task<T> AskAsync<T>(Func<Machine, T> ask, CancellationToken cancellationToken) =>
-        Reply.WithAsync(() => ask(Reach()), killed, cancellationToken);
+        site.Reply.WithAsync(() => ask(Reach()), killed, cancellationToken);
 
     private Task<bool> DoAsync(Action<Machine> act, CancellationToken cancellationToken) =>
         AskAsync(
