@@ -51,6 +51,6 @@ public sealed class EvidenceGathererTests
             "the filter's agent wrote no new status meanwhile: it may have ended",
             Assert.Single(report.Lines.Single(line => line.Id == "xdp.counters").Proofs).Value
         );
-        Assert.InRange((world.Time.Elapsed - started).TotalSeconds, Period, 4 * Period);
+        Assert.Equal(30, (int)(world.Time.Elapsed - started).TotalSeconds);
     }
 }

@@ -1,6 +1,6 @@
+using Microsoft.Extensions.Time.Testing;
 using Slipway.Core.Journal;
 using Slipway.Core.Planning;
-using Slipway.Rehearsal;
 
 namespace Slipway.Tests.Journal;
 
@@ -8,13 +8,9 @@ public sealed class OldRunsTests : IDisposable
 {
     private readonly StateFolder _folder = new(Directory.CreateTempSubdirectory("slipway-runs-").FullName);
 
-    private readonly VirtualClock _clock = VirtualClock.Leaping();
+    private readonly FakeTimeProvider _clock = new(TimeProvider.System.GetUtcNow());
 
-    public void Dispose()
-    {
-        _clock.Dispose();
-        Directory.Delete(_folder.Path, recursive: true);
-    }
+    public void Dispose() => Directory.Delete(_folder.Path, recursive: true);
 
     [Fact]
     public void The_newest_runs_are_kept_and_the_one_that_bootstrapped_etcd_and_what_is_no_run()
@@ -37,13 +33,13 @@ public sealed class OldRunsTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_rollback_needs_is_kept_for_the_newest_runs_and_for_a_month()
+    public void What_a_rollback_needs_is_kept_for_the_newest_runs_and_for_a_month()
     {
         var runs = Enumerable.Range(0, OldRuns.Undoable + 1).Select(_ => Run(PhaseIds.Workers)).ToList();
         Assert.Equal(runs, JournalReader.Runs(_folder));
         Assert.Equal(runs.Skip(1), runs.Where(HasFormer));
 
-        await Task.Delay(OldRuns.UndoableFor, _clock, TestContext.Current.CancellationToken);
+        _clock.Advance(OldRuns.UndoableFor);
         var last = Run(PhaseIds.Workers);
         Assert.DoesNotContain(runs, HasFormer);
         Assert.True(HasFormer(last));

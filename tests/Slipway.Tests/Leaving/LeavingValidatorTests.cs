@@ -119,7 +119,7 @@ public sealed class LeavingValidatorTests : RunTests
         Assert.Equal(["reset", "delete-node"], plan.Actions.Select(action => action.Phase));
         Assert.DoesNotContain(Fake.Work.Log, line => line is "w1 cordoned" or "web evicted");
         Assert.Equal(1, Fake.Nodes["w1"].Resets);
-        Assert.InRange(Fake.Time.GetUtcNow() - started, TimeSpan.FromMinutes(29), TimeSpan.FromMinutes(60));
+        Assert.Equal(1902, (int)(Fake.Time.GetUtcNow() - started).TotalSeconds);
     }
 
     private Manifest Validator(string node) =>

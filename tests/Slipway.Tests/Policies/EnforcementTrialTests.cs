@@ -14,10 +14,10 @@ namespace Slipway.Tests.Policies;
 public sealed class EnforcementTrialTests : RunTests
 {
     [Theory]
-    [InlineData(0)]
-    [InlineData(6)]
-    [InlineData(15)]
-    public async Task A_node_that_goes_on_answering_passes_also_when_it_is_slow(int secondsLate)
+    [InlineData(0, 11)]
+    [InlineData(6, 18)]
+    [InlineData(15, 30)]
+    public async Task A_node_that_goes_on_answering_passes_also_when_it_is_slow(int secondsLate, int askedUntil)
     {
         var lastAsked = 0.0;
 
@@ -27,7 +27,7 @@ public sealed class EnforcementTrialTests : RunTests
             return secondsLate;
         });
 
-        Assert.InRange(lastAsked, secondsLate + 10, 60);
+        Assert.Equal(askedUntil, (int)lastAsked);
     }
 
     [Theory]

@@ -125,8 +125,8 @@ public sealed class RebootTests : RunTests
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
         await new Runner(Fake.Context(journal), reboots.Phases).RunAsync(Cancel);
 
-        Assert.InRange((rebooted.Values.Max() - rebooted.Values.Min()).TotalMinutes, 5, 9);
-        Assert.InRange((Fake.Time.GetUtcNow() - rebooted.Values.Max()).TotalMinutes, 5, 9);
+        Assert.Equal(307, (int)(rebooted.Values.Max() - rebooted.Values.Min()).TotalSeconds);
+        Assert.Equal(307, (int)(Fake.Time.GetUtcNow() - rebooted.Values.Max()).TotalSeconds);
     }
 
     [Fact]

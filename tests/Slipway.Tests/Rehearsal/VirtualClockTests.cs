@@ -11,7 +11,7 @@ public sealed class VirtualClockTests
         var before = clock.GetTimestamp();
         await Task.Delay(TimeSpan.FromHours(1), clock, TestContext.Current.CancellationToken)
             .WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
-        Assert.InRange(clock.GetElapsedTime(before), TimeSpan.FromHours(1), TimeSpan.FromHours(1) + TimeSpan.FromSeconds(1));
+        Assert.Equal(TimeSpan.FromHours(1), clock.GetElapsedTime(before));
         Assert.Equal(clock.Start + clock.Elapsed, clock.GetUtcNow());
     }
 

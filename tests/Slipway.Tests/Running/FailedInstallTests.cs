@@ -20,7 +20,7 @@ public sealed class FailedInstallTests : RunTests
         Assert.Equal(("cp1", PhaseIds.Install), (error.Node, error.Phase));
         Assert.Contains("the installation failed: the machine is blank again", error.Message, StringComparison.Ordinal);
         Assert.Contains("--trust-fingerprint cp1=new-key", error.Hint, StringComparison.Ordinal);
-        Assert.True(Fake.Time.GetUtcNow() - started < TimeSpan.FromMinutes(3), "the silent worker was waited for");
+        Assert.Equal(90, (int)(Fake.Time.GetUtcNow() - started).TotalSeconds);
         Assert.DoesNotContain(Progress(), state => state.StartsWith("unreachable", StringComparison.Ordinal) || state == "not answering");
     }
 

@@ -77,7 +77,7 @@ public sealed class NodesConnectedTests : RunTests
 
         await UpAsync();
 
-        Assert.InRange(Minutes, 4.8, 9);
+        Assert.Equal(4.84, Minutes, precision: 2);
     }
 
     [Fact]
@@ -126,11 +126,11 @@ public sealed class NodesConnectedTests : RunTests
         Probe((_, _) => Minutes < 0 ? TimedOut : null, TimeSpan.FromMinutes(-2));
 
         await UpAsync();
-        Assert.InRange(Minutes, 1.9, 4.5);
+        Assert.Equal(2.02, Minutes, precision: 2);
 
         _firstAsked = null;
         await UpAsync();
-        Assert.InRange(Minutes, 0, 0.5);
+        Assert.Equal(0, Minutes, precision: 2);
     }
 
     /// <param name="began">When the round of a report began, from now.</param>

@@ -48,7 +48,7 @@ public sealed class SilentNodesTests : IDisposable
         await FailAsync();
 
         var connect = Assert.Single(_world.Reporter.Events.OfType<PhaseFinished>(), phase => phase.Phase == PhaseIds.Connect);
-        Assert.InRange(connect.Elapsed, TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(6));
+        Assert.Equal(330, (int)connect.Elapsed.TotalSeconds);
     }
 
     [Fact]

@@ -85,7 +85,7 @@ public sealed class SwappedNodeRunTests : RunTests
         Assert.Equal((FailureReason.MaintenanceMode, "w1", PhaseIds.Install), (error.Reason, error.Node, error.Phase));
         Assert.Contains("blank again", error.Found, StringComparison.Ordinal);
         Assert.Contains("disk full", error.Hint, StringComparison.Ordinal);
-        Assert.InRange(Fake.Time.GetUtcNow() - started, TimeSpan.Zero, TimeSpan.FromMinutes(3));
+        Assert.Equal(90, (int)(Fake.Time.GetUtcNow() - started).TotalSeconds);
     }
 
     [Fact]

@@ -118,7 +118,7 @@ public sealed class RebootRolloutTests : FourWorkers
 
         await RebootAsync("w1");
 
-        Assert.True(Rebooted["w1"] - behind > TimeSpan.FromMinutes(9), $"{Rebooted["w1"] - behind}");
+        Assert.Equal(10, (Rebooted["w1"] - behind).TotalMinutes, precision: 1);
     }
 
     [Theory]

@@ -46,7 +46,7 @@ public sealed class SwitchLoopTests
             (holder, ended, failure is null ? null : "w1 has the identity"),
             (bench.Holders, bench.Ended, error?.Hint?.Split(';')[0])
         );
-        Assert.InRange(bench.Slot, 1000, 1160);
+        Assert.InRange(bench.Slot, 1000, 1095);
     }
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class SwitchLoopTests
         using var bench = new PairBench { DeadNode = "w2" };
 
         Assert.Equal(("Kubernetes does not hear from w2", "w1"), ((await bench.SwitchAsync())?.Found, bench.Holders));
-        Assert.InRange(bench.Slot, 1000, 1160);
+        Assert.Equal(1061, bench.Slot);
     }
 
     [Fact]

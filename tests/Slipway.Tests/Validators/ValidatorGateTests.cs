@@ -50,7 +50,7 @@ public sealed class ValidatorGateTests : IAsyncLifetime
         await UpAsync();
 
         // It leads for the last time half an hour after the epoch's beginning, which is when it is first asked.
-        Assert.InRange(down - started, TimeSpan.FromMinutes(29), TimeSpan.FromMinutes(60));
+        Assert.Equal(1994, (int)(down - started).TotalSeconds);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class ValidatorGateTests : IAsyncLifetime
 
         await UpAsync();
 
-        Assert.True(_world.Time.GetUtcNow() - started < TimeSpan.FromMinutes(20));
+        Assert.Equal(271, (int)(_world.Time.GetUtcNow() - started).TotalSeconds);
     }
 
     private void Run(Misconfiguration? validator)

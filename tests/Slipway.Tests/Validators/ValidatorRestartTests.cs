@@ -89,9 +89,9 @@ public sealed class ValidatorRestartTests : IAsyncLifetime
     {
         await RestartAsync("w1", "w2");
 
-        Assert.InRange(_restarted["w1"] - _started, TimeSpan.FromMinutes(30), TimeSpan.FromMinutes(60));
-        Assert.InRange(_restarted["w2"] - _restarted["w1"], TimeSpan.FromMinutes(9.5), TimeSpan.FromMinutes(40));
-        Assert.True(_world.Time.GetUtcNow() - _restarted["w2"] > TimeSpan.FromMinutes(9.5));
+        Assert.Equal(1810, (int)(_restarted["w1"] - _started).TotalSeconds);
+        Assert.Equal(586, (int)(_restarted["w2"] - _restarted["w1"]).TotalSeconds);
+        Assert.Equal(587, (int)(_world.Time.GetUtcNow() - _restarted["w2"]).TotalSeconds);
         Assert.Empty(_world.Work.Log);
     }
 
@@ -102,8 +102,8 @@ public sealed class ValidatorRestartTests : IAsyncLifetime
 
         await RestartAsync("w1", "w2");
 
-        Assert.True(_restarted["w2"] - _started < TimeSpan.FromMinutes(20));
-        Assert.True(_restarted["w1"] - _started >= TimeSpan.FromMinutes(30));
+        Assert.Equal(0, (int)(_restarted["w2"] - _started).TotalSeconds);
+        Assert.Equal(1802, (int)(_restarted["w1"] - _started).TotalSeconds);
     }
 
     [Fact]

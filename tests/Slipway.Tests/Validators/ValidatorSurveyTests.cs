@@ -237,7 +237,7 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
         var status = await rpc.AskStatusAsync(Cancel);
 
         Assert.Equal(ValidatorState.CaughtUp, status.State);
-        Assert.Equal(seconds, (_world.Time.Elapsed - started).TotalSeconds, tolerance: 0.5);
+        Assert.Equal(seconds, (_world.Time.Elapsed - started).TotalSeconds);
     }
 
     [Fact]

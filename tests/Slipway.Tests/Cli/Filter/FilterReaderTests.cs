@@ -26,7 +26,7 @@ public sealed class FilterReaderTests : IDisposable
         var word = await ReadAsync(node, _world.Time.GetUtcNow() + ahead - TimeSpan.FromSeconds(silentFor));
 
         Assert.Equal(problem is null ? [] : [problem], word.Problems);
-        Assert.Equal(silentFor, word.Age.TotalSeconds, tolerance: 1);
+        Assert.Equal(silentFor, word.Age.TotalSeconds);
     }
 
     [Theory]

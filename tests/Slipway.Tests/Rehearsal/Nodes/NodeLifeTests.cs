@@ -34,6 +34,31 @@ public sealed class NodeLifeTests
     }
 
     [Fact]
+    public async Task A_slow_node_takes_longer_by_its_factor()
+    {
+        Assert.Equal(10 * await TimeToInstall(1), await TimeToInstall(10));
+
+        static async Task<TimeSpan> TimeToInstall(int factor)
+        {
+            using var bench = new NodeBench(
+                "v1.12.6",
+                1,
+                new Fault
+                {
+                    Kind = FaultKind.Slow,
+                    Node = "n1",
+                    Factor = factor,
+                }
+            );
+            bench.Node.Apply(ConfigText.ControlPlane("n1"), ApplyMode.Auto, false, null, admin: false);
+            await bench.Until(() => bench.Count(LedgerKind.InstallStarted) == 1);
+            var started = bench.Clock.Elapsed;
+            await bench.Until(() => bench.Node.Disk.IsInstalled);
+            return bench.Clock.Elapsed - started;
+        }
+    }
+
+    [Fact]
     public async Task A_volume_stays_on_the_disk_that_has_its_label_whatever_disk_the_config_names_later()
     {
         using var bench = new NodeBench("v1.13.2");

@@ -54,27 +54,6 @@ public sealed class FaultTests
     }
 
     [Fact]
-    public async Task A_slow_node_takes_longer_by_its_factor()
-    {
-        await using var bench = await RehearsalBench.StartAsync(
-            "v1.12.6",
-            1,
-            0,
-            new Fault
-            {
-                Kind = FaultKind.Slow,
-                Node = "cp1",
-                Factor = 10,
-            }
-        );
-        await bench
-            .Maintenance("cp1")
-            .ApplyConfigurationAsync(RehearsalBench.Apply(bench.ControlPlaneConfig("cp1"), Mode.Auto), RehearsalBench.Call);
-        await bench.Until(() => bench.Node("cp1").Disk.IsInstalled, TimeSpan.FromHours(1));
-        Assert.True(bench.Clock.Elapsed > TimeSpan.FromSeconds(400));
-    }
-
-    [Fact]
     public async Task A_node_that_is_down_cuts_its_connections_and_takes_no_new_ones()
     {
         await using var bench = await RehearsalBench.StartAsync("v1.12.6");

@@ -154,12 +154,14 @@ public sealed class ApiTests
         await using var server = await FakeTalosServer.StartAsync(FakeNode.Configured());
         using var connection = Connect(server);
         var services = new ServicesApi(connection);
+        var before = DateTime.UtcNow;
 
         foreach (var log in new[] { services.LogsAsync("etcd", null, follow, Cancel), services.DmesgAsync(follow, false, Cancel) })
         {
             await log.FirstAsync(Cancel);
 
-            Assert.InRange((server.Node.LastDeadline - DateTime.UtcNow).TotalMinutes, minutes - 1.5, minutes + 0.5);
+            // gRPC rounds a timeout up to three digits.
+            Assert.InRange(server.Node.LastDeadline.AddMinutes(-minutes), before.AddSeconds(-1), DateTime.UtcNow.AddSeconds(10));
         }
     }
 

@@ -120,16 +120,14 @@ public sealed class ConfigurationTests(SharedControlPlanes planes)
     public async Task A_generated_client_has_the_roles_that_were_asked_for_and_is_let_in()
     {
         var plane = await planes.GetAsync("v1.12.6");
+        var before = plane.Bench.Clock.GetUtcNow().ToUnixTimeSeconds();
         var client = await new ConfigurationApi(plane.Admin).GenerateClientAsync(["os:reader"], TimeSpan.FromHours(1), Cancel);
         Assert.Equal(ConfigText.Secrets.Os.Certificate.Trim(), client.Ca.Trim());
         var identity = TlsIdentity.FromPem(client.Client, "the generated client");
         Assert.True(identity.IsEd25519);
         Assert.Equal("O=os:reader", identity.Chain[0].Subject);
-        Assert.InRange(
-            identity.Chain[0].NotAfter - plane.Bench.Clock.GetUtcNow().LocalDateTime,
-            TimeSpan.FromMinutes(50),
-            TimeSpan.FromMinutes(61)
-        );
+        var issued = new DateTimeOffset(identity.Chain[0].NotAfter).AddHours(-1).ToUnixTimeSeconds();
+        Assert.InRange(issued, before, plane.Bench.Clock.GetUtcNow().ToUnixTimeSeconds());
         var reader = plane.With(identity);
         Assert.Equal(ReleaseVersion.Parse("v1.12.6"), await new SystemApi(reader).VersionAsync(Cancel));
         await ControlPlane.Refused(FailureReason.PermissionDenied, () => new FilesApi(reader).ReadTextAsync("/etc/hostname", Cancel));
