@@ -64,7 +64,7 @@ public sealed class MachineFitTests
         {
             Node = subject.Node with { SecureBoot = isAsked },
             Seen = subject.Seen with { SecureBoot = isOn },
-            EncryptionNeedsSecureBoot = TpmKeyRule.NeedsSecureBoot(config),
+            EncryptionNeedsSecureBoot = DiskKeyRules.NeedsSecureBoot(config),
         };
 
         Assert.Equal(outcome, subject.Line("boot.secure").Outcome);
@@ -126,6 +126,23 @@ public sealed class MachineFitTests
             .ToList();
         Assert.Equal(warning is null ? 0 : 1, warnings.Count);
         Assert.All(warnings, line => Assert.Contains(warning!, line, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("00000000-0000-0000-0000-3cecef123456", true)]
+    [InlineData("00000000-0000-0000-0001-3cecef123456", true)]
+    [InlineData("00000000-0000-0000-0011-3cecef123456", false)]
+    public async Task Validate_warns_of_a_UUID_from_which_Talos_makes_no_disk_key(string uuid, bool warns)
+    {
+        const string Patch = "{machine: {systemDiskEncryption: {state: {provider: luks2, keys: [{slot: 0, nodeID: {}}]}}}}";
+        using var folder = new CommandFolder(
+            Spec("", Patch, "2-27").Replace("name: cp1,", $"name: cp1, identity: {{uuid: {uuid}}},", StringComparison.Ordinal)
+        );
+
+        var run = await folder.Run("validate");
+
+        Assert.True(run.ExitCode == 0, run.Error);
+        Assert.Equal(warns, run.Error.Contains("no key from the UUID of cp1", StringComparison.Ordinal));
     }
 
     private static string Spec(string talos, string patch, string workload) =>

@@ -30,8 +30,7 @@ public sealed class VolumeRefusalsTests
 
         Assert.StartsWith(message, refusal.Message, StringComparison.Ordinal);
         Assert.Contains("wipe one node after the other", refusal.Hint, StringComparison.Ordinal);
-        // A control plane that is reset takes a member of etcd with it.
-        Assert.Contains("has to leave etcd", refusal.Hint, StringComparison.Ordinal);
+        Assert.Contains("slipway node reset", refusal.Hint, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -73,7 +73,7 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
         SecretFiles.Create(path, yaml);
         var whose = from is null ? "a new cluster" : $"the cluster of {from}";
         context.Output.Write("Secrets", new GeneratedSecrets(path, bundle.ClusterId), $"{path}: secrets of {whose}, mode 0600");
-        context.Output.Hint("keep this file safe: you need it to add or replace nodes");
+        context.Output.Hint("back up this file, and keep it secret: it holds all keys of the cluster");
         GitWarning.Print(context, path);
         if (wanted is not null && wanted != path)
         {

@@ -39,7 +39,7 @@ internal static class NodeSubjects
             Node = node,
             Seen = seen,
             Intent = NodeIntent.Nothing,
-            EncryptionNeedsSecureBoot = TpmKeyRule.NeedsSecureBoot(desired.Configs[node.Name].Reveal()),
+            EncryptionNeedsSecureBoot = DiskKeyRules.NeedsSecureBoot(desired.Configs[node.Name].Reveal()),
             Stage = StageOf(seen, stage),
         };
 

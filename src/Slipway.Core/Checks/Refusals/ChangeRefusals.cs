@@ -345,8 +345,9 @@ internal static class VolumeRefusals
                 asked,
                 old.Count > 0 && wanted.Count > 0
                     ? "add the new key in another slot, let the nodes reboot, and take the old key out after that"
-                    : $"take the encryption of {volume} back to what it was; or wipe one node after the other: "
-                        + "run 'slipway node reset NAME', move the patch to the patches of that node alone, and run 'slipway up'"
+                    : "take the encryption back to what it was; or wipe one node after the other: run 'slipway node reset NAME', "
+                        + "erase a volume on a data disk with 'talosctl wipe disk', "
+                        + "move the patch to the patches of that node alone, and run 'slipway up'"
             );
         }
     }

@@ -269,7 +269,8 @@ public static class NodeOperations
                 "NAME",
                 $"{left} control planes would be left",
                 "an odd number",
-                $"if {gone[0].Name} is gone for good, add --dead; otherwise first add a control plane, or remove two in one command"
+                $"if {gone[0].Name} is gone for good, add --dead; otherwise first add a control plane, or remove two in one command. "
+                    + "To exchange its machine, use 'slipway node reset' and then 'slipway node replace'"
             );
         }
     }

@@ -8,12 +8,12 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Configs.Final;
 
-/// <summary>Finds disk keys that Talos creates only with Secure Boot (Talos: internal/pkg/encryption/keys/tpm2.go).</summary>
-internal static class TpmKeyRule
+/// <summary>These rules find disk keys that Talos cannot create on a machine (Talos: internal/pkg/encryption/keys).</summary>
+internal static class DiskKeyRules
 {
     private const string Setting = "checkSecurebootStatusOnEnroll";
 
-    public static void Check(ValidationContext config, RenderRequest request)
+    public static void CheckTpm(ValidationContext config, RenderRequest request)
     {
         if (
             FindSetting(config.Documents.Select(document => document.Root)) is { } setting
@@ -30,14 +30,35 @@ internal static class TpmKeyRule
         }
     }
 
+    public static void CheckNodeId(ValidationContext config, RenderRequest request)
+    {
+        if (
+            request.Node.Identity.Uuid is { } uuid
+            && uuid.CountBy(digit => digit).Any(digit => digit.Value > uuid.Length / 2)
+            && FindAll(config.Documents.Select(document => document.Root), "nodeID").FirstOrDefault() is { } key
+        )
+        {
+            config.Warning(
+                key,
+                "nodeID",
+                $"Talos makes no key from the UUID of {request.Node.Name}, so this key cannot encrypt a volume",
+                "a UUID in which no digit stands more than 18 times",
+                "use a key of the kind tpm or kms on this machine"
+            );
+        }
+    }
+
     public static bool NeedsSecureBoot(string config) =>
         config.Contains(Setting, StringComparison.Ordinal)
         && FindSetting(YamlText.Load("config", config, new List<Diagnostic>()).OfType<YamlMappingNode>()) is not null;
 
     private static YamlNode? FindSetting(IEnumerable<YamlMappingNode> documents) =>
+        FindAll(documents, Setting).FirstOrDefault(Scalars.IsTrue);
+
+    private static IEnumerable<YamlNode> FindAll(IEnumerable<YamlMappingNode> documents, string name) =>
         documents
             .SelectMany(root => (root.Find("encryption") ?? root.FindPath("machine.systemDiskEncryption"))?.AllNodes ?? [])
             .OfType<YamlMappingNode>()
-            .Select(mapping => mapping.Find(Setting))
-            .FirstOrDefault(Scalars.IsTrue);
+            .Select(mapping => mapping.Find(name))
+            .OfType<YamlNode>();
 }
