@@ -16,7 +16,7 @@ declare -A NEEDS=(
   [shellcheck]="prepare_conda_package(shellcheck=0.10.0)"
   [csharpier]="prepare_csharpier()"
 
-  [chromium]="chromium:chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf:fonts-dejavu-core"
+  [chromium]="chromium:chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf:fonts-dejavu-core check_chromium_sandbox()"
   [clang]="clang:clang"
   [curl]="curl:curl"
   [git]="git:git"
@@ -48,6 +48,12 @@ prepare_csharpier() { dotnet tool restore >/dev/null || lack "could not fetch cs
 
 check_namespaces() {
   unshare --net --mount true 2>/dev/null || lack "root may not make namespaces here" "start this container with --privileged"
+}
+
+# Root runs Chromium without its sandbox, because Chromium allows nothing else.
+check_chromium_sandbox() {
+  [[ $(id -u) == 0 || -u /usr/lib/chromium/chrome-sandbox ]] || unshare --map-root-user --net true 2>/dev/null ||
+    lack "Chromium's sandbox cannot start without user namespaces" "on Debian: apt-get install chromium-sandbox"
 }
 
 check_vectors() {

@@ -7,8 +7,8 @@ SLIPWAY_ROOT="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 # The compiler is done before profiling its own code would pay off.
 export DOTNET_TieredPGO=0
-# Offline, NuGet cannot look up vulnerabilities. That must not stop a build whose packages are all there.
-export WarningsNotAsErrors=NU1900
+# Offline, NuGet cannot look up vulnerabilities. That must not stop a build whose packages are all there, except in .ci/run.
+export WarningsNotAsErrors="${WarningsNotAsErrors-NU1900}"
 
 say() { printf '%s\n' "$*" >&2; }
 

@@ -34,8 +34,7 @@ public sealed class Browser : IAsyncLifetime, IDisposable
             "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*",
             "--remote-debugging-port=0",
             $"--user-data-dir={_profile.Path}",
-            // The sandbox works neither for root nor in most containers, and only our own page is opened.
-            "--no-sandbox",
+            .. Environment.IsPrivilegedProcess ? ["--no-sandbox"] : Array.Empty<string>(),
         ];
         var program = Environment.GetEnvironmentVariable("SLIPWAY_CHROMIUM") ?? "chromium";
         _chromium = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true })!;
