@@ -96,11 +96,16 @@ internal sealed class PairBench : IDisposable
 
     public string SecretKey { get; set; } = SimulatedKeys.Key("staked");
 
-    /// <summary>Each action runs once, after the step of its name.</summary>
+    /// <summary>Each action runs once, after the step or the report of progress that is its key.</summary>
     public Dictionary<string, Action> After { get; } = [];
 
     /// <summary>The first take arrives this late.</summary>
     public TimeSpan TakeDelay { get; set; }
+
+    /// <summary>The next command reaches its pod this late.</summary>
+    public TimeSpan NextDelay { get; set; }
+
+    public FakeLease Lease { get; } = new();
 
     public string Holders => string.Join(' ', _pods.Keys.Where(Clients.IsHolder));
 
@@ -114,7 +119,7 @@ internal sealed class PairBench : IDisposable
         var cluster = Stub.Create<ICluster>(
             (method, args) => method.Name == nameof(ICluster.ExecAsync) ? ExecAsync(args) : Locked(() => Call(method.Name, args))
         );
-        var (log, lease) = (new RunLog(new RecordingReporter(), _time), new FakeLease());
+        var log = new RunLog(new RecordingReporter { OnEvent = told => RunAfter((told as NodeProgress)?.State ?? "") }, _time);
         var clock = new RunClock(
             _time,
             new()
@@ -129,7 +134,7 @@ internal sealed class PairBench : IDisposable
         var pairs = new PairAccess(s_spec, cluster, new(s_spec, cluster, agents, _time));
         var waits = new SwitchWaits(pairs, cluster, log, clock);
         var steps = new SwitchSteps(pairs, waits, cluster, new(Stub.Create<IJournal>((_, _) => default(EffectId)), log, _time), log, _time);
-        var identities = new IdentitySwitch(pairs, steps, waits, new(_ => lease, () => "test", log, _time), new(cluster), log, clock);
+        var identities = new IdentitySwitch(pairs, steps, waits, new(_ => Lease, () => "test", log, _time), new(cluster), log, clock);
         var request = new SwitchRequest(Validator, target) { FencesSilent = true, IsTargetStuck = isStuck };
 
         var error = await Record.ExceptionAsync(() => identities.MoveAsync(request, TestContext.Current.CancellationToken));
@@ -199,6 +204,8 @@ internal sealed class PairBench : IDisposable
     private async Task<CommandResult> ExecAsync(object?[] args)
     {
         var (node, words) = (((ClusterPod)args[0]!).Node, (IReadOnlyList<string>)args[2]!);
+        (var delay, NextDelay) = (NextDelay, TimeSpan.Zero);
+        await Task.Delay(delay, _time, TestContext.Current.CancellationToken);
         if (words.Contains("take"))
         {
             await Task.Delay(TakeDelay, _time, TestContext.Current.CancellationToken);
@@ -226,12 +233,16 @@ internal sealed class PairBench : IDisposable
 
         var result = Clients.Step(node, [.. words.Skip(6)], input, answers ? identity : null, SecretKey);
         _heldKey = words[6] == "take" ? SecretKey : _heldKey;
-        if (After.Remove(words[6], out var action))
+        RunAfter(words[6]);
+        return result;
+    }
+
+    private void RunAfter(string key)
+    {
+        if (After.Remove(key, out var action))
         {
             action();
         }
-
-        return result;
     }
 
     private long Replayed(string node) =>

@@ -4,6 +4,8 @@ namespace Slipway.Tests.Validators;
 
 public sealed class SwitchLoopTests
 {
+    private const string WatchesSilence = "making sure that nobody else votes with the identity";
+
     /// <summary>A restart takes 400 slots, so a switch that ends within 160 has waited for none.</summary>
     [Theory]
     [InlineData("w1", "None", null, "w2", "", null)]
@@ -177,6 +179,39 @@ public sealed class SwitchLoopTests
         };
 
         Assert.Equal(("the identity of main votes somewhere else", ""), ((await bench.SwitchAsync())?.Message, bench.Holders));
+    }
+
+    [Fact]
+    public async Task A_silent_holder_that_votes_is_not_ended_because_its_witness_answered_late()
+    {
+        using var bench = new PairBench { VotesElsewhere = true };
+        bench.Clients.Inflict("w1", ClientFaults.Frozen);
+        bench.After[WatchesSilence] = () => (bench.NextDelay, bench.Stall) = (TimeSpan.FromSeconds(15), (bench.Slot + 60, bench.Slot + 64));
+
+        Assert.Equal((true, "", 0), (await bench.SwitchAsync("w1") is not null, bench.Ended, bench.After.Count));
+    }
+
+    [Fact]
+    public async Task A_late_first_answer_does_not_use_up_the_time_for_the_first_vote()
+    {
+        using var bench = new PairBench();
+        bench.After["waiting until the cluster counts its votes"] = () => bench.NextDelay = TimeSpan.FromSeconds(25);
+
+        Assert.Equal((null, "w2", 0), ((await bench.SwitchAsync())?.Message, bench.Holders, bench.After.Count));
+    }
+
+    [Fact]
+    public async Task Votes_after_another_run_has_taken_the_lock_are_no_second_holder()
+    {
+        using var bench = new PairBench();
+        bench.Clients.Inflict("w1", ClientFaults.Frozen);
+        bench.After[WatchesSilence] = () =>
+        {
+            bench.Lease.GiveTo("bob");
+            (bench.NextDelay, bench.VotesElsewhere) = (TimeSpan.FromSeconds(5), true);
+        };
+
+        Assert.Equal("another run has taken over the switch of main: bob", (await bench.SwitchAsync())?.Message);
     }
 
     [Fact]

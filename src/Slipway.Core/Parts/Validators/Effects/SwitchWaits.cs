@@ -207,7 +207,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         while (true)
         {
             var before = replayed;
-            var (problem, asked) = await clock.AskAsync(() => PollAsync(WatchAsync, s_round, cancellationToken));
+            var (problem, asked) = await clock.AskAsync(() => WatchSlotsAsync(WatchAsync, () => first, s_round, cancellationToken));
             if (problem is null)
             {
                 return null;
@@ -285,13 +285,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         var rpc = await pairs.RpcAsync(holder, cancellationToken);
         var (first, hasStake, stands, limit) = ((long?)null, true, false, canGoBack ? s_firstVote : s_patience);
         Report(holder, "waiting until the cluster counts its votes", limit, null);
-        // The first answer sets the slot that the votes must pass, so their time begins when it has arrived.
-        var silence = await PollAsync(
-            async token => await WatchAsync(token) is var why && first is null ? why : null,
-            limit,
-            cancellationToken
-        );
-        if ((silence ?? await PollAsync(WatchAsync, limit, cancellationToken)) is { } problem)
+        if (await WatchSlotsAsync(WatchAsync, () => first, limit, cancellationToken) is { } problem)
         {
             throw SwitchFailures.NoVotes(pair, holder, problem, stands);
         }
@@ -384,6 +378,16 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
                     cancellationToken
                 )
             )?.Slot;
+
+    /// <summary>This poll counts its limit anew from the first answer, which sets the slot that later answers must pass.</summary>
+    private async Task<string?> WatchSlotsAsync(
+        Func<CancellationToken, Task<string?>> watch,
+        Func<long?> firstSlot,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    ) =>
+        await PollAsync(async token => await watch(token) is var why && firstSlot() is null ? why : null, limit, cancellationToken)
+        ?? await PollAsync(watch, limit, cancellationToken);
 
     /// <returns>Null when it is done; else the last reason.</returns>
     private Task<string?> PollAsync(Func<CancellationToken, Task<string?>> ask, TimeSpan limit, CancellationToken cancellationToken) =>
