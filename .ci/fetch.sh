@@ -50,11 +50,14 @@ download() {
 # It comes from the same server, so it exposes a damaged download, but not a forged release.
 download_verified() {
   local expected found
+  require_programs awk tar gzip
   download "$2" "$3.sums" "$4"
   download "$1" "$3" "$4"
   expected="$(awk -v file="${1##*/}" '{ name = $2; sub(/.*[*\/]/, "", name) }
     length($1) == 64 && (NF == 1 || name == file) { print $1; exit }' "$3.sums")"
+  # A proxy may answer with a page of its own.
+  [[ -n $expected ]] || lack "${2##*/} has no checksum of ${1##*/}, which was not installed" "$4"
   found="$(sha256sum <"$3" | cut -d ' ' -f 1)"
   [[ $found == "$expected" ]] || die "${1##*/} does not match the checksum in ${2##*/}, and was not installed" \
-    "expected: ${expected:-a checksum of this file, but there is none}" "found:    $found" "run this again, or $4"
+    "expected: $expected" "found:    $found" "run this again, or $4"
 }

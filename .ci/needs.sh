@@ -13,7 +13,7 @@ declare -A NEEDS=(
   [kubectl]="prepare_tool(kubectl)"
   [talosctl]="prepare_tool(talosctl)"
   [actionlint]="prepare_tool(actionlint)"
-  [shellcheck]="prepare_conda_package(shellcheck=0.10.0)"
+  [shellcheck]="prepare_shellcheck()"
   [csharpier]="prepare_csharpier()"
 
   [chromium]="chromium:chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf:fonts-dejavu-core check_chromium_sandbox()"
@@ -30,7 +30,7 @@ declare -A NEEDS=(
 
   [compilers]="x86-64 clang:clang llvm-strip:llvm ld.lld:lld cmake:cmake dpkg-shlibdeps:dpkg-dev
     /usr/include/bpf/bpf_helpers.h:libbpf-dev /usr/include/libelf.h:libelf-dev /usr/include/zlib.h:zlib1g-dev
-    /usr/include/openssl/ssl.h:libssl-dev"
+    /usr/include/openssl/ssl.h:libssl-dev /usr/lib/x86_64-linux-gnu/libbpf.a:libbpf-dev check_clang_version()"
   [release]="compilers git /usr/share/zoneinfo/UTC:tzdata /etc/ssl/certs/ca-certificates.crt:ca-certificates"
   [filter]="namespaces release procps ip:iproute2 nft:nftables runc:runc"
   [qemu]="namespaces x86-64 prepare_machines()"
@@ -54,6 +54,18 @@ check_namespaces() {
 check_chromium_sandbox() {
   [[ $(id -u) == 0 || -u /usr/lib/chromium/chrome-sandbox ]] || unshare --map-root-user --net true 2>/dev/null ||
     lack "Chromium's sandbox cannot start without user namespaces" "on Debian: apt-get install chromium-sandbox"
+}
+
+check_clang_version() {
+  local version
+  version="$("${CLANG:-$(command -v clang-14 || echo clang)}" -dumpversion)"
+  ((${version%%.*} >= 14)) || lack "clang 14 or later is needed, and this is $version" "install one, and name it in CLANG"
+}
+
+prepare_shellcheck() {
+  ! is_installed shellcheck || return 0
+  is_installed micromamba || lack "shellcheck is missing" "on Debian: apt-get install shellcheck"
+  prepare_conda_package shellcheck=0.10.0
 }
 
 check_vectors() {

@@ -35,6 +35,14 @@ lack() {
 # is_installed PROGRAM-OR-PATH
 is_installed() { [[ $1 == /* && -e $1 ]] || command -v "$1" >/dev/null; }
 
+# require_programs NAME...: for the base system, without which the scripts themselves cannot work.
+require_programs() {
+  local program
+  for program in "$@"; do is_installed "$program" || die "$program is missing" "install it from your distribution"; done
+}
+
+sort -CV </dev/null 2>/dev/null || die "BusyBox's programs are not enough" "install coreutils, findutils, grep and util-linux"
+
 # A slim Debian has no ICU, and the SDK then refuses to start; nothing of ours needs a culture.
 [[ "$(PATH="$PATH:/usr/sbin:/sbin" ldconfig -p 2>/dev/null)" == *libicuuc* ]] || export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
 

@@ -17,6 +17,7 @@ lock_checkout() {
 }
 
 begin_stages() {
+  require_programs awk find flock
   lock_checkout
   rm -rf "$RESULTS"
   mkdir -p "$RESULTS/unfinished" "$SURVEY"
@@ -59,7 +60,7 @@ start_stage() {
 
 # yielding COMMAND...: for start_stage. The stage gets less CPU time than the others.
 yielding() {
-  renice -n 8 -p "$BASHPID" >/dev/null
+  (($(nice) >= 8)) || renice -n 8 -p "$BASHPID" >/dev/null
   "$@"
 }
 

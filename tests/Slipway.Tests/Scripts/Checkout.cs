@@ -9,8 +9,8 @@ namespace Slipway.Tests.Scripts;
 internal sealed class Checkout : IDisposable
 {
     private const string Basics =
-        "awk bash cat chmod cp cut dirname find flock grep gzip ln mkdir mktemp mv readlink realpath renice rm sed sha256sum sleep sort "
-        + "tail tar touch xargs";
+        "awk bash cat chmod cp cut dirname find flock grep gzip ln mkdir mktemp mv nice readlink realpath renice rm sed sha256sum "
+        + "sleep sort tail tar touch xargs";
 
     private readonly ScratchFolder _folder = new();
 

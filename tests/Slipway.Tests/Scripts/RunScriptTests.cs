@@ -88,7 +88,7 @@ public sealed class RunScriptTests : IAsyncDisposable
     [Theory]
     [Trait("Needs", "curl")]
     [InlineData("", "damaged", "does not match the checksum")]
-    [InlineData(".sha256", "<html>", "but there is none")]
+    [InlineData(".sha256", "<html>", "has no checksum of")]
     [InlineData("", null, "could not download")]
     [InlineData(".sha256", null, "could not download")]
     public async Task A_download_that_is_not_verified_leaves_nothing(string suffix, string? content, string error)
@@ -156,6 +156,16 @@ public sealed class RunScriptTests : IAsyncDisposable
 
         Assert.Equal(1, run.ExitCode);
         Assert.Matches($"(?s)^error: {script} needs Linux.*on macOS", run.StandardError);
+    }
+
+    [Theory]
+    [InlineData("./run", "tar")]
+    [InlineData("./test", "flock")]
+    public async Task A_missing_program_of_the_base_system_is_named(string script, string program)
+    {
+        File.Delete(_checkout[$"path/{program}"]);
+
+        Assert.Contains($"error: {program} is missing", (await _checkout.RunAsync(script)).StandardError, StringComparison.Ordinal);
     }
 
     public async ValueTask DisposeAsync()
