@@ -105,6 +105,9 @@ internal sealed class PairBench : IDisposable
     /// <summary>The next command reaches its pod this late.</summary>
     public TimeSpan NextDelay { get; set; }
 
+    /// <summary>So many looks at w1 run into their deadline.</summary>
+    public int HangingLooks { get; set; }
+
     public FakeLease Lease { get; } = new();
 
     public string Holders => string.Join(' ', _pods.Keys.Where(Clients.IsHolder));
@@ -206,6 +209,12 @@ internal sealed class PairBench : IDisposable
         var (node, words) = (((ClusterPod)args[0]!).Node, (IReadOnlyList<string>)args[2]!);
         (var delay, NextDelay) = (NextDelay, TimeSpan.Zero);
         await Task.Delay(delay, _time, TestContext.Current.CancellationToken);
+        if (node == "w1" && words.Contains("show") && HangingLooks-- > 0)
+        {
+            await Task.Delay((TimeSpan)args[4]!, _time, TestContext.Current.CancellationToken);
+            throw new SlipwayException(FailureReason.TimedOut, "no answer");
+        }
+
         if (words.Contains("take"))
         {
             await Task.Delay(TakeDelay, _time, TestContext.Current.CancellationToken);

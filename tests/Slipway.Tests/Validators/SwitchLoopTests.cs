@@ -191,6 +191,17 @@ public sealed class SwitchLoopTests
         Assert.Equal((true, "", 0), (await bench.SwitchAsync("w1") is not null, bench.Ended, bench.After.Count));
     }
 
+    /// <summary>Two looks use up the patience, and the third is made under the lock.</summary>
+    [Theory]
+    [InlineData(2, "")]
+    [InlineData(3, "w1")]
+    public async Task A_holder_is_fenced_off_at_the_third_look_that_hangs(int looks, string ended)
+    {
+        using var bench = new PairBench { HangingLooks = looks };
+
+        Assert.Equal((null, "w2", ended), ((await bench.SwitchAsync())?.Message, bench.Holders, bench.Ended));
+    }
+
     [Fact]
     public async Task A_late_first_answer_does_not_use_up_the_time_for_the_first_vote()
     {

@@ -80,6 +80,9 @@ internal sealed record PairMember(string Node, Manifest Set, JsonObject? Pod)
     /// <summary>Why its container could not be asked; null when it was.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>The question to its container ran into its deadline.</summary>
+    public bool HasTimedOut { get; init; }
+
     /// <summary>Null when its disk has none, and when the container could not be asked.</summary>
     public HolderRecord? Record { get; init; }
 

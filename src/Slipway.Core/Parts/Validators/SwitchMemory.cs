@@ -45,9 +45,13 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
 
     public bool IsSilentSincePlan(PairMember member) => _silentInPlan.Contains(member.Node);
 
-    /// <summary>The streak is that of the looks in a row at which the member was silent.</summary>
-    public Streak SilenceOf(PairMember member, TimeSpan needed) =>
-        _silences[member.Node] = _silences.GetValueOrDefault(member.Node) ?? new(needed);
+    /// <summary>This call notes a look at which the member was silent, and tells whether it has been so for long enough.</summary>
+    public bool HasStayedSilent(PairMember member, Asked asked, TimeSpan needed)
+    {
+        var silence = _silences[member.Node] = _silences.GetValueOrDefault(member.Node) ?? new(needed);
+        // A timeout is no stale answer: the member was silent for all of it, so one more look would only cost votes.
+        return (silence.HasBegun && member.HasTimedOut) || silence.HasHeld(asked);
+    }
 
     /// <returns>False when the node has refused before.</returns>
     public bool NoteRefusal(string node) => _refusing.Add(node);

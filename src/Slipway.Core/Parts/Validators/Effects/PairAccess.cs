@@ -202,7 +202,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
         {
-            return member with { Problem = error.Found ?? error.Message };
+            return member with { Problem = error.Found ?? error.Message, HasTimedOut = error.Reason == FailureReason.TimedOut };
         }
     }
 

@@ -348,7 +348,7 @@ internal sealed class SwitchLoop(
             return $"{SwitchWaits.DescribeSilence(pair, member)}; 'slipway validator switch {Name}' does not wait for it";
         }
 
-        return _memory.SilenceOf(member, s_patience).HasHeld(asked) ? null : $"the validator of {member.Node} does not answer";
+        return _memory.HasStayedSilent(member, asked, s_patience) ? null : $"the validator of {member.Node} does not answer";
     }
 
     /// <summary>A wait gives the lock up, so that it never holds up a rescue.</summary>

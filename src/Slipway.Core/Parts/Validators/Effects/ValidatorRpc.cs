@@ -114,8 +114,9 @@ internal sealed class ValidatorRpc(
     /// <inheritdoc cref="ClientShell.HasSettled"/>
     public async Task<bool> HasSettledAsync(CancellationToken cancellationToken)
     {
+        var askedAt = time.GetUtcNow();
         await shell.ReadPodAsync(cancellationToken);
-        return shell.HasSettled(time.GetUtcNow());
+        return shell.HasSettled(askedAt);
     }
 
     /// <summary>Saves the wait for a witness that is known not to answer.</summary>

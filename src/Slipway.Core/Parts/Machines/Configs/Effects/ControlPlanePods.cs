@@ -161,13 +161,10 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
     {
         try
         {
+            // The clock is asked first, or a late answer would count as time that the pods have run.
+            var nodeTime = await fleet.Node(node).ClockAsync(cancellationToken);
             var (pods, asked) = await clock.AskAsync(() => fleet.Node(node).ControlPlanePodsAsync(cancellationToken));
-            return judge(pods)
-                ?? (
-                    steady.Problem(pods, asked, (await fleet.Node(node).ClockAsync(cancellationToken))?.Earliest) is { } young
-                        ? (young, false)
-                        : null
-                );
+            return judge(pods) ?? (steady.Problem(pods, asked, nodeTime?.Earliest) is { } young ? (young, false) : null);
         }
         catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))
         {
