@@ -13,9 +13,8 @@ public sealed class MachineFitTests
     private const string Own = "registry.example/installer:v1.13.9";
     private const string Plain = "ghcr.io/siderolabs/installer:v1.13.9";
 
-    private const string TpmKey =
-        "{apiVersion: v1alpha1, kind: VolumeConfig, name: STATE, "
-        + "encryption: {provider: luks2, keys: [{slot: 0, tpm: {checkSecurebootStatusOnEnroll: true}}]}}";
+    private const string StateKey = "{apiVersion: v1alpha1, kind: VolumeConfig, name: STATE, encryption: {provider: luks2, keys: ";
+    private const string TpmKey = StateKey + "[{slot: 0, tpm: {checkSecurebootStatusOnEnroll: true}}]}}";
 
     [Theory]
     [InlineData("ice", "agave", null, CheckOutcome.Fail)]
@@ -109,6 +108,8 @@ public sealed class MachineFitTests
     [Theory]
     [InlineData($"secureBoot: true, installer: \"{Plain}\"", "", "2-27", "this installer is not signed")]
     [InlineData("", TpmKey, "2-27", "this key needs Secure Boot")]
+    [InlineData("", StateKey + "[{slot: 0, tpm: {}}]}}", "2-27", "this key needs Secure Boot")]
+    [InlineData("", StateKey + "[{slot: 0, tpm: null, nodeID: {}}]}}", "2-27", null)]
     [InlineData("", "", "2-27, forOtherPods: 4", "lower cpus.forOtherPods")]
     [InlineData("", "", "2-13", "gets only 10 of the CPUs of w1")]
     [InlineData("secureBoot: true", TpmKey, "2-27", null)]

@@ -13,19 +13,17 @@ internal static class DiskKeyRules
 {
     private const string Setting = "checkSecurebootStatusOnEnroll";
 
+    /// <summary>Talos seals every TPM key to a public key that only a signed image carries (secureboot/tpm2/seal.go).</summary>
     public static void CheckTpm(ValidationContext config, RenderRequest request)
     {
-        if (
-            FindSetting(config.Documents.Select(document => document.Root)) is { } setting
-            && !NodeImage.Select(request.Spec, request.Node).HasSignedReference
-        )
+        if (FindKey(config, "tpm") is { } key && !NodeImage.Select(request.Spec, request.Node).HasSignedReference)
         {
             config.Warning(
-                setting,
-                $"tpm.{Setting}",
+                key,
+                "tpm",
                 "this key needs Secure Boot, and the installer is not signed for it: Talos would never create the volume",
                 "talos.secureBoot: true",
-                $"use Secure Boot, or remove {Setting}"
+                "use Secure Boot, or a key of the kind nodeID or kms"
             );
         }
     }
@@ -35,7 +33,7 @@ internal static class DiskKeyRules
         if (
             request.Node.Identity.Uuid is { } uuid
             && uuid.CountBy(digit => digit).Any(digit => digit.Value > uuid.Length / 2)
-            && FindAll(config.Documents.Select(document => document.Root), "nodeID").FirstOrDefault() is { } key
+            && FindKey(config, "nodeID") is { } key
         )
         {
             config.Warning(
@@ -43,17 +41,17 @@ internal static class DiskKeyRules
                 "nodeID",
                 $"Talos makes no key from the UUID of {request.Node.Name}, so this key cannot encrypt a volume",
                 "a UUID in which no digit stands more than 18 times",
-                "use a key of the kind tpm or kms on this machine"
+                "use a key of the kind kms on this machine, or tpm with Secure Boot"
             );
         }
     }
 
     public static bool NeedsSecureBoot(string config) =>
         config.Contains(Setting, StringComparison.Ordinal)
-        && FindSetting(YamlText.Load("config", config, new List<Diagnostic>()).OfType<YamlMappingNode>()) is not null;
+        && FindAll(YamlText.Load("config", config, new List<Diagnostic>()).OfType<YamlMappingNode>(), Setting).Any(Scalars.IsTrue);
 
-    private static YamlNode? FindSetting(IEnumerable<YamlMappingNode> documents) =>
-        FindAll(documents, Setting).FirstOrDefault(Scalars.IsTrue);
+    private static YamlMappingNode? FindKey(ValidationContext config, string kind) =>
+        FindAll(config.Documents.Select(document => document.Root), kind).OfType<YamlMappingNode>().FirstOrDefault();
 
     private static IEnumerable<YamlNode> FindAll(IEnumerable<YamlMappingNode> documents, string name) =>
         documents
