@@ -70,6 +70,11 @@ internal static class CertificateChain
                 TlsFailure.NotOurCa,
                 $"the certificate ({Describe(leaf)}) is not signed by the expected CA ({status})"
             ),
+            _ when status.HasFlag(X509ChainStatusFlags.NotTimeValid) && leaf.NotBefore <= now && now < leaf.NotAfter =>
+                new TlsFailedException(
+                    TlsFailure.OutsideValidity,
+                    $"the certificate's CA has expired or is not yet valid; the current time is {now.UtcDateTime:u}"
+                ),
             _ when status.HasFlag(X509ChainStatusFlags.NotTimeValid) => new TlsFailedException(
                 TlsFailure.OutsideValidity,
                 $"the certificate is valid from {leaf.NotBefore.ToUniversalTime():u} to {leaf.NotAfter.ToUniversalTime():u}, "

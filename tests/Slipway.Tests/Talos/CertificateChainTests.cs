@@ -44,6 +44,8 @@ public sealed class CertificateChainTests
         var leaf = Read(ServerCertificates.Issue(TestPki.Cluster.Ca, [], ["node-1"], early));
 
         AssertBoth(TlsFailure.OutsideValidity, [leaf], [s_root], early.AddHours(1));
+        var failure = CertificateChain.Explain(X509ChainStatusFlags.NotTimeValid, leaf, early.AddHours(1));
+        Assert.StartsWith("the certificate's CA ", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
