@@ -173,7 +173,7 @@ internal static partial class RunView
         }
 
         var rest = state.Nodes.Except(shown).GroupBy(node => node.State).Select(group => $"{group.Count()} {group.Key}");
-        return new Rows(table, Line("grey", $"and {string.Join(", ", rest)}"));
+        return new Rows(table, Line("grey", $"and {string.Join("; ", rest)}"));
     }
 
     private static Text Line(string color, string text) => new(text.ReplaceLineEndings(" "), Style.Parse(color));

@@ -94,10 +94,8 @@ internal sealed class RunProgress
 
         Waiting.RemoveAll(waiting => waiting.Phase == phase.Phase);
         Notices.RemoveAll(notice => notice.IsRemark && phase.Outcome != PhaseOutcome.Failed);
-        for (var at = 0; at < Nodes.Count; at++)
-        {
-            Nodes[at] = Nodes[at] with { Awaited = null, Limit = null };
-        }
+        // Later phases do not update these states, so a healthy node would look stuck.
+        Nodes.Clear();
     }
 
     private void Move(NodeProgress node)

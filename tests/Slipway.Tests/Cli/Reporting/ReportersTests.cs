@@ -138,6 +138,18 @@ public sealed class ReportersTests
     }
 
     [Fact]
+    public void The_state_of_a_node_is_not_shown_beyond_its_phase()
+    {
+        var state = new RunProgress();
+        state.Apply(new NodeProgress("cp1", "etcd is starting") { Time = Recorded.Start });
+        Assert.Contains("etcd is starting", Drawn(state, Recorded.At(1), width: 80), StringComparison.Ordinal);
+
+        state.Apply(new PhaseFinished("etcd", PhaseOutcome.Changed, TimeSpan.FromSeconds(6)) { Time = Recorded.At(6) });
+
+        Assert.DoesNotContain("etcd is starting", Drawn(state, Recorded.At(7), width: 80), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void More_nodes_than_the_screen_has_lines_are_counted()
     {
         var state = new RunProgress();
