@@ -3,6 +3,7 @@ using Slipway.Core.Installers.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Secrets;
@@ -21,8 +22,10 @@ public sealed class SinglePhaseTests : IDisposable
     {
         var (desired, state) = (Sample.Desired() with { SecretsPath = Path.Combine(_folder.Path, "secrets.yaml") }, new FactStore());
         using var journal = FileJournal.Start(_folder, TimeProvider.System);
-        var effects = new EffectRecorder(journal, new RunLog(new JournalReporter(journal), TimeProvider.System), TimeProvider.System);
-        var phase = new SecretsPhase(new LocalFacts(_folder, desired, state, TimeProvider.System), desired, effects);
+        var reporter = new RecordingReporter();
+        var log = new RunLog(reporter, TimeProvider.System);
+        var effects = new EffectRecorder(journal, log, TimeProvider.System);
+        var phase = new SecretsPhase(new LocalFacts(_folder, desired, state, TimeProvider.System), desired, effects, log);
 
         await phase.ObserveAsync(TestContext.Current.CancellationToken);
         await phase.ApplyAsync(SecretsPlanner.Plan(desired, state.Snapshot()), TestContext.Current.CancellationToken);
@@ -30,6 +33,7 @@ public sealed class SinglePhaseTests : IDisposable
 
         Assert.Equal(desired.SecretsYaml.Reveal(), await File.ReadAllTextAsync(desired.SecretsPath, TestContext.Current.CancellationToken));
         Assert.Single(effects.Done);
+        Assert.EndsWith("secrets.yaml; back that file up", reporter.Events.OfType<Notice>().Single().Message, StringComparison.Ordinal);
         Assert.Empty(SecretsPlanner.Plan(desired, state.Snapshot()));
     }
 

@@ -151,6 +151,11 @@ internal sealed class ImportCommand : SlipwayCommand
             context.Output.Warn(note);
         }
 
+        if (secrets is not null)
+        {
+            context.Output.Hint($"back up {Path.Combine(folder, "secrets.yaml")}: it holds all keys of the cluster");
+        }
+
         var ignore = Path.Combine(folder, "patches", ".gitignore");
         if (imported.Files.Count > 0 && File.Exists(ignore))
         {

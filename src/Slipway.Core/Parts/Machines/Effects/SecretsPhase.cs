@@ -1,14 +1,15 @@
 using Slipway.Core.Files;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Secrets.Effects;
 
 /// <summary>Makes the cluster's secrets durable before anything is built on them.</summary>
-internal sealed class SecretsPhase(LocalFacts local, DesiredState desired, EffectRecorder effects) : Phase
+internal sealed class SecretsPhase(LocalFacts local, DesiredState desired, EffectRecorder effects, RunLog log) : Phase
 {
-    public static SecretsPhase For(RunContext run) => new(LocalFacts.For(run), run.Wanted, run.Effects);
+    public static SecretsPhase For(RunContext run) => new(LocalFacts.For(run), run.Wanted, run.Effects, run.Log);
 
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
@@ -25,6 +26,8 @@ internal sealed class SecretsPhase(LocalFacts local, DesiredState desired, Effec
                 SecretFiles.Create(desired.SecretsPath, desired.SecretsYaml);
                 return Task.CompletedTask;
             });
+            // The run may go on for hours, or be killed before its last words.
+            log.Notice($"wrote the cluster's keys to {desired.SecretsPath}; back that file up");
         }
     }
 }
