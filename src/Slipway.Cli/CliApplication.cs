@@ -40,6 +40,10 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
 
         if (
             parsed.Action is ParseErrorAction
+            || (
+                parsed is { Action: HelpPage, UnmatchedTokens: [var word, ..] }
+                && CommandNames.SuggestForHabit(MeantCommand(parsed), word) is not null
+            )
             || (parsed.Action == parsed.CommandResult.Command.Action && MistypedOption.Find(parsed) is not null)
         )
         {

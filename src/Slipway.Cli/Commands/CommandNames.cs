@@ -22,8 +22,8 @@ internal static class CommandNames
     public static string? SuggestForHabit(Command command, string word) =>
         (command, word) switch
         {
-            (RootCommand, "apply") => "did you mean 'slipway up'?",
-            (RootCommand or { Name: "node" or "validator" }, "upgrade") =>
+            (RootCommand or { Name: "config" }, "apply" or "apply-config") => "did you mean 'slipway up'?",
+            (RootCommand or { Name: "node" or "validator" or "cilium" }, "upgrade" or "upgrade-k8s") =>
                 "did you mean 'slipway up'? Change the version in the spec first",
             (RootCommand or { Name: "validator" }, "switch" or "failover") => "did you mean 'slipway validator switch'?",
             _ => null,
