@@ -7,11 +7,11 @@ internal static class Repository
 {
     public static string Golden(string name) => Path.Combine(SourceTree.Root, "tests", "Slipway.Tests", "Cilium", "Golden", name);
 
-    /// <summary>A vector's path, or the test is skipped with the reason.</summary>
+    /// <summary>This method gives a vector's path to a test that has the need 'vectors'.</summary>
     public static string Vector(string path)
     {
         var full = Path.GetFullPath(Path.Combine(SourceTree.Root, "..", "shared", "vectors", path));
-        Assert.SkipUnless(File.Exists(full), $"the vector {path} is not at hand");
+        Assert.True(File.Exists(full), $"the vector {path} is not at hand");
         return full;
     }
 }

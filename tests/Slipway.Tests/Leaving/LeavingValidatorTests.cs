@@ -119,7 +119,8 @@ public sealed class LeavingValidatorTests : RunTests
         Assert.Equal(["reset", "delete-node"], plan.Actions.Select(action => action.Phase));
         Assert.DoesNotContain(Fake.Work.Log, line => line is "w1 cordoned" or "web evicted");
         Assert.Equal(1, Fake.Nodes["w1"].Resets);
-        Assert.Equal(1902, (int)(Fake.Time.GetUtcNow() - started).TotalSeconds);
+        // It leads for the last time after 30 minutes. The rest is the polling and the reset.
+        Assert.Equal((30 * 60) + 102, (int)(Fake.Time.GetUtcNow() - started).TotalSeconds);
     }
 
     private Manifest Validator(string node) =>

@@ -125,8 +125,9 @@ public sealed class RebootTests : RunTests
         using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
         await new Runner(Fake.Context(journal), reboots.Phases).RunAsync(Cancel);
 
-        Assert.Equal(307, (int)(rebooted.Values.Max() - rebooted.Values.Min()).TotalSeconds);
-        Assert.Equal(307, (int)(Fake.Time.GetUtcNow() - rebooted.Values.Max()).TotalSeconds);
+        // The agent is ready after 5 minutes, and the next poll sees it.
+        Assert.Equal((5 * 60) + 7, (int)(rebooted.Values.Max() - rebooted.Values.Min()).TotalSeconds);
+        Assert.Equal((5 * 60) + 7, (int)(Fake.Time.GetUtcNow() - rebooted.Values.Max()).TotalSeconds);
     }
 
     [Fact]

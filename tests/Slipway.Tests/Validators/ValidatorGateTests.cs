@@ -50,7 +50,7 @@ public sealed class ValidatorGateTests : IAsyncLifetime
         await UpAsync();
 
         // It leads for the last time half an hour after the epoch's beginning, which is when it is first asked.
-        Assert.Equal(1994, (int)(down - started).TotalSeconds);
+        Assert.Equal((30 * 60) + 194, (int)(down - started).TotalSeconds);
     }
 
     [Fact]
@@ -77,6 +77,7 @@ public sealed class ValidatorGateTests : IAsyncLifetime
 
         await UpAsync();
 
+        // The reboots alone take this long. A wait for leader slots would add 30 minutes.
         Assert.Equal(271, (int)(_world.Time.GetUtcNow() - started).TotalSeconds);
     }
 

@@ -89,9 +89,10 @@ public sealed class ValidatorRestartTests : IAsyncLifetime
     {
         await RestartAsync("w1", "w2");
 
-        Assert.Equal(1810, (int)(_restarted["w1"] - _started).TotalSeconds);
-        Assert.Equal(586, (int)(_restarted["w2"] - _restarted["w1"]).TotalSeconds);
-        Assert.Equal(587, (int)(_world.Time.GetUtcNow() - _restarted["w2"]).TotalSeconds);
+        // The leader slots end after 30 minutes, and catching up takes at least 570 seconds.
+        Assert.Equal((30 * 60) + 10, (int)(_restarted["w1"] - _started).TotalSeconds);
+        Assert.Equal(570 + 16, (int)(_restarted["w2"] - _restarted["w1"]).TotalSeconds);
+        Assert.Equal(570 + 17, (int)(_world.Time.GetUtcNow() - _restarted["w2"]).TotalSeconds);
         Assert.Empty(_world.Work.Log);
     }
 
@@ -103,7 +104,7 @@ public sealed class ValidatorRestartTests : IAsyncLifetime
         await RestartAsync("w1", "w2");
 
         Assert.Equal(0, (int)(_restarted["w2"] - _started).TotalSeconds);
-        Assert.Equal(1802, (int)(_restarted["w1"] - _started).TotalSeconds);
+        Assert.Equal((30 * 60) + 2, (int)(_restarted["w1"] - _started).TotalSeconds);
     }
 
     [Fact]
