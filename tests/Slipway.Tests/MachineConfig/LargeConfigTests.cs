@@ -296,22 +296,7 @@ public sealed class LargeConfigTests
         Assert.True(applied < 12 * read, $"{applied.TotalSeconds:0.0} s to apply what is read in {read.TotalSeconds:0.0} s");
     }
 
-    private static TimeSpan Fastest(Action action) =>
-        Enumerable
-            .Range(0, 2)
-            .Min(_ =>
-            {
-                var started = ReadThreadCpuTime();
-                action();
-                return ReadThreadCpuTime() - started;
-            });
-
-    /// <summary>The field utime of proc_pid_stat(5), in hundredths of a second.</summary>
-    private static TimeSpan ReadThreadCpuTime()
-    {
-        var afterName = File.ReadAllText("/proc/thread-self/stat").Split(") ")[^1].Split(' ');
-        return TimeSpan.FromMilliseconds(10 * long.Parse(afterName[11], CultureInfo.InvariantCulture));
-    }
+    private static TimeSpan Fastest(Action action) => Enumerable.Range(0, 2).Min(_ => CpuTime.Of(action));
 
     private static DesiredState Build(CommandFolder folder, string spec, bool isCheck) =>
         new DesiredStateBuilder(SpecReader.Read("cluster.yaml", spec).Spec!, new SpecFolder("cluster.yaml", folder.Path))

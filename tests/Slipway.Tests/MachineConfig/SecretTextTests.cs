@@ -11,26 +11,20 @@ public sealed class SecretTextTests
     [InlineData("", "a1", " ://")]
     [InlineData("", "1://", "")]
     [InlineData("https://host/", "?", "=")]
-    public async Task A_long_value_is_masked_in_linear_time(string start, string repeated, string end)
+    public void A_long_value_is_masked_in_linear_time(string start, string repeated, string end)
     {
-        var cancellationToken = TestContext.Current.CancellationToken;
         var harmless = start + string.Concat(Enumerable.Repeat(repeated, 4_000_000 / repeated.Length)) + end;
 
-        var masked = await Task.Run(() => SecretText.Mask($"{harmless} token=a h2://me:b@host"), cancellationToken)
-            .WaitAsync(TimeSpan.FromSeconds(30), cancellationToken);
+        var masked = CpuTime.AssertShort(() => SecretText.Mask($"{harmless} token=a h2://me:b@host"));
 
         Assert.Equal($"{harmless} token=*** h2://***@host", masked);
     }
 
     [Fact]
-    public async Task Blank_lines_are_searched_for_SOPS_in_linear_time()
+    public void Blank_lines_are_searched_for_SOPS_in_linear_time()
     {
-        var cancellationToken = TestContext.Current.CancellationToken;
         var config = "# ENC[AES256_GCM," + new string('\n', 1_000_000);
 
-        Assert.Null(
-            await Task.Run(() => SopsFile.Finding("config", config), cancellationToken)
-                .WaitAsync(TimeSpan.FromSeconds(30), cancellationToken)
-        );
+        Assert.Null(CpuTime.AssertShort(() => SopsFile.Finding("config", config)));
     }
 }

@@ -3,7 +3,6 @@ using Slipway.Core.Installers.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
-using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Secrets;

@@ -43,12 +43,10 @@ public sealed class CompatibilityRangeTests
     [Theory]
     [InlineData(' ')]
     [InlineData('1')]
-    public async Task A_long_text_is_refused_without_delay(char repeated)
+    public void A_long_text_is_refused_without_delay(char repeated)
     {
-        var cancel = TestContext.Current.CancellationToken;
+        var isRange = CpuTime.AssertShort(() => CompatibilityRange.TryParse(new string(repeated, 500_000) + "~", out _, out _));
 
-        var parsing = Task.Run(() => CompatibilityRange.TryParse(new string(repeated, 500_000) + "~", out _, out _), cancel);
-
-        Assert.False(await parsing.WaitAsync(TimeSpan.FromSeconds(30), cancel));
+        Assert.False(isRange);
     }
 }

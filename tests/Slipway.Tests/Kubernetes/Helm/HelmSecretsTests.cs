@@ -27,17 +27,16 @@ public sealed class HelmSecretsTests
     [InlineData("eyJaaaaaaaa.", "")]
     [InlineData("password=\"", "")]
     [InlineData("[1,", "")]
-    public async Task A_long_answer_is_read_in_a_moment(string piece, string end)
+    public void A_long_answer_is_read_in_a_moment(string piece, string end)
     {
         var text = string.Concat(Enumerable.Repeat(piece, Longest / piece.Length)) + end;
 
-        var reading = Task.Run(() =>
+        var error = CpuTime.AssertShort(() =>
         {
             SecretPatterns.Mask(text);
             return HelmErrors.From(new HelmResult(1, "", HelmSecrets.None.Redact(text)), "reading");
         });
 
-        var error = await reading.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
         Assert.Equal(FailureReason.Helm, error.Reason);
         Assert.True(error.Message.Length < Longest / 10, "nobody reads so long a line");
     }

@@ -33,7 +33,7 @@ public sealed class AgentTablesReaderTests
     }
 
     [Fact]
-    public async Task Of_very_many_overlapping_port_ranges_the_first_counts_without_delay()
+    public void Of_very_many_overlapping_port_ranges_the_first_counts_without_delay()
     {
         var all = new PortStatus
         {
@@ -44,10 +44,8 @@ public sealed class AgentTablesReaderTests
         };
         var gossip = all with { First = 8001, Last = 8002, Role = PortRole.Gossip };
         var tables = Samples.Tables with { Ports = [gossip, gossip with { Protocol = "tcp" }, .. Enumerable.Repeat(all, 200_000)] };
-        var cancel = TestContext.Current.CancellationToken;
 
-        var read = await Task.Run(() => AgentTablesReader.Read(tables, agentIsSilent: false), cancel)
-            .WaitAsync(TimeSpan.FromSeconds(30), cancel);
+        var read = CpuTime.AssertShort(() => AgentTablesReader.Read(tables, agentIsSilent: false));
 
         Assert.Equal((65_536, 2), (read.UdpRoles.Count, read.TcpRoles.Count));
         Assert.Equal((PortRole.Gossip, PortRole.Guarded), (read.UdpRoles[8002], read.UdpRoles[8003]));
