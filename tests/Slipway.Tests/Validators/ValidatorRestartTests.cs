@@ -40,17 +40,19 @@ public sealed class ValidatorRestartTests : IAsyncLifetime
         spec = spec with { Nodes = [.. spec.Nodes.Select(node => node.Name == "cp1" ? node : node with { Profile = "agave" })] };
         _world.Desired = _world.Desired with { Spec = spec };
         _started = _world.Time.GetUtcNow();
-        _world.OnExec = new SimulatedValidators(
+        var validators = new SimulatedValidators(
             _world.Time,
             (fault, node) => fault == Misconfiguration.ValidatorLeads && node != "w3" && !_crashed.Contains(node),
             node => _restarted.ContainsKey(node) ? 1 : 0
-        ).Run;
+        );
+        _world.OnExec = validators.Run;
         foreach (var node in spec.Workers.Take(2))
         {
             await _world.ApplyAsync(ValidatorManifest.Create(spec, node, new() { Image = "agave" })[^1], Cancel);
             await _world.ApplyAsync(new Manifest(Keys(node.Name), new() { ["data"] = new JsonObject { ["identity.json"] = "" } }), Cancel);
             await StartPodAsync(node.Name);
-            _world.OnExec(node.Name, ValidatorRpc.Command(8899, "getHealth", "[]"));
+            // This notes its first boot. A request would leave a timer, and the clock could jump to it before the test begins.
+            Assert.True(validators.HasRpc(node.Name));
         }
 
         _world.OnDeleted = id =>
