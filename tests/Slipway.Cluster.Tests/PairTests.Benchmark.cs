@@ -55,12 +55,11 @@ public sealed partial class PairTests
     }
 
     /// <summary>The operator gives the command at the moment of the failure.</summary>
-    /// <summary>A machine without power is waited for until a timeout, so that is the default one and not the tests' minute.</summary>
     private Task MeasureRescuesAsync() =>
         MeasureOutagesAsync(
             "by hand",
             holder => SwitchAsync(holder),
-            holder => SwitchAsync(holder, "--switched-off", "--to", Other(holder), "--request-timeout", "10s")
+            holder => SwitchAsync(holder, "--switched-off", "--to", Other(holder))
         );
 
     private async Task MeasureFailoversAsync(FailoverDaemons daemons)
