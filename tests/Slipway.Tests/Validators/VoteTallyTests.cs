@@ -25,6 +25,19 @@ public sealed class VoteTallyTests
         Assert.Equal((isMissed, false), (_tally.MissesVotes("w2"), _tally.HasNewVote));
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(200, true)]
+    public void A_late_answer_of_the_spare_is_no_lag_of_the_holder(int behind, bool lags)
+    {
+        var tally = new VoteTally();
+
+        tally.Add(new Dictionary<string, Pulse> { ["w1"] = new(1000 - behind, 790, true), ["w2"] = new(1000, 990, true) });
+        tally.Add(new Dictionary<string, Pulse> { ["w1"] = new(1008 - behind, 798, true), ["w2"] = new(1200, 1190, true) });
+
+        Assert.Equal(lags, tally.Lags("w1"));
+    }
+
     [Fact]
     public void A_former_holder_that_replays_its_outage_raises_no_alarm()
     {

@@ -28,6 +28,9 @@ internal sealed class VoteTally
 
     private bool _hasLostPulse;
 
+    /// <summary>The chain had reached this slot before the last look. The answers of one look may be seconds apart.</summary>
+    private long? _slotBeforeLook;
+
     /// <summary>These nodes have answered the last look.</summary>
     public IReadOnlyDictionary<string, Pulse> Pulses { get; private set; } = new Dictionary<string, Pulse>();
 
@@ -50,8 +53,7 @@ internal sealed class VoteTally
     public bool Stands(string node) => Pulses.ContainsKey(node) && _counts[node].Standing >= Limit;
 
     /// <summary>Tells whether a node is so far behind another that it can make no blocks.</summary>
-    public bool Lags(string node) =>
-        Pulses.TryGetValue(node, out var own) && Pulses.Values.Any(other => other.Slot - own.Slot > CatchUp.HealthyBehind);
+    public bool Lags(string node) => Pulses.TryGetValue(node, out var own) && _slotBeforeLook - own.Slot > CatchUp.HealthyBehind;
 
     public void Add(IReadOnlyDictionary<string, Pulse> pulses)
     {
@@ -69,6 +71,7 @@ internal sealed class VoteTally
         }
 
         _hasLostPulse = Pulses.Keys.Except(pulses.Keys).Any();
+        _slotBeforeLook = Pulses.Values.Max(pulse => (long?)pulse.Slot);
         Pulses = pulses;
         HasNewVote = !IsSilent && pulses.Values.Any(pulse => pulse.LastVote > newest && pulse.Slot - pulse.LastVote < Limit);
     }
