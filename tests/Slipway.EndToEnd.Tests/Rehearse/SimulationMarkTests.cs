@@ -7,8 +7,8 @@ using Slipway.Core.Journal;
 namespace Slipway.EndToEnd.Tests.Rehearse;
 
 /// <summary>Commands that are pointed at a kept rehearsal learn from its answers that it is simulated, and say so everywhere.</summary>
-[Collection(nameof(StandingCluster))]
-public sealed class SimulationMarkTests(StandingCluster cluster)
+/// <remarks>The cluster is this class's own: after its benchmark, which measures nothing, 'verify' ends with 5 for everybody.</remarks>
+public sealed class SimulationMarkTests(StandingCluster cluster) : IClassFixture<StandingCluster>
 {
     private const string Mark = "Simulated cluster: these results say nothing about real machines.";
 
@@ -83,9 +83,6 @@ public sealed class SimulationMarkTests(StandingCluster cluster)
         }
 
         Assert.Contains("SIMULATED.txt", files);
-
-        // Other tests share this cluster, and 'verify' would end with 5 for a benchmark that measured nothing.
-        Directory.Delete(history, recursive: true);
     }
 
     private Task<SlipwayProcess> RunAsync(params string[] args) => SlipwayProcess.RunQuicklyAsync(cluster.Folder, args);
