@@ -1,4 +1,5 @@
 using Slipway.Core.Failover;
+using Slipway.Core.Running;
 using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes;
@@ -13,6 +14,11 @@ internal sealed partial class PairGame
 
     /// <summary>The longest failover writes so many lines into its journal.</summary>
     private const int MostLines = 14;
+
+    /// <summary>At this line of its journal a switch has prepared the spare, and the holder still votes.</summary>
+    private const int PreparedLine = 3;
+
+    private const string VainFailover = "a failover that did not help";
 
     private static readonly (string Name, Func<PairGame, Task> Play)[] s_nights =
     [
@@ -46,6 +52,8 @@ internal sealed partial class PairGame
         ("a daemon that only reports", game => game.ReportAsync()),
         ("a failover that does not help", game => game.FailInVainAsync(killsLeader: false)),
         ("a failover that does not help, and a new leader", game => game.FailInVainAsync(killsLeader: true)),
+        ("a failover that does not help, after a killed switch", game => game.FailInVainAfterKillAsync()),
+        ("a holder that is lost while a killed switch is closed", game => game.LoseHolderAfterKillAsync()),
     ];
 
     public static IEnumerable<string> Nights => s_nights.Select(night => $"night: {night.Name}");
@@ -165,7 +173,7 @@ internal sealed partial class PairGame
 
     private async Task AbandonSwitchAsync()
     {
-        await ExecuteAsync(s_switch, killedAt: _random.Next(3, 7));
+        await ExecuteAsync(s_switch, killedAt: _random.Next(PreparedLine, 7));
         await NeedVotesAsync();
     }
 
@@ -247,8 +255,24 @@ internal sealed partial class PairGame
             KillLeader();
         }
 
-        await KeepOutAsync("a failover that did not help");
+        await KeepOutAsync(VainFailover);
         await NeedPersonAsync(NewsKind.NeedsPerson, holder);
+    }
+
+    private async Task FailInVainAfterKillAsync()
+    {
+        await ExecuteAsync(s_switch, killedAt: PreparedLine);
+        await PassAsync(60);
+        await FailInVainAsync(killsLeader: false);
+    }
+
+    /// <summary>A new daemon finds the open entry at its second look, waits out the lock, and then asks the holder for a vote.</summary>
+    private async Task LoseHolderAfterKillAsync()
+    {
+        await ExecuteAsync(s_switch, killedAt: PreparedLine);
+        Daemons.KillLeader(TimeSpan.Zero);
+        await PassAsync(3 + IdentityLock.Duration.TotalSeconds);
+        await FailOverAsync(LosePower, seconds: 90);
     }
 
     private async Task WatchAsync(Sheet spec, Fence fence)
@@ -303,6 +327,8 @@ internal sealed partial class PairGame
             await SwitchOnAsync();
         }
 
+        // The person's switch is the newest from now on, and the daemon may help it to its end.
+        Daemons.Bans.Remove(VainFailover);
         await NeedWayOutAsync("the line of the daemon", call.Command!.Split(' ')[1..]);
     }
 

@@ -24,6 +24,7 @@ internal sealed partial class PairGame
     private readonly PairPods _pods;
 
     private Sheet _spec = new([]) { Client = 0 };
+    private bool _hasKilledSwitch;
 
     public PairGame(int seed, Desk desk)
     {
@@ -128,6 +129,9 @@ internal sealed partial class PairGame
     {
         var (from, killedAt) = (_pods.Holders.FirstOrDefault(), _random.OneIn(2) ? _random.Next(1, 11) : (int?)null);
         string[] words = ["validator", "switch", .. flags];
+
+        // The same command finishes a switch that was killed, which may have moved the identity already.
+        var followsKill = _hasKilledSwitch;
         var outcome = await RunAsync(operation, words, killedAt);
         if (outcome.WasKilled)
         {
@@ -147,7 +151,8 @@ internal sealed partial class PairGame
             from = wasFinished ? from : null;
         }
 
-        if (outcome is { ExitCode: 0, WasKilled: false } && from is not null && _pods.Holders.Contains(from))
+        _hasKilledSwitch = outcome.WasKilled;
+        if (outcome is { ExitCode: 0, WasKilled: false } && !followsKill && from is not null && _pods.Holders.Contains(from))
         {
             _story.Fault($"the switch ends well, and {from} is still the holder");
         }

@@ -10,8 +10,8 @@ public sealed class MisfortunesTests
     public Task In_200_seeds_nothing_is_hit_that_the_plan_did_not_name_and_each_operation_does_its_work() => PlayAsync("--seeds", "200");
 
     [Fact]
-    public Task In_30_seeds_an_identity_never_has_two_holders_and_always_has_a_way_back_to_voting() =>
-        PlayAsync("--pairs", "--seeds", "30");
+    public Task In_32_seeds_an_identity_never_has_two_holders_and_always_has_a_way_back_to_voting() =>
+        PlayAsync("--pairs", "--seeds", "32");
 
     /// <summary>Somebody edits one node while the daemon reboots another.</summary>
     [Fact]

@@ -31,7 +31,7 @@ internal static class IdentityOperations
             await KubernetesFacts.For(readOnly).RequireAsync(cancellationToken);
             var pairs = PairAccess.For(readOnly);
             var pair = await pairs.ObserveAsync(validator, cancellationToken);
-            var target = to ?? FindUnfinished(readOnly, validator) ?? Handover.ChooseTarget(pair, validator.Nodes);
+            var target = to ?? await ChooseTargetAsync(readOnly, validator, pair, cancellationToken);
 
             // A holder that is stuck does not wait for a spare that is down.
             var mayStay = pair.Voter is not null && (pair.Voter.Node == target || (to is null && pair.On(target)?.Identity is null));
@@ -251,6 +251,26 @@ internal static class IdentityOperations
                 Hint = "'slipway validator status' shows the validators, and --to names another node",
             }
             : null;
+    }
+
+    /// <summary>A switch that was killed keeps its target, unless the daemon has tried that node since and has seen no vote.</summary>
+    private static async Task<string> ChooseTargetAsync(
+        RunContext run,
+        ValidatorSpec validator,
+        PairObservation pair,
+        CancellationToken cancellationToken
+    )
+    {
+        var usual = Handover.ChooseTarget(pair, validator.Nodes);
+        if (FindUnfinished(run, validator) is not { } unfinished)
+        {
+            return usual;
+        }
+
+        var history = await new SwitchHistory(run.Kubernetes).ReadAsync(validator, cancellationToken);
+        return history is [{ IsFailover: true, Result: SwitchResult.Failed, HasRecovered: false } last, ..] && last.To == unfinished
+            ? usual
+            : unfinished;
     }
 
     /// <summary>A switch that was killed after its last step must not be taken for one that moves the identity back.</summary>
