@@ -1,4 +1,5 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 
@@ -26,6 +27,31 @@ public sealed class IdentityLockTests : IDisposable
         await first.DisposeAsync();
         await using var held = await second;
         Assert.Equal("bob", (await _lease.LeaseAsync(Cancel)).Holder);
+    }
+
+    [Theory]
+    [InlineData(4)]
+    [InlineData(7)]
+    public async Task A_run_keeps_its_lock_while_each_answer_takes_longer_than_the_time_between_renewals(int seconds)
+    {
+        var slow = Stub.Create<ILeases>(
+            (_, args) =>
+                args is [CancellationToken token]
+                    ? ReadSlowlyAsync(token)
+                    : _lease.TryHoldAsync((SharedLease)args[0]!, (string?)args[1], IdentityLock.Duration, Cancel)
+        );
+        await using var held = await Lock("ann", slow).AcquireAsync("main", Cancel);
+
+        var refusal = await Assert.ThrowsAsync<SlipwayException>(() => Lock("bob").AcquireAsync("main", Cancel));
+
+        Assert.Equal("another run is still switching main: ann", refusal.Message);
+
+        async Task<SharedLease> ReadSlowlyAsync(CancellationToken token)
+        {
+            var seen = await _lease.LeaseAsync(token);
+            await Task.Delay(TimeSpan.FromSeconds(seconds), _world.Time, token);
+            return seen;
+        }
     }
 
     [Theory]
@@ -62,5 +88,6 @@ public sealed class IdentityLockTests : IDisposable
         }
     }
 
-    private IdentityLock Lock(string me) => new(_ => _lease, () => me, new(new CompositeReporter(), _world.Time), _world.Time);
+    private IdentityLock Lock(string me, ILeases? lease = null) =>
+        new(_ => lease ?? _lease, () => me, new(new CompositeReporter(), _world.Time), _world.Time);
 }

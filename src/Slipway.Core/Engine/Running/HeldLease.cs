@@ -87,14 +87,22 @@ internal sealed class HeldLease : IAsyncDisposable
         }
     }
 
+    /// <summary>Renewals overlap, so one that hangs holds up no other, and one that is only slow still counts.</summary>
     private async Task RenewAsync()
     {
-        var every = _duration / 4;
+        List<Task> renewals = [];
         while (!_stop.IsCancellationRequested && _successor is null)
         {
-            await Task.Delay(every, _time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            // Whatever --request-timeout allows: one call that hangs must leave time for another before the lease ends.
-            using var limit = new CancellationTokenSource(every, _time);
+            await Task.Delay(_duration / 4, _time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            renewals.RemoveAll(renewal => renewal.IsCompletedSuccessfully);
+            renewals.Add(RenewOnceAsync());
+        }
+
+        await Task.WhenAll(renewals);
+
+        async Task RenewOnceAsync()
+        {
+            using var limit = new CancellationTokenSource(_duration, _time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stop.Token);
             await TryRenewAsync(either.Token);
         }
@@ -104,8 +112,10 @@ internal sealed class HeldLease : IAsyncDisposable
     {
         try
         {
+            // A late answer may still tell the holder of the former data, after another renewal has replaced it.
+            var wasOfFormerData = IsOfFormerData;
             var (validity, seen) = (new Validity(_time, _duration), await _lease.LeaseAsync(cancellationToken));
-            if (seen.Holder != _me && !IsOfFormerData)
+            if (seen.Holder != _me && !wasOfFormerData && !IsOfFormerData)
             {
                 _successor = seen.Holder ?? "a run that has ended";
             }
