@@ -8,7 +8,10 @@ namespace Slipway.Core.Evidence.Answers;
 /// <param name="Problem">Why not.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Answer<T>(string Command, T? Value, string? Problem = null)
-    where T : class;
+    where T : class
+{
+    internal bool HasTimedOut { get; init; }
+}
 
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Answer

@@ -118,7 +118,8 @@ internal sealed class ClientShell(ICluster kubernetes, Manifest? set, Func<Cance
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
         {
-            return (new(line, null, error.Message), error.Reason == FailureReason.TimedOut);
+            var hasTimedOut = error.Reason == FailureReason.TimedOut;
+            return (new(line, null, error.Message) { HasTimedOut = hasTimedOut }, hasTimedOut);
         }
     }
 

@@ -17,9 +17,6 @@ internal sealed class IdentitySwitch(
     RunClock clock
 )
 {
-    /// <summary>The daemon watches nothing else while it waits for the vote of a holder, which may have died meanwhile.</summary>
-    private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(30);
-
     public static IdentitySwitch For(RunContext run)
     {
         var (pairs, waits) = (PairAccess.For(run), SwitchWaits.For(run));
@@ -115,7 +112,7 @@ internal sealed class IdentitySwitch(
             await steps.RecordAsync(pair, cancellationToken);
 
             // The vote that the caller has seen may have been the last one of the former holder.
-            await AwaitVoteBrieflyAsync(pair, holder, cancellationToken);
+            await waits.AwaitVotesAsync(pair, holder, canGoBack: true, cancellationToken);
             await history.UpdateAsync(validator, last with { HasRecovered = true }, cancellationToken);
         }
     }
@@ -132,21 +129,6 @@ internal sealed class IdentitySwitch(
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
         await steps.RetireAsync(await pairs.ObserveAsync(validator, cancellationToken), cancellationToken);
-    }
-
-    private async Task AwaitVoteBrieflyAsync(PairObservation pair, string holder, CancellationToken cancellationToken)
-    {
-        using var deadline = new CancellationTokenSource(s_recovery, clock.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
-        try
-        {
-            await waits.AwaitVotesAsync(pair, holder, canGoBack: true, either.Token);
-        }
-        catch (Exception error) when (error is SlipwayException or OperationCanceledException && deadline.IsCancellationRequested)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            throw SwitchFailures.NoVotes(pair, holder, "its validator does not answer in time", stands: false);
-        }
     }
 }
 

@@ -147,8 +147,15 @@ internal sealed class ValidatorRpc(
     /// <returns>Null when the validator does not tell.</returns>
     public async Task<VoteProgress?> FindVotesAsync(string address, CancellationToken cancellationToken)
     {
+        var first = await AskReceivedAsync(cancellationToken);
+        if (first.HasTimedOut)
+        {
+            // Each further question to a dead machine would take its whole deadline too, while the caller holds the identity's lock.
+            return null;
+        }
+
         // The slot is asked before the final one, or slow answers would look like a chain that does not finalize.
-        var (received, slot) = (await AskReceivedAsync(cancellationToken), await AskSlotAsync(cancellationToken));
+        var (received, slot) = (first.Value?.Slots, await AskSlotAsync(cancellationToken));
         var final = await AskAsync("getSlot", """[{"commitment":"finalized"}]""", ValidatorAnswers.Slot, cancellationToken);
         var account = await AskAsync(
             "getVoteAccounts",
@@ -305,8 +312,8 @@ internal sealed class ValidatorRpc(
     }
 
     /// <summary>The newest slot of which it has a shred. Only a validator with --full-rpc-api tells.</summary>
-    private async Task<long?> AskReceivedAsync(CancellationToken cancellationToken) =>
-        (await AskAsync("getMaxShredInsertSlot", "[]", ValidatorAnswers.Slot, cancellationToken)).Value?.Slots;
+    private Task<Answer<SlotCount>> AskReceivedAsync(CancellationToken cancellationToken) =>
+        AskAsync("getMaxShredInsertSlot", "[]", ValidatorAnswers.Slot, cancellationToken);
 
     public async Task<long?> AskSlotAsync(CancellationToken cancellationToken) =>
         (await AskEpochAsync(cancellationToken)).Value?.AbsoluteSlot;
