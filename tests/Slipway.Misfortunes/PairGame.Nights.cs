@@ -263,7 +263,7 @@ internal sealed partial class PairGame
     {
         await ExecuteAsync(s_switch, killedAt: PreparedLine);
         await PassAsync(60);
-        await FailInVainAsync(killsLeader: false);
+        await FailInVainAsync(killsLeader: true);
     }
 
     /// <summary>A new daemon finds the open entry at its second look, waits out the lock, and then asks the holder for a vote.</summary>
@@ -327,7 +327,7 @@ internal sealed partial class PairGame
             await SwitchOnAsync();
         }
 
-        // The person's switch is the newest from now on, and the daemon may help it to its end.
+        // A person asks for the other node now, and the daemon may finish that switch.
         Daemons.Bans.Remove(VainFailover);
         await NeedWayOutAsync("the line of the daemon", call.Command!.Split(' ')[1..]);
     }

@@ -24,7 +24,7 @@ internal sealed partial class PairGame
     private readonly PairPods _pods;
 
     private Sheet _spec = new([]) { Client = 0 };
-    private bool _hasKilledSwitch;
+    private Machine? _targetOfKilledSwitch;
 
     public PairGame(int seed, Desk desk)
     {
@@ -131,7 +131,7 @@ internal sealed partial class PairGame
         string[] words = ["validator", "switch", .. flags];
 
         // The same command finishes a switch that was killed, which may have moved the identity already.
-        var followsKill = _hasKilledSwitch;
+        var (wasMovedAlready, target) = (from == _targetOfKilledSwitch, Workers.Find(machine => machine != from));
         var outcome = await RunAsync(operation, words, killedAt);
         if (outcome.WasKilled)
         {
@@ -151,8 +151,8 @@ internal sealed partial class PairGame
             from = wasFinished ? from : null;
         }
 
-        _hasKilledSwitch = outcome.WasKilled;
-        if (outcome is { ExitCode: 0, WasKilled: false } && !followsKill && from is not null && _pods.Holders.Contains(from))
+        _targetOfKilledSwitch = outcome.WasKilled ? target : null;
+        if (outcome is { ExitCode: 0, WasKilled: false } && !wasMovedAlready && from is not null && _pods.Holders.Contains(from))
         {
             _story.Fault($"the switch ends well, and {from} is still the holder");
         }

@@ -96,7 +96,7 @@ internal static class FailoverRule
 
     /// <summary>Tells whether the holder that a failover has made misses its own votes. That takes no spare to see.</summary>
     public static bool WasInVain(SwitchEntry last, PairObservation pair, VoteTally tally) =>
-        last.IsFailover && last.IsOpen() && pair.Voter?.Node == last.To && tally.MissesVotes(last.To);
+        last.IsOpenFailoverTo(pair.Voter?.Node) && tally.MissesVotes(last.To);
 
     /// <summary>'validator start' gives the identity back to a holder that was emptied, once that has caught up.</summary>
     private static bool IsBeingStarted(PairObservation pair, SwitchEntry? last) =>

@@ -16,6 +16,8 @@ internal sealed record SwitchEntry(DateTimeOffset Time, string? From, string To,
     public bool HasRecovered { get; init; }
 
     public bool IsOpen() => Result != SwitchResult.Done && !HasRecovered;
+
+    public bool IsOpenFailoverTo(string? node) => IsFailover && IsOpen() && To == node;
 }
 
 internal enum SwitchResult

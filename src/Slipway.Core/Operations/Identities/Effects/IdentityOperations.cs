@@ -20,6 +20,9 @@ internal static class IdentityOperations
     /// <summary>In the folder of a switch: the validator and the node that it was for.</summary>
     private const string TargetFile = "switch-target";
 
+    /// <summary>The last vote of a holder that works is up to 8 slots old.</summary>
+    private const int SilentSlots = 32;
+
     /// <summary>A machine that an operator calls switched off gets this long to prove otherwise.</summary>
     private static readonly TimeSpan s_lastChance = TimeSpan.FromSeconds(10);
 
@@ -253,7 +256,7 @@ internal static class IdentityOperations
             : null;
     }
 
-    /// <summary>A switch that was killed keeps its target, unless the daemon has tried that node since and has seen no vote.</summary>
+    /// <summary>A switch that was killed keeps its target, unless a failover has made that node a holder that does not vote.</summary>
     private static async Task<string> ChooseTargetAsync(
         RunContext run,
         ValidatorSpec validator,
@@ -261,16 +264,21 @@ internal static class IdentityOperations
         CancellationToken cancellationToken
     )
     {
-        var usual = Handover.ChooseTarget(pair, validator.Nodes);
-        if (FindUnfinished(run, validator) is not { } unfinished)
-        {
-            return usual;
-        }
+        var unfinished = FindUnfinished(run, validator);
+        return unfinished is null || await WasTriedInVainAsync(unfinished) ? Handover.ChooseTarget(pair, validator.Nodes) : unfinished;
 
-        var history = await new SwitchHistory(run.Kubernetes).ReadAsync(validator, cancellationToken);
-        return history is [{ IsFailover: true, Result: SwitchResult.Failed, HasRecovered: false } last, ..] && last.To == unfinished
-            ? usual
-            : unfinished;
+        async Task<bool> WasTriedInVainAsync(string node)
+        {
+            var history = await new SwitchHistory(run.Kubernetes).ReadAsync(validator, cancellationToken);
+            if (pair.Voter?.Node != node || history is not [var last, ..] || !last.IsOpenFailoverTo(node))
+            {
+                return false;
+            }
+
+            var rpc = await PairAccess.For(run).RpcAsync(node, cancellationToken);
+            return await rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken) is { } votes
+                && votes.Newest - votes.LastVote >= SilentSlots;
+        }
     }
 
     /// <summary>A switch that was killed after its last step must not be taken for one that moves the identity back.</summary>

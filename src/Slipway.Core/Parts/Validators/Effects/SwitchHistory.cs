@@ -37,9 +37,7 @@ internal sealed class SwitchHistory(ICluster kubernetes)
     /// </summary>
     public async Task AddAsync(ValidatorSpec validator, SwitchEntry entry, CancellationToken cancellationToken)
     {
-        var former = (await ReadAsync(validator, cancellationToken)).SkipWhile(last =>
-            entry.IsFailover && last.IsFailover && last.IsOpen() && last.To == entry.To
-        );
+        var former = (await ReadAsync(validator, cancellationToken)).SkipWhile(last => entry.IsFailover && last.IsOpenFailoverTo(entry.To));
         await WriteAsync(validator, former.Prepend(entry), cancellationToken);
     }
 
