@@ -54,12 +54,12 @@ public sealed partial class PairTests
         await WithDaemonsAsync(FailOverInMoreWaysAsync);
     }
 
-    /// <summary>The operator gives the command at the moment of the failure.</summary>
+    /// <summary>The operator gives the command at the moment of the failure, and waits for a dead machine as long as by default.</summary>
     private Task MeasureRescuesAsync() =>
         MeasureOutagesAsync(
             "by hand",
             holder => SwitchAsync(holder),
-            holder => SwitchAsync(holder, "--switched-off", "--to", Other(holder))
+            holder => SwitchAsync(holder, "--switched-off", "--to", Other(holder), "--request-timeout", "10s")
         );
 
     private async Task MeasureFailoversAsync(FailoverDaemons daemons)
