@@ -80,6 +80,30 @@ public sealed class IdentityLockTests : IDisposable
         Assert.True((await Assert.ThrowsAsync<SlipwayException>(ann.ThrowIfLostAsync)).IsBusy);
     }
 
+    [Fact]
+    public async Task A_lease_is_given_back_although_a_late_renewal_comes_between()
+    {
+        var lateRenewals = 1;
+        var lease = Stub.Create<ILeases>(
+            (_, args) => args is [SharedLease seen, var holder, ..] ? WriteAsync(seen, (string?)holder) : _lease.LeaseAsync(Cancel)
+        );
+        var held = await Lock("ann", lease).AcquireAsync("main", Cancel);
+
+        await held.DisposeAsync();
+
+        Assert.Null((await _lease.LeaseAsync(Cancel)).Holder);
+
+        Task<bool> WriteAsync(SharedLease seen, string? holder)
+        {
+            if (holder is null && lateRenewals-- > 0)
+            {
+                _lease.GiveTo("ann");
+            }
+
+            return _lease.TryHoldAsync(seen, holder, IdentityLock.Duration, Cancel);
+        }
+    }
+
     private async Task GiveToAsync(string holder)
     {
         while (!await _lease.TryHoldAsync(await _lease.LeaseAsync(Cancel), holder, IdentityLock.Duration, Cancel))

@@ -76,15 +76,22 @@ internal sealed class HeldLease : IAsyncDisposable
         using var brief = new CancellationTokenSource(s_brief, _time);
         try
         {
-            if (await _lease.LeaseAsync(brief.Token) is var seen && seen.Holder == _me)
+            // A renewal that was cancelled may still land between the read and the write.
+            if (!await TryGiveBackAsync(brief.Token))
             {
-                await _lease.TryHoldAsync(seen, null, _duration, brief.Token);
+                await TryGiveBackAsync(brief.Token);
             }
         }
         catch (Exception error) when (error is SlipwayException or OperationCanceledException)
         {
             // It ends by itself.
         }
+    }
+
+    private async Task<bool> TryGiveBackAsync(CancellationToken cancellationToken)
+    {
+        var seen = await _lease.LeaseAsync(cancellationToken);
+        return seen.Holder != _me || await _lease.TryHoldAsync(seen, null, _duration, cancellationToken);
     }
 
     /// <summary>Renewals overlap, so one that hangs holds up no other, and one that is only slow still counts.</summary>
@@ -112,12 +119,17 @@ internal sealed class HeldLease : IAsyncDisposable
     {
         try
         {
-            // A late answer may still tell the holder of the former data, after another renewal has replaced it.
             var wasOfFormerData = IsOfFormerData;
             var (validity, seen) = (new Validity(_time, _duration), await _lease.LeaseAsync(cancellationToken));
-            if (seen.Holder != _me && !wasOfFormerData && !IsOfFormerData)
+            if (wasOfFormerData && !IsOfFormerData)
             {
-                _successor = seen.Holder ?? "a run that has ended";
+                // This answer may still tell the holder of the former data, whom another renewal has replaced.
+                return;
+            }
+
+            if (seen.Holder != _me && !IsOfFormerData)
+            {
+                _successor ??= seen.Holder ?? "a run that has ended";
             }
             else if (await _lease.TryHoldAsync(seen, _me, _duration, cancellationToken))
             {
