@@ -20,9 +20,6 @@ internal static class IdentityOperations
     /// <summary>In the folder of a switch: the validator and the node that it was for.</summary>
     private const string TargetFile = "switch-target";
 
-    /// <summary>The last vote of a holder that works is up to 8 slots old.</summary>
-    private const int SilentSlots = 32;
-
     /// <summary>A machine that an operator calls switched off gets this long to prove otherwise.</summary>
     private static readonly TimeSpan s_lastChance = TimeSpan.FromSeconds(10);
 
@@ -264,20 +261,26 @@ internal static class IdentityOperations
         CancellationToken cancellationToken
     )
     {
-        var unfinished = FindUnfinished(run, validator);
-        return unfinished is null || await WasTriedInVainAsync(unfinished) ? Handover.ChooseTarget(pair, validator.Nodes) : unfinished;
-
-        async Task<bool> WasTriedInVainAsync(string node)
+        var (unfinished, usual) = (FindUnfinished(run, validator), Handover.ChooseTarget(pair, validator.Nodes));
+        if (
+            unfinished is null
+            || pair.Voter?.Node != unfinished
+            || await new SwitchHistory(run.Kubernetes).ReadAsync(validator, cancellationToken) is not [var last, ..]
+            || !last.IsOpenFailoverTo(unfinished)
+        )
         {
-            var history = await new SwitchHistory(run.Kubernetes).ReadAsync(validator, cancellationToken);
-            if (pair.Voter?.Node != node || history is not [var last, ..] || !last.IsOpenFailoverTo(node))
-            {
-                return false;
-            }
+            return unfinished ?? usual;
+        }
 
-            var rpc = await PairAccess.For(run).RpcAsync(node, cancellationToken);
-            return await rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken) is { } votes
-                && votes.Newest - votes.LastVote >= SilentSlots;
+        try
+        {
+            // The failover may still be running, and its first vote takes a few seconds.
+            await SwitchWaits.For(run).AwaitVotesAsync(pair, unfinished, canGoBack: true, cancellationToken);
+            return unfinished;
+        }
+        catch (SlipwayException error) when (error.Node == unfinished)
+        {
+            return usual;
         }
     }
 

@@ -21,6 +21,9 @@ internal sealed class ClientShell(ICluster kubernetes, Manifest? set, Func<Cance
     private const int CannotRun = 126,
         NotFound = 127;
 
+    /// <summary>The program <c>timeout</c> ends with this when the client hangs.</summary>
+    private const int TimedOut = 124;
+
     /// <summary>This leaves room for a node's clock that differs from ours.</summary>
     private static readonly TimeSpan s_longReady = TimeSpan.FromSeconds(30);
 
@@ -114,7 +117,10 @@ internal sealed class ClientShell(ICluster kubernetes, Manifest? set, Func<Cance
             var result = await kubernetes.ExecAsync(pod, SpecValidators.Container, command, default, deadline, cancellationToken);
             return result.ExitCode == 0
                 ? (Answer.Read(line, result.Output, read), true)
-                : (new(line, null, AgentQueries.Describe(result)), result.ExitCode is not (CannotRun or NotFound));
+                : (
+                    new(line, null, AgentQueries.Describe(result)) { HasTimedOut = result.ExitCode == TimedOut },
+                    result.ExitCode is not (CannotRun or NotFound)
+                );
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
         {

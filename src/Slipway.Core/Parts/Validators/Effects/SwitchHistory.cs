@@ -11,7 +11,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>Keeps a validator's last switches in a ConfigMap. Who holds the identity never depends on it.</summary>
+/// <summary>Keeps a validator's last switches in a ConfigMap. It helps to choose a target, and never tells who the holder is.</summary>
 internal sealed class SwitchHistory(ICluster kubernetes)
 {
     private const string Key = "switches.json";

@@ -150,7 +150,7 @@ internal sealed class ValidatorRpc(
         var first = await AskReceivedAsync(cancellationToken);
         if (first.HasTimedOut)
         {
-            // Each further question to a dead machine would take its whole deadline too, while the caller holds the identity's lock.
+            // Each further question to a dead client would take its whole deadline too, while the caller holds the identity's lock.
             return null;
         }
 
