@@ -100,7 +100,7 @@ internal static class Messages
             await write;
             return true;
         }
-        catch (Exception error) when (error is RpcException or InvalidOperationException or NullReferenceException)
+        catch (Exception error) when (error is RpcException or HttpRequestException or InvalidOperationException or NullReferenceException)
         {
             // .NET's Http2Stream.SendDataAsync throws the last when the node resets the stream while a write waits for its window.
             cancellationToken.ThrowIfCancellationRequested();

@@ -62,6 +62,12 @@ internal sealed class ControlPlane : IAsyncDisposable
 
     public TalosConnection As(string role) => Connect(Cluster(Mint(role)));
 
+    /// <summary>
+    /// This connection is for one upload that ends early. Kestrel closes a connection on which data of a closed stream arrives, which
+    /// would fail the next call. The gRPC server of Talos ignores such data.
+    /// </summary>
+    public TalosConnection ForFailingUpload() => As("os:admin");
+
     /// <summary>As administrator to another machine of the rehearsal.</summary>
     public TalosConnection To(string name) => Connect(Cluster(Mint("os:admin")), name);
 

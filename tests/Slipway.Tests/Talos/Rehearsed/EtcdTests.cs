@@ -95,7 +95,7 @@ public sealed class EtcdTests(SharedControlPlanes planes)
         using var snapshot = new MemoryStream();
         await etcd.SnapshotAsync(snapshot, Cancel);
         snapshot.Position = 0;
-        await ControlPlane.Refused(FailureReason.AlreadyDone, () => etcd.RecoverAsync(snapshot, Cancel));
+        await ControlPlane.Refused(FailureReason.AlreadyDone, () => new EtcdApi(plane.ForFailingUpload()).RecoverAsync(snapshot, Cancel));
 
         var boots = plane.Count(LedgerKind.Booted);
         var wipe = new ResetOptions

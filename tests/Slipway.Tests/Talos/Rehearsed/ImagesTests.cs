@@ -61,7 +61,7 @@ public sealed class ImagesTests(SharedControlPlanes planes)
         var images = new ImagesApi(plane.Admin);
         var before = await images.ListAsync(Cancel);
         using var noise = new MemoryStream(new byte[700_001]);
-        await ControlPlane.Refused(FailureReason.Unknown, () => images.ImportAsync(noise, Cancel));
+        await ControlPlane.Refused(FailureReason.Unknown, () => new ImagesApi(plane.ForFailingUpload()).ImportAsync(noise, Cancel));
         Assert.Equal(before, await images.ListAsync(Cancel));
     }
 
@@ -74,7 +74,7 @@ public sealed class ImagesTests(SharedControlPlanes planes)
         var closed = new MemoryStream([1]);
         await closed.DisposeAsync();
         await Assert.ThrowsAsync<ObjectDisposedException>(() =>
-            images.ImportAsync(closed, Cancel).WaitAsync(TimeSpan.FromSeconds(30), Cancel)
+            new ImagesApi(plane.ForFailingUpload()).ImportAsync(closed, Cancel).WaitAsync(TimeSpan.FromSeconds(30), Cancel)
         );
         Assert.Equal(before, await images.ListAsync(Cancel));
     }
@@ -99,11 +99,12 @@ public sealed class ImagesTests(SharedControlPlanes planes)
     [InlineData("v1.12.6")]
     public async Task Up_to_1_12_there_is_no_image_service(string talos)
     {
-        var images = new ImagesApi((await planes.GetAsync(talos)).Admin);
+        var plane = await planes.GetAsync(talos);
+        var images = new ImagesApi(plane.Admin);
         using var archive = new MemoryStream(new byte[2_000_000]);
         await ControlPlane.Refused(FailureReason.NotSupported, () => images.ListAsync(Cancel));
         await ControlPlane.Refused(FailureReason.NotSupported, () => images.PullAsync(Reference, (_, _, _) => { }, Cancel));
-        await ControlPlane.Refused(FailureReason.NotSupported, () => images.ImportAsync(archive, Cancel));
+        await ControlPlane.Refused(FailureReason.NotSupported, () => new ImagesApi(plane.ForFailingUpload()).ImportAsync(archive, Cancel));
         await ControlPlane.Refused(FailureReason.NotSupported, () => images.RemoveAsync(Reference, Cancel));
     }
 }
