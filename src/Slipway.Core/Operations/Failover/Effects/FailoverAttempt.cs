@@ -201,8 +201,8 @@ internal sealed class FailoverAttempt(
         && PodJson.IsDown(member.Pod)
         && (await kubernetes.NodesAsync(cancellationToken)).Any(node => node.Name == member.Node && node.Ready);
 
-    private async Task<SwitchEntry?> FindLastSwitchAsync(CancellationToken cancellationToken) =>
-        await new SwitchHistory(kubernetes).ReadAsync(validator, cancellationToken) is [var last, ..] ? last : null;
+    private Task<SwitchEntry?> FindLastSwitchAsync(CancellationToken cancellationToken) =>
+        new SwitchHistory(kubernetes).FindLastAsync(validator, cancellationToken);
 
     private Task<bool> AnswersAsync(string node, CancellationToken cancellationToken) =>
         IdentityOperations.AnswersAsync(runner.ReadOnlyContext(), node, PairAccess.ShortLook, cancellationToken);

@@ -265,7 +265,7 @@ internal static class IdentityOperations
         if (
             unfinished is null
             || pair.Voter?.Node != unfinished
-            || await new SwitchHistory(run.Kubernetes).ReadAsync(validator, cancellationToken) is not [var last, ..]
+            || await new SwitchHistory(run.Kubernetes).FindLastAsync(validator, cancellationToken) is not { } last
             || !last.IsOpenFailoverTo(unfinished)
         )
         {

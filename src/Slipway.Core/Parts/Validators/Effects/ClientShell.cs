@@ -22,7 +22,7 @@ internal sealed class ClientShell(ICluster kubernetes, Manifest? set, Func<Cance
         NotFound = 127;
 
     /// <summary>The program <c>timeout</c> ends with this when the client hangs.</summary>
-    private const int TimedOut = 124;
+    public const int TimedOut = 124;
 
     /// <summary>This leaves room for a node's clock that differs from ours.</summary>
     private static readonly TimeSpan s_longReady = TimeSpan.FromSeconds(30);

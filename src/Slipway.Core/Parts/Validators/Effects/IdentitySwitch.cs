@@ -97,7 +97,7 @@ internal sealed class IdentitySwitch(
     public async Task NoteRecoveryAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
-        if (await history.ReadAsync(validator, cancellationToken) is not [var last, ..] || !last.IsOpen())
+        if (await history.FindLastAsync(validator, cancellationToken) is not { } last || !last.IsOpen())
         {
             return;
         }

@@ -143,11 +143,10 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
     /// <returns>The output of a step that has succeeded.</returns>
     public static string ReadOutput(string node, string step, CommandResult result)
     {
-        const int TimedOut = 124;
         return (result.ExitCode, result.Error.Trim().Split('\n')[^1]) switch
         {
             (0, _) => result.Output,
-            (TimedOut, _) => throw Failure($"it did not end within {MostSeconds} s"),
+            (ClientShell.TimedOut, _) => throw Failure($"it did not end within {MostSeconds} s"),
             (var code, "") => throw Failure($"exit code {code}"),
             (_, var last) => throw Failure(Excerpt.Clean(last, 500)),
         };

@@ -32,6 +32,9 @@ internal sealed class SwitchHistory(ICluster kubernetes)
         }
     }
 
+    public async Task<SwitchEntry?> FindLastAsync(ValidatorSpec validator, CancellationToken cancellationToken) =>
+        await ReadAsync(validator, cancellationToken) is [var last, ..] ? last : null;
+
     /// <summary>
     /// Adds an entry. One attempt at a failover replaces the last, so that a night of attempts pushes out no other entry.
     /// </summary>
