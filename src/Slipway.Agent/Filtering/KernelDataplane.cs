@@ -117,7 +117,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
         }
     }
 
-    public ulong? MissedPackets(int index) => _nics.ReadTraffic(index)?.RxMissed;
+    public ulong? MissedPackets(int index) => _nics.ReadRingLoss(index);
 
     public IReadOnlyList<CounterStatus> Counters() =>
         _node is null

@@ -5,17 +5,92 @@ using Slipway.Xdp.Interop;
 
 namespace Slipway.Xdp.Network;
 
-/// <summary>Driver and bus address by the ethtool ioctl, which works in any namespace and without sysfs (linux/ethtool.h).</summary>
+/// <summary>Talks to a NIC's driver by the ethtool ioctl, which works in any namespace and without sysfs (linux/ethtool.h).</summary>
 internal static unsafe class Ethtool
 {
     private const nuint Call = 0x8946; // SIOCETHTOOL
     private const uint GetDriverInfo = 3; // ETHTOOL_GDRVINFO
+    private const uint GetRings = 0x10; // ETHTOOL_GRINGPARAM
+    private const uint SetRings = 0x11; // ETHTOOL_SRINGPARAM
+    private const uint GetStrings = 0x1b; // ETHTOOL_GSTRINGS
+    private const uint GetCounters = 0x1d; // ETHTOOL_GSTATS
+    private const uint CounterNames = 1; // ETH_SS_STATS
     private const int DriverInfoLength = 196; // struct ethtool_drvinfo
     private const int BusOffset = 100;
+    private const int RingWords = 9; // struct ethtool_ringparam
+    private const int ReceiveRing = 5; // its rx_pending
     private const int TextLength = 32;
+
+    /// <summary>
+    /// Room for the names of 65,000 counters. The kernel writes as many as the driver has at that moment, a few for each queue, whatever
+    /// the buffer's size. Pages that it does not reach cost no memory.
+    /// </summary>
+    private const nuint CounterRoom = 2 << 20;
 
     /// <summary>Empty texts where the driver does not say.</summary>
     public static (string Driver, string Bus) DriverOf(string nic)
+    {
+        var info = stackalloc byte[DriverInfoLength];
+        new Span<byte>(info, DriverInfoLength).Clear();
+        return TryCall(nic, GetDriverInfo, info) == 0 ? (TextAt(info + 4), TextAt(info + BusOffset)) : ("", "");
+    }
+
+    /// <summary>Reads one of the counters that <c>ethtool -S</c> shows.</summary>
+    /// <exception cref="XdpException">The driver has no such counter.</exception>
+    public static ulong ReadCounter(string nic, string name)
+    {
+        var answer = (uint*)NativeMemory.Alloc(CounterRoom);
+        try
+        {
+            // struct ethtool_gstrings: command, set, count, names.
+            (answer[1], answer[2]) = (CounterNames, 0);
+            ThrowIfFailed(TryCall(nic, GetStrings, answer));
+            var (count, index) = (answer[2], 0);
+            while (index < count && TextAt((byte*)(answer + 3) + (index * TextLength)) != name)
+            {
+                index++;
+            }
+
+            // struct ethtool_stats: command, count, values.
+            answer[1] = 0;
+            ThrowIfFailed(TryCall(nic, GetCounters, answer));
+            ThrowIfFailed(index < Math.Min(count, answer[1]) ? 0 : Errno.NotSupported);
+            return ((ulong*)(answer + 2))[index];
+        }
+        finally
+        {
+            NativeMemory.Free(answer);
+        }
+
+        void ThrowIfFailed(int errno)
+        {
+            if (errno != 0)
+            {
+                throw XdpException.FromErrno(errno, $"reading the counter {name} of {nic}");
+            }
+        }
+    }
+
+    /// <summary>Makes the driver replace all its receive buffers, by halving its rings and restoring them. Returns 0 or the errno.</summary>
+    public static int TryRefillRings(string nic)
+    {
+        var rings = stackalloc uint[RingWords];
+        if (TryCall(nic, GetRings, rings) is not 0 and var unread)
+        {
+            return unread;
+        }
+
+        var size = rings[ReceiveRing];
+        rings[ReceiveRing] = size / 2;
+        var halved = TryCall(nic, SetRings, rings);
+        // Also after a failure, since some of the queues may have shrunk.
+        rings[ReceiveRing] = size;
+        var restored = TryCall(nic, SetRings, rings);
+        return halved != 0 ? halved : restored;
+    }
+
+    /// <summary>Writes the command into the first word of its structure, and sends it. Returns 0 or the errno.</summary>
+    private static int TryCall(string nic, uint command, void* structure)
     {
         using var socket = new FileDescriptor(Libc.Socket(2, 0x80002, 0));
         if (socket.IsInvalid)
@@ -23,21 +98,13 @@ internal static unsafe class Ethtool
             throw XdpException.FromErrno(Marshal.GetLastPInvokeError(), "opening a socket for ethtool");
         }
 
-        var info = stackalloc byte[DriverInfoLength];
-        new Span<byte>(info, DriverInfoLength).Clear();
-        *(uint*)info = GetDriverInfo;
-
+        *(uint*)structure = command;
         // struct ifreq: 16 bytes of name, then a pointer in a union of 24.
         var request = stackalloc byte[40];
         new Span<byte>(request, 40).Clear();
         Encoding.ASCII.GetBytes(nic.AsSpan(0, Math.Min(nic.Length, 15)), new Span<byte>(request, 15));
-        *(byte**)(request + 16) = info;
-        if (Libc.Ioctl(socket.Fd, Call, request) < 0)
-        {
-            return ("", "");
-        }
-
-        return (TextAt(info + 4), TextAt(info + BusOffset));
+        *(void**)(request + 16) = structure;
+        return Libc.Ioctl(socket.Fd, Call, request) < 0 ? Marshal.GetLastPInvokeError() : 0;
     }
 
     private static string TextAt(byte* bytes)

@@ -34,6 +34,12 @@ public sealed class Nics : IDisposable
     /// <summary>The counters of one interface; null when it is gone.</summary>
     public NicTraffic? ReadTraffic(int index) => RouteLinks.Find(_route, index, withTraffic: true)?.Traffic;
 
+    /// <summary>The frames that found a receive ring of the interface full; null when it is gone.</summary>
+    internal ulong? ReadRingLoss(int index) =>
+        RouteLinks.Find(_route, index, withTraffic: true) is { } nic
+            ? RingLoss.Count(Ethtool.DriverOf(nic.Name).Driver, nic.Traffic, name => Ethtool.ReadCounter(nic.Name, name))
+            : null;
+
     /// <summary>All addresses, but for those of the loopback interface.</summary>
     /// <exception cref="Failures.XdpException">They changed while they were listed, or netlink is not to be had.</exception>
     public IReadOnlyList<IPAddress> Addresses() => RouteAddresses.List(_route);

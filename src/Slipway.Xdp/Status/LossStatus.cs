@@ -9,7 +9,7 @@ public sealed record LossStatus
     /// <summary>A CPU's backlog was full: the second column of /proc/net/softnet_stat.</summary>
     public ulong SoftnetDrops { get; init; }
 
-    /// <summary>The ring of a guarded NIC was full: rx_missed_errors.</summary>
+    /// <summary>The ring of a guarded NIC was full.</summary>
     public ulong NicMissed { get; init; }
 
     /// <summary>Such as "12 UDP receive errors, 3 softnet drops"; null when nothing was lost.</summary>

@@ -2,6 +2,7 @@ using Slipway.Kernel.Tests.Machine;
 using Slipway.Xdp.Attaching;
 using Slipway.Xdp.Failures;
 using Slipway.Xdp.Loading;
+using Slipway.Xdp.Network;
 
 namespace Slipway.Kernel.Tests.Xdp;
 
@@ -24,6 +25,19 @@ public sealed class AttachTests : NodeFilters
         Assert.Equal((SlotOwnerKind.Slipway, true), (report.Owner.Kind, report.Owner.ByLink));
         // The agent is gone, and the pin keeps it.
         Assert.Contains("slw_xdp_frags", wire.Node.Ip("-d", "link", "show", "dev", VethPair.NodeLink), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_counter_of_the_driver_is_read_by_its_name_and_a_missing_one_is_an_error()
+    {
+        using var wire = new VethPair();
+        var peer = wire.World.Ip("-o", "link", "show", "dev", VethPair.WorldLink).Split(':')[0];
+
+        Assert.Equal(peer, $"{Read("peer_ifindex")}");
+        Assert.Equal(0UL, Read("rx_queue_0_drops"));
+        Assert.Equal(XdpFailureReason.NotSupported, Assert.Throws<XdpException>(() => Read("rx_queue_0")).Reason);
+
+        ulong Read(string name) => wire.Node.Inside(() => Ethtool.ReadCounter(VethPair.NodeLink, name));
     }
 
     [Fact]
