@@ -90,7 +90,11 @@ public sealed class NodeFilter : IDisposable
     public AttachedInterface Guard(Nic nic)
     {
         ArgumentNullException.ThrowIfNull(nic);
-        var guarded = new AttachedInterface(this, nic, _pins.ForNic(nic));
+        var guarded = new AttachedInterface(
+            this,
+            nic,
+            _pins.ForNic(nic, _nics.Where(other => other.Nic.Index != nic.Index).Select(other => other.PinPath))
+        );
         _nics.Add(guarded);
         return guarded;
     }

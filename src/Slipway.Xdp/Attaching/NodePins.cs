@@ -64,7 +64,8 @@ internal sealed class NodePins : IDisposable
     /// The folder of an interface: the one whose link is on it, whatever its name, since a MAC may change and a number may be used
     /// again; else one that is named after the device.
     /// </summary>
-    public NicPins ForNic(Nic nic)
+    /// <param name="taken">The folders of other interfaces, in which nothing may be pinned yet.</param>
+    public NicPins ForNic(Nic nic, IEnumerable<string> taken)
     {
         if (All().FirstOrDefault(pins => pins.IsOf(nic)) is { } found)
         {
@@ -73,7 +74,9 @@ internal sealed class NodePins : IDisposable
 
         // Slaves of a bond may share one MAC, and with a driver that tells no bus the whole key.
         var named = new NicPins(Path.Combine(_nics, nic.Key));
-        return named.IsAlive() ? new NicPins(Path.Combine(_nics, nic.Key + "-" + nic.Index.ToString(CultureInfo.InvariantCulture))) : named;
+        return named.IsAlive() || taken.Contains(named.Path)
+            ? new NicPins(Path.Combine(_nics, nic.Key + "-" + nic.Index.ToString(CultureInfo.InvariantCulture)))
+            : named;
     }
 
     public IEnumerable<NicPins> All() => Directory.GetDirectories(_nics).Select(path => new NicPins(path));
