@@ -14,6 +14,9 @@ public sealed class AttachedInterface : IDisposable
 {
     private const int MaxRaceRetries = 5;
 
+    /// <summary>Up to this MTU a frame fits into one page beside the room that XDP needs.</summary>
+    private const int OnePageMtu = 3400;
+
     private readonly NodeFilter _node;
     private readonly NicPins _pins;
     private LinkChainer? _follower;
@@ -231,11 +234,26 @@ public sealed class AttachedInterface : IDisposable
             return false;
         }
 
+        if (TryReplaceOldBuffers(attempt.Place) is not 0 and var kept)
+        {
+            link.Detach();
+            steps.Add($"{attempt.Name}: the device cannot reset its queues, so it would drop large frames: {Errno.Describe(kept)}");
+            return false;
+        }
+
         // Until it is pinned the link ends with us, so a kill here leaves everything as it was.
         _pins.Keep(link, attempt.Place);
         steps.Add($"{attempt.Name}: attached{(attempt.Why.Length > 0 ? $" ({attempt.Why})" : "")}");
         return true;
     }
+
+    /// <summary>Replaces receive buffers that do not suit a newly attached program. Returns 0 or the errno.</summary>
+    /// <remarks>
+    /// virtio_net keeps the buffers that it posted before the attach, and drops each frame that leaves no room for XDP in one of them
+    /// (mergeable_xdp_get_buf). A download's retransmissions use up those buffers so slowly that it stalls for minutes.
+    /// </remarks>
+    private int TryReplaceOldBuffers(AttachPlace place) =>
+        place == AttachPlace.Driver && Nic is { Driver: "virtio_net", Mtu: > OnePageMtu } ? Ethtool.TryRefillRings(Nic.Name) : 0;
 
     /// <summary>A link stays in the mode in which it was made.</summary>
     private bool IsInMode(AttachPlace place) =>
