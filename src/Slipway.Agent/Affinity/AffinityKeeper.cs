@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Slipway.Agent.Files;
+using Slipway.Xdp.Interop;
 
 namespace Slipway.Agent.Affinity;
 
@@ -10,6 +11,25 @@ namespace Slipway.Agent.Affinity;
 internal sealed class AffinityKeeper(string originalsFile)
 {
     private const int LongestValue = 4096;
+
+    /// <summary>What each file showed after its last write. The kernel prints a mask in a form of its own, and may round it.</summary>
+    private readonly Dictionary<SysfsWrite, string?> _shown = [];
+
+    /// <summary>Writes the settings that are new, were refused, or were changed by somebody else since the last call.</summary>
+    public IReadOnlyList<SysfsOutcome> Keep(IReadOnlyList<SysfsWrite> settings)
+    {
+        // An interrupt has no file until its driver asks for it.
+        var due = settings
+            .Where(setting => File.Exists(setting.Path) && ReadCurrent(setting.Path) != _shown.GetValueOrDefault(setting))
+            .ToList();
+        var outcomes = due.Count > 0 ? Apply(due) : [];
+        foreach (var (setting, outcome) in due.Zip(outcomes).Where(pair => !pair.Second.IsFault))
+        {
+            _shown[setting] = outcome.After;
+        }
+
+        return outcomes;
+    }
 
     public IReadOnlyList<SysfsOutcome> Apply(IReadOnlyList<SysfsWrite> settings)
     {
@@ -79,7 +99,9 @@ internal sealed class AffinityKeeper(string originalsFile)
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            return new SysfsOutcome(setting.Path, before, ReadCurrent(setting.Path), problem.Message);
+            // irq_can_set_affinity_usr refuses with EPERM, and with EIO in older kernels.
+            var isManaged = (problem.InnerException ?? problem).HResult is Errno.NotPermitted or Errno.InputOutput;
+            return new SysfsOutcome(setting.Path, before, ReadCurrent(setting.Path), problem.Message) { IsManaged = isManaged };
         }
     }
 
@@ -87,10 +109,9 @@ internal sealed class AffinityKeeper(string originalsFile)
     {
         try
         {
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
-            var buffer = new byte[LongestValue];
-            var read = file.Read(buffer);
-            return System.Text.Encoding.ASCII.GetString(buffer, 0, read).Trim();
+            using var file = File.OpenHandle(path, share: FileShare.ReadWrite);
+            Span<byte> buffer = stackalloc byte[LongestValue];
+            return System.Text.Encoding.ASCII.GetString(buffer[..RandomAccess.Read(file, buffer, 0)]).Trim();
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
@@ -123,5 +144,10 @@ internal sealed class AffinityKeeper(string originalsFile)
 /// <param name="Problem">The kernel's error; null when the write succeeded.</param>
 internal sealed record SysfsOutcome(string Path, string? Before, string? After, string? Problem)
 {
+    /// <summary>Whether the kernel lets nobody move this interrupt. The kernel argument isolcpus=managed_irq places those.</summary>
+    public bool IsManaged { get; init; }
+
+    public bool IsFault => Problem is not null && !IsManaged;
+
     public string Text => Problem is null ? $"{Path}: {Before ?? "?"} -> {After ?? "?"}" : $"{Path}: {Problem} (still {After ?? "?"})";
 }

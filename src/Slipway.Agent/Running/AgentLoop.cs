@@ -40,7 +40,6 @@ internal sealed partial class AgentLoop(
     private StakeConfig? _source;
     private long? _refreshedAt;
     private IReadOnlyList<InterfaceStatus> _interfaces = [];
-    private string _affinityFor = "";
     private string? _loggedStakeError;
 
     /// <summary>Runs until the token is cancelled, and then leaves or detaches the filter as configured.</summary>
@@ -96,7 +95,7 @@ internal sealed partial class AgentLoop(
             Settle();
         }
 
-        SetAffinity();
+        Try(KeepAffinity);
         Try(TakeSamples);
         ReportStatus(changed);
     }
@@ -122,7 +121,6 @@ internal sealed partial class AgentLoop(
         );
         _audit?.Dispose();
         _audit = config.Audit is { } audit ? new AuditLog(audit, time) : null;
-        _affinityFor = "";
         _observation = null;
         if (config.Stake != _source)
         {
@@ -202,26 +200,25 @@ internal sealed partial class AgentLoop(
     private TimeSpan RefreshAfter(StakeKeeper stake) =>
         stake.Table.Staked == 0 && _source!.Refresh > s_firstRefresh ? s_firstRefresh : _source!.Refresh;
 
-    /// <summary>
-    /// After each change of configuration or of the interfaces: many drivers ask for their interrupts when the link is set up.
-    /// </summary>
-    private void SetAffinity()
+    /// <summary>Compares in each round: drivers move or replace their interrupts when a link comes up or its queues change.</summary>
+    private void KeepAffinity()
     {
-        var names = _interfaces.Select(nic => nic.Name).ToList();
-        var now = string.Join(' ', _interfaces.Select(nic => nic.Up ? nic.Name : $"{nic.Name} (down)"));
-        if (_watch.Config.Affinity is not { } affinity || now == _affinityFor)
+        if (_watch.Config.Affinity is not { } affinity)
         {
             return;
         }
 
-        _affinityFor = now;
-        Try(() =>
+        var outcomes = _affinity.Keep(AffinityPlan.Create(affinity, _interfaces.Select(nic => nic.Name), folders));
+        foreach (var outcome in outcomes.Where(outcome => !outcome.IsFault))
         {
-            foreach (var outcome in _affinity.Apply(AffinityPlan.Create(affinity, names, folders)))
-            {
-                log($"affinity: {outcome.Text}");
-            }
-        });
+            log($"affinity: {outcome.Text}");
+        }
+
+        if (outcomes.FirstOrDefault(outcome => outcome.IsFault) is { } refused)
+        {
+            // A CPU has room for about 200 interrupts.
+            _problems.Add($"affinity: {refused.Text}; give the profile's cpus.network more CPUs, and only CPUs that are online");
+        }
     }
 
     private void TakeSamples()

@@ -8,6 +8,7 @@ internal static class Errno
     public const int NotPermitted = 1; // EPERM
     public const int NoEntry = 2; // ENOENT
     public const int Interrupted = 4; // EINTR
+    public const int InputOutput = 5; // EIO
     public const int TooBig = 7; // E2BIG
     public const int Again = 11; // EAGAIN, EWOULDBLOCK
     public const int NoMemory = 12; // ENOMEM
@@ -34,7 +35,7 @@ internal static class Errno
             NotPermitted => "EPERM",
             NoEntry => "ENOENT",
             Interrupted => "EINTR",
-            5 => "EIO",
+            InputOutput => "EIO",
             TooBig => "E2BIG",
             9 => "EBADF",
             Again => "EAGAIN",

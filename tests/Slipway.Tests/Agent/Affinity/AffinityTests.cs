@@ -100,6 +100,23 @@ public sealed class AffinityTests : IDisposable
     }
 
     [Fact]
+    public void A_setting_is_written_when_its_file_appears_and_again_only_after_somebody_changed_it()
+    {
+        SysfsWrite[] settings = [new(Path.Combine(root, "smp_affinity_list"), "1")];
+        Assert.Empty(keeper.Keep(settings));
+
+        foreach (var moved in new[] { "0-1", "0" })
+        {
+            File.WriteAllText(settings[0].Path, moved);
+
+            Assert.Equal([new SysfsOutcome(settings[0].Path, moved, "1", null)], keeper.Keep(settings));
+            Assert.Empty(keeper.Keep(settings));
+        }
+
+        Assert.Equal("0-1", Assert.Single(keeper.Undo()).After);
+    }
+
+    [Fact]
     public void A_knob_that_is_not_there_is_an_outcome_and_no_exception()
     {
         var outcome = Assert.Single(keeper.Apply([new SysfsWrite(Path.Combine(root, "nowhere"), "1")]));
