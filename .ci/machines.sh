@@ -9,7 +9,7 @@
 MACHINES="$SLIPWAY_ROOT/.tools/machines"
 MACHINE_RELEASE="trixie"
 # QEMU depends on ipxe-qemu, which has the iPXE of tests/netboot.sh.
-MACHINE_PROGRAMS=(qemu-system-x86 busybox-static kmod runc)
+MACHINE_PROGRAMS=(qemu-system-x86 busybox-static kmod runc ethtool)
 # Before the path of one of those programs: it runs with the libraries that came with it.
 # shellcheck disable=SC2034  # for the scripts that source this
 MACHINE_LOADER=("$MACHINES/programs/usr/lib64/ld-linux-x86-64.so.2" --library-path "$MACHINES/programs/usr/lib/x86_64-linux-gnu")

@@ -93,10 +93,10 @@ cp "$usr/bin/busybox" "$root/bin/busybox"
 cp "$SLIPWAY_ROOT/tests/Slipway.Machines.Tests/Guest/init" "$root/init"
 cp "$SLIPWAY_ROOT/artifacts/agent/xdp-agent" "$root/usr/bin/"
 cp "$SLIPWAY_ROOT/artifacts/bpf/solana_xdp.bpf.o" "$root/usr/lib/slipway/"
-# Containers start in it as on a node; runc is the one program that needs libraries.
-cp "$usr/sbin/runc" "$root/usr/bin/"
+# Containers start in it as on a node; only runc and ethtool need libraries.
+cp "$usr"/sbin/{runc,ethtool} "$root/usr/bin/"
 cp -L "$usr/lib64/ld-linux-x86-64.so.2" "$root/lib64/"
-cp -L "$usr"/lib/x86_64-linux-gnu/{libc.so.6,libseccomp.so.2} "$root/usr/lib/x86_64-linux-gnu/"
+cp -L "$usr"/lib/x86_64-linux-gnu/{libc.so.6,libm.so.6,libmnl.so.0,libseccomp.so.2} "$root/usr/lib/x86_64-linux-gnu/"
 [[ -z $files ]] || cp -a "$files/." "$root/"
 cat "$(pack_modules "$kernel")" <(pack_folder "$root") >"$work/root.cpio"
 
