@@ -7,9 +7,6 @@
 
 #define PAYLOAD_MAX 1232 /* the largest datagram of the protocol */
 
-/* Bytes that the program cannot read are not judged. */
-#define SEEN(p, at, size) likely((void *)(at) + (size) <= (p)->end)
-
 static __always_inline __u32 u32_at(const __u8 *at)
 {
 	return *(const __u32 *)at;

@@ -106,7 +106,7 @@ static __always_inline __u32 judge_flow(struct packet *p, const struct slw_polic
 	return found(p->role, source.class, reason);
 }
 
-static __always_inline __u32 judge(struct packet *p, const struct slw_policy *policy, enum hook hook)
+static __always_inline __u32 judge(struct packet *p, const struct slw_policy *policy)
 {
 	__be16 type;
 	int reason;
@@ -116,18 +116,20 @@ static __always_inline __u32 judge(struct packet *p, const struct slw_policy *po
 		return found(SLW_ROLE_NONE, SLW_CLASS_UNKNOWN, reason);
 	if (type == ETH_P_IP_BE) {
 		p->ipv6 = false;
-		reason = parse_ipv4(p, policy, hook);
+		reason = parse_ipv4(p, policy);
 		return reason == GO_ON ? judge_flow(p, policy) : judge_header(p, reason);
 	}
 	if (type == ETH_P_IPV6_BE) {
 		p->ipv6 = true;
-		reason = parse_ipv6(p, policy, hook);
+		reason = parse_ipv6(p, policy);
 		return reason == GO_ON ? judge_flow(p, policy) : judge_header(p, reason);
 	}
 	return found(SLW_ROLE_NONE, SLW_CLASS_UNKNOWN, SLW_NOT_IP);
 }
 
-#define UNUSUAL ((__u32)-3) /* no finding; is_drop is true of it */
+/* The short way has no finding. is_drop is true of both. */
+#define UNUSUAL	   ((__u32)-3) /* the IP packet lies wholly in the bytes that were looked at */
+#define UNMEASURED ((__u32)-2) /* it may go on in other buffers */
 
 /* Rules 5 to 11 for a datagram of p->rest bytes, whose headers agree with each other and with the frame. */
 static __always_inline __u32 judge_datagram(struct packet *p, const struct slw_policy *policy, const struct udphdr *udp)
@@ -181,10 +183,10 @@ static __always_inline __u32 judge_usual4(struct packet *p, const struct slw_pol
 	__u32 total;
 
 	if (unlikely((void *)(udp + 1) + 4 > p->end))
-		return UNUSUAL;
+		return UNMEASURED;
 	total = bpf_ntohs(ip->tot_len);
-	if (unlikely(total > (__u32)(p->end - (void *)ip)))
-		return UNUSUAL;
+	if (unlikely(total > distance(ip, p->end)))
+		return UNMEASURED;
 	if (unlikely(!is_own4(policy, ip->daddr)))
 		return found(SLW_ROLE_NONE, SLW_CLASS_UNKNOWN, SLW_NOT_OURS);
 	/* Fragment offset and more fragments, time to live, protocol. */
@@ -203,10 +205,10 @@ static __always_inline __u32 judge_usual6(struct packet *p, const struct slw_pol
 	const struct udphdr *udp = (void *)(ip + 1);
 
 	if (unlikely((void *)(udp + 1) + 4 > p->end))
-		return UNUSUAL;
+		return UNMEASURED;
 	p->rest = bpf_ntohs(ip->payload_len);
-	if (unlikely(p->rest > (__u32)(p->end - (void *)udp)))
-		return UNUSUAL;
+	if (unlikely(p->rest > distance(udp, p->end)))
+		return UNMEASURED;
 	if (unlikely(!is_own6(policy, DESTINATION6((void *)ip))))
 		return found(SLW_ROLE_NONE, SLW_CLASS_UNKNOWN, SLW_NOT_OURS);
 	if (unlikely(ip->nexthdr != IPPROTO_UDP) || unlikely(udp->len != ip->payload_len) || unlikely(p->rest < sizeof(*udp)))
@@ -223,7 +225,7 @@ static __always_inline __u32 judge_usual6(struct packet *p, const struct slw_pol
 /*
  * Nearly all of what a node receives looks alike: UDP, one tag at most, no options, no fragments, lengths that agree. One look at
  * what could be otherwise shows that the rules before the source's class have nothing to say, in a third of their instructions.
- * Whatever differs anywhere is UNUSUAL and taken through them one by one. Each way is inlined: with the kernel's mitigations, a
+ * Whatever differs anywhere is taken through them one by one. Each way is inlined: with the kernel's mitigations, a
  * return costs half as much as all the rest.
  */
 static __always_inline __u32 judge_usual(struct packet *p, const struct slw_policy *policy)
@@ -232,7 +234,7 @@ static __always_inline __u32 judge_usual(struct packet *p, const struct slw_poli
 	__u32 word;
 
 	if (unlikely(l3 + sizeof(struct iphdr) + sizeof(struct udphdr) + 4 > p->end))
-		return UNUSUAL;
+		return UNMEASURED;
 	word = u32_at(l3 - 2);
 	if (likely(IS_USUAL4(word)))
 		return judge_usual4(p, policy, l3);
@@ -242,7 +244,7 @@ static __always_inline __u32 judge_usual(struct packet *p, const struct slw_poli
 		if (likely(IS_USUAL4(word)))
 			return judge_usual4(p, policy, l3);
 	}
-	return IS_USUAL6(word) ? judge_usual6(p, policy, l3) : UNUSUAL;
+	return IS_USUAL6(word) ? judge_usual6(p, policy, l3) : UNMEASURED;
 }
 
 #endif

@@ -98,11 +98,18 @@ static __always_inline bool is_heard_or_admitted(__u64 near, const __u64 *limit,
 	return true;
 }
 
+static __always_inline __u64 *bucket_of_stranger(__u32 key)
+{
+	__u32 index = key & slw_config.source_mask;
+
+	return bpf_map_lookup_elem(&slw_sources, &index);
+}
+
 /* Two CPUs may lose one charge of a source: it normally arrives on one queue, and an atomic costs more than it saves. */
 static __always_inline int check_stranger(__u32 key, __u64 near, __u64 role, __u32 service, __u32 packets,
 					  const struct slw_policy *policy)
 {
-	__u32 index = key & slw_config.source_mask, cost = packets * SLW_PACKET_UNITS, tick;
+	__u32 cost = packets * SLW_PACKET_UNITS, tick;
 	__u64 seen, own, debt, *bucket;
 	const struct slw_role_limits *limits;
 
@@ -112,7 +119,7 @@ static __always_inline int check_stranger(__u32 key, __u64 near, __u64 role, __u
 	limits = &policy->limits[role];
 	if (!is_heard_or_admitted(near, &limits->newcomers, service, role, cost))
 		return SLW_CLASS_LIMIT;
-	bucket = bpf_map_lookup_elem(&slw_sources, &index);
+	bucket = bucket_of_stranger(key);
 	if (unlikely(!bucket))
 		return WITHIN;
 	seen = READ(*bucket);
@@ -275,11 +282,6 @@ OUT_OF_LINE int check_any_source(__u64 near, __u32 role, __u32 service, __u32 pa
 	if (!is_peer(standing_of(meta)))
 		return check_stranger(key, near, role, service, packets, active_policy());
 	return use_credit(key, packets) ? WITHIN : renew_credit(key, role, service, meta, packets);
-}
-
-static __always_inline int check_limits(const struct packet *p, struct standing source)
-{
-	return check_any_source(p->near, p->role, p->service, p->cost, meta_of(source));
 }
 
 #endif

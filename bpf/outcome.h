@@ -18,7 +18,7 @@ static __always_inline bool is_enforced(__u64 mode, __u32 finding)
 }
 
 /* Returns what the cell holds now: samples are taken by it, which spares a random number a drop. */
-static __always_inline __u64 count(__u32 entry, __u32 finding, __u32 length)
+static __always_inline __u64 count(__u32 entry, __u32 finding, __u32 packets, __u32 length)
 {
 	struct slw_counters *counters = bpf_map_lookup_elem(&slw_counters, &entry);
 	__u32 at = CELL_OF(finding);
@@ -28,33 +28,31 @@ static __always_inline __u64 count(__u32 entry, __u32 finding, __u32 length)
 		return 0;
 	cell = (struct slw_cell *)counters + at;
 	cell->bytes += length;
-	return ++cell->packets;
+	return cell->packets += packets;
 }
 
-static __always_inline bool is_sampled(__u64 nth)
+/* Whether one of the packets that have just raised a cell to nth is due. */
+static __always_inline bool is_sampled(__u64 nth, __u32 packets)
 {
 	__u64 sample = READ(slw_config.sample);
 
-	return unlikely(sample) && !((nth ^ 1) & (sample - 1)) && !(slw_load & SLW_LOAD_WITHOUT_SAMPLES);
+	return unlikely(sample) && ((nth - 1) & (sample - 1)) < packets && !(slw_load & SLW_LOAD_WITHOUT_SAMPLES);
 }
 
 /*
  * What follows a decision reads the headers anew. It is rare, and what it does not ask of the decision needs no register
  * on the way there: keeping ports and addresses alive cost every packet more than its bucket does.
  */
-static __always_inline bool read_again(struct packet *p, void *data, void *end)
+static __always_inline bool read_again(struct packet *p)
 {
 	__be16 type;
 
-	p->data = data;
-	p->end = end;
-	p->length = end - data;
 	if (parse_ethernet(p, &type) != GO_ON)
 		return false;
 	p->ipv6 = type == bpf_htons(ETH_P_IPV6);
 	if (p->ipv6)
-		return p->l3 + sizeof(struct ipv6hdr) <= end;
-	return type == bpf_htons(ETH_P_IP) && p->l3 + sizeof(struct iphdr) <= end;
+		return p->l3 + sizeof(struct ipv6hdr) <= p->end;
+	return type == bpf_htons(ETH_P_IP) && p->l3 + sizeof(struct iphdr) <= p->end;
 }
 
 static __always_inline void tell_flow(struct slw_event *event, const struct packet *p)
@@ -69,33 +67,17 @@ static __always_inline void tell_flow(struct slw_event *event, const struct pack
 	    (!p->ipv6 && ip->frag_off & bpf_htons(0x1fff)))
 		return;
 	ports = p->l3 + (p->ipv6 ? sizeof(struct ipv6hdr) : ip->ihl * 4);
-	if (!SEEN(p, ports, 4))
+	if ((void *)(ports + 2) > p->end)
 		return;
 	event->source_port = bpf_ntohs(ports[0]);
 	event->destination_port = bpf_ntohs(ports[1]);
 }
 
-/* Returns how many bytes of the frame were copied. */
-static __always_inline __u32 capture(void *ctx, __u8 *to, __u32 length, enum hook hook)
-{
-	__u32 size = hide_masked(length < SLW_EVENT_BYTES ? length : SLW_EVENT_BYTES, 0x7f);
-
-	/* The verifier wants both ends of the range; merged by the compiler into one comparison, the two checks prove neither. */
-	if (!size)
-		return 0;
-	barrier_var(size);
-	if (size > SLW_EVENT_BYTES)
-		return 0;
-	if (hook == HOOK_XDP ? bpf_xdp_load_bytes(ctx, 0, to, size) : bpf_skb_load_bytes(ctx, 0, to, size))
-		return 0;
-	return size;
-}
-
-static __always_inline void tell(void *ctx, void *data, void *end, __u32 length, int verdict, __u32 finding, __u32 ifindex,
-				 enum hook hook)
+/* Reads the sender from the event's own bytes, which are in one piece whatever the frame's layout. */
+static __always_inline void tell(void *ctx, enum view view, __u32 length, int verdict, __u32 finding, __u32 ifindex)
 {
 	struct slw_event *event = bpf_ringbuf_reserve(&slw_events, sizeof(*event), 0);
-	struct packet again = {};
+	struct packet again = {.view = view};
 
 	if (!event)
 		return;
@@ -107,9 +89,11 @@ static __always_inline void tell(void *ctx, void *data, void *end, __u32 length,
 	event->class = CLASS_OF(finding);
 	event->reason = REASON_OF(finding);
 	event->length = length;
-	if (read_again(&again, data, end))
+	event->captured = load_bytes(ctx, view, 0, length, event->frame, SLW_EVENT_BYTES);
+	again.data = event->frame;
+	again.end = event->frame + READ(event->captured);
+	if (read_again(&again))
 		tell_flow(event, &again);
-	event->captured = capture(ctx, event->frame, length, hook);
 	bpf_ringbuf_submit(event, 0);
 }
 
@@ -134,15 +118,28 @@ static __always_inline void set_dscp(struct packet *p, __u8 dscp)
 	ip->tos = tos;
 }
 
+OUT_OF_LINE int set_dscp_by_copy(struct xdp_md *ctx, __u32 dscp)
+{
+	struct packet again;
+
+	if (!copy_head(&again, ctx, COPY_OF_XDP, bpf_xdp_get_buff_len(ctx)) || !read_again(&again))
+		return 0;
+	set_dscp(&again, dscp);
+	return bpf_xdp_store_bytes(ctx, distance(again.data, again.l3), again.l3, sizeof(struct iphdr));
+}
+
 /* Off unless the policy asks: Cilium reads metadata, and DSCP is the network's. */
 OUT_OF_LINE int mark(struct xdp_md *ctx, __u32 finding, __u64 marks)
 {
-	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	struct packet again = {};
-	__u32 *metadata;
+	__u32 dscp = marks >> (16 + 8 * group_of(CLASS_OF(finding))) & 0x3f, *metadata;
+	struct packet again = LINEAR_PART(ctx);
 
-	if (marks & SLW_MARK_DSCP && read_again(&again, data, end))
-		set_dscp(&again, marks >> (16 + 8 * group_of(CLASS_OF(finding))) & 0x3f);
+	if (marks & SLW_MARK_DSCP) {
+		if (read_again(&again))
+			set_dscp(&again, dscp);
+		else
+			set_dscp_by_copy(ctx, dscp);
+	}
 	if (!(marks & SLW_MARK_METADATA) || slw_load & SLW_LOAD_WITHOUT_METADATA ||
 	    bpf_xdp_adjust_meta(ctx, -(int)sizeof(*metadata)))
 		return 0;
@@ -161,11 +158,14 @@ static __always_inline bool is_marked(__u32 finding)
 static OUT_OF_LINE int quarantine(struct xdp_md *ctx, const struct slw_policy *policy, void *cpumap)
 {
 	__u64 cap = READ(policy->limits[SLW_ROLE_NONE].of[SLW_GROUP_UNKNOWN].total);
-	struct packet again = {};
+	struct packet again = LINEAR_PART(ctx);
 
+	/* The cpumap pulls the Ethernet header off the linear part. Without one there, the kernel panics (BUG in __skb_pull). */
+	if (again.data + ETH_HLEN > again.end)
+		return XDP_DROP;
 	if (!try_charge(&slw_totals.lane[SLW_ROLE_NONE].of[SLW_GROUP_UNKNOWN], cap, SLW_PACKET_UNITS))
 		return XDP_DROP;
-	if (!read_again(&again, (void *)(long)ctx->data, (void *)(long)ctx->data_end))
+	if (!copy_head(&again, ctx, COPY_OF_XDP, bpf_xdp_get_buff_len(ctx)) || !read_again(&again))
 		return XDP_DROP;
 	hash_source(&again);
 	return bpf_redirect_map(cpumap, READ(policy->quarantine_cpu[again.near >> SLW_QUARANTINE_SHIFT]), XDP_DROP);

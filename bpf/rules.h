@@ -6,8 +6,7 @@
 #include <linux/tcp.h>
 #include <linux/udp.h>
 
-#include "content.h"
-#include "limits.h"
+#include "joined.h"
 
 #define TCP_FIN 0x01
 #define TCP_SYN 0x02
@@ -76,10 +75,10 @@ static __always_inline int check_tcp(struct packet *p)
 	return SLW_ACCEPTED;
 }
 
-static __always_inline int check_udp(const struct packet *p, const struct slw_policy *policy)
+static __always_inline int check_udp(struct packet *p, const struct slw_policy *policy)
 {
 	const struct udphdr *udp = p->l4;
-	__u32 length;
+	__u32 length, n, segment = segment_size(p);
 
 	if (p->first_fragment)
 		return SLW_FRAGMENT;
@@ -94,7 +93,18 @@ static __always_inline int check_udp(const struct packet *p, const struct slw_po
 		return SLW_PORT_ZERO;
 	if (p->source_port < 1024)
 		return SLW_SOURCE_PORT;
-	return check_content(p, policy, (const __u8 *)(udp + 1), length - sizeof(*udp));
+	n = length - sizeof(*udp);
+	if (!segment || n <= segment)
+		return check_content(p, policy, (const __u8 *)(udp + 1), n);
+	p->datagrams = (n + segment - 1) / segment;
+	return check_joined_content(p->ctx, p->role, distance(p->data, udp + 1), n);
+}
+
+static __always_inline int check_limits(const struct packet *p, struct standing source)
+{
+	if (p->datagrams)
+		return check_joined_limits(p->near, p->role, p->service, p->datagrams, meta_of(source));
+	return check_any_source(p->near, p->role, p->service, p->cost, meta_of(source));
 }
 
 static __always_inline int find_role(struct packet *p)

@@ -9,36 +9,56 @@
 #define TCX_NEXT_VERDICT (-1)
 #define TCX_DROP_VERDICT 2
 
-/* Every rule in its order. The high half is the frame's length: only these rules find one that spans several buffers. */
-OUT_OF_LINE __u64 judge_unusual(struct xdp_md *ctx)
-{
-	struct packet p = {.ctx = ctx, .cost = 1, .data = (void *)(long)ctx->data, .end = (void *)(long)ctx->data_end};
-	__u32 finding;
+#define UNREAD found(SLW_ROLE_NONE, SLW_CLASS_UNKNOWN, SLW_NOT_IP)
 
-	p.length = p.end - p.data;
-	finding = judge(&p, active_policy(), HOOK_XDP);
-	return (__u64)p.length << 32 | finding;
+OUT_OF_LINE __u32 judge_in_place(struct xdp_md *ctx)
+{
+	struct packet p = LINEAR_PART(ctx);
+
+	return judge(&p, active_policy());
+}
+
+OUT_OF_LINE __u32 copy_and_judge_usual(struct xdp_md *ctx, __u32 length)
+{
+	struct packet p;
+
+	return copy_head(&p, ctx, COPY_OF_XDP, length) ? judge_usual(&p, active_policy()) : UNREAD;
+}
+
+OUT_OF_LINE __u32 judge_copy(struct xdp_md *ctx, __u32 length)
+{
+	struct packet p;
+
+	return open_copy(&p, ctx, COPY_OF_XDP, length) ? judge(&p, active_policy()) : UNREAD;
+}
+
+/* Two calls side by side: one inside the other would need more stack than a program may have. */
+static __always_inline __u32 judge_split(struct xdp_md *ctx, __u32 length)
+{
+	__u32 finding = copy_and_judge_usual(ctx, length);
+
+	return likely(finding < UNUSUAL) ? finding : judge_copy(ctx, length);
 }
 
 OUT_OF_LINE int sample_frame(struct xdp_md *ctx, int verdict, __u32 finding, __u32 length)
 {
-	tell(ctx, (void *)(long)ctx->data, (void *)(long)ctx->data_end, length, verdict, finding, ctx->ingress_ifindex, HOOK_XDP);
+	tell(ctx, COPY_OF_XDP, length, verdict, finding, ctx->ingress_ifindex);
 	return 0;
 }
 
 static __always_inline int settle(struct xdp_md *ctx, enum slw_verdict verdict, __u32 finding, __u32 length, int action)
 {
-	__u64 nth = count(verdict == SLW_WOULD_DROP, finding, length);
+	__u64 nth = count(verdict == SLW_WOULD_DROP, finding, 1, length);
 
 	trace(verdict, finding);
-	if (unlikely(is_sampled(nth)))
+	if (unlikely(is_sampled(nth, 1)))
 		sample_frame(ctx, verdict, finding, length);
 	return action;
 }
 
 static __always_inline int pass(struct xdp_md *ctx, const struct slw_policy *policy, __u32 finding, __u32 length)
 {
-	count(SLW_COUNTED_DONE, finding, length);
+	count(SLW_COUNTED_DONE, finding, 1, length);
 	trace(SLW_PASS, finding);
 	if (unlikely(READ(policy->marks)) && is_marked(finding))
 		mark(ctx, finding, READ(policy->marks));
@@ -47,7 +67,7 @@ static __always_inline int pass(struct xdp_md *ctx, const struct slw_policy *pol
 
 static __always_inline int filter_frame(struct xdp_md *ctx, void *cpumap)
 {
-	struct packet p = {.cost = 1, .data = (void *)(long)ctx->data, .end = (void *)(long)ctx->data_end};
+	struct packet p = LINEAR_PART(ctx);
 	const struct slw_policy *policy;
 	__u32 finding;
 
@@ -59,11 +79,11 @@ static __always_inline int filter_frame(struct xdp_md *ctx, void *cpumap)
 	finding = judge_usual(&p, policy);
 	if (likely(!is_drop(finding)))
 		return pass(ctx, rules, finding, length);
-	if (unlikely(finding == UNUSUAL)) {
-		__u64 judged = judge_unusual(ctx);
+	if (unlikely(finding >= UNUSUAL)) {
+		__u32 whole = finding == UNMEASURED ? bpf_xdp_get_buff_len(ctx) : length;
 
-		finding = judged;
-		length = judged >> 32;
+		finding = whole == length ? judge_in_place(ctx) : judge_split(ctx, whole);
+		length = whole;
 		if (!is_drop(finding))
 			return pass(ctx, rules, finding, length);
 	}
@@ -93,31 +113,60 @@ ENTRY(slw_xdp_plain, "xdp", plain)
 ENTRY(slw_xdp_frags0, "xdp.frags", frags0)
 ENTRY(slw_xdp_plain0, "xdp", plain0)
 
+/*
+ * Copies, because pulling headers into the linear part would reallocate the buffer. The high half is the number of datagrams,
+ * if the rules have counted them.
+ */
+OUT_OF_LINE __u64 judge_copy_of_skb(struct __sk_buff *skb)
+{
+	struct packet p;
+	__u32 finding;
+
+	if (!copy_head(&p, skb, COPY_OF_SKB, skb->len))
+		return UNREAD;
+	finding = judge(&p, active_policy());
+	return (__u64)p.datagrams << 32 | finding;
+}
+
+OUT_OF_LINE __u32 judge_skb_in_place(struct __sk_buff *skb)
+{
+	struct packet p = LINEAR_PART(skb);
+
+	return judge(&p, active_policy());
+}
+
+OUT_OF_LINE int sample_skb(struct __sk_buff *skb, int verdict, __u32 finding)
+{
+	tell(skb, COPY_OF_SKB, skb->len, verdict, finding, skb->ifindex);
+	return 0;
+}
+
 /* The same rules where another program has the XDP slot. No quarantine: only XDP has cpumaps. */
 SEC("tc")
 int slw_tcx(struct __sk_buff *skb)
 {
-	__u64 mode = READ(slw_config.mode);
-	struct packet p = {.length = skb->len, .cost = 1};
+	__u64 mode = READ(slw_config.mode), nth;
+	const struct packet linear = LINEAR_PART(skb);
+	__u32 finding, packets = 1;
 	int verdict = SLW_PASS;
-	__u32 finding;
-	__u64 nth;
 
 	if (mode != SLW_MODE_OBSERVE && mode != SLW_MODE_ENFORCE)
 		return TCX_NEXT_VERDICT;
-	/* Drivers may leave as little as an Ethernet header in the linear part. */
-	if (skb->data_end - skb->data < SLW_PULL_BYTES && skb->data_end - skb->data < skb->len)
-		bpf_skb_pull_data(skb, skb->len < SLW_PULL_BYTES ? skb->len : SLW_PULL_BYTES);
-	p.data = (void *)(long)skb->data;
-	p.end = (void *)(long)skb->data_end;
-	finding = hide_from_verifier(judge(&p, active_policy(), HOOK_SKB));
+	if (!skb->gso_size && distance(linear.data, linear.end) == skb->len) {
+		finding = judge_skb_in_place(skb);
+	} else {
+		__u64 judged = judge_copy_of_skb(skb);
+
+		finding = judged;
+		/* A packet that a hypervisor has joined has a gso_size, but no gso_segs. */
+		packets = judged >> 32 ?: skb->gso_segs ?: 1;
+	}
 	if (is_drop(finding))
 		verdict = is_enforced(mode, finding) ? SLW_DROP : SLW_WOULD_DROP;
-	nth = count(verdict == SLW_WOULD_DROP, finding, p.length);
+	nth = count(verdict == SLW_WOULD_DROP, finding, packets, skb->len);
 	trace(verdict, finding);
-	if (is_drop(finding) && is_sampled(nth))
-		tell(skb, (void *)(long)skb->data, (void *)(long)skb->data_end, p.length, verdict, finding, skb->ifindex,
-		     HOOK_SKB);
+	if (is_drop(finding) && is_sampled(nth, packets))
+		sample_skb(skb, verdict, finding);
 	return verdict == SLW_DROP ? TCX_DROP_VERDICT : TCX_NEXT_VERDICT;
 }
 

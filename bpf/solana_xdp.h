@@ -275,7 +275,7 @@ struct slw_cidr_key {
 
 struct slw_cell {
 	__u64 packets;
-	__u64 bytes; /* whole frames; of what is not IP and spans several buffers, the first */
+	__u64 bytes; /* whole frames; the headers of a joined packet once */
 };
 
 /* slw_counters, per CPU: entry 0 what was done, entry 1 what would have been dropped. */
@@ -306,7 +306,7 @@ struct slw_event {
 	__u8 protocol;
 	__u8 reserved;
 	__u16 captured; /* bytes of frame[] that hold something */
-	__u32 length;	/* of the frame as it is counted: of several buffers the first, unless a header announced more */
+	__u32 length;	/* of the frame as it is counted */
 	__u32 reserved2;
 	__u8 frame[SLW_EVENT_BYTES];
 };

@@ -9,7 +9,7 @@ public enum OptionalFeatures
     /// <summary>Marks packets with metadata for later programs (bpf_xdp_adjust_meta).</summary>
     Metadata = 2,
 
-    /// <summary>Copies a part of the dropped packets to the agent (bpf_xdp_load_bytes, bpf_ringbuf_reserve).</summary>
+    /// <summary>Copies a part of the dropped packets to the agent (bpf_ringbuf_reserve).</summary>
     Samples = 4,
 
     /// <summary>Hands strangers that are over their limit to another CPU (bpf_redirect_map to a cpumap).</summary>

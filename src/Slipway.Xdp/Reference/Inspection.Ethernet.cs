@@ -7,6 +7,7 @@ internal sealed partial class Inspection
         TypeVlan = 0x8100,
         TypeServiceVlan = 0x88A8;
     private const int MostTags = 2;
+    private const int EthernetHeader = 14;
 
     /// <summary>Rules 1 and 2: the mode, and what lies under Ethernet and at most two VLAN tags.</summary>
     public Judgement Run()
@@ -16,16 +17,16 @@ internal sealed partial class Inspection
             return new Judgement(Verdict.Pass, PortRole.None, PeerClass.Unknown, Reason: null);
         }
 
-        if (!Is(Sees(0, 14), 0, "frame", $"{Length} bytes", $"at least 14"))
+        if (!Is(Length >= EthernetHeader, 0, "frame", $"{Length} bytes", $"at least 14"))
         {
             return Pass(Reason.NotIp);
         }
 
-        var at = 14;
+        var at = EthernetHeader;
         var type = ReadWord(12);
         for (var tags = 0; tags < MostTags && type is TypeVlan or TypeServiceVlan; tags++)
         {
-            if (!Is(Sees(at, 4), at, "VLAN tag", $"{Left(at)} bytes", $"at least 4"))
+            if (!Is(Left(at) >= 4, at, "VLAN tag", $"{Left(at)} bytes", $"at least 4"))
             {
                 return Pass(Reason.NotIp);
             }

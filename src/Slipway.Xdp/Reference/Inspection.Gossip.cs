@@ -21,11 +21,6 @@ internal sealed partial class Inspection
             return Reason.GossipSize;
         }
 
-        if (!Sees(at, 4))
-        {
-            return null;
-        }
-
         var tag = LittleDoubleWord(at);
         if (!Is(tag <= Pong, at, "gossip tag", $"{tag}", $"0 to {Pong}"))
         {
@@ -50,11 +45,6 @@ internal sealed partial class Inspection
             return Reason.GossipSize;
         }
 
-        if (!Sees(at + 36, 8))
-        {
-            return null;
-        }
-
         var count = LittleQuadWord(at + 36);
         if (!Is(count <= 17, at + 36, "values", $"{count}", $"at most 17"))
         {
@@ -73,11 +63,6 @@ internal sealed partial class Inspection
         if (!Is(length >= 180, at, "prune", $"{length} bytes", $"at least 180"))
         {
             return Reason.GossipSize;
-        }
-
-        if (!Sees(at + 68, 8))
-        {
-            return null;
         }
 
         var count = LittleQuadWord(at + 68);

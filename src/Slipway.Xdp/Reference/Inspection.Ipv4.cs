@@ -8,7 +8,7 @@ internal sealed partial class Inspection
     /// <summary>Rule 3.</summary>
     private Judgement Ipv4(int at)
     {
-        if (!Is(Sees(at, 20), at, "IPv4 header", $"{Left(at)} bytes", $"at least 20"))
+        if (!Is(Left(at) >= 20, at, "IPv4 header", $"{Left(at)} bytes", $"at least 20"))
         {
             return Pass(Reason.NotIp);
         }
@@ -34,13 +34,6 @@ internal sealed partial class Inspection
         if (!Is(version == 4, at, "IP version", $"{version}", $"4") || !Is(header >= 20, at, "header length", $"{header}", $"at least 20"))
         {
             return Drop(Reason.IpHeader);
-        }
-
-        if (hook == Hook.Tcx && total == 0)
-        {
-            // The kernel itself puts frames together that are longer than the field can say.
-            Note(at + 2, "total length", $"0: put together by the kernel");
-            return Pass(Reason.NotGuarded);
         }
 
         if (!Is(total >= header && total <= Left(at), at + 2, "total length", $"{total}", $"{header} (header) to {Left(at)} (frame)"))

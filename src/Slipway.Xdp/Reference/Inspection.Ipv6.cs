@@ -13,7 +13,7 @@ internal sealed partial class Inspection
     /// <summary>Rule 4.</summary>
     private Judgement Ipv6(int at)
     {
-        if (!Is(Sees(at, 40), at, "IPv6 header", $"{Left(at)} bytes", $"at least 40"))
+        if (!Is(Left(at) >= 40, at, "IPv6 header", $"{Left(at)} bytes", $"at least 40"))
         {
             return Pass(Reason.NotIp);
         }
@@ -63,11 +63,6 @@ internal sealed partial class Inspection
                 return Drop(Reason.Ipv6Chain);
             }
 
-            if (!Sees(at, needed))
-            {
-                return Hidden(at, Reason.NotGuarded);
-            }
-
             if (protocol == Fragment)
             {
                 if (
@@ -105,12 +100,5 @@ internal sealed partial class Inspection
         return Is(protocol is ProtocolTcp or ProtocolUdp, null, "protocol", $"{protocol}", $"6 (TCP) or 17 (UDP)")
             ? Ports(at, rest, protocol, destination, isFirstFragment)
             : Pass(Reason.NotGuarded);
-    }
-
-    /// <summary>Bytes of a frame in several buffers that the program cannot read.</summary>
-    private Judgement Hidden(int at, Reason reason)
-    {
-        Is(false, at, "readable part of the frame", $"{readable} bytes", $"more");
-        return Pass(reason);
     }
 }

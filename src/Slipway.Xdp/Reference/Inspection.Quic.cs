@@ -13,11 +13,6 @@ internal sealed partial class Inspection
             return Reason.QuicHeader;
         }
 
-        if (!Sees(at, 1))
-        {
-            return null;
-        }
-
         var first = Byte(at);
         if (!Is(first >= 0x80, at, "QUIC first byte", $"0x{first:X2}", $"a long header: a connection that begins"))
         {
@@ -29,7 +24,7 @@ internal sealed partial class Inspection
             return Reason.QuicHeader;
         }
 
-        return Sees(at + 1, 4) ? QuicVersion(at, length, first) : null;
+        return QuicVersion(at, length, first);
     }
 
     private Reason? QuicVersion(int at, int length, byte first)

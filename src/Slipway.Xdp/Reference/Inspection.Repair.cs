@@ -14,9 +14,7 @@ internal sealed partial class Inspection
             return Shred(at, length);
         }
 
-        return !Sees(at, 4) || Is(LittleDoubleWord(at) == 0, at, "repair ping", $"tag {LittleDoubleWord(at)}", $"0")
-            ? null
-            : Reason.RepairTag;
+        return Is(LittleDoubleWord(at) == 0, at, "repair ping", $"tag {LittleDoubleWord(at)}", $"0") ? null : Reason.RepairTag;
     }
 
     /// <summary>To the repair server. Layout: Agave, core/src/repair/serve_repair.rs.</summary>
@@ -25,11 +23,6 @@ internal sealed partial class Inspection
         if (!Is(length >= 4, at, "repair request", $"{length} bytes", $"at least 4"))
         {
             return Reason.RepairSize;
-        }
-
-        if (!Sees(at, 4))
-        {
-            return null;
         }
 
         var tag = LittleDoubleWord(at);
@@ -50,7 +43,7 @@ internal sealed partial class Inspection
             return Reason.RepairSize;
         }
 
-        var isChecked = tag >= FirstRepairRequest && tables.Identity.Span.ContainsAnyExcept((byte)0) && Sees(at + 100, 32);
+        var isChecked = tag >= FirstRepairRequest && tables.Identity.Span.ContainsAnyExcept((byte)0);
         return
             !isChecked
             || Is(

@@ -13,12 +13,6 @@ internal sealed partial class Inspection
             return Reason.ShredSize;
         }
 
-        // The program takes these fields together or not at all.
-        if (!Sees(at + 0x40, 0x4F - 0x40))
-        {
-            return null;
-        }
-
         var variant = Byte(at + 0x40);
         if (!Is(variant is >= 0x40 and <= 0xBF, at + 0x40, "shred variant", $"0x{variant:X2}", $"0x40 to 0xBF"))
         {

@@ -18,11 +18,6 @@ internal sealed partial class Inspection
             return Pass(Reason.NotGuarded);
         }
 
-        if (!Sees(at, 4))
-        {
-            return Hidden(at, Reason.NotGuarded);
-        }
-
         var port = (ushort)ReadWord(at + 2);
         var isTcp = protocol == ProtocolTcp;
         var role = (isTcp ? tables.TcpRoles : tables.UdpRoles).GetValueOrDefault(port);

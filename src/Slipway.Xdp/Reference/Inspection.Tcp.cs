@@ -15,11 +15,6 @@ internal sealed partial class Inspection
             return Drop(Reason.L4Length);
         }
 
-        if (!Sees(at, 20))
-        {
-            return Limits(cost: 1);
-        }
-
         var header = 4 * (Byte(at + 12) >> 4);
         if (!Is(header >= 20 && header <= rest, at + 12, "TCP data offset", $"{header}", $"20 to {rest}"))
         {

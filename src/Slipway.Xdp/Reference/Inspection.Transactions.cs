@@ -10,11 +10,6 @@ internal sealed partial class Inspection
             return Reason.Transaction;
         }
 
-        if (!Sees(at, 1))
-        {
-            return null;
-        }
-
         var signatures = Byte(at);
         if (!Is(signatures != 0, at, "signatures", $"{signatures}", $"at least 1"))
         {

@@ -17,11 +17,6 @@ internal sealed partial class Inspection
             return Drop(Reason.L4Length);
         }
 
-        if (!Sees(at, 8))
-        {
-            return Limits(cost: 1);
-        }
-
         var length = ReadWord(at + 4);
         if (!Is(length >= 8 && length <= rest, at + 4, "UDP length", $"{length}", $"8 to {rest}"))
         {

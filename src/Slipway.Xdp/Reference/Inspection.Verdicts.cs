@@ -54,6 +54,7 @@ internal sealed partial class Inspection
 
         var isQuarantine =
             hook == Hook.Xdp
+            && linear >= EthernetHeader
             && tables.QuarantineCpus.Count > 0
             && _peer.Group == PeerGroup.Unknown
             && reason is Reason.SourceLimit or Reason.ClassLimit

@@ -11,7 +11,7 @@ internal sealed partial class Inspection(
     FilterTables tables,
     Hook hook,
     ReadOnlyMemory<byte> frame,
-    int readable,
+    int linear,
     Buckets? buckets,
     uint tick,
     List<ExplainStep>? steps
@@ -29,9 +29,6 @@ internal sealed partial class Inspection(
 
     /// <summary>Bytes from an offset to the frame's end, as the headers may claim them.</summary>
     private int Left(int at) => Length - at;
-
-    /// <summary>Whether the program can read them: a frame of several buffers shows only its first.</summary>
-    private bool Sees(int at, int count) => at + count <= readable;
 
     private byte Byte(int at) => frame.Span[at];
 

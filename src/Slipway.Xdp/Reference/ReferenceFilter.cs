@@ -10,13 +10,13 @@ public sealed class ReferenceFilter(FilterTables tables, Hook hook = Hook.Xdp)
 {
     /// <summary>Evaluates a frame.</summary>
     /// <param name="frame">From the destination MAC on, without a check sequence.</param>
-    /// <param name="readable">How many of its bytes the program can read: all but in a frame of several buffers.</param>
+    /// <param name="readable">Bytes in its first buffer. Only the quarantine depends on that: it needs the Ethernet header there.</param>
     /// <param name="buckets">Rate limit state; null to leave limits out.</param>
     /// <param name="tick">The clock, in jiffies.</param>
     public Judgement Evaluate(ReadOnlyMemory<byte> frame, int readable, Buckets? buckets, uint tick) =>
         new Inspection(tables, hook, frame, readable, buckets, tick, steps: null).Run();
 
-    /// <summary>Evaluates a contiguous, fully readable frame.</summary>
+    /// <summary>Evaluates a frame that lies in one buffer.</summary>
     public Judgement Evaluate(ReadOnlyMemory<byte> frame, Buckets? buckets = null, uint tick = 0) =>
         Evaluate(frame, frame.Length, buckets, tick);
 

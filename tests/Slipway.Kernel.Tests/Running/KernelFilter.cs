@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Slipway.Kernel.Tests.Corpus;
 using Slipway.Kernel.Tests.Machine;
 using Slipway.Xdp;
 using Slipway.Xdp.Reference;
@@ -48,12 +49,11 @@ internal sealed unsafe class KernelFilter : IDisposable
     /// <summary>What the program made of a frame: its recorded verdict, which its return value must agree with.</summary>
     /// <param name="variant">Which entry.</param>
     /// <param name="frame">At least 14 bytes.</param>
-    /// <param name="linear">Bytes that the program can read; the rest goes to fragments. 0 is all of it.</param>
-    public Judgement Run(ProgramVariant variant, ReadOnlySpan<byte> frame, int linear = 0)
+    public Judgement Run(ProgramVariant variant, ReadOnlySpan<byte> frame, FrameLayout layout = default)
     {
         ref var last = ref _config.At(LastOffset);
         Volatile.Write(ref last, NothingCounted);
-        var returned = Run(_programs[variant], frame, linear);
+        var returned = Run(_programs[variant], frame, layout.ToContext(variant.Hook));
         var word = Volatile.Read(ref last);
         if (word == NothingCounted)
         {
@@ -78,7 +78,7 @@ internal sealed unsafe class KernelFilter : IDisposable
     /// <summary>The kernel's clock, as the program reads it.</summary>
     public uint Tick()
     {
-        Run(_beat, [], 0);
+        Run(_beat, [], []);
         return (uint)_config.At(HeartbeatOffset);
     }
 
@@ -141,26 +141,26 @@ internal sealed unsafe class KernelFilter : IDisposable
 
     private int Fd(string map) => NativeLibbpf.MapFd(NativeLibbpf.FindMap(_object, map));
 
-    private static uint Run(int program, ReadOnlySpan<byte> frame, int linear)
+    /// <summary>Runs any loaded program once, and gives its return value.</summary>
+    /// <param name="output">Gets the frame as the program left it.</param>
+    internal static uint Run(int program, ReadOnlySpan<byte> frame, ReadOnlySpan<byte> context, Span<byte> output = default)
     {
-        // struct xdp_md: data, data_end, data_meta, ...: data_end says how much of the frame is in the first buffer.
-        var context = stackalloc uint[6];
-        context[1] = (uint)linear;
         fixed (byte* bytes = frame)
+        fixed (byte* contextBytes = context)
+        fixed (byte* outputBytes = output)
         {
             var attributes = new TestRunAttributes
             {
                 Program = (uint)program,
                 InputSize = (uint)frame.Length,
                 Input = (ulong)bytes,
+                OutputSize = (uint)output.Length,
+                Output = (ulong)outputBytes,
+                ContextInputSize = (uint)context.Length,
+                ContextInput = (ulong)contextBytes,
             };
-            if (linear > 0)
-            {
-                (attributes.ContextInput, attributes.ContextInputSize) = ((ulong)context, 6 * sizeof(uint));
-            }
-
             var result = NativeLibbpf.Syscall(BpfCall, TestRun, &attributes, sizeof(TestRunAttributes));
-            Require(result == 0, $"running on {frame.Length} bytes, {linear} of them linear");
+            Require(result == 0, $"running on {frame.Length} bytes");
             return attributes.Returned;
         }
     }

@@ -1,3 +1,4 @@
+using Slipway.Kernel.Tests.Corpus;
 using Slipway.Kernel.Tests.Running;
 using Slipway.Xdp;
 using Slipway.Xdp.Reference;
@@ -21,8 +22,8 @@ internal sealed class Comparison(FilterTables tables) : IDisposable
     public Judgement Agree(ProgramVariant variant, ReadOnlyMemory<byte> frame, int linear, Func<string> where)
     {
         var filter = variant.Hook == Hook.Xdp ? _xdp : _tcx;
-        var expected = filter.Evaluate(frame, linear == 0 ? frame.Length : linear, _buckets, tick: 0);
-        var found = _kernel.Run(variant, frame.Span, linear);
+        var expected = filter.Evaluate(frame, _buckets, tick: 0);
+        var found = _kernel.Run(variant, frame.Span, linear == 0 ? default : new FrameLayout(linear));
         if (found != expected)
         {
             Assert.Fail(
@@ -36,8 +37,21 @@ internal sealed class Comparison(FilterTables tables) : IDisposable
             );
         }
 
-        Count(expected, frame.Length);
+        Count(expected, packets: 1, frame.Length);
         return expected;
+    }
+
+    /// <summary>The program must judge it as the reference judges what was on the wire. For tables without limits.</summary>
+    public void Agree(Arrival arrival)
+    {
+        var expected = arrival.Expect(_xdp);
+        var found = _kernel.Run(arrival.Hook == Hook.Xdp ? ProgramVariant.Frags : ProgramVariant.Tcx, arrival.Frame, arrival.Layout);
+        if (found != expected)
+        {
+            Assert.Fail($"{found} in the kernel, {expected} expected of {arrival}");
+        }
+
+        Count(expected, arrival.OnTheWire.Count, arrival.Frame.Length);
     }
 
     /// <summary>The program's counters hold what was judged since the beginning, packet for packet and byte for byte.</summary>
@@ -53,7 +67,7 @@ internal sealed class Comparison(FilterTables tables) : IDisposable
 
     public void Dispose() => _kernel.Dispose();
 
-    private void Count(Judgement judgement, int bytes)
+    private void Count(Judgement judgement, int packets, int bytes)
     {
         if (judgement.Reason is not { } reason)
         {
@@ -61,7 +75,7 @@ internal sealed class Comparison(FilterTables tables) : IDisposable
         }
 
         var cell = (judgement.Verdict == Verdict.WouldDrop ? 1 : 0, judgement.Role, reason, judgement.Group);
-        var (packets, sum) = _expected.GetValueOrDefault(cell);
-        _expected[cell] = (packets + 1, sum + (ulong)bytes);
+        var (counted, sum) = _expected.GetValueOrDefault(cell);
+        _expected[cell] = (counted + (ulong)packets, sum + (ulong)bytes);
     }
 }

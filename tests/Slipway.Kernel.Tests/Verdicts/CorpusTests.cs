@@ -30,7 +30,7 @@ public sealed class CorpusTests
             foreach (var variant in ProgramVariant.All.Where(variant => variant.Takes(sample.Frame)))
             {
                 var judgement = comparison.Agree(variant, sample.Frame, linear: 0, () => sample.Name);
-                if (judgement != sample.Expected && variant != ProgramVariant.Tcx)
+                if (judgement != sample.Expected)
                 {
                     Assert.Fail($"{sample.Name}: {judgement}, labelled {sample.Expected}");
                 }

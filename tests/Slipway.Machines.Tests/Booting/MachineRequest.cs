@@ -15,6 +15,9 @@ internal sealed record MachineRequest
     /// <summary>Added to the kernel's command line.</summary>
     public string KernelArguments { get; init; } = "";
 
+    /// <summary>Fills a folder that is laid over the machine's root.</summary>
+    public Action<string>? WriteFiles { get; init; }
+
     /// <summary>Attempts to boot: under emulation, Linux sometimes crashes or loses a timer.</summary>
     public int MostBoots { get; init; } = 3;
 }

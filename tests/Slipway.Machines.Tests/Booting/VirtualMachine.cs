@@ -34,6 +34,8 @@ internal sealed class VirtualMachine : IAsyncDisposable
             Network.Ip("link", "set", nic.Driver, "mtu", "9000", "txqueuelen", CableQueue.ToString(CultureInfo.InvariantCulture), "up");
         }
 
+        var files = Directory.CreateDirectory(Path.Combine(_folder, "files")).FullName;
+        request.WriteFiles?.Invoke(files);
         string[] size =
         [
             "-smp",
@@ -47,6 +49,8 @@ internal sealed class VirtualMachine : IAsyncDisposable
             request.Kernel,
             "--port",
             PortPath,
+            "--files",
+            files,
             "--append",
             request.KernelArguments,
             "--",

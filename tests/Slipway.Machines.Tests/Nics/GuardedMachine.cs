@@ -22,7 +22,13 @@ public abstract class GuardedMachine(string kernel) : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
-        _machine = await VirtualMachine.StartAsync(new MachineRequest { Kernel = kernel, Nics = Nics }, cancellationToken);
+        var request = new MachineRequest
+        {
+            Kernel = kernel,
+            Nics = Nics,
+            WriteFiles = GuestArrivals.WriteFiles,
+        };
+        _machine = await VirtualMachine.StartAsync(request, cancellationToken);
         await Machine.RunAsync($"cat >{TestNetworkConfig.StakePath} <<'END'\n{TestNetworkConfig.Stake}\nEND", cancellationToken);
         _report.Add(
             $"Linux {(await Machine.RunAsync("uname -r", cancellationToken)).Trim()}, NICs: "

@@ -162,13 +162,12 @@ public sealed class ReferenceFilterTests
     }
 
     [Fact]
-    public void Bytes_that_the_program_cannot_read_condemn_nobody()
+    public void Only_the_quarantine_depends_on_the_length_of_the_first_buffer()
     {
-        var filter = new ReferenceFilter(TestNetwork.Tables);
-        Assert.Equal(Reason.NotIp, filter.Evaluate(BadTag, readable: 33, buckets: null, tick: 0).Reason);
-        Assert.Equal(Reason.NotGuarded, filter.Evaluate(BadTag, readable: 37, buckets: null, tick: 0).Reason);
-        Assert.Equal(Reason.Accepted, filter.Evaluate(BadTag, readable: 45, buckets: null, tick: 0).Reason);
-        Assert.Equal(Reason.GossipTag, filter.Evaluate(BadTag, readable: 46, buckets: null, tick: 0).Reason);
+        var filter = new ReferenceFilter(TestNetwork.Tables with { Limits = Gossip(source: 0.5), QuarantineCpus = [1] });
+        Assert.Equal(Reason.GossipTag, filter.Evaluate(BadTag, readable: 0, buckets: null, tick: 0).Reason);
+        Assert.Equal(Verdict.Drop, filter.Evaluate(Ping, readable: 13, new Buckets(), tick: 0).Verdict);
+        Assert.Equal(Verdict.Quarantine, filter.Evaluate(Ping, readable: 14, new Buckets(), tick: 0).Verdict);
     }
 
     [Fact]
