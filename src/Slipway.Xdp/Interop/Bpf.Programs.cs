@@ -70,9 +70,17 @@ internal static unsafe partial class Bpf
     /// BPF_PROG_TEST_RUN. <paramref name="duration"/> is the mean of one run in whole nanoseconds, which is the only clock to trust
     /// here.
     /// </summary>
-    public static int TryTestRun(FileDescriptor program, ReadOnlySpan<byte> input, uint repeat, out uint returned, out uint duration)
+    public static int TryTestRun(
+        FileDescriptor program,
+        ReadOnlySpan<byte> input,
+        uint repeat,
+        out uint returned,
+        out uint duration,
+        ReadOnlySpan<byte> context = default
+    )
     {
         fixed (byte* bytes = input)
+        fixed (byte* contextBytes = context)
         {
             var attributes = new BpfAttributes.TestRun
             {
@@ -80,6 +88,8 @@ internal static unsafe partial class Bpf
                 DataSizeIn = (uint)input.Length,
                 DataIn = (ulong)bytes,
                 Repeat = repeat,
+                ContextSizeIn = (uint)context.Length,
+                ContextIn = (ulong)contextBytes,
             };
             var errno = TryCall(BpfCommand.ProgramTestRun, &attributes, sizeof(BpfAttributes.TestRun), out _);
             (returned, duration) = (attributes.Returned, attributes.Duration);

@@ -31,19 +31,19 @@ internal sealed unsafe class FloodedQueue : IDisposable
     private readonly byte[] _frame;
 
     /// <param name="programs">priority.bpf.c, loaded.</param>
-    /// <param name="isForged">The flood has 16 million sources, and not one.</param>
-    public FloodedQueue(VethPair wire, BpfObject programs, bool isForged)
+    public FloodedQueue(VethPair wire, BpfObject programs, FloodKind flood)
     {
         _wire = wire;
         using var map = programs.Map(".data.stream");
         _memory = MappedMemory.Map(map, sizeof(State));
-        Shared->Random = isForged ? 0xffffff : 0;
+        Shared->Sources = flood.Sources;
+        Shared->IsFragments = flood.IsFragments ? 1 : 0;
         _generator = new PacketGenerator(wire, programs, "send_mixed");
-        _frame = Frames.Udp(FilterUnderTest.Stakeholder, FilterUnderTest.Node, 5000, Packets.Gossip, Frames.Tagged(4, 132));
+        _frame = Frames.Udp(FilterUnderTest.Stakeholder, FilterUnderTest.Node, 5000, flood.Port, flood.Payload);
         Convert.FromHexString(wire.Nic.Mac.Replace(":", "", StringComparison.Ordinal)).CopyTo(_frame, 0);
         using var counter = programs.Program("count");
         _sink = wire.Node.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp));
-        _sink.Bind(new IPEndPoint(FilterUnderTest.Node, Packets.Gossip));
+        _sink.Bind(new IPEndPoint(FilterUnderTest.Node, flood.Port));
         _sink.SetRawSocketOption(1, AttachBpf, BitConverter.GetBytes(counter.Fd));
     }
 
@@ -115,7 +115,8 @@ internal sealed unsafe class FloodedQueue : IDisposable
         public long Number;
         public long StakedEvery;
         public long UnstakedEvery;
-        public long Random;
+        public long Sources;
+        public long IsFragments;
         public fixed uint Delays[3 * Tally.Steps];
     }
 }

@@ -13,6 +13,9 @@ internal static class PriorityBenchmark
     /// <summary>The flood is this many times what the unprotected node takes, which then loses half.</summary>
     private const double Overload = 2;
 
+    /// <summary>The ring's CPU also makes the packets. Near all that it can make, any filter's loss is that of the benchmark.</summary>
+    private const double ShareOfIdeal = 2.0 / 3;
+
     private static readonly (Protection Protection, string Name)[] s_rows =
     [
         (Protection.None, "no filter"),
@@ -26,12 +29,14 @@ internal static class PriorityBenchmark
     {
         var ring = new Option<int>("--ring") { Description = "packets that the queue's ring holds", DefaultValueFactory = _ => 4096 };
         var rounds = new Option<int>("--rounds") { Description = "of half a second, for each row", DefaultValueFactory = _ => 8 };
-        var command = new Command("priority", "loss and delay of staked and unstaked senders in a flood; as root") { ring, rounds };
-        command.SetAction(parsed => Run(parsed.GetValue(ring), parsed.GetValue(rounds)));
+        var floods = new Option<string[]>("--flood") { Description = "only this flood; may be repeated" };
+        floods.AcceptOnlyFromAmong([.. FloodKind.All.Select(flood => flood.Key)]);
+        var command = new Command("priority", "loss and delay of staked and unstaked senders in a flood; as root") { ring, rounds, floods };
+        command.SetAction(parsed => Run(parsed.GetValue(ring), parsed.GetValue(rounds), parsed.GetValue(floods) ?? []));
         return command;
     }
 
-    private static void Run(int ring, int rounds)
+    private static void Run(int ring, int rounds, string[] floods)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(ring, 2 * PacketGenerator.Batch);
         ArgumentOutOfRangeException.ThrowIfLessThan(rounds, 1);
@@ -41,13 +46,13 @@ internal static class PriorityBenchmark
         try
         {
             var (filter, senders) = (FilterUnderTest.Build(work.FullName), Tool.CompileBpf("Priority/priority.bpf.c", work.FullName));
-            foreach (var isForged in (bool[])[true, false])
+            foreach (var flood in FloodKind.All.Where(flood => floods.Length == 0 || floods.Contains(flood.Key)))
             {
                 using var programs = new BpfObject(senders);
-                using var node = new ProtectedNode(filter, programs);
-                using var queue = new FloodedQueue(node.Wire, programs, isForged);
+                using var node = new ProtectedNode(filter, programs, flood);
+                using var queue = new FloodedQueue(node.Wire, programs, flood);
                 Console.Out.WriteLine();
-                Measure(isForged ? "16 M sources" : "one source", node, queue, ring, rounds).Write(Console.Out);
+                Measure(flood.Name, node, queue, ring, rounds).Write(Console.Out);
             }
         }
         finally
@@ -62,7 +67,9 @@ internal static class PriorityBenchmark
         node.Protect(Protection.Filter);
         queue.Flood(CalmPerSecond, ring, new Tallies());
         node.Protect(Protection.None);
-        var perSecond = FindStrength(queue, ring);
+        var unprotected = FindCapacity(queue, ring, rounds: 9);
+        node.Protect(Protection.Ideal);
+        var perSecond = (int)Math.Min(Overload * unprotected, ShareOfIdeal * FindCapacity(queue, ring, rounds: 5)) / 1000 * 1000;
         var rows = s_rows.Select(row => (row.Protection, row.Name, Tallies: new Tallies())).ToList();
         for (var round = 0; round < rounds; round++)
         {
@@ -88,16 +95,16 @@ internal static class PriorityBenchmark
     }
 
     /// <summary>Raises the flood until it settles. These rounds also fill the table of connections, which costs more when full.</summary>
-    private static int FindStrength(FloodedQueue queue, int ring)
+    private static double FindCapacity(FloodedQueue queue, int ring, int rounds)
     {
         List<int> strengths = [10 * CalmPerSecond];
-        while (strengths.Count < 10)
+        while (strengths.Count <= rounds)
         {
             var tallies = new Tallies();
             queue.Flood(strengths[^1], ring, tallies);
-            strengths.Add(Math.Max(CalmPerSecond, (int)(Overload * strengths[^1] * (1 - tallies.Flood.Loss)) / 1000 * 1000));
+            strengths.Add(Math.Max(CalmPerSecond, (int)(Overload * strengths[^1] * (1 - tallies.Staked.Loss)) / 1000 * 1000));
         }
 
-        return strengths.TakeLast(3).Max();
+        return strengths.TakeLast(3).Max() / Overload;
     }
 }

@@ -20,7 +20,7 @@ internal enum Protection
     Ideal,
 }
 
-/// <summary>This node tracks connections, as every Kubernetes node does, and guards its gossip port by the agent's defaults.</summary>
+/// <summary>This node tracks connections, as every Kubernetes node does, and guards its ports by the agent's defaults.</summary>
 internal sealed class ProtectedNode : IDisposable
 {
     private const uint DriverMode = 4; // XDP_FLAGS_DRV_MODE
@@ -34,21 +34,24 @@ internal sealed class ProtectedNode : IDisposable
         IsCurrent = true,
     };
 
+    private readonly ushort _port;
+    private readonly PortRole _role;
     private readonly XdpFilter _filter;
     private readonly FileDescriptor _link;
     private readonly FileDescriptor _ideal;
     private FileDescriptor _attached;
 
-    public ProtectedNode(string filterObject, BpfObject programs)
+    public ProtectedNode(string filterObject, BpfObject programs, FloodKind flood)
     {
+        (_port, _role) = (flood.Port, flood.Port == Packets.Gossip ? PortRole.Gossip : PortRole.TpuQuic);
         Wire.Node.Ip("route", "add", "default", "via", $"{FilterUnderTest.Stakeholder}");
         Nft("add table ip node");
         Nft("add chain ip node in { type filter hook input priority filter; ct state established,related accept; }");
         Nft("add chain ip node early { type filter hook prerouting priority raw; }");
         Nft("add set ip node sources { type ipv4_addr; size 65536; flags dynamic; timeout 10s; }");
         _filter = XdpFilter.Load(FilterObject.FromFile(filterObject), [ProgramVariant.Frags], FilterSizes.Default);
-        _filter.SetPorts(new PortRoles { Udp = new Dictionary<ushort, PortRole> { [Packets.Gossip] = PortRole.Gossip } });
-        _filter.SetPeers([Peer.At(FilterUnderTest.Stakeholder, PeerClass.Staked)]);
+        _filter.SetPorts(new PortRoles { Udp = new Dictionary<ushort, PortRole> { [_port] = _role } });
+        _filter.SetPeers(flood.StakedSources.Append(FilterUnderTest.Stakeholder).Select(address => Peer.At(address, PeerClass.Staked)));
         (_attached, _ideal) = (_filter.Program(ProgramVariant.Frags), programs.Program("ideal"));
         var nic = (uint)Wire.Nic.Index;
         _link = Wire.Node.Inside(() =>
@@ -77,9 +80,9 @@ internal sealed class ProtectedNode : IDisposable
         Nft("flush chain ip node early");
         if (protection == Protection.Nft)
         {
-            var limit = plan.Limits.Single(limit => limit is { Role: PortRole.Gossip, Group: PeerGroup.Unknown });
+            var limit = plan.Limits.Single(limit => limit.Role == _role && limit.Group == PeerGroup.Unknown);
             Nft(
-                $"add rule ip node early ip saddr != {FilterUnderTest.Stakeholder} udp dport {Packets.Gossip} update @sources "
+                $"add rule ip node early ip saddr != {FilterUnderTest.Stakeholder} udp dport {_port} update @sources "
                     + $"{{ ip saddr limit rate over {limit.SourceRate}/second burst {limit.SourceBurst} packets }} drop"
             );
         }

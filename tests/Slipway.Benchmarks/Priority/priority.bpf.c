@@ -20,7 +20,8 @@ struct stream {
 	__u64 number;	/* of the next packet */
 	__u64 staked_every;
 	__u64 unstaked_every;
-	__u64 random;		      /* bits of the flood's source that vary */
+	__u64 sources;		      /* of the flood */
+	__u64 is_fragments;
 	__u32 delays[SENDERS][STEPS]; /* packets by their delay; the last step holds all that is longer */
 } stream SEC(".data.stream");
 
@@ -41,7 +42,9 @@ int send_mixed(struct xdp_md *ctx)
 		ip->saddr = bpf_htonl(0x0c000001);
 	} else {
 		note->sender = FLOOD;
-		ip->saddr = bpf_htonl(0x0b000001 ^ (bpf_get_prandom_u32() & stream.random));
+		ip->saddr = bpf_htonl(0x0b000000 + (bpf_get_prandom_u32() * stream.sources >> 32));
+		if (stream.is_fragments)
+			ip->frag_off = bpf_htons(1480 / 8);
 	}
 	return finish(ctx);
 }

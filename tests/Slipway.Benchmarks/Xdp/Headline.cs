@@ -17,7 +17,7 @@ internal static class Headline
                 .. new[] { contenders.Drop, contenders.AllFeatures, contenders.UdpOnly }
                     .Select(program => contenders.InTurn(program, frags: false, scattered))
                     .Concat(filters.Select(filter => contenders.InTurn(filter.Frags, frags: true, scattered)))
-                    .Select(program => (program, Packets.FromStakeholder)),
+                    .Select(program => new TimedCase("", program, Packets.FromStakeholder)),
             ]);
             var ours = found[^Loads..].Order().ToList();
             var title = scattered ? "3,000 scattered stakeholders" : "3,000 stakeholders in turn";

@@ -1,5 +1,3 @@
-using Slipway.Xdp.Interop;
-
 namespace Slipway.Benchmarks.Xdp;
 
 /// <summary>The cost of the programs alone, on packets that are in the cache.</summary>
@@ -8,43 +6,64 @@ internal sealed class InProgram(Contenders contenders, FilterUnderTest filter)
     public IReadOnlyList<XdpRow> Measure()
     {
         var (drop, all, udp, frags) = (contenders.Drop, contenders.AllFeatures, contenders.UdpOnly, filter.Frags);
-        var cases = new List<(string Name, FileDescriptor Program, byte[] Frame)>
+        List<TimedCase> cases =
+        [
+            new("bare XDP_DROP", drop, Packets.FromStakeholder),
+            new("bare XDP_PASS", contenders.Pass, Packets.FromStakeholder),
+            new("a hundred instructions", contenders.Hundred, Packets.FromStakeholder),
+            new("xdp-filter, all features", all, Packets.FromStakeholder),
+            new("xdp-filter, UDP only", udp, Packets.FromStakeholder),
+            .. LinearCases(filter),
+            .. SplitCases("nothing linear", linear: 0),
+            .. SplitCases("42 bytes linear", linear: 42),
+        ];
+        var forged = new List<TimedCase>
         {
-            ("bare XDP_DROP", drop, Packets.FromStakeholder),
-            ("bare XDP_PASS", contenders.Pass, Packets.FromStakeholder),
-            ("a hundred instructions", contenders.Hundred, Packets.FromStakeholder),
-            ("xdp-filter, all features", all, Packets.FromStakeholder),
-            ("xdp-filter, UDP only", udp, Packets.FromStakeholder),
-            ("ours: one stakeholder's gossip, with caps", frags, Packets.FromStakeholder),
-            ("ours: the same, without frags", filter.Plain, Packets.FromStakeholder),
-            ("ours: the same in a VLAN", frags, Packets.Tagged),
-            ("ours: the same by IPv6", frags, Packets.Ipv6Stakeholder),
-            ("ours: the same by IPv6 in a VLAN", frags, Packets.TaggedIpv6),
-            ("ours: stakeholder over its limit, dropped", frags, Packets.Vote),
-            ("ours: malformed gossip, dropped", frags, Packets.Malformed),
-            ("ours: another port", frags, Packets.OtherPort),
-            ("ours: another host", frags, Packets.OtherHost),
-            ("ours: stranger over its limit, dropped", frags, Packets.FromStranger),
-            ("ours: stranger's shred within limits", frags, Packets.Shred),
-            ("ours: RPC SYN over its limit, dropped", frags, Packets.Syn),
-            ("ours: IPv6 stranger over its limit, dropped", frags, Packets.Ipv6),
+            new("16 M sources: bare XDP_DROP", contenders.Forged(drop, frags: false), Packets.FromStranger),
+            new("16 M sources: xdp-filter, all features", contenders.Forged(all, frags: false), Packets.FromStranger),
+            new("16 M sources: ours", contenders.Forged(frags, frags: true), Packets.FromStranger),
         };
-        var forged = new List<(string Name, FileDescriptor Program, byte[] Frame)>
-        {
-            ("16 M sources: bare XDP_DROP", contenders.Forged(drop, frags: false), Packets.FromStranger),
-            ("16 M sources: xdp-filter, all features", contenders.Forged(all, frags: false), Packets.FromStranger),
-            ("16 M sources: ours", contenders.Forged(frags, frags: true), Packets.FromStranger),
-        };
-        var found = Stopwatches.Run([.. cases.Concat(forged).Select(one => (one.Program, one.Frame))]);
+        var found = Stopwatches.Run([.. cases, .. forged]);
         return [.. Rows(cases, found, 0, 3), .. Rows(forged, found[^forged.Count..], 0, 1)];
     }
 
-    private static IEnumerable<XdpRow> Rows(
-        List<(string Name, FileDescriptor Program, byte[] Frame)> cases,
-        double[] found,
-        int bare,
-        int other
-    ) =>
+    /// <summary>Times linear frames in this build and another by turns. The ratio is of their whole times.</summary>
+    public IReadOnlyList<XdpRow> Compare(FilterUnderTest other)
+    {
+        var pairs = LinearCases(filter).Zip(LinearCases(other), (ours, theirs) => new[] { ours, theirs }).ToList();
+        var found = Stopwatches.Run([new("", contenders.Drop, Packets.FromStakeholder), .. pairs.SelectMany(pair => pair)]);
+        return [.. pairs.Zip(found.Skip(1).Chunk(2), (pair, ns) => Row(pair[0].Name, ns[0], ns[1]))];
+
+        XdpRow Row(string name, double ours, double theirs) => new($"compared, {name}", ours, ours - found[0], ours / theirs);
+    }
+
+    private static TimedCase[] LinearCases(FilterUnderTest build) =>
+        [
+            new("ours: one stakeholder's gossip, with caps", build.Frags, Packets.FromStakeholder),
+            new("ours: the same, without frags", build.Plain, Packets.FromStakeholder),
+            new("ours: the same in a VLAN", build.Frags, Packets.Tagged),
+            new("ours: the same by IPv6", build.Frags, Packets.Ipv6Stakeholder),
+            new("ours: the same by IPv6 in a VLAN", build.Frags, Packets.TaggedIpv6),
+            new("ours: stakeholder over its limit, dropped", build.Frags, Packets.Vote),
+            new("ours: malformed gossip, dropped", build.Frags, Packets.Malformed),
+            new("ours: another port", build.Frags, Packets.OtherPort),
+            new("ours: another host", build.Frags, Packets.OtherHost),
+            new("ours: stranger over its limit, dropped", build.Frags, Packets.FromStranger),
+            new("ours: stranger's shred within limits", build.Frags, Packets.Shred),
+            new("ours: RPC SYN over its limit, dropped", build.Frags, Packets.Syn),
+            new("ours: IPv6 stranger over its limit, dropped", build.Frags, Packets.Ipv6),
+        ];
+
+    /// <summary>At MTU 9000, mlx5 leaves nothing in the linear part, and bnxt_en the headers.</summary>
+    private TimedCase[] SplitCases(string layout, int linear) =>
+        [
+            new($"ours, {layout}: one stakeholder's gossip", filter.Frags, Packets.FromStakeholder, linear),
+            new($"ours, {layout}: stranger over its limit", filter.Frags, Packets.FromStranger, linear),
+            new($"ours, {layout}: stranger's shred", filter.Frags, Packets.Shred, linear),
+            new($"ours, {layout}: RPC SYN over its limit", filter.Frags, Packets.Syn, linear),
+        ];
+
+    private static IEnumerable<XdpRow> Rows(List<TimedCase> cases, double[] found, int bare, int other) =>
         cases.Select(
             (one, at) =>
                 new XdpRow(

@@ -10,6 +10,7 @@ internal static class Packets
     public const ushort Gossip = 8001;
     public const ushort Shreds = 8002;
     public const ushort Votes = 8004;
+    public const ushort Transactions = 8009;
     public const ushort Rpc = 8899;
 
     private static readonly IPAddress s_stranger = IPAddress.Parse("203.0.113.7");

@@ -3,6 +3,10 @@ using Libc = Slipway.Kernel.Tests.Machine.Libc;
 
 namespace Slipway.Benchmarks.Xdp;
 
+/// <summary>A program and the frame that it is timed on.</summary>
+/// <param name="Linear">Bytes of the frame in its first buffer; null for all.</param>
+internal sealed record TimedCase(string Name, FileDescriptor Program, byte[] Frame, int? Linear = null);
+
 /// <summary>
 /// BPF_PROG_TEST_RUN in rounds: everything that is compared has its turn in each, so that what else the machine does falls on all
 /// alike. The faster half of the rounds counts.
@@ -13,7 +17,7 @@ internal static class Stopwatches
     private const uint Repeat = 200_000;
 
     /// <summary>Nanoseconds a packet, in the order of the cases.</summary>
-    public static double[] Run(IReadOnlyList<(FileDescriptor Program, byte[] Frame)> cases)
+    public static double[] Run(IReadOnlyList<TimedCase> cases)
     {
         var found = cases.Select(_ => new List<double>()).ToList();
         OnOneCpu(0, () =>
@@ -22,7 +26,7 @@ internal static class Stopwatches
             {
                 for (var at = 0; at < cases.Count; at++)
                 {
-                    found[at].Add(Once(cases[at].Program, cases[at].Frame, Repeat));
+                    found[at].Add(Once(cases[at].Program, cases[at].Frame, Repeat, cases[at].Linear));
                 }
             }
         });
@@ -99,9 +103,11 @@ internal static class Stopwatches
         }
     }
 
-    public static double Once(FileDescriptor program, byte[] frame, uint repeat)
+    public static double Once(FileDescriptor program, byte[] frame, uint repeat, int? linear = null)
     {
-        var errno = Bpf.TryTestRun(program, frame, repeat, out _, out var duration);
+        // struct xdp_md as far as data_end
+        byte[] context = linear is { } end ? [0, 0, 0, 0, .. BitConverter.GetBytes(end)] : [];
+        var errno = Bpf.TryTestRun(program, frame, repeat, out _, out var duration, context);
         return errno == 0
             ? duration
             : throw new InvalidOperationException($"a program could not be run on {frame.Length} bytes: errno {errno}");

@@ -9,13 +9,14 @@ internal static class XdpBenchmark
     public static Command Command()
     {
         var format = Figures.Format();
-        var command = new Command("xdp", "nanoseconds a packet of the filter, xdp-filter, nft and iptables; as root") { format };
+        var against = new Option<string>("--against") { Description = "another solana_xdp.bpf.o, to compare linear frames with" };
+        var command = new Command("xdp", "nanoseconds a packet of the filter, xdp-filter, nft and iptables; as root") { format, against };
         command.SetAction(parsed =>
         {
             var folder = Directory.CreateTempSubdirectory("slipway-xdp-");
             try
             {
-                Measure(folder.FullName, parsed.GetValue(format) == "json");
+                Measure(folder.FullName, parsed.GetValue(format) == "json", parsed.GetValue(against));
             }
             finally
             {
@@ -25,7 +26,7 @@ internal static class XdpBenchmark
         return command;
     }
 
-    private static void Measure(string folder, bool asJson)
+    private static void Measure(string folder, bool asJson, string? against)
     {
         Kernel.Tests.Machine.Root.Require();
         using var contenders = new Contenders(folder);
@@ -37,11 +38,18 @@ internal static class XdpBenchmark
             .. Headline.Measure(contenders, built, scattered: true),
             .. new InProgram(contenders, filter).Measure(),
         ];
+        using var other = against is null ? null : new FilterUnderTest(against, Headline.Stakeholders(scattered: false));
+        var compared = other is null ? [] : new InProgram(contenders, filter).Compare(other);
         if (!asJson)
         {
             // At once, because the rest needs more tools and may fail.
             Console.Out.WriteLine(Machine.This());
             Write("program alone", "/ xdp-filter", inProgram);
+            if (other is not null)
+            {
+                Console.Out.WriteLine();
+                Write("beside another build", "/ other", compared);
+            }
         }
 
         var stakeholder = Stopwatches.Together(filter.Frags, Packets.FromStakeholder);
@@ -49,7 +57,7 @@ internal static class XdpBenchmark
         var (oneSource, manySources) = new OnTheWire(contenders, filter).Measure();
         if (asJson)
         {
-            Figures.WriteJson("xdp", [.. inProgram, .. oneSource, .. manySources]);
+            Figures.WriteJson("xdp", [.. inProgram, .. oneSource, .. manySources, .. compared]);
             return;
         }
 

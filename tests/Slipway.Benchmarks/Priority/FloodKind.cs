@@ -1,0 +1,38 @@
+using System.Net;
+using Slipway.Benchmarks.Xdp;
+using Slipway.Kernel.Tests.Machine;
+
+namespace Slipway.Benchmarks.Priority;
+
+/// <summary>A flood. The honest senders send the same payload to the same port, so that content tells nothing.</summary>
+/// <param name="Key">Its name on the command line.</param>
+/// <param name="Sources">How many addresses it comes from, at random.</param>
+internal sealed record FloodKind(string Key, string Name, int Sources)
+{
+    private const int Countless = 1 << 24;
+    private const uint ShortHeader = 0x40;
+
+    public static IReadOnlyList<FloodKind> All { get; } =
+    [
+        new("forged", "16 M sources", Countless),
+        new("one", "one source", 1),
+        new("quic", "QUIC of 16 M sources", Countless) { Port = Packets.Transactions, Payload = Frames.Tagged(ShortHeader, 132) },
+        new("fragments", "fragments of 16 M sources", Countless) { IsFragments = true },
+        new("staked-1", "1 forged staked address", 1) { IsStaked = true },
+        new("staked-10", "10 forged staked addresses", 10) { IsStaked = true },
+        new("staked-1000", "1,000 forged staked addresses", 1000) { IsStaked = true },
+    ];
+
+    public ushort Port { get; private init; } = Packets.Gossip;
+
+    public byte[] Payload { get; private init; } = Frames.Tagged(4, 132);
+
+    /// <summary>Its packets are later fragments of datagrams that never complete.</summary>
+    public bool IsFragments { get; private init; }
+
+    /// <summary>Those of its sources that have stake, as send_mixed of priority.bpf.c makes them.</summary>
+    public IEnumerable<IPAddress> StakedSources =>
+        Enumerable.Range(0, IsStaked ? Sources : 0).Select(number => new IPAddress([11, 0, (byte)(number >> 8), (byte)number]));
+
+    private bool IsStaked { get; init; }
+}
