@@ -1,6 +1,6 @@
 # A mainnet validator with a spare and the Jupiter API, on five machines at one switch that carries jumbo frames. './run' builds it.
 # Cilium replaces kube-proxy, routes natively and answers by DSR. Hubble, with relay and UI, needs no key.
-# The addresses are those of a private network. datacenter.yaml shows how to add the public link that a real validator needs.
+# The network is private, and your router routes one public address to each worker. datacenter.yaml has public links instead.
 # Take addresses, identities, serial numbers and fingerprints from 'slipway init'.
 name: solana
 endpoint: https://10.0.0.10:6443
@@ -19,7 +19,6 @@ policies:
   gossip: 8000-8030
 xdp:
   mode: enforce
-  quarantine: true # some of the packets beyond strangers' limits pass, by way of the housekeeping CPUs
   stake: {rpc: "http://127.0.0.1:8899"}
 
 profiles:
@@ -43,6 +42,7 @@ validators:
     cluster: mainnet
     voteAccount: YourVoteAccount1111111111111111111111111111
     nodes: [worker1, worker2]
+    nodeArguments: {worker1: --bind-address 203.0.113.21, worker2: --bind-address 203.0.113.22}
     knownValidators: # Anza's list
       - 7Np41oeYqPefeNQEHSv1UDhYrehxin3NStELsSKCT4K2
       - GdnSyH3YtwcxFvQrVVJMm1JhTS4QVX7MFsX56uJLUfiZ
@@ -82,7 +82,7 @@ nodes:
     disks:
       ledger: {serial: 7170A0B10003}
       accounts: {serial: 7170A0B20003}
-    interface: {name: enp1s0f0np0, addresses: [10.0.0.21/24], gateway: 10.0.0.1}
+    interface: {name: enp1s0f0np0, addresses: [10.0.0.21/24, 203.0.113.21/32], gateway: 10.0.0.1}
   - name: worker2
     address: 10.0.0.22
     role: worker
@@ -92,7 +92,7 @@ nodes:
     disks:
       ledger: {serial: 7170A0B10004}
       accounts: {serial: 7170A0B20004}
-    interface: {name: enp1s0f0np0, addresses: [10.0.0.22/24], gateway: 10.0.0.1}
+    interface: {name: enp1s0f0np0, addresses: [10.0.0.22/24, 203.0.113.22/32], gateway: 10.0.0.1}
 
 patches:
   # Talos creates Jupiter's objects together with the cluster. Change them with kubectl afterwards.

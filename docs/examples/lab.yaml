@@ -1,14 +1,14 @@
-# Two machines on one network with DHCP: a control plane, and a validator that follows testnet without voting.
+# Two machines on one public network with DHCP: a control plane, and a validator that follows testnet without voting.
 # Policies stay in audit mode and the packet filter is off, so 'slipway up' needs no installer of your own.
 # Take addresses, serial numbers and the fingerprint from 'slipway init'.
 name: lab
-endpoint: https://10.0.0.11:6443
+endpoint: https://203.0.113.11:6443
 allowSingleEndpoint: true
 talos: {version: v1.13.14}
 kubernetes: {version: v1.36.4}
 cilium: {version: v1.20.1, masquerade: ebpf, hostRouting: auto}
 network:
-  operatorCIDRs: [10.0.0.0/24]
+  operatorCIDRs: [192.0.2.0/24]
   mtu: 1500
 policies:
   gossip: 8000-8030
@@ -20,12 +20,12 @@ profiles:
 
 nodes:
   - name: cp1
-    address: 10.0.0.11
+    address: 203.0.113.11
     role: controlplane
     install: {serial: S64GNE0R0000}
     maintenanceFingerprint: mwDcmX4IihcccG1FnLkYSrSL4y31bJ7GEOMJAzmsnEE=
   - name: worker1
-    address: 10.0.0.21
+    address: 203.0.113.21
     role: worker
     profile: validator-32
     install: {serial: S64GNE0R0003}

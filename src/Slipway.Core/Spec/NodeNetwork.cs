@@ -86,6 +86,11 @@ internal sealed class NodeNetwork
 
     public NetworkLink? LinkWith(IPAddress address) => Links.FirstOrDefault(link => link.Addresses.Any(own => own.Address.Equals(address)));
 
+    /// <summary>The MTU that the config gives a link; null when it gives none. The members of a bond get that of the bond.</summary>
+    public int? MtuOf(string name) =>
+        Links.FirstOrDefault(link => link.Kind == LinkKind.Bond && link.Lower.Contains(name))?.Mtu
+        ?? Links.FirstOrDefault(link => link.Name == name)?.Mtu;
+
     /// <summary>The known route with the longest prefix. Its gateway is null when the address is on the link.</summary>
     public (NetworkLink Link, IPAddress? Gateway)? RouteTo(IPAddress other) =>
         Links

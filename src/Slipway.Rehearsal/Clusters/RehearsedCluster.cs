@@ -250,7 +250,10 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
                     Version = version,
                     IsNewMachine = isNew,
                     ContainerProblem = () => node.Active is { } active ? ContainerLimits.Problem(active) : null,
-                    PodProblem = pod => node.Active is { } active ? PodRequirements.Problem(active, node.Info.Hardware, pod) : null,
+                    PodProblem = pod =>
+                        node.Active is { } active
+                            ? PodRequirements.Problem(active, node.Info.Hardware, pod) ?? node.StartPrograms(pod)
+                            : null,
                     Cpus = node.Info.Hardware.Threads,
                     ReservedCpus = config.ReservedCpus.Count,
                     MemoryMiB = node.Info.Hardware.MemoryMiB,

@@ -16,6 +16,9 @@ namespace Slipway.Rehearsal.Commands;
 /// <summary>This is what 'rehearse --verify' sees after the run: the report of 'verify', the validators, and Jupiter's workloads.</summary>
 internal sealed record RehearsedProof(EvidenceReport Evidence, IReadOnlyList<ValidatorReport> Validators, IReadOnlyList<Workload> Jupiter)
 {
+    /// <summary>These are the validators' nodes by the driver and MTU that they report.</summary>
+    private IReadOnlyList<IGrouping<string, string>> Nics { get; init; } = [];
+
     /// <summary>Makes up the Secrets and other objects that validators wait for. Any content starts a simulated one.</summary>
     public static IEnumerable<Manifest> CreateSources(ClusterSpec spec) =>
         [
@@ -35,10 +38,24 @@ internal sealed record RehearsedProof(EvidenceReport Evidence, IReadOnlyList<Val
             await EvidenceGatherer.GatherAsync(run, _ => Task.FromResult<byte[]>([]), suite: null, cancellationToken),
             await ValidatorSurvey.AskAsync(run, run.Wanted.Spec.Nodes, cancellationToken),
             await run.Kubernetes.WorkloadsAsync(run.Wanted.Spec.Policies.JupiterNamespace, cancellationToken)
-        );
+        )
+        {
+            Nics =
+            [
+                .. from node in ValidatorNodes.Find(run.Wanted.Spec)
+                from link in run.Facts.Nodes.GetValueOrDefault(node.Name)?.Links ?? []
+                where link is { IsPhysical: true, Up: true }
+                group node.Name by $"{link.Driver} at MTU {link.Mtu}",
+            ],
+        };
 
     public void Write(IAnsiConsole console)
     {
+        foreach (var nodes in Nics)
+        {
+            console.Line($"The NICs of {string.Join(", ", nodes.Distinct())}: {nodes.Key}");
+        }
+
         foreach (var validator in Validators.Where(validator => validator.State != ValidatorState.Absent))
         {
             console.Line($"The {validator.Role ?? "validator"} on {validator.Node}: {validator.Detail}");

@@ -58,6 +58,7 @@ internal static class SysFiles
         var all = string.Create(CultureInfo.InvariantCulture, $"0-{threads - 1}\n");
         files["/sys/devices/system/cpu/online"] = all;
         files["/sys/devices/system/cpu/present"] = all;
+        files["/sys/devices/system/cpu/possible"] = all;
         files["/sys/devices/system/cpu/isolated"] = IsolatedBy(Argument(node, "isolcpus")) + "\n";
         files["/sys/devices/virtual/workqueue/cpumask"] = new string('f', threads / 4) + "\n";
         var governor = Argument(node, "cpufreq.default_governor") ?? "schedutil";

@@ -11,8 +11,11 @@ internal sealed record MachineKind(string Name, string? Node = null)
             ["raid"] = WithMirroredLinux,
             ["data-raid"] = WithStripedDataDisks,
             ["lvm"] = WithLvmDataDisks,
-            ["ice"] = machine => WithDriver(machine, "ice", "intel-ice-firmware"),
-            ["bnx2x"] = machine => WithDriver(machine, "bnx2x", "bnx2-bnx2x"),
+            ["ice"] = machine => WithDriver(machine, "ice"),
+            ["bnx2x"] = machine => WithDriver(machine, "bnx2x"),
+            ["bnxt"] = machine => WithDriver(machine, "bnxt_en"),
+            ["ixgbe"] = machine => WithDriver(machine, "ixgbe"),
+            ["cpus192"] = machine => machine with { Processor = "AMD EPYC 9654 96-Core Processor", Cores = 96, Threads = 192 },
             ["numa4"] = machine => machine with { NumaNodes = 4 },
             ["secure-boot"] = machine => machine with { SecureBoot = true },
             ["no-iommu"] = machine => machine with { HasIommu = false },
@@ -58,10 +61,9 @@ internal sealed record MachineKind(string Name, string? Node = null)
             Disks = [.. machine.Disks.Select((disk, index) => index is 1 or 2 ? disk with { OldSignature = "lvm2-pv" } : disk)],
         };
 
-    private static NodeHardware WithDriver(NodeHardware machine, string driver, string firmware) =>
+    private static NodeHardware WithDriver(NodeHardware machine, string driver) =>
         machine with
         {
             Links = [.. machine.Links.Select(link => link with { Driver = driver })],
-            NicFirmware = firmware,
         };
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Slipway.Core.Doctor;
 using Slipway.Core.Observing;
 
 namespace Slipway.Rehearsal.Hardware;
@@ -36,7 +37,7 @@ internal sealed record NodeHardware
     public int NumaNodes { get; init; } = 1;
 
     /// <summary>The extension that the NICs' driver needs; null for none.</summary>
-    public string? NicFirmware { get; init; }
+    public string? NicFirmware => NicDriver.Find(Links[0].Driver)?.Extensions is [.., var name] ? name.Split('/')[^1] : null;
 
     public IReadOnlyList<RaidArray> Arrays { get; init; } = [];
 
@@ -107,6 +108,9 @@ internal sealed record RaidArray(string Device, long Size, string Filesystem, IR
 internal sealed record LinkHardware(string Name, string Mac, string PciAddress, int SpeedMbit)
 {
     public string Driver { get; init; } = "mlx5_core";
+
+    /// <summary>The channels and an XDP program share these.</summary>
+    public int TxQueues { get; init; } = 128;
 }
 
 /// <summary>Addresses and routes on one link. The node only reports them: no packet uses them.</summary>

@@ -13,11 +13,6 @@ internal sealed partial class RehearsedNode
             Traits.AssemblesArrays && !array.Members.Any(member => member == _disk.System?.Device || DataVolumes.ContainsKey(member))
         );
 
-    /// <summary>Without its firmware, ice has one queue and refuses XDP.</summary>
-    public bool IsNicInSafeMode => LacksNicFirmware && Info.Hardware.Links[0].Driver == "ice";
-
-    private bool LacksNicFirmware => Info.Hardware.NicFirmware is { } firmware && !ExtensionNames.Contains(firmware);
-
     public void DestroyArray(string path)
     {
         lock (_simulation.Gate)

@@ -62,13 +62,19 @@ internal static class NodeLinks
             ? null
             : node.Active?.DocumentsOf("EthernetConfig").FirstOrDefault(document => document.TextAt("name") == link);
 
-    public static int Queues(RehearsedNode node, string link) =>
-        node.Has(Misconfiguration.SingleQueue) || node.IsNicInSafeMode ? 1
-        : Ethernet(node, link) is var config
-        && NicFeatures.AreKnown(config)
-        && int.TryParse(config.TextAt("channels", "combined"), CultureInfo.InvariantCulture, out var combined)
+    public static int Queues(RehearsedNode node, string link)
+    {
+        if (node.Has(Misconfiguration.SingleQueue) || node.IsNicInSafeMode)
+        {
+            return 1;
+        }
+
+        var config = Ethernet(node, link);
+        var obeys = NicFeatures.AreKnown(config) && !node.AreQueuesLocked;
+        return obeys && int.TryParse(config.TextAt("channels", "combined"), CultureInfo.InvariantCulture, out var combined)
             ? Math.Clamp(combined, 1, MostQueues)
-        : DefaultQueues;
+            : DefaultQueues;
+    }
 
     /// <summary>VLANs on top of the hardware. The kernel makes none whose name has more than 15 characters.</summary>
     public static IEnumerable<(string Name, string Parent, string? Id)> Vlans(RehearsedNode node)

@@ -100,7 +100,7 @@ internal static partial class ResourceRendering
             slaveKind: ""
             busPath: {link.PciAddress}
             pciID: "15B3:101F"
-            driver: {(node.Has(Misconfiguration.OldDriver) ? "ixgbe" : link.Driver)}
+            driver: {node.DriverOf(link).Name}
             driverVersion: 6.12.0-talos
             firmwareVersion: 26.39.1002 (MT_0000000547)
             productID: "0x101f"
@@ -164,7 +164,7 @@ internal static partial class ResourceRendering
                     features:
                     {string.Join('\n', NicFeatures.List(wanted).Select(feature => $"    {feature.Name}: {Quote(feature.Status)}"))}
                     channels:
-                        combined-max: {NodeLinks.MostQueues}
+                        combined-max: {(node.IsNicInSafeMode ? 1 : NodeLinks.MostQueues)}
                         combined: {NodeLinks.Queues(node, link.Name)}
 
                     """

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
+using Slipway.Core.Doctor;
 using Slipway.Rehearsal.Serving;
 using Slipway.Talos.Wire.Machine;
 
@@ -77,6 +78,7 @@ internal sealed partial class MachineApi
         {
             var packets = index == 0 ? seconds * 120 : 0;
             var bad = node.Has(Misconfiguration.LinkErrors) ? 1 + (packets / 1000) : 0;
+            var (overruns, counter) = (bad * 50, node.DriverOf(link).FullRing);
             stats.Devices.Add(
                 new NetDev
                 {
@@ -84,7 +86,9 @@ internal sealed partial class MachineApi
                     RxPackets = packets,
                     RxBytes = packets * 600,
                     RxErrors = bad,
-                    RxFifo = bad,
+                    // A switch sends LLDP twice a minute, which the kernel counts as dropped.
+                    RxDropped = (packets > 0 ? seconds / 30 : 0) + (counter == LossCounter.Drop ? overruns : 0),
+                    RxFifo = counter == LossCounter.Fifo ? overruns : 0,
                     TxPackets = packets,
                     TxBytes = packets * 400,
                 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Slipway.Cli.Input;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal;
@@ -34,6 +35,7 @@ public sealed class RentedMachinesTests
         await lab.ChangeSpecAsync(_ => draft, Cancel);
         var up = await lab.UpAsync();
         Assert.True(up.ExitCode == 0, up.Error);
+        Assert.DoesNotMatch(@"\n +queues:|up to 1 queues", draft);
         Assert.Contains("enp1s0f0np0 on node 3, which has 24-31,56-63", up.Error + up.Out, StringComparison.Ordinal);
         Assert.Contains("IOMMU off", (await lab.DoctorAsync()).Out, StringComparison.Ordinal);
     }
@@ -102,6 +104,34 @@ public sealed class RentedMachinesTests
         {
             Assert.Contains("No profile is proposed: the CPU lacks sha_ni", await InitAsync(lab), StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public async Task Machines_with_two_lines_of_Talos_come_up_and_a_validator_that_fetches_no_snapshot_does_not()
+    {
+        var older = new Dictionary<string, ReleaseVersion> { ["w1"] = new(1, 12, 11) };
+        await using var lab = await Lab.StartAsync(
+            options => options with { ControlPlanes = 1, Workers = 1, Talos = new(1, 13, 9), TalosByNode = older },
+            Cancel
+        );
+        using var keys = new TemporaryFolder();
+        await File.WriteAllTextAsync(keys.At("key"), Keypairs.Generate().Json.Reveal(), Cancel);
+        const string Validator = """
+            validators:
+            - {name: main, image: "registry.example/agave:v4.5.0", cluster: testnet, nodes: [worker1], arguments: [--no-snapshot-fetch],
+               voteAccount: YourVoteAccount1111111111111111111111111111}
+            """;
+        await InitAsync(lab);
+        await lab.ChangeSpecAsync(draft => draft + Validator, Cancel);
+
+        var up = await lab.SlipwayAsync("up", "--yes", "--progress", "plain", "--identity", keys.At("key"));
+
+        Assert.True(up.Error.Contains("its container fails again and again", StringComparison.Ordinal), up.Error);
+        Assert.Contains("cannot start on empty disks until you remove --no-snapshot-fetch", up.Out + up.Error, StringComparison.Ordinal);
+
+        await lab.ChangeSpecAsync(spec => spec.Replace("--no-snapshot-fetch", "", StringComparison.Ordinal), Cancel);
+        up = await lab.UpAsync();
+        Assert.True(up.ExitCode == 0, up.Error);
     }
 
     private static Task<Lab> StartAsync(string talos, MachineKind[] kinds, params Fault[] faults) =>

@@ -163,7 +163,8 @@ public sealed class MachineFitTests
             - {name: w1, address: 10.0.0.21, role: worker, install: {serial: B}, profile: agave,
                disks: {ledger: {serial: C}, accounts: {serial: D} } }
             validators:
-            - {name: main, image: "registry.example/agave:v4.5.0", cluster: mainnet, nodes: [w1], arguments: [--no-snapshot-fetch]}
+            - {name: main, image: "registry.example/agave:v4.5.0", cluster: mainnet, nodes: [w1],
+               arguments: [--no-snapshot-fetch, "--public-tpu-address=203.0.113.21:8003"]}
             """;
 
     private static NodeSubject WithCpu(NodeSubject subject) =>

@@ -7,6 +7,7 @@ using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Versions;
+using Slipway.Tests.Doctor;
 
 namespace Slipway.Tests.Spec;
 
@@ -198,7 +199,7 @@ public sealed class SpecWriterTests
             {
                 Threads = threads,
                 Cores = cores,
-                Links = [.. Observed("w1").Links.Take(1)],
+                Links = [Observed("w1").Links[0] with { Driver = "mlx5_core" }],
             }
         ) with
         {
@@ -264,7 +265,7 @@ public sealed class SpecWriterTests
         Assert.Equal(Install([Stick, Small with { ReadOnly = true }]).Serial, Stick.Serial);
         Assert.Equal(Install([Small with { Serial = null }]).Wwid, Small.Wwid);
         Assert.Equal(Install([Small with { Serial = " ", Wwid = null }]).Disk, Small.Device);
-        Assert.Equal("/dev/sda", Install([]).Disk);
+        Assert.Equal("/dev/CHANGE-ME", Install([]).Disk);
     }
 
     [Fact]
@@ -379,6 +380,35 @@ public sealed class SpecWriterTests
         var gaps = DraftValidator.FindGaps(Draft([Node("10.0.0.21", NodeRole.Worker, seen)]));
 
         Assert.Contains(expected, Assert.Single(gaps).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("mlx5_core", 9000, 96, false, 4, null)]
+    [InlineData("ice", 1500, 32, false, null, null)]
+    [InlineData("ixgbe", 1500, 64, false, 4, null)]
+    [InlineData("ixgbe", 1500, 96, false, 4, "tcx")]
+    [InlineData("igb", 9000, 32, false, 4, "tcx")]
+    [InlineData("bnx2x", 1500, 32, true, 4, "tcx")]
+    public void A_profile_asks_nothing_that_the_driver_refuses(string driver, int mtu, int cores, bool hasVlan, int? queues, string? slot)
+    {
+        var nic = Subjects.Nic("eth0", hasVlan ? null : "10.0.0.21", mtu, driver: driver);
+        var vlan = Subjects.Over("vlan", "eth0.7", "10.0.0.21", mtu, 3, nic.Index) with { VlanId = 7 };
+        var seen = Observed("w1") with { Cores = cores, Threads = 2 * cores, Links = hasVlan ? [nic, vlan] : [nic] };
+        var worker = Node("10.0.0.21", NodeRole.Worker, seen) with { Queues = new Dictionary<string, int> { ["eth0"] = 63 } };
+        var first = Node("10.0.0.11", NodeRole.ControlPlane, Observed("cp1") with { Links = [Subjects.Nic("eth0", "10.0.0.11", mtu)] });
+
+        var text = SpecWriter.Write(Draft([first, worker])).Replace("#profile:", "profile:", StringComparison.Ordinal);
+
+        var layout = SpecReader.Read("cluster.yaml", text).Spec!.Nodes[1].Layout!;
+        Assert.Equal((queues, slot), (layout.Nic?.Queues, layout.XdpSlot));
+    }
+
+    [Fact]
+    public void A_draft_without_a_validator_has_no_source_of_stake()
+    {
+        var text = SpecWriter.Write(Draft([Node("10.0.0.11", NodeRole.ControlPlane, Observed("cp1"))]));
+
+        Assert.Null(SpecReader.Read("cluster.yaml", text).Spec!.Xdp.Stake);
     }
 
     private static SpecDraft Draft(IReadOnlyList<DraftNode> nodes) =>

@@ -14,17 +14,19 @@ public sealed class FinalPodTests
 
     private const string Spec = $$"""
         name: prod
-        endpoint: https://10.0.0.11:6443
+        endpoint: https://198.18.0.11:6443
         talos: {version: v1.14.0}
         kubernetes: {version: v1.34.1}
         policies: {gossip: 8900-8930}
         profiles: {agave: {client: agave-xdp, cpus: {housekeeping: 0-7, workload: 8-63, wholeCores: true} } }
         nodes:
-          - {name: cp1, address: 10.0.0.11, role: controlplane, install: {serial: S1} }
-          - {name: w1, address: 10.0.0.21, role: worker, profile: agave, install: {serial: S2},
-             disks: {ledger: {serial: L1}, accounts: {serial: A1} }, interface: {name: eth0, addresses: [10.0.0.21/24], gateway: 10.0.0.1} }
-          - {name: w2, address: 10.0.0.22, role: worker, profile: agave, install: {serial: S3},
-             disks: {ledger: {serial: L2}, accounts: {serial: A2} }, interface: {name: eth1, addresses: [10.0.0.22/24], gateway: 10.0.0.1} }
+          - {name: cp1, address: 198.18.0.11, role: controlplane, install: {serial: S1} }
+          - {name: w1, address: 198.18.0.21, role: worker, profile: agave, install: {serial: S2},
+             disks: {ledger: {serial: L1}, accounts: {serial: A1} },
+             interface: {name: eth0, addresses: [198.18.0.21/24], gateway: 198.18.0.1} }
+          - {name: w2, address: 198.18.0.22, role: worker, profile: agave, install: {serial: S3},
+             disks: {ledger: {serial: L2}, accounts: {serial: A2} },
+             interface: {name: eth1, addresses: [198.18.0.22/24], gateway: 198.18.0.1} }
         validators:
           - name: main
             cluster: mainnet-beta
@@ -76,9 +78,9 @@ public sealed class FinalPodTests
     [InlineData(Agave + "arguments: --rpc-threads $N", "error: .* N, which nothing sets")]
     [InlineData(Agave + "arguments: [--rpc-threads, $N]", "warning: .* N, which nothing sets")]
     [InlineData(Agave + "variables: {P: 9000}\narguments: --rpc-port $P", "error: .* '9000' is not the port")]
-    [InlineData(Agave + "arguments: --bind-address 10.0.0.21", "warning: .* nodeArguments")]
-    [InlineData(Agave + "nodeArguments:\n  w2: --public-tpu-address 10.0.0.21:8905", "warning: .* address of w1")]
-    [InlineData(Agave + "nodeArguments:\n  w2: --bind-address 10.0.0.99", "warning: .* on no link")]
+    [InlineData(Agave + "arguments: --bind-address 198.18.0.21", "warning: .* nodeArguments")]
+    [InlineData(Agave + "nodeArguments:\n  w2: --public-tpu-address 198.18.0.21:8905", "warning: .* address of w1")]
+    [InlineData(Agave + "nodeArguments:\n  w2: --bind-address 198.18.0.99", "warning: .* on no link")]
     [InlineData(Agave + "nodeArguments: {cp1: --private-rpc}", "error: .* w1 or w2")]
     [InlineData(Agave + "arguments: --xdp-interface eth0", @"warning: .* \(w2\); expected eth1")]
     [InlineData(Agave + "arguments: --xdp-interface eth9", "warning: .* no link")]
@@ -110,7 +112,7 @@ public sealed class FinalPodTests
 
     [Theory]
     [InlineData($"arguments: {Restart} --hard-fork 7 --no-snapshot-fetch --no-genesis-fetch")]
-    [InlineData("nodeArguments: {w1: --bind-address 10.0.0.21, w2: --bind-address 10.0.0.22}")]
+    [InlineData("nodeArguments: {w1: --bind-address 198.18.0.21, w2: --bind-address 198.18.0.22}")]
     [InlineData(
         """
             arguments: --geyser-plugin-config /a/a.json --log /a/log --bind-address $(IP)

@@ -9,14 +9,14 @@ public sealed class PastedScriptTests
 
     private const string Spec = """
         name: prod
-        endpoint: https://10.0.0.11:6443
+        endpoint: https://198.18.0.11:6443
         talos: {version: v1.14.0}
         kubernetes: {version: v1.34.1}
         policies: {gossip: 8000-8030}
         profiles: {agave: {client: agave, cpus: {housekeeping: 0-7, workload: 8-63}}}
         nodes:
-          - {name: cp1, address: 10.0.0.11, role: controlplane, install: {serial: S1}}
-          - {name: w1, address: 10.0.0.21, role: worker, profile: agave, install: {serial: S2}, disks: {ledger: {serial: L1}}}
+          - {name: cp1, address: 198.18.0.11, role: controlplane, install: {serial: S1}}
+          - {name: w1, address: 198.18.0.21, role: worker, profile: agave, install: {serial: S2}, disks: {ledger: {serial: L1}}}
         validators:
           - name: main
             image: r.example/jito:v4.5.0

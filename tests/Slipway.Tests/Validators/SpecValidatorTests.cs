@@ -12,14 +12,14 @@ public sealed class SpecValidatorTests
 
     private const string Spec = $$"""
         name: prod
-        endpoint: https://10.0.0.11:6443
+        endpoint: https://198.18.0.11:6443
         talos: {version: v1.13.9}
         kubernetes: {version: v1.34.1}
         policies: {gossip: 8000-8030}
         nodes:
-          - {name: cp1, address: 10.0.0.11, role: controlplane, install: {serial: S1} }
-          - {name: w1, address: 10.0.0.21, role: worker, profile: agave, install: {serial: S2}, disks: {ledger: {serial: S3} } }
-          - {name: w2, address: 10.0.0.22, role: worker, profile: agave, install: {serial: S4}, disks: {ledger: {serial: S5} } }
+          - {name: cp1, address: 198.18.0.11, role: controlplane, install: {serial: S1} }
+          - {name: w1, address: 198.18.0.21, role: worker, profile: agave, install: {serial: S2}, disks: {ledger: {serial: S3} } }
+          - {name: w2, address: 198.18.0.22, role: worker, profile: agave, install: {serial: S4}, disks: {ledger: {serial: S5} } }
         validators:
           - name: main
             image: registry.example/agave:v4.5.0

@@ -63,8 +63,8 @@ internal sealed class InitCommand : SlipwayCommand
     [
         new("slipway init --nodes 10.0.0.11-13,10.0.0.21 > cluster.yaml", "three control planes and one worker"),
         new(
-            "slipway init --nodes 10.0.0.11-15 --image registry.example/agave:v4.5.0 --cluster testnet "
-                + "--vote-account ADDRESS > cluster.yaml",
+            "slipway init --nodes 203.0.113.11-15 --operator-cidrs 198.51.100.7 --image registry.example/agave:v4.5.0 "
+                + "--cluster testnet --vote-account ADDRESS > cluster.yaml",
             "a whole spec with a validator and its spare"
         ),
         new("slipway init --nodes 10.0.0.11-14 --endpoint https://10.0.0.10:6443 > cluster.yaml", "with a virtual IP"),
@@ -156,7 +156,7 @@ internal sealed class InitCommand : SlipwayCommand
             Kubernetes = kubernetes,
             Cilium = cilium,
             OperatorCidrs = operators.Count > 0 ? operators : await OperatorNetworks.FindAsync(answering, proxy, cancellationToken),
-            Nodes = nodes,
+            Nodes = InitVersions.KeepLines(context, nodes, talos, kubernetes),
             Validator = validator,
         };
         var candidate = DraftVirtualIp.Choose(draft);
@@ -239,6 +239,7 @@ internal sealed class InitCommand : SlipwayCommand
         }
 
         var names = NodeDraft.NextNames(spec, NodeRole.Worker, nodes.Count);
+        nodes = InitVersions.KeepLines(context, nodes, spec.Talos, spec.Kubernetes);
         return [.. nodes.Zip(names, (node, name) => node with { Observation = node.Observation with { Name = name } })];
     }
 

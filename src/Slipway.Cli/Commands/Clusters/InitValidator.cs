@@ -43,8 +43,8 @@ internal sealed class InitValidator
         SpecFolder.ThrowIfErrors([.. DraftValidator.FindGaps(draft)]);
         var text = SpecWriter.Write(draft);
         var (spec, findings) = SpecReader.ReadForInstallers("init", text);
-        var all = findings.Concat(spec is null ? [] : SpecValidatorFindings.Check(spec, "init"));
-        DiagnosticsView.WriteOrThrow(context.Output, [.. all.Where(finding => !finding.IsAdvice).Select(ForCommandLine)]);
+        var all = findings.Where(finding => !finding.IsAdvice).Concat(spec is null ? [] : SpecValidatorFindings.Check(spec, "init"));
+        DiagnosticsView.WriteOrThrow(context.Output, [.. all.Select(ForCommandLine)]);
         context.Output.Text(text);
         await KeyFiles.KeepOutOfGitAsync(context, context.Environment.WorkingFolder, [], cancellationToken);
         context.Output.Hint($"the validator gets {string.Join(" and ", spec!.Validators[0].Nodes)}. {SpecWriter.DescribeNextSteps(draft)}");

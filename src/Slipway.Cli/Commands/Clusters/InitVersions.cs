@@ -47,9 +47,10 @@ internal sealed class InitVersions
     )
     {
         var table = VersionTable.Known;
-        var runs = machines.Select(machine => machine.Talos).FirstOrDefault(version => version is not null);
-        var talos = context.Get(_talos) ?? DraftVersions.ChooseTalos(runs ?? VersionOption.DefaultTalos);
-        var kubernetes = context.Get(_kubernetes) ?? DraftVersions.ChooseKubernetes(talos);
+        var runs = machines.Select(machine => machine.Talos).OfType<ReleaseVersion>().ToList();
+        var supported = runs.FindAll(version => TalosRelease.ForVersion(version) is not null);
+        var talos = context.Get(_talos) ?? DraftVersions.ChooseTalos(supported.Max() ?? runs.Max() ?? VersionOption.DefaultTalos);
+        var kubernetes = context.Get(_kubernetes) ?? DraftVersions.ChooseKubernetes(supported.Append(talos).Min()!);
         var mirror = context.Get(_registry);
         var isOffline = context.Get(_offline) || (mirror is null && machines.Any(machine => machine.IsRehearsed));
 
@@ -114,6 +115,26 @@ internal sealed class InitVersions
                 };
             }
         }
+    }
+
+    /// <summary>A blank machine must understand its config, so one with an older line of Talos keeps that line.</summary>
+    public static List<DraftNode> KeepLines(CommandContext context, List<DraftNode> nodes, ReleaseVersion talos, ReleaseVersion kubernetes)
+    {
+        var kept = nodes.ConvertAll(node => DraftVersions.KeepLine(node, talos, kubernetes));
+        foreach (var node in kept.Where(node => node.Talos is not null || IsUnfit(node.Observation.Talos)))
+        {
+            var fate = node.Talos is null
+                ? $"which does not fit this Slipway or Kubernetes {kubernetes}"
+                : "so it gets its own talos.version";
+            context.Output.Warn(
+                $"{node.Address} booted Talos {node.Observation.Talos}, {fate}; for Talos {talos.Line}, boot that and run 'init' again"
+            );
+        }
+
+        return kept;
+
+        bool IsUnfit(ReleaseVersion? runs) =>
+            runs is not null && runs.Line != talos.Line && (runs < talos || TalosRelease.ForVersion(runs) is null);
     }
 
     /// <param name="Doubt">Why a newer patch may exist; null when a registry or the operator has decided.</param>

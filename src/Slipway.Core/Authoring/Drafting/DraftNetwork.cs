@@ -29,6 +29,10 @@ internal sealed record DraftNetwork(DraftNode Node, NetworkLink? Main, NetworkLi
         return [.. found.Select(machine => isShared ? MakePrivate(machine) : machine)];
     }
 
+    /// <summary>The smallest MTU of the cluster's links is the only one that is known to work.</summary>
+    public static int ChooseMtu(IEnumerable<DraftNetwork> machines) =>
+        Math.Clamp(machines.Min(machine => machine.Cluster?.Mtu) ?? 1500, 1280, 9216);
+
     /// <summary>The address on a link that the cluster would use: IPv4, as the draft's pods have.</summary>
     public static Cidr? Ipv4(NetworkLink? link) => link?.Addresses.FirstOrDefault(own => !own.IsIpv6);
 

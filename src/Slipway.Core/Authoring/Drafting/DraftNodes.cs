@@ -13,6 +13,9 @@ internal static class DraftNodes
     /// <summary>Bytes. Snapshots need the least room of a validator's data.</summary>
     private const ulong SmallestDataDisk = 250_000_000_000;
 
+    /// <summary>No machine has this device, so no run overwrites a disk that nobody chose.</summary>
+    private const string UnknownDisk = $"/dev/{Placeholders.Disk}";
+
     /// <summary>The ledger grows most.</summary>
     private static readonly string[] s_volumes = ["ledger", "accounts", "snapshots"];
 
@@ -24,7 +27,7 @@ internal static class DraftNodes
     public static void Write(
         DraftLines lines,
         IReadOnlyList<DraftNode> nodes,
-        IReadOnlyDictionary<DraftNode, (string Name, ProfileProposal Proposal)> profiles,
+        IReadOnlyDictionary<DraftNode, DraftProfile> profiles,
         IReadOnlyCollection<NodeSpec> others,
         string? profile = null,
         bool explain = true,
@@ -49,7 +52,7 @@ internal static class DraftNodes
             // A spec that exists may name an installer, which these keys would describe wrongly. Its plan asks for what is missing.
             if (others.Count == 0)
             {
-                WriteImage(lines, nodes[i].Observation);
+                WriteImage(lines, nodes[i]);
             }
 
             DraftInterfaces.Write(lines, networks[i], explain && i == 0);
@@ -108,7 +111,7 @@ internal static class DraftNodes
         if (chosen is null)
         {
             lines.Comment(6, "No writable disk was found: set the correct one.");
-            lines.Append(6, "disk: /dev/sda");
+            lines.Text(6, "disk", UnknownDisk);
             return;
         }
 
@@ -125,16 +128,22 @@ internal static class DraftNodes
         else
         {
             lines.Comment(6, "This disk has no unique serial number or WWID; device names can change between boots.");
-            lines.Text(6, "disk", MiscFormats.Device.IsValid(chosen.Device) ? chosen.Device : "/dev/sda");
+            lines.Text(6, "disk", MiscFormats.Device.IsValid(chosen.Device) ? chosen.Device : UnknownDisk);
         }
     }
 
-    private static void WriteImage(DraftLines lines, NodeObservation seen)
+    private static void WriteImage(DraftLines lines, DraftNode node)
     {
+        var seen = node.Observation;
         var extensions = seen.Links.SelectMany(link => NicDriver.Find(link.Driver)?.Extensions ?? []).Distinct().ToList();
-        if (extensions.Count > 0 || seen.SecureBoot == true)
+        if (extensions.Count > 0 || seen.SecureBoot == true || node.Talos is not null)
         {
             lines.Append(4, "talos:");
+        }
+
+        if (node.Talos is { } talos)
+        {
+            lines.Append(6, $"version: {talos} # the machine booted an older line of Talos than the cluster's");
         }
 
         if (extensions.Count > 0)

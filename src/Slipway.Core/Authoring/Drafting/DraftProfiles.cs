@@ -3,6 +3,8 @@ using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Spec.Drafting;
 
+internal sealed record DraftProfile(string Name, ProfileProposal Proposal, DraftNic Nic);
+
 /// <summary>
 /// Proposes a profile for each kind of worker that was seen. A layout changes kernel arguments and kubelet, so a node has it only when
 /// the operator has asked for a validator, or has removed the '#' before the node's 'profile'.
@@ -10,13 +12,16 @@ namespace Slipway.Core.Spec.Drafting;
 internal static class DraftProfiles
 {
     /// <summary>The name of the profile that is proposed for each worker.</summary>
-    public static IReadOnlyDictionary<DraftNode, (string Name, ProfileProposal Proposal)> Propose(IReadOnlyList<DraftNode> nodes)
+    public static IReadOnlyDictionary<DraftNode, DraftProfile> Propose(IReadOnlyList<DraftNode> nodes)
     {
         var names = new Dictionary<ProfileProposal, string>();
-        var proposed = new Dictionary<DraftNode, (string, ProfileProposal)>(ReferenceEqualityComparer.Instance);
-        foreach (var node in nodes.Where(node => node.Role == NodeRole.Worker && node.MissingCpuFlags.Count == 0))
+        var proposed = new Dictionary<DraftNode, DraftProfile>(ReferenceEqualityComparer.Instance);
+        var machines = DraftNetwork.Choose(nodes, others: []);
+        var mtu = DraftNetwork.ChooseMtu(machines);
+        foreach (var machine in machines.Where(machine => machine.Node is { Role: NodeRole.Worker, MissingCpuFlags.Count: 0 }))
         {
-            if (ProfileProposal.Suggest(node, DraftNodes.LinkOf(node)?.Name) is not { } proposal)
+            var (node, nic) = (machine.Node, DraftNic.Read(machine, machine.IsPrivate ? machine.Main?.Mtu ?? mtu : mtu));
+            if (ProfileProposal.Suggest(node, nic) is not { } proposal)
             {
                 continue;
             }
@@ -28,18 +33,14 @@ internal static class DraftProfiles
                 names[proposal] = name;
             }
 
-            proposed[node] = (name, proposal);
+            proposed[node] = new(name, proposal, nic);
         }
 
         return proposed;
     }
 
     /// <param name="asComment">True for a text that is added to a spec, which may have these profiles already.</param>
-    public static void Write(
-        DraftLines lines,
-        IReadOnlyDictionary<DraftNode, (string Name, ProfileProposal Proposal)> proposed,
-        bool asComment
-    )
+    public static void Write(DraftLines lines, IReadOnlyDictionary<DraftNode, DraftProfile> proposed, bool asComment)
     {
         if (proposed.Count == 0)
         {
@@ -60,8 +61,8 @@ internal static class DraftProfiles
         lines.Append(0, $"{mark}profiles:");
         foreach (var kind in proposed.GroupBy(pair => pair.Value.Name, StringComparer.Ordinal))
         {
-            var (node, (name, proposal)) = kind.First();
-            lines.Comment(2, Describe(node));
+            var (node, (name, proposal, nic)) = kind.First();
+            lines.Comment(2, Describe(node, nic));
             if (node.NumaNodes.Count > 1)
             {
                 lines.Comment(
@@ -79,7 +80,7 @@ internal static class DraftProfiles
         }
     }
 
-    private static string Describe(DraftNode node)
+    private static string Describe(DraftNode node, DraftNic nic)
     {
         var seen = node.Observation;
         var numa =
@@ -91,15 +92,8 @@ internal static class DraftProfiles
                         (cpus, index) => string.Create(CultureInfo.InvariantCulture, $"NUMA node {index} has CPUs {cpus}")
                     )
                 );
-        var link = DraftNodes.LinkOf(node);
-        var nic = link is null ? "not selected" : $"{link.Name}, {link.Driver ?? "driver unknown"}";
-        if (link is not null && node.Queues.TryGetValue(link.Name, out var queues))
-        {
-            nic += string.Create(CultureInfo.InvariantCulture, $", up to {queues} queues");
-        }
-
         return Excerpt.Clean(
-            string.Create(CultureInfo.InvariantCulture, $"{seen.Threads} CPUs of {seen.Cores} cores; {numa}; NIC {nic}"),
+            string.Create(CultureInfo.InvariantCulture, $"{seen.Threads} CPUs of {seen.Cores} cores; {numa}; NIC {nic.Description}"),
             300
         );
     }

@@ -11,6 +11,18 @@ internal static class DraftVersions
     public static ReleaseVersion ChooseTalos(ReleaseVersion runs) =>
         Table.Talos.Find(runs)?.Newest is { } newest && newest > runs ? newest : runs;
 
+    /// <summary>Gives a machine of an older line a version of its own, if that line can be a part of the cluster.</summary>
+    public static DraftNode KeepLine(DraftNode node, ReleaseVersion talos, ReleaseVersion kubernetes) =>
+        node.Observation.Talos is { } runs
+        && runs < talos
+        && runs.Line != talos.Line
+        && TalosRelease.ForVersion(runs)?.Supports(kubernetes) == true
+            ? node with
+            {
+                Talos = ChooseTalos(runs),
+            }
+            : node;
+
     /// <summary>The newest that this Talos takes, and if possible one that a Cilium was tested with.</summary>
     public static ReleaseVersion ChooseKubernetes(ReleaseVersion talos)
     {

@@ -17,7 +17,7 @@ public static class NodeDraft
     public static string Write(ClusterSpec spec, IReadOnlyList<DraftNode> nodes, string? profile)
     {
         var lines = new DraftLines();
-        DraftNodes.Write(lines, nodes, new Dictionary<DraftNode, (string, ProfileProposal)>(), spec.Nodes, profile, explain: false);
+        DraftNodes.Write(lines, nodes, new Dictionary<DraftNode, DraftProfile>(), spec.Nodes, profile, explain: false);
         return lines.ToString();
     }
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Slipway.Core.Doctor;
 
 namespace Slipway.Core.Spec.Drafting;
 
@@ -9,13 +8,13 @@ namespace Slipway.Core.Spec.Drafting;
 /// siblings in the same order, so core i has the CPUs i and i + cores.
 /// </summary>
 /// <param name="NumaNode">Null for a proposal that takes the whole machine.</param>
-/// <param name="Queues">Queue count of the NIC; null when it does not tell how many it can have, or it is not named.</param>
+/// <param name="Queues">Queue count of the NIC; null leaves it to the driver.</param>
 internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuSet Workload, int? NumaNode, int? Queues)
 {
     /// <summary>Below this a machine has too little to divide.</summary>
     public const int LeastCores = 4;
 
-    private bool LacksXdp { get; init; }
+    private string? XdpRefusal { get; init; }
 
     /// <summary>Machines that differ in this get profiles of their own, since their NICs may be near other CPUs.</summary>
     public int NumaNodeCount { get; private init; }
@@ -23,7 +22,7 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
     private int ValidatorThreads => ValidatorCpus.Count(Workload, wholeCores: false);
 
     /// <summary>Null for a machine that does not tell its CPUs, or has too few.</summary>
-    public static ProfileProposal? Suggest(DraftNode node, string? nic)
+    public static ProfileProposal? Suggest(DraftNode node, DraftNic nic)
     {
         if (
             node.Observation.Threads is not { } threads
@@ -52,10 +51,10 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
         ProfileProposal Divide(List<int> usable, int share)
         {
             var network = Whole(usable.Skip(share).Take(share));
-            int? queues = nic is not null && node.Queues.TryGetValue(nic, out var most) ? Math.Min(most, network.Count) : null;
+            int? queues = nic.MostQueues is { } most ? Math.Min(most, network.Count) : null;
             return new(Whole(usable.Take(share)), network, Whole(usable.Skip(2 * share)), NumaNode: null, queues)
             {
-                LacksXdp = node.Observation.Links.Any(link => link.Name == nic && NicDriver.LacksXdp(link.Driver)),
+                XdpRefusal = nic.XdpRefusal,
                 NumaNodeCount = Math.Max(1, node.NumaNodes.Count),
             };
         }
@@ -67,9 +66,9 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
     public IEnumerable<string> Lines()
     {
         yield return "client: agave";
-        if (LacksXdp)
+        if (XdpRefusal is not null)
         {
-            yield return "xdpSlot: tcx # the NIC's driver has no XDP, so the packet filter needs more CPU";
+            yield return $"xdpSlot: tcx # {XdpRefusal}, so the packet filter needs more CPU";
         }
 
         yield return "cpus:";

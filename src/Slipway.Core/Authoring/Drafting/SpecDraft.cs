@@ -54,6 +54,9 @@ public sealed record DraftNode
     /// <summary>Has the machine's routes, and says which of its addresses are static.</summary>
     public NodeDetail Detail { get; init; } = NodeDetail.Nothing;
 
+    /// <summary>The node's own version; null for that of the cluster.</summary>
+    internal ReleaseVersion? Talos { get; init; }
+
     /// <summary>The flags that a validator needs and that the CPU is known to lack.</summary>
     internal IReadOnlyList<string> MissingCpuFlags => Detail.Processor is { } cpu ? [.. ValidatorHardware.CpuFlags.Except(cpu.Flags)] : [];
 

@@ -71,7 +71,7 @@ public static class SpecWriter
     internal static string DescribeNextSteps(SpecDraft draft) =>
         draft.Validator is null
             ? "Review it, then run: slipway up"
-            : $"Run 'slipway extension installer{(draft.Talos.IsAtLeast(1, 13) ? "" : " --push REGISTRY/NAME")}', then "
+            : $"Run 'slipway extension installer{(NeedsRegistry(draft) ? " --push REGISTRY/NAME" : "")}', then "
                 + "'slipway up --identity FILE', and check the disks in its plan";
 
     /// <summary>Only the entries of nodes, for a cluster.yaml that is there already.</summary>
@@ -90,6 +90,9 @@ public static class SpecWriter
         DraftNodes.Write(lines, nodes, profiles, others: [], validators: validators);
         DraftProfiles.Write(lines, profiles, asComment: isAddition);
     }
+
+    private static bool NeedsRegistry(SpecDraft draft) =>
+        DraftValidator.ChooseNodes(draft.Nodes).Any(node => !(node.Talos ?? draft.Talos).IsAtLeast(1, 13));
 
     private static bool IsSimulated(IReadOnlyList<DraftNode> nodes) => nodes.Any(node => node.Observation.IsRehearsed);
 
@@ -139,7 +142,7 @@ public static class SpecWriter
             );
         }
 
-        lines.Append(2, string.Create(CultureInfo.InvariantCulture, $"mtu: {(seen.Count > 0 ? Math.Clamp(seen[0], 1280, 9216) : 1500)}"));
+        lines.Append(2, string.Create(CultureInfo.InvariantCulture, $"mtu: {DraftNetwork.ChooseMtu(networks)}"));
         DraftRouting.WriteTunnel(lines, draft.Nodes);
     }
 
@@ -192,7 +195,8 @@ public static class SpecWriter
         lines.Explain(2, "xdp", "mode");
         lines.Append(2, isProtected ? "mode: guard" : "mode: off");
         lines.Comment(2, "The filter learns who has stake from the validator on its own node.");
-        lines.Append(2, "stake: {rpc: \"http://127.0.0.1:8899\"}");
+        const string Stake = "stake: {rpc: \"http://127.0.0.1:8899\"}";
+        lines.Append(2, isProtected ? Stake : $"#{Stake} # once a validator runs there");
     }
 
     /// <summary>Chooses pod and service ranges that the nodes' own networks leave free.</summary>

@@ -16,7 +16,8 @@ public static class NodeChecks
         .. NetworkChecks.All,
         .. SriovChecks.All,
         .. ImageChecks.All,
-        .. FilterChecks.All,
+        DriverChecks.Xdp,
+        .. FilterChecks.All.Where(check => check.Id != DriverChecks.Xdp.Id),
         .. KubernetesChecks.All,
         NetworkChecks.Firewall,
     ];

@@ -48,11 +48,7 @@ internal static class ImageRefusals
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
         where seen is { Mode: NodeMode.Maintenance }
         let subject = NodeSubjects.CreateWithoutIntent(desired, node, seen, CheckStages.BlankMachine)
-        // A limit of the MTU is left to the doctor, because a patch may set another MTU.
-        let lacksXdp = outcome == CheckOutcome.Fail && subject.Nics.Any(nic => NicDriver.LacksXdp(nic.Driver))
-        from line in ImageChecks
-            .All.Concat(FilterChecks.All.Where(check => lacksXdp && check.Id == "link.xdp"))
-            .SelectMany(check => check.Evaluate(subject))
+        from line in ImageChecks.All.SelectMany(check => check.Evaluate(subject))
         where line.Outcome == outcome
         select new ChangeRefusal([node.Name], $"{line with { Fix = null }}", line.Expected!, line.Got!, line.Fix!);
 }

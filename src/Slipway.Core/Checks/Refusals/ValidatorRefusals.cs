@@ -57,7 +57,10 @@ internal static class ValidatorRefusals
             ),
         ];
 
-    public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
+    public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
+        [.. WarnOfPairs(desired, observed), .. EmptyDisks.Warnings(desired, observed)];
+
+    private static IEnumerable<string> WarnOfPairs(DesiredState desired, ObservedState observed)
     {
         foreach (var (validator, pair) in ValidatorPlanner.Pairs(desired, observed))
         {

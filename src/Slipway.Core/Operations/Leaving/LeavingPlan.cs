@@ -6,6 +6,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
+using Slipway.Core.Validators;
 
 namespace Slipway.Core.Leaving;
 
@@ -64,6 +65,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                     .. departures.SelectMany(departure => ConsoleWarnings(departure, observed)),
                     .. mustBeOff.Select(SwitchOff),
                     .. departures.SelectMany(ValidatorWarnings),
+                    .. EmptyDisks.Warnings(desired with { Scope = returning }, predicted),
                     .. departures
                         .Where(departure => !departure.IsRemoved && DeparturePlanner.HasForeignCordon(departure, observed))
                         .Select(departure => CordonWarning(departure.Node.Name, DeparturePlanner.KeepsCordon(departure, observed))),

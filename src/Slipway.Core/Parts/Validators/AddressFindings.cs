@@ -15,7 +15,6 @@ internal static class AddressFindings
                 .Select(host => CheckHost(pod, option, host))
                 .FirstOrDefault(found => found is not null),
             "--xdp-interface" when !pod.IsLate(option.Value) => CheckLink(pod, option),
-            AgaveOption.XdpZeroCopy => CheckZeroCopy(pod, option),
             "--gossip-port" when MiscFormats.TryPorts(option.Value, out var port) && port.Overlaps(pod.Arguments.RpcPorts) => Warning(
                 option,
                 $"{option.Value} is a port of the RPC or its websocket, and gossip needs it for TCP too",
@@ -37,6 +36,33 @@ internal static class AddressFindings
                 $"give each node its own under nodeArguments, as in {{{pod.Validator!.Nodes[0]}: {option.Written} ADDRESS}}"
             )
             : null;
+
+    /// <summary>
+    /// At its start the client has an entrypoint call back each of its ports, and ends if one stays silent (Agave: bootstrap.rs,
+    /// verify_reachable_ports). A one-to-one NAT passes that check, and no spec shows a NAT, so this is advice.
+    /// </summary>
+    public static PodFinding? CheckPublicAddress(FinalPod pod)
+    {
+        var network = pod.Spec.NetworkOf(pod.Node);
+        var announced = pod.Arguments.Given.Where(option => option.NamesMachine).SelectMany(option => ListHosts(pod, option));
+        var own = network
+            .Sources.Concat(announced)
+            .Select(NetworkSettings.ParseRange)
+            .Where(one => one is { IsIpv6: false, IsGlobal: true })
+            .ToList();
+        var isPrivate = own.Count > 0 && own.TrueForAll(address => address!.IsPrivate) && !network.HasUnknownLease;
+        return isPrivate && pod.Cluster is { } cluster && !pod.Has("--restricted-repair-only-mode")
+            ? Warning(
+                $"nodes.{pod.Node.Name}",
+                $"the spec gives {pod.Node.Name} no public address for IPv4, and a validator of {cluster.Name} does not start behind an "
+                    + "ordinary NAT",
+                "a public address under 'interface' of the node, or a one-to-one NAT for each node"
+            ) with
+            {
+                IsAdvice = true,
+            }
+            : null;
+    }
 
     /// <summary>Lists the values without their ports, except those that fit every machine.</summary>
     private static IEnumerable<string> ListHosts(FinalPod pod, AgaveOption option) =>
@@ -75,18 +101,6 @@ internal static class AddressFindings
         var areAllNamed = names.Count > 0 && !network.Settings.HasDefaultDhcp && !network.Links.Any(link => link.IsSelected);
         return areAllNamed && !names.Contains(option.Value)
             ? Warning(option, $"'{option.Value}' is no link that the spec gives the node", string.Join(" or ", names))
-            : null;
-    }
-
-    /// <summary>Zero copy needs a NIC's driver. Without --xdp-interface, Agave takes the link of the default route.</summary>
-    private static PodFinding? CheckZeroCopy(FinalPod pod, AgaveOption option)
-    {
-        var named = pod.Arguments.Find("--xdp-interface")?.Value;
-        var link = pod
-            .Spec.NetworkOf(pod.Node)
-            .Links.FirstOrDefault(one => named is null ? one.Routes.Any(route => route.IsDefault) : one.Name == named);
-        return link is { Kind: not LinkKind.Nic }
-            ? Warning(option, $"does not work on {link.Name}, which is no NIC", "--xdp-interface with a NIC's name, or no zero copy")
             : null;
     }
 }

@@ -190,12 +190,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
             AgaveOption.RpcAddress => CheckRpcAddress(option),
             AgaveOption.PohCpu when !_request.PinsPohByCpuId => CheckCpuIndex(option),
             AgaveOption.PohCpu or AgaveOption.XdpCpus => CheckCpus(option),
-            AgaveOption.XdpZeroCopy when pod.Spec.Xdp.Mode != FilterMode.Off && XdpSlots.Choose(pod.Node) == XdpSlots.Own => Warning(
-                option,
-                "needs the XDP slot of the NIC, and the packet filter takes it: Agave would not start",
-                "'xdpSlot: follow' in the node's profile, and the NIC's name under 'interface'",
-                "set both and run 'slipway up'; the filter then shares the slot"
-            ),
+            AgaveOption.XdpZeroCopy => ZeroCopy.Check(pod, option),
             _ => null,
         };
 

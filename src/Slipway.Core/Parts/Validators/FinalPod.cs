@@ -15,6 +15,11 @@ internal sealed record FinalPod(ClusterSpec Spec, NodeSpec Node, ValidatorReques
 
     public AgaveArguments Arguments { get; } = new(Spec, Node, Request);
 
+    /// <summary>This is the public cluster that the spec or an argument names; null for any other.</summary>
+    public PublicCluster? Cluster =>
+        Validator?.Cluster
+        ?? PublicCluster.All.FirstOrDefault(known => Arguments.Given.Any(option => AgaveVersions.Names(option, known.Name)));
+
     public JsonNode? Container => SpecValidators.FindContainer(Content);
 
     /// <summary>These are all arguments of the client, with the placeholders that are filled in when it starts.</summary>

@@ -44,6 +44,7 @@ internal static class SpecValidatorFindings
             .. options.Select(option => other is null ? null : AddressFindings.CheckShared(pod, option, other)),
             .. ValidatorFindings.Check(pod),
             .. CheckKeys(pod, validator),
+            AddressFindings.CheckPublicAddress(pod),
             .. PatchFindings.CheckPod(pod, SpecValidators.ReadPatch(validator)),
         ];
         return all.OfType<PodFinding>().OrderBy(finding => finding.Severity).DistinctBy(finding => (object?)finding.Option ?? finding);
@@ -70,8 +71,7 @@ internal static class SpecValidatorFindings
             yield return Warning("cluster", "without an entrypoint the validator finds no peers", "mainnet, testnet or devnet");
         }
 
-        var cluster = validator.Cluster
-            ?? PublicCluster.All.FirstOrDefault(known => pod.Arguments.Given.Any(option => AgaveVersions.Names(option, known.Name)));
+        var cluster = pod.Cluster;
         if (cluster is not null && !pod.Has(AgaveOption.KnownValidator) && !pod.Has("--no-snapshot-fetch"))
         {
             yield return Warning(

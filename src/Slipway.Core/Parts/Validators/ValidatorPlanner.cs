@@ -24,7 +24,7 @@ internal static class ValidatorPlanner
     public static IReadOnlyList<PlannedAction> Create(DesiredState desired, ObservedState observed) =>
         [
             .. Update(desired, observed),
-            .. Sets(desired, observed).Where(set => set.Live is null).Select(Create),
+            .. Sets(desired, observed).Where(set => set.Live is null).Select(set => Create(desired.Spec, set)),
             .. Services(desired, observed).Where(action => action.Kind != ActionKind.Update),
             .. from one in Pairs(desired, observed)
             from member in one.Pair.Members
@@ -170,7 +170,7 @@ internal static class ValidatorPlanner
             pair.Term == 0 || (validator.Nodes.All(node => pair.On(node) is not null) && pair.Members.All(member => member.Problem is null))
         );
 
-    private static PlannedAction Create(WantedSet set) =>
+    private static PlannedAction Create(ClusterSpec spec, WantedSet set) =>
         PlannedAction.Create($"{set.Wanted.Id}", $"start {set.Validator.Name} on {set.Node.Name} with {set.Validator.Image}") with
         {
             TargetKind = TargetKind.KubernetesObject,
@@ -179,6 +179,9 @@ internal static class ValidatorPlanner
                 set.Validator.VoteAccount is null
                     ? $"it runs with the identity in the Secret {set.Validator.Secret}, which must run nowhere else"
                     : "it starts without the staked identity, unless its ledger disk records it as the holder",
+                .. AddressFindings.CheckPublicAddress(FinalPod.Build(spec, set.Node, set.Validator)) is { } doubt
+                    ? [doubt.Message]
+                    : (string[])[],
             ],
         };
 

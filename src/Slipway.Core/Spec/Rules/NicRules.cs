@@ -1,3 +1,4 @@
+using Slipway.Core.Doctor;
 using Slipway.Core.Spec.Reading;
 
 namespace Slipway.Core.Spec.Rules;
@@ -7,12 +8,23 @@ internal static class NicRules
 {
     public static void CheckOffloads(SpecValue root, SpecFindings findings)
     {
-        foreach (var features in (root.Find("profiles")?.Entries.Values ?? []).Select(profile => profile.Find("nic", "features")))
+        foreach (var profile in root.Find("profiles")?.Entries.Values ?? [])
         {
+            var usesXdp = root.TextOf("xdp", "mode") is not (null or "off") && profile.TextOf("xdpSlot") != XdpSlots.Tcx;
             var earlier = new List<(string Name, SpecValue Value)>();
-            foreach (var (name, value) in features?.Entries ?? new Dictionary<string, SpecValue>())
+            foreach (var (name, value) in profile.Find("nic", "features")?.Entries ?? new Dictionary<string, SpecValue>())
             {
                 CheckName(name, value, findings);
+                if (
+                    usesXdp
+                    && value.BooleanOf() == true
+                    && Offloads.Expand(name).SelectMany(NicDriver.ListExcluding).ToList() is [_, ..] drivers
+                )
+                {
+                    var message = $"with {name} the drivers {string.Join(", ", drivers)} cannot run the packet filter as XDP";
+                    findings.Advice(value, message, "false", "'slipway plan' checks the driver of each machine");
+                }
+
                 var (other, otherValue) = earlier.Find(pair => Offloads.Expand(pair.Name).SequenceEqual(Offloads.Expand(name)));
                 if (other is not null && otherValue.BooleanOf() != value.BooleanOf())
                 {

@@ -8,6 +8,8 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 /// <summary>The status of a pod at the stations of its life.</summary>
 internal static class PodStatus
 {
+    public const string CrashLoop = "CrashLoopBackOff";
+
     public static void Waiting(
         JsonObject status,
         StoredObject pod,
@@ -20,6 +22,12 @@ internal static class PodStatus
         Conditions.Set(status, "PodScheduled", "True", "Scheduled", "", now);
         NotReady(status, "ContainersNotReady", now);
         SetContainers(status, pod, isReady: false, isRestart: false, "waiting", new() { ["reason"] = reason, ["message"] = message });
+        foreach (var container in status.Items("containerStatuses").Where(_ => reason == CrashLoop))
+        {
+            // The first quick restarts are not played.
+            container["restartCount"] = 3;
+            container["lastState"] = new JsonObject { ["terminated"] = new JsonObject { ["exitCode"] = 1 } };
+        }
     }
 
     public static void Running(JsonObject status, StoredObject pod, NodeState node, DateTimeOffset now)

@@ -14,9 +14,6 @@ internal static class NetworkChecks
     private const int ValidatorMbit = 10_000;
     private const string Drop = "drop";
 
-    /// <summary>Tolerated share of all packets received: a few on a link that once flapped are no news.</summary>
-    private const double TolerableErrors = 1e-5;
-
     /// <summary>Talos: internal/app/machined/pkg/controllers/network/nftables_chain_config.go, IngressChainName.</summary>
     private const string Ingress = "ingress";
 
@@ -36,13 +33,12 @@ internal static class NetworkChecks
             CheckStages.BlankMachine | CheckStages.Running,
             endsRun: false
         ),
-        new("link.errors", "errors mean a bad cable or transceiver; overruns mean a small ring or a busy CPU; both lose packets", subject =>
-            subject.PerNic(JudgeLinkErrors)
-        ),
+        LinkErrorsCheck.Definition,
         new(
             "link.ethtool",
             "Talos does not check whether the NIC supports these settings, and reports errors only in its log",
-            JudgeEthernet
+            subject => subject.Runs ? JudgeEthernet(subject) : DriverChecks.JudgeNewSettings(subject),
+            DriverChecks.Stages
         ),
         new(
             "link.queues",
@@ -169,28 +165,6 @@ internal static class NetworkChecks
             : PassIf(nic.SpeedMbit >= wanted, expected, $"{nic.SpeedMbit} Mbit/s", fix, nic.Name, Outcome.Warning);
     }
 
-    /// <summary>No packet is lost between the wire and the kernel.</summary>
-    private static Verdict JudgeLinkErrors(NodeSubject subject, LinkObservation nic)
-    {
-        if (subject.Detail.Counters.FirstOrDefault(counter => counter.Link == nic.Name) is not { } counter)
-        {
-            return NotApplicable("the node reports no counters", nic.Name);
-        }
-
-        var bad = counter.RxErrors + counter.RxFifo + counter.TxErrors;
-        var got =
-            $"{counter.RxErrors} receive errors, {counter.RxFifo} overruns, {counter.TxErrors} send errors in "
-            + $"{counter.RxPackets} packets";
-        return PassIf(
-            bad <= counter.RxPackets * TolerableErrors,
-            "fewer than 1 in 100000",
-            got,
-            "errors: replace cable or transceiver; overruns: use larger rings or more queues",
-            nic.Name,
-            Outcome.Warning
-        );
-    }
-
     /// <summary>Rings, channels and offloads as the config asks for them.</summary>
     private static IEnumerable<Verdict> JudgeEthernet(NodeSubject subject)
     {
@@ -212,7 +186,7 @@ internal static class NetworkChecks
 
             foreach (
                 var line in JudgeNumbers(name, "ring", link.Rings, live.Rings)
-                    .Concat(JudgeNumbers(name, "channel", link.Channels, live.Channels))
+                    .Concat(JudgeNumbers(name, "channel", link.Channels, live.Channels, DriverChecks.FindQueueRefusal(subject, name)))
             )
             {
                 yield return line;
@@ -257,9 +231,11 @@ internal static class NetworkChecks
         string name,
         string what,
         IReadOnlyDictionary<string, int> wanted,
-        IReadOnlyDictionary<string, int> live
+        IReadOnlyDictionary<string, int> live,
+        NicRefusal? refusal = null
     )
     {
+        var fix = refusal is null ? "search for 'ethtool' in 'talosctl logs controller-runtime'" : $"{refusal.Reason}: {refusal.Fix}";
         foreach (var (key, number) in wanted)
         {
             var most = live.GetValueOrDefault($"{key}-max");
@@ -267,7 +243,7 @@ internal static class NetworkChecks
                 live.GetValueOrDefault(key, -1) == number,
                 $"{number}",
                 live.TryGetValue(key, out var got) ? $"{got}" : "unknown",
-                most > 0 && number > most ? $"the NIC has at most {most}" : "search for 'ethtool' in 'talosctl logs controller-runtime'",
+                most > 0 && number > most ? $"the NIC has at most {most}" : fix,
                 $"{name} {what} {key}"
             );
         }

@@ -83,5 +83,6 @@ internal static class SriovChecks
 
     private static string Offered(LinkObservation nic) => $"{Device(nic)}/sriov_totalvfs";
 
-    private static string Used(LinkObservation nic) => $"{Device(nic)}/sriov_numvfs";
+    /// <summary>This file has the number of virtual functions in use.</summary>
+    public static string Used(LinkObservation nic) => $"{Device(nic)}/sriov_numvfs";
 }

@@ -90,19 +90,9 @@ internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods p
     }
 
     /// <summary>Says where an emptied client gets its data. Some operators fetch that themselves, so no argument is refused.</summary>
-    public static string DescribeNextStart(Manifest set)
-    {
-        var options = SpecValidators.ReadOptions(ValidatorPlanner.Template(set)?["spec"]);
-        var obstacles = string.Join(" and ", options.Where(NeedsLocalData).Select(option => option.Name));
-        return obstacles.Length == 0
-            ? "at its next start it downloads a snapshot"
-            : $"it cannot start on empty disks until you remove {obstacles} from its arguments, and run 'slipway up'";
-
-        static bool NeedsLocalData(AgaveOption option) =>
-            option
-                is { Name: "--no-snapshot-fetch" or "--no-genesis-fetch" }
-                    or { Name: "--use-snapshot-archives-at-startup", Value: "never" };
-    }
+    public static string DescribeNextStart(Manifest set) =>
+        EmptyDisks.FindObstacle(SpecValidators.ReadOptions(ValidatorPlanner.Template(set)?["spec"]))
+        ?? "at its next start it downloads a snapshot";
 
     /// <summary>
     /// Tells whether a holder stays one when it is emptied. A client that waits for its cluster's restart cannot take the identity later.

@@ -1,3 +1,4 @@
+using Slipway.Core.Doctor;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 
@@ -6,9 +7,6 @@ namespace Slipway.Core.Cilium;
 /// <summary>Rules about the path of packets: routing, masquerading, load balancing, XDP.</summary>
 internal static class RoutingRules
 {
-    /// <summary>The largest MTU at which common drivers take an XDP program without fragments (mlx5: 3498; others less).</summary>
-    private const int SingleBufferMtu = 3498;
-
     private const string TunnelKey = "remove routingMode and set 'network.tunnel: vxlan' in the spec, from which the other values follow";
 
     public static void NativeNeedsCidr(ValueReader values, ClusterSpec spec, ValueFindings findings)
@@ -226,7 +224,7 @@ internal static class RoutingRules
         }
 
         var mtu = values.Integer("MTU") is > 0 and var set ? set : spec.Network.Mtu;
-        if (acceleration == "native" && !spec.Cilium.Version.IsAtLeast(1, 19) && mtu > SingleBufferMtu)
+        if (acceleration == "native" && !spec.Cilium.Version.IsAtLeast(1, 19) && mtu > NicDriver.LargestMtuWithoutFragments)
         {
             findings.Error(
                 path,

@@ -89,7 +89,7 @@ internal static class CiliumDeviceRules
     private static bool HasDefaultRoute(NetworkLink link) => link.Routes.Any(route => route.IsDefault);
 
     /// <summary>The first pattern that fits decides: <c>+</c> ends a prefix, <c>!</c> excludes (Cilium: pkg/datapath/tables).</summary>
-    private static bool Selects(IEnumerable<string> patterns, string name) =>
+    public static bool Selects(IEnumerable<string> patterns, string name) =>
         patterns.FirstOrDefault(pattern =>
             pattern.TrimStart('!') is var own && (own.EndsWith('+') ? name.StartsWith(own[..^1], StringComparison.Ordinal) : own == name)
         )

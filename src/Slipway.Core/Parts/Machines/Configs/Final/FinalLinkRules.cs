@@ -19,6 +19,7 @@ internal static class FinalLinkRules
 
         CheckWayOut(config, network, request.Node);
         CiliumDeviceRules.Check(config, network, request);
+        AccelerationRules.Check(config, network, request);
     }
 
     /// <summary>Talos hands a document's name to the kernel unchanged. A NIC may have a longer name, as an alternative one.</summary>

@@ -1,0 +1,199 @@
+using Slipway.Core.Cilium;
+using Slipway.Core.Configs.Final;
+using Slipway.Core.Observing;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Validators;
+using static Slipway.Core.Running.Verdict;
+
+namespace Slipway.Core.Doctor.Checks;
+
+/// <summary>Compares what a node's config and programs ask of its NICs with the table of <see cref="NicDriver"/>.</summary>
+internal static class DriverChecks
+{
+    public const CheckStages Stages = CheckStages.BlankMachine | CheckStages.BeforeChange | CheckStages.Running;
+
+    private const string PossibleCpus = "/sys/devices/system/cpu/possible";
+
+    public static Check Xdp { get; } =
+        new(
+            "link.xdp",
+            "without native XDP the filter needs several times more CPU, and zero copy and Cilium's native acceleration do not start",
+            subject => subject.UsedNics.SelectMany(nic => JudgeXdp(subject, nic)).DefaultIfEmpty(NotApplicable("no NIC needs native XDP")),
+            Stages,
+            files: subject => subject is { Runs: true, WantsXdp: true } ? [PossibleCpus] : []
+        );
+
+    /// <summary>Finds the changes of queues and rings that a run is about to send, and that the driver will refuse.</summary>
+    public static IEnumerable<Verdict> JudgeNewSettings(NodeSubject subject)
+    {
+        foreach (var (name, wanted) in subject.Intent.Links)
+        {
+            if (wanted.Channels.Count > 0 && FindQueueRefusal(subject, name) is { } refusal && Changes(link => link.Channels))
+            {
+                var outcome = IsNew(subject) ? Outcome.Failed : Outcome.Warning;
+                yield return PassIf(false, "the queues of the config", refusal.Reason, refusal.Fix, $"{name} channels", outcome);
+            }
+
+            if (
+                subject.Stage == CheckStages.BeforeChange
+                && FindDriver(subject, name) is { ZeroCopyLocksRings: true } driver
+                && UsesZeroCopy(subject, name)
+                && Changes(link => link.Rings)
+            )
+            {
+                var found = $"{driver.Name} keeps its rings while the validator uses zero copy";
+                yield return Warn(
+                    "the rings of the config",
+                    found,
+                    $"run 'slipway reboot {subject.Node.Name}' afterwards",
+                    $"{name} rings"
+                );
+            }
+
+            bool Changes(Func<LinkIntent, IReadOnlyDictionary<string, int>> part)
+            {
+                var running = subject.Stage == CheckStages.BeforeChange ? subject.Seen.Config?.Reveal() : null;
+                var before = running is null ? null : NodeIntentReader.Read(running).Links.GetValueOrDefault(name);
+                return part(wanted).Except(part(before ?? new())).Any();
+            }
+        }
+    }
+
+    public static NicRefusal? FindQueueRefusal(NodeSubject subject, string nic) =>
+        (subject.WantedTalos ?? subject.Seen.Talos) is { } talos
+            ? FindDriver(subject, nic)?.FindQueueRefusal(talos, subject.Intent.KernelArguments)
+            : null;
+
+    /// <summary>Any other machine may have run with these settings, and a repair must not stop at them.</summary>
+    private static bool IsNew(NodeSubject subject) => subject is { Stage: CheckStages.BlankMachine, GetsInstalled: true };
+
+    private static NicDriver? FindDriver(NodeSubject subject, string nic) =>
+        NicDriver.Find(subject.Seen.Links.FirstOrDefault(link => link.Name == nic)?.Driver);
+
+    /// <summary>A NIC gets one line: that of the program which fares worst.</summary>
+    private static IEnumerable<Verdict> JudgeXdp(NodeSubject subject, LinkObservation nic) =>
+        ListUsers(subject, nic).Select(user => Judge(subject, nic, user)).OrderByDescending(verdict => verdict.Outcome).Take(1);
+
+    private static IEnumerable<XdpUser> ListUsers(NodeSubject subject, LinkObservation nic)
+    {
+        var isMain = IsMain(subject, nic);
+        if (isMain && subject.WantsFilter && XdpSlots.Choose(subject.Node) == XdpSlots.Own)
+        {
+            // The filter falls back to tc, but a run that installs the machine would fail at its end for that.
+            yield return new(XdpProgram.WithFragments, IsNew(subject), "accept tc with 'xdpSlot: tcx' in the node's profile");
+        }
+
+        if (UsesZeroCopy(subject, nic.Name))
+        {
+            yield return new(XdpProgram.ZeroCopy, IsRequired: true, $"remove {AgaveOption.XdpZeroCopy} from the validator's arguments");
+        }
+        else if (isMain && subject.Node.Client is ValidatorClient.AgaveXdp or ValidatorClient.Firedancer && ReadOptions(subject) is null)
+        {
+            // The client's settings are not in the spec, so it fails only at an MTU at which the driver has no XDP at all.
+            var isTooLarge = XdpDriver.Find(nic.Driver ?? "")?.Takes(FindMtu(subject, nic)) == false;
+            yield return new(XdpProgram.WithFragments, isTooLarge && (subject.Runs || IsNew(subject)), "choose a client without XDP");
+        }
+
+        if (
+            subject.Spec is { } spec
+            && CiliumXdp.Find(spec.Cilium) is { } cilium
+            && (cilium.DetectsDevices || CiliumDeviceRules.Selects(cilium.Devices, FindBond(subject, nic) ?? nic.Name))
+        )
+        {
+            yield return new(cilium.Program, cilium.IsRequired, "set cilium.acceleration to disabled");
+        }
+    }
+
+    private static Verdict Judge(NodeSubject subject, LinkObservation nic, XdpUser user)
+    {
+        var mtu = FindMtu(subject, nic);
+        var expected = $"native XDP at MTU {mtu}";
+        if (NicDriver.Find(nic.Driver) is not { } driver)
+        {
+            var found = $"driver {nic.Driver ?? "unknown"} without known native XDP support";
+            return Warn(expected, found, $"use a NIC with the driver mlx5_core or ice, or {user.WayOut}", nic.Name);
+        }
+
+        if (driver.FindXdpRefusals(ReadSetup(subject, nic, driver), user.Program).ToList() is [_, ..] refusals)
+        {
+            return PassIf(
+                false,
+                expected,
+                string.Join("; ", refusals.Select(refusal => refusal.Reason)),
+                $"{string.Join(" and ", refusals.Select(refusal => refusal.Fix))}, or {user.WayOut}",
+                nic.Name,
+                user.IsRequired && refusals.Exists(refusal => refusal.IsCertain) ? Outcome.Failed : Outcome.Warning
+            );
+        }
+
+        var hasFragments = driver.Xdp!.Frags && mtu > driver.Xdp.MaxMtu;
+        var got = $"{driver.Name}, {(hasFragments ? "in several pieces" : "in one piece")}";
+        (string Found, string Fix)? doubt = driver switch
+        {
+            // The end of the run reports these.
+            _ when subject.Stage == CheckStages.BeforeChange => null,
+            _ when ImageChecks.FindMissingFirmware(subject, nic) is [var firmware, ..] => (
+                $"{driver.Name} has no XDP without {firmware}",
+                "add the extension: see link.firmware"
+            ),
+            { PutsHeadersInFragments: true } when hasFragments && subject is { WantsFilter: true, Spec.Xdp.Quarantine: true } => (
+                $"{got}; the quarantine drops such frames",
+                $"remove xdp.quarantine, or lower the MTU to {driver.Xdp.MaxMtu} or less"
+            ),
+            { Xdp.Note: { } note } => ($"{got}; {note}", "test it on this NIC before relying on it"),
+            _ => null,
+        };
+        return doubt is var (problem, fix)
+            ? Warn(expected, problem, fix, nic.Name)
+            : Pass(expected, driver.TxQueuesForXdp is null ? got : $"{got}, if it has enough free TX queues", nic.Name);
+    }
+
+    /// <summary>Takes the NIC as the config will leave it. What the config does not set stays as a running node reports it.</summary>
+    private static NicSetup ReadSetup(NodeSubject subject, LinkObservation nic, NicDriver driver)
+    {
+        var wanted = subject.Intent.Links.GetValueOrDefault(nic.Name) ?? new();
+        var live = subject.Detail.Ethernets.FirstOrDefault(ethernet => ethernet.Link == nic.Name);
+        var on = live?.Features.Where(feature => feature.Value == "on" && !driver.TurnsOffloadsOff).Select(feature => feature.Key) ?? [];
+        var path = SriovChecks.Used(nic);
+        var functions = subject.Intent.Sysfs.FirstOrDefault(setting => setting.Path == path)?.Value ?? subject.File(path).Text;
+        var cpus =
+            subject.File(PossibleCpus).Text is { } text && CpuSet.TryParse(text, out var possible) ? possible.Count : subject.Seen.Threads;
+        return new(FindMtu(subject, nic), cpus ?? 0)
+        {
+            Offloads = [.. on.Union(wanted.Features.Keys).Where(name => wanted.Features.GetValueOrDefault(name, true))],
+            Channels = wanted.Channels.Count > 0 || live is null ? wanted.Channels : live.Channels,
+            HasVirtualFunctions = functions is not (null or "0"),
+        };
+    }
+
+    private static int FindMtu(NodeSubject subject, LinkObservation nic) =>
+        subject.Intent.Network?.MtuOf(FindBond(subject, nic) ?? nic.Name)
+        ?? subject.Spec?.NetworkOf(subject.Node).MtuOf(FindBond(subject, nic) ?? nic.Name)
+        ?? nic.Mtu;
+
+    private static string? FindBond(NodeSubject subject, LinkObservation nic) =>
+        subject.Node.Interfaces.FirstOrDefault(link => link.Bond?.Members.Any(nic.Is) == true)?.Name;
+
+    /// <summary>A blank machine does not have the spec's bond or VLAN yet.</summary>
+    private static bool IsMain(NodeSubject subject, LinkObservation nic) =>
+        subject.Node.Interface is { } main && !subject.Runs
+            ? main.Name == (FindBond(subject, nic) ?? nic.Name)
+            : subject.Nics.Contains(nic);
+
+    private static bool UsesZeroCopy(NodeSubject subject, string nic) =>
+        ReadOptions(subject) is { } options
+        && options.Any(option => option.Name == AgaveOption.XdpZeroCopy)
+        && nic == (ZeroCopy.FindLink(subject.Spec!.NetworkOf(subject.Node), options) ?? subject.MainLink?.Name);
+
+    /// <summary>Returns null when the spec has no validator on the node.</summary>
+    private static IReadOnlyList<AgaveOption>? ReadOptions(NodeSubject subject) =>
+        subject.Spec?.ValidatorOn(subject.Node.Name) is { } validator
+            ? AgaveOption.Parse(new NodeCommandLine(validator, subject.Node.Name).Request.Arguments)
+            : null;
+
+    /// <summary>This is a program that wants the XDP slot of a NIC.</summary>
+    /// <param name="IsRequired">A refusal is a failure, and not only a warning.</param>
+    /// <param name="WayOut">Says how to do without native XDP.</param>
+    private sealed record XdpUser(XdpProgram Program, bool IsRequired, string WayOut);
+}

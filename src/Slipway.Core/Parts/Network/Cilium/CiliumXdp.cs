@@ -1,0 +1,29 @@
+using Slipway.Core.Doctor;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Cilium;
+
+/// <summary>Describes the XDP program that Cilium attaches to each of its devices for acceleration.</summary>
+/// <param name="IsRequired">One failed attach ends the agent. Only best-effort forgives it (Cilium: pkg/datapath/loader).</param>
+/// <param name="Devices">The patterns that name devices.</param>
+/// <param name="DetectsDevices">Cilium also takes links that no pattern names.</param>
+internal sealed record CiliumXdp(bool IsRequired, XdpProgram Program, IReadOnlyList<string> Devices, bool DetectsDevices)
+{
+    /// <summary>Reads the spec's keys and the user's values. Returns null when Cilium attaches nothing to a driver.</summary>
+    public static CiliumXdp? Find(CiliumSpec cilium)
+    {
+        var values = new ValueReader(UserValues.Read(cilium, "", []).Values);
+        var mode = (values.Text("extraConfig/bpf-lb-acceleration") ?? values.Text("loadBalancer/acceleration")) switch
+        {
+            null => cilium.Acceleration,
+            "native" => AccelerationProfile.Native,
+            "best-effort" => AccelerationProfile.BestEffort,
+            _ => AccelerationProfile.Disabled,
+        };
+        var devices = values.Node("devices") is null ? cilium.Devices : values.Words("devices");
+        var program = cilium.Version.IsAtLeast(1, 19) ? XdpProgram.WithFragments : XdpProgram.WithoutFragments;
+        return mode == AccelerationProfile.Disabled
+            ? null
+            : new(mode == AccelerationProfile.Native, program, devices, devices.Count == 0 || values.Flag("forceDeviceDetection"));
+    }
+}

@@ -1,0 +1,60 @@
+using Slipway.Core.Doctor;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>
+/// For zero copy Agave attaches an XDP program to a NIC's driver, and does not start if that fails (xdp/src/transmitter.rs). This class
+/// finds the causes that a spec shows. The check link.xdp adds those of the machine's driver.
+/// </summary>
+internal static class ZeroCopy
+{
+    /// <summary>Without --xdp-interface, Agave takes the link of the default route. Returns null when only the machine knows it.</summary>
+    public static string? FindLink(NodeNetwork network, IEnumerable<AgaveOption> options) =>
+        options.FirstOrDefault(option => option.Name == "--xdp-interface")?.Value
+        ?? network.Links.FirstOrDefault(link => link.Routes.Any(route => route.IsDefault))?.Name
+        ?? network.Links.FirstOrDefault(link => link.Dhcp4)?.Name;
+
+    /// <summary>An option gets one finding, so this one has all causes.</summary>
+    public static PodFinding? Check(FinalPod pod, AgaveOption option) =>
+        FindObstacles(pod).ToList() is [_, ..] all
+            ? PodFinding.Warning(
+                option,
+                $"{string.Join(", and ", all.Select(one => one.Problem))}: Agave would not start",
+                string.Join(", and ", all.Select(one => one.Expected)),
+                "or leave the option out; Agave's XDP also works in copy mode"
+            )
+            : null;
+
+    private static IEnumerable<(string Problem, string Expected)> FindObstacles(FinalPod pod)
+    {
+        if (pod.Spec.Xdp.Mode != FilterMode.Off && XdpSlots.Choose(pod.Node) == XdpSlots.Own)
+        {
+            yield return (
+                "needs the XDP slot of the NIC, which the packet filter takes",
+                "'xdpSlot: follow' in the node's profile with the NIC's name under 'interface'"
+            );
+        }
+
+        if (pod.Spec.Cilium.Acceleration != AccelerationProfile.Disabled)
+        {
+            yield return ("needs the XDP slot of the NIC, which Cilium takes", "cilium.acceleration: disabled");
+        }
+
+        var network = pod.Spec.NetworkOf(pod.Node);
+        var name = FindLink(network, pod.Arguments.Given);
+        if (network.Links.Any(link => link.Name == name && link.Kind != LinkKind.Nic))
+        {
+            yield return ($"does not work on {name}, which is no NIC", "--xdp-interface with a NIC's name");
+        }
+
+        var mtu = name is null || network.Links.Count == 0 ? pod.Spec.Network.Mtu : network.MtuOf(name);
+        if (mtu > NicDriver.SafeMtuWithoutFragments)
+        {
+            yield return (
+                $"loads a program that {(mtu > NicDriver.LargestMtuWithoutFragments ? "all" : "some")} drivers refuse at MTU {mtu}",
+                $"an interface.mtu or network.mtu of at most {NicDriver.SafeMtuWithoutFragments}"
+            );
+        }
+    }
+}

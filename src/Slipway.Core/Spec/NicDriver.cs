@@ -1,0 +1,253 @@
+using Slipway.MachineConfig.Versions;
+
+namespace Slipway.Core.Doctor;
+
+/// <summary>
+/// Says what the driver of a NIC needs and refuses. 'init', 'validate', the checks of nodes and the rehearsed NICs all read this table.
+/// </summary>
+internal sealed record NicDriver(string Name)
+{
+    private const string Lro = "rx-lro";
+    private const string HardwareGro = "rx-gro-hw";
+
+    /// <summary>
+    /// The comments name functions of Linux 6.12. Talos' own image has no firmware files: the extensions are those of
+    /// siderolabs/extensions, in the folders firmware and drivers.
+    /// </summary>
+    private static readonly NicDriver[] s_all =
+    [
+        // mlx5e_xdp_allowed, mlx5e_skb_from_cqe_mpwrq_nonlinear
+        WithXdp("mlx5_core", frags: true, 3498) with
+        {
+            ExcludedOffloads = [Lro, HardwareGro],
+            PutsHeadersInFragments = true,
+        },
+        WithXdp("virtio_net", frags: true, 3506),
+        // bnxt_xdp_set
+        WithXdp("bnxt_en", frags: true, 3502) with
+        {
+            ExcludedOffloads = [Lro, HardwareGro],
+            TurnsOffloadsOff = true,
+            NeedsCombinedChannels = true,
+            TxQueuesForXdp = setup => setup.Channels.GetValueOrDefault("combined"),
+            LacksZeroCopy = true,
+        },
+        // ixgbe_xdp_setup, ixgbe_set_rx_drop_en
+        WithXdp("ixgbe", frags: false, 3050) with
+        {
+            ExcludedOffloads = [Lro],
+            MostCpus = 128,
+            ExcludesVirtualFunctions = true,
+            FullRing = LossCounter.EthtoolOnly,
+        },
+        WithXdp("ixgbevf", frags: false, 3050),
+        // i40e_set_ringparam
+        WithXdp("i40e", frags: true, 3046, "its fragments are known to be faulty: try it before relying on it") with
+        {
+            ZeroCopyLocksRings = true,
+        },
+        // ice_vsi_determine_xdp_res, ice_set_channels, ice_set_ringparam
+        WithXdp("ice", frags: true, 3046).Needing(WithoutFirmware.SafeMode, "intel-ice-firmware") with
+        {
+            TxQueuesForXdp = setup => setup.Cpus / 2,
+            QueuesLockedBy = ("irdma", new(1, 11, 0)),
+            ZeroCopyLocksRings = true,
+        },
+        WithXdp("veth", frags: true, 3520),
+        WithXdp("ena", frags: false, 3498),
+        WithXdp("gve", frags: false, 2032),
+        // igb_xdp_setup, igb_update_stats
+        WithXdp("igb", frags: false, 3046) with
+        {
+            FullRing = LossCounter.Fifo,
+        },
+        WithXdp("igc", frags: false, 1500) with
+        {
+            FullRing = LossCounter.Fifo,
+        },
+        WithXdp("vmxnet3", frags: false, 0),
+        WithXdp("hv_netvsc", frags: false, 0),
+        WithXdp("idpf", frags: false, 0),
+        WithXdp("mlx4_en", frags: false, 0),
+        new NicDriver("bnx2").Needing(WithoutFirmware.NoLink, "bnx2-bnx2x"),
+        new NicDriver("bnx2x").Needing(WithoutFirmware.NoLink, "bnx2-bnx2x"),
+        WithXdp("qede", frags: false, 0).Needing(WithoutFirmware.NoLink, "qlogic-firmware"),
+        new NicDriver("cxgb3").Needing(WithoutFirmware.NoLink, "chelsio-drivers", "chelsio-firmware"),
+        new NicDriver("cxgb4").Needing(WithoutFirmware.NoLink, "chelsio-drivers", "chelsio-firmware"),
+        new NicDriver("r8169").Needing(WithoutFirmware.Unpatched, "realtek-firmware"),
+    ];
+
+    /// <summary>Up to this MTU, each driver for jumbo frames takes an XDP program that has no support for fragments.</summary>
+    public static int SafeMtuWithoutFragments { get; } = s_all.Where(driver => driver.Xdp?.Frags == true).Min(driver => driver.Xdp!.MaxMtu);
+
+    /// <summary>Above this MTU, no driver takes such a program.</summary>
+    public static int LargestMtuWithoutFragments { get; } = s_all.Max(driver => driver.Xdp?.MaxMtu ?? 0);
+
+    /// <summary>Null when the driver has no native XDP.</summary>
+    public XdpDriver? Xdp { get; private init; }
+
+    /// <summary>The system extensions that the driver needs, as <c>vendor/name</c>.</summary>
+    public IReadOnlyList<string> Extensions { get; private init; } = [];
+
+    public WithoutFirmware Otherwise { get; private init; }
+
+    /// <summary>The driver counts the packets that found its ring full here.</summary>
+    public LossCounter FullRing { get; private init; }
+
+    /// <summary>The number of queues cannot change while this kernel module is loaded. Talos has the module since that release.</summary>
+    public (string Module, ReleaseVersion Since)? QueuesLockedBy { get; private init; }
+
+    /// <summary>The size of the rings cannot change while a program uses zero copy.</summary>
+    public bool ZeroCopyLocksRings { get; private init; }
+
+    /// <summary>The driver turns the excluded offloads off for XDP, so only a config that turns them on is in conflict.</summary>
+    public bool TurnsOffloadsOff { get; private init; }
+
+    /// <summary>At an MTU that needs fragments, even the headers lie in one. The kernel cannot redirect such a frame.</summary>
+    public bool PutsHeadersInFragments { get; private init; }
+
+    /// <summary>Counts the free TX queues that XDP needs; null when it needs none.</summary>
+    public Func<NicSetup, int>? TxQueuesForXdp { get; private init; }
+
+    private IReadOnlyList<string> ExcludedOffloads { get; init; } = [];
+
+    private int? MostCpus { get; init; }
+
+    private bool ExcludesVirtualFunctions { get; init; }
+
+    private bool NeedsCombinedChannels { get; init; }
+
+    private bool LacksZeroCopy { get; init; }
+
+    /// <summary>Returns null for a driver of which nothing is known.</summary>
+    public static NicDriver? Find(string? name) => Array.Find(s_all, driver => driver.Name == name);
+
+    /// <summary>False for a driver of which nothing is known.</summary>
+    public static bool LacksXdp(string? name) => Find(name) is { Xdp: null };
+
+    /// <summary>Names the drivers that cannot run XDP while an offload is on.</summary>
+    public static IReadOnlyList<string> ListExcluding(string offload) =>
+        [.. s_all.Where(driver => driver.ExcludedOffloads.Contains(offload)).Select(driver => driver.Name)];
+
+    /// <summary>Lists why the driver would not run a program as native XDP; nothing when it would.</summary>
+    public IEnumerable<NicRefusal> FindXdpRefusals(NicSetup setup, XdpProgram program)
+    {
+        if (Xdp is null || (program == XdpProgram.ZeroCopy && LacksZeroCopy))
+        {
+            yield return new($"{Name} has no {(Xdp is null ? "native XDP" : "zero copy")}", "use a NIC with the driver mlx5_core or ice");
+            yield break;
+        }
+
+        if (!(Xdp with { Frags = Xdp.Frags && program == XdpProgram.WithFragments }).Takes(setup.Mtu))
+        {
+            var (what, most) = (Xdp.Frags ? "a program without fragment support" : "native XDP", Math.Max(Xdp.MaxMtu, 1500));
+            yield return new(
+                $"{Name} supports {what} only up to MTU {most}",
+                $"lower the MTU to {most} or less",
+                IsCertain: Xdp.MaxMtu > 0
+            );
+        }
+
+        foreach (var offload in ExcludedOffloads.Intersect(setup.Offloads))
+        {
+            yield return new($"{Name} cannot run XDP with {offload}", $"set {offload} to false in nic.features or in your patch");
+        }
+
+        if (setup.Cpus > MostCpus)
+        {
+            yield return new($"{Name} refuses XDP with {setup.Cpus} possible CPUs", $"use a machine with at most {MostCpus} CPUs");
+        }
+
+        if (ExcludesVirtualFunctions && setup.HasVirtualFunctions)
+        {
+            yield return new($"{Name} refuses XDP beside virtual functions", "set sriov_numvfs to 0");
+        }
+
+        if (NeedsCombinedChannels && setup.Channels.Any(channel => channel is { Key: "rx" or "tx", Value: > 0 }))
+        {
+            yield return new($"{Name} refuses XDP with separate RX and TX channels", "use only combined channels");
+        }
+
+        if (TxQueuesForXdp?.Invoke(setup) is { } needed && setup.FreeTxQueues < needed)
+        {
+            yield return new($"{Name} needs {needed} free TX queues for XDP, and has {setup.FreeTxQueues}", "lower nic.queues");
+        }
+    }
+
+    /// <summary>Says why the driver would keep its number of queues; null when a config can change it.</summary>
+    public NicRefusal? FindQueueRefusal(ReleaseVersion talos, IEnumerable<string> kernelArguments) =>
+        QueuesLockedBy is var (module, since) && talos >= since && !kernelArguments.Any(argument => Blacklists(argument, module))
+            ? new(
+                $"{Name} refuses another number of queues while the module {module} is loaded",
+                $"add module_blacklist={module} to kernelArgs of the node's profile, or remove nic.queues"
+            )
+            : null;
+
+    private static bool Blacklists(string argument, string module) =>
+        argument.Split('=') is ["module_blacklist" or "module-blacklist" or "modprobe.blacklist", var modules]
+        && modules.Split(',').Contains(module);
+
+    private static NicDriver WithXdp(string name, bool frags, int maxMtu, string? note = null) =>
+        new(name) { Xdp = new(name, frags, maxMtu, note) };
+
+    private NicDriver Needing(WithoutFirmware otherwise, params string[] extensions) =>
+        this with
+        {
+            Otherwise = otherwise,
+            Extensions = [.. extensions.Select(name => $"siderolabs/{name}")],
+        };
+}
+
+/// <summary>Describes a NIC and its machine, as far as a driver looks at them before it takes an XDP program.</summary>
+/// <param name="Cpus">The kernel's possible CPUs; 0 when unknown.</param>
+internal sealed record NicSetup(int Mtu, int Cpus)
+{
+    /// <summary>The offloads that are on, by the kernel's names.</summary>
+    public IReadOnlyList<string> Offloads { get; init; } = [];
+
+    /// <summary>The keys are those of EthernetConfig.</summary>
+    public IReadOnlyDictionary<string, int> Channels { get; init; } = new Dictionary<string, int>();
+
+    public bool HasVirtualFunctions { get; init; }
+
+    /// <summary>Null when unknown. Only the NIC itself knows this number: ethtool does not report it.</summary>
+    public int? FreeTxQueues { get; init; }
+}
+
+/// <param name="IsCertain">False when the table lacks the driver's exact limit.</param>
+internal sealed record NicRefusal(string Reason, string Fix, bool IsCertain = true);
+
+internal enum XdpProgram
+{
+    /// <summary>The program takes frames that span pages, as the packet filter does, and Cilium since 1.19.</summary>
+    WithFragments,
+
+    WithoutFragments,
+
+    /// <summary>This is Agave's program, which has no support for fragments either (xdp/src/program.rs).</summary>
+    ZeroCopy,
+}
+
+internal enum LossCounter
+{
+    /// <summary>This column of /proc/net/dev is the sum of rx_missed_errors and rx_dropped.</summary>
+    Drop,
+
+    /// <summary>This is the column fifo of /proc/net/dev.</summary>
+    Fifo,
+
+    /// <summary>Without pause frames only 'ethtool -S' shows the loss, and Talos' API does not serve that.</summary>
+    EthtoolOnly,
+}
+
+/// <summary>Says how a NIC behaves without its driver's extensions.</summary>
+internal enum WithoutFirmware
+{
+    /// <summary>The NIC works, without its maker's later fixes.</summary>
+    Unpatched,
+
+    /// <summary>The NIC has one queue and refuses XDP (Linux: ice_main.c, ice_xdp_safe_mode).</summary>
+    SafeMode,
+
+    NoLink,
+}

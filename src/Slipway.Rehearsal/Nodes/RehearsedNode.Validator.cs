@@ -1,0 +1,49 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Doctor;
+using Slipway.Core.Validators;
+using Slipway.Rehearsal.Kubernetes.Controllers;
+
+namespace Slipway.Rehearsal.Nodes;
+
+/// <content>A validator ends at its start when the machine's disks or NIC do not fit its arguments.</content>
+internal sealed partial class RehearsedNode
+{
+    /// <summary>A validator has run here since the data disks were formatted or emptied.</summary>
+    private bool _hasLedger;
+
+    /// <summary>Starts the programs of a pod with this spec. Returns kubelet's reason and a message if they end at once.</summary>
+    public (string Reason, string? Message)? StartPrograms(JsonNode pod)
+    {
+        var words = pod.FieldItems("containers").SelectMany(container => container.FieldItems("command"));
+        if (words.Any(word => $"{word}" == DataFolders.ScriptName))
+        {
+            _hasLedger = false;
+        }
+        else if (SpecValidators.FindContainer(pod) is not null)
+        {
+            if (SpecValidators.ReadOptions(pod).Select(FindFailure).FirstOrDefault(found => found is not null) is { } failure)
+            {
+                return (PodStatus.CrashLoop, failure);
+            }
+
+            _hasLedger = true;
+        }
+
+        return null;
+
+        string? FindFailure(AgaveOption option) =>
+            (option.Name, option.Value) switch
+            {
+                ("--no-genesis-fetch", _) when !_hasLedger => "the ledger has no genesis",
+                ("--no-snapshot-fetch", _) or ("--use-snapshot-archives-at-startup", "never") when !_hasLedger => "there is no snapshot",
+                (AgaveOption.XdpZeroCopy, _) => FindZeroCopyRefusal(pod),
+                _ => null,
+            };
+    }
+
+    private string? FindZeroCopyRefusal(JsonNode pod)
+    {
+        var named = SpecValidators.ReadOptions(pod).FirstOrDefault(option => option.Name == "--xdp-interface")?.Value;
+        return FindXdpRefusal(Info.Hardware.Links.FirstOrDefault(link => link.Name == named, Info.Hardware.Links[0]), XdpProgram.ZeroCopy);
+    }
+}
