@@ -22,6 +22,7 @@ internal static class ProbeApplication
 
           serve                     answers the commands below, and reports at its end or at SIGTERM: --port 8001 --seconds 30
           connect ADDRESS:PORT      opens a TCP connection: --timeout 3000 (ms); with --wait it tries again for so long
+          health ADDRESS:PORT       asks a validator's RPC for its health once, and reads the answer: --timeout 3000
           resolve NAME              asks a DNS server for addresses: --server ADDRESS --timeout 3000
           datagram ADDRESS          sends one packet that must not be split: --size 1500 --port 0 (0: ICMP echo) --timeout 1000
           rate ADDRESS:PORT         sends UDP packets to 'serve': --size 1232 --packets 100000 --rate 0 (a second; 0: no limit) --seconds 5
@@ -72,6 +73,7 @@ internal static class ProbeApplication
         {
             "serve" => ServeCommand.Run(args),
             "connect" => ConnectCommand.Run(args),
+            "health" => HealthCommand.Run(args),
             "resolve" => ResolveCommand.Run(args),
             "datagram" => DatagramCommand.Run(args),
             "rate" => RateCommand.Run(args),

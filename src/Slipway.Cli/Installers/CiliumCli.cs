@@ -17,7 +17,13 @@ internal static partial class CiliumCli
     /// <summary>Talos forbids privileged pods elsewhere than in kube-system.</summary>
     private const string Privileged = "pod-security.kubernetes.io/enforce=privileged";
 
-    /// <summary>Runs all tests, which takes minutes.</summary>
+    /// <summary>
+    /// These two tests judge the agents' whole lives, and fail for any earlier restart, warning or drop. A filter that begins with '!'
+    /// leaves out the tests whose names it matches, and all others still run.
+    /// </summary>
+    private static readonly string[] s_withoutHistory = ["--test", "!check-log-errors", "--test", "!no-unexpected-packet-drops"];
+
+    /// <summary>Runs the tests of connections, which takes minutes.</summary>
     /// <param name="line">Called for each line that the program prints.</param>
     public static async Task<Answer<SuiteResult>> TestConnectivityAsync(
         string kubeconfig,
@@ -51,7 +57,7 @@ internal static partial class CiliumCli
         {
             var result = await CliWrap
                 .Cli.Wrap(program)
-                .WithArguments(["connectivity", "test", "--kubeconfig", kubeconfig, "--namespace-labels", Privileged])
+                .WithArguments(["connectivity", "test", "--kubeconfig", kubeconfig, "--namespace-labels", Privileged, .. s_withoutHistory])
                 .WithStandardOutputPipe(output.Pipe)
                 .WithStandardErrorPipe(errors.Pipe)
                 .WithValidation(CommandResultValidation.None)

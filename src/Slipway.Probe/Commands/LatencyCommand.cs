@@ -15,7 +15,7 @@ internal static class LatencyCommand
     private const int Patience = 1000;
     private const int MostFailures = 10;
     private const int HeapBytes = 24 << 20;
-    private const string Health = """{"jsonrpc":"2.0","id":1,"method":"getHealth"}""";
+    private const string Health = HealthCommand.Question;
 
     public static ProbeReport RunEcho(ProbeArguments args)
     {

@@ -10,6 +10,8 @@ chmod 1777 "$work/root/tmp"
 install "$SLIPWAY_CLUSTER_TOOLS/busybox" "$work/root/bin/busybox"
 install "$SLIPWAY_CLUSTER_TOOLS/bash-static" "$work/root/bin/bash"
 install "$(dirname "${BASH_SOURCE[0]}")"/image/* "$work/root/bin"
+grep -E '^(agave-validator|solana-keygen|cilium-dbg) ' "$(dirname "${BASH_SOURCE[0]}")/checked-commands.txt" \
+  >"$work/root/bin/checked-commands.txt"
 for applet in $("$SLIPWAY_CLUSTER_TOOLS/busybox" --list); do
   [[ -e $work/root/bin/$applet ]] || ln -s busybox "$work/root/bin/$applet"
 done

@@ -5,6 +5,7 @@ using System.Text.Json;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Redaction;
 using Slipway.Rehearsal;
+using Slipway.Rehearsal.Kubernetes.Containers;
 
 namespace Slipway.EndToEnd.Tests.Troubles;
 
@@ -94,6 +95,7 @@ public sealed class TroubleTests
         Assert.Equal("http://127.0.0.1:12345", await ui.StandardOutput.ReadLineAsync(Cancel));
         var asked = await File.ReadAllTextAsync(Path.Combine(lab.Folder, "asked"), Cancel);
         Assert.Contains("port-forward --address 127.0.0.1 service/hubble-ui 12345:80", asked, StringComparison.Ordinal);
+        Assert.Null(CheckedCommands.FindRefusal(["kubectl", asked.TrimEnd()]));
         using var stop = Process.Start("kill", ["-INT", $"{ui.Id}"]);
         await ui.WaitForExitAsync(Cancel);
         Assert.Equal(130, ui.ExitCode);

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Slipway.EndToEnd.Tests.Rehearse;
+using Slipway.Rehearsal.Kubernetes.Containers;
 
 namespace Slipway.EndToEnd.Tests.Verify;
 
@@ -12,6 +13,15 @@ public sealed class ConnectivitySuiteTests(StandingCluster cluster)
         echo 'Test [no-policies]:'
         echo '[cilium-test-1] 1 tests failed' >&2
         exit 1
+        """;
+
+    /// <summary>An agent has restarted once, and has dropped a packet. Filters match TEST/SCENARIO.</summary>
+    private const string History = """
+        for name in check-log-errors/no-errors-in-logs no-unexpected-packet-drops/no-unexpected-packet-drops; do
+          for word; do [[ $word == '!'* && $name =~ ${word:1} ]] && continue 2; done
+          echo '❌ 1/9 tests failed (1/32 actions), 2 tests skipped, 0 scenarios skipped:'
+          exit 1
+        done
         """;
 
     [Theory]
@@ -27,9 +37,8 @@ public sealed class ConnectivitySuiteTests(StandingCluster cluster)
         var program = folder.At("cilium");
         if (script is not null)
         {
-            var labels = "pod-security.kubernetes.io/enforce=privileged";
-            var check = $"""[ "$*" = 'connectivity test --kubeconfig {cluster.Kubeconfig} --namespace-labels {labels}' ] || exit 9""";
-            await File.WriteAllTextAsync(program, $"#!/bin/sh\n{check}\n{script}\n", TestContext.Current.CancellationToken);
+            var check = $"echo \"$*\" >'{folder.At("asked")}'\n{History}";
+            await File.WriteAllTextAsync(program, $"#!/bin/bash\n{check}\n{script}\n", TestContext.Current.CancellationToken);
             File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         }
 
@@ -42,5 +51,12 @@ public sealed class ConnectivitySuiteTests(StandingCluster cluster)
         Assert.True(run.ExitCode == exitCode, run.Error + run.Out);
         var line = JsonNode.Parse(run.Out)!["lines"]!.AsArray().Single(line => $"{line!["id"]}" == "connectivity.suite")!;
         Assert.StartsWith(value, $"{line["proofs"]![0]!["value"]}", StringComparison.Ordinal);
+        if (script is not null)
+        {
+            var asked = await File.ReadAllTextAsync(folder.At("asked"), TestContext.Current.CancellationToken);
+            Assert.Null(CheckedCommands.FindRefusal(["cilium", asked.TrimEnd()]));
+            var labels = "pod-security.kubernetes.io/enforce=privileged";
+            Assert.Contains($"--kubeconfig {cluster.Kubeconfig} --namespace-labels {labels}", asked, StringComparison.Ordinal);
+        }
     }
 }

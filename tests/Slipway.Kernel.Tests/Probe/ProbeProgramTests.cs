@@ -170,6 +170,22 @@ public sealed class ProbeProgramTests
         AnswerReport Resolve(string name) => Probes.Ask(veth.World, "resolve", name, "--server", Server, "--timeout", "30000");
     }
 
+    [Theory]
+    [InlineData("""{"jsonrpc":"2.0","result":"ok","id":1}""", "ok")]
+    [InlineData("""{"jsonrpc":"2.0","error":{"code":-32005,"message":"Node is unhealthy"},"id":1}""", "Node is unhealthy")]
+    [InlineData("""{"result":"ok"}""", null)]
+    [InlineData("<html></html>", null)]
+    public void Only_JSON_RPC_is_a_validators_answer(string body, string? health)
+    {
+        using var wire = new VethPair();
+        using var rpc = new SolanaRpc(wire.Node, "10.77.0.1:8899", new SolanaCluster("45.0.0"));
+        rpc.Instead = stream => SolanaRpc.Answer(stream, body);
+
+        var report = Probes.Run(wire.World, "health", "10.77.0.1:8899", "--timeout", "30000");
+
+        Assert.Equal((health, health is null), (report.Answer?.Detail, report.Problem is not null));
+    }
+
     [Fact]
     public void A_validators_RPC_is_timed_by_its_answers()
     {

@@ -41,6 +41,7 @@ public sealed class CriteriaTests
             WithValue("bpf/hostLegacyRouting", false)(
                 WithValue("kubeProxyReplacement", true)(OnStatus(status => status with { HostRouting = "Legacy" })(all))
             ),
+        ["cilium.settings"] = all => all with { Settings = Told(new WantedSettings(new() { ["mtu"] = "9000" }, [])) },
         ["cilium.connected"] = OnNode(node => node with { Health = Told<IReadOnlyList<HealthProbe>>([new("w1", "timeout")]) }),
         ["cilium.programs"] = OnNode(node => node with { AgentMetrics = Change(node.AgentMetrics, all => [all[0] with { Value = 0 }]) }),
         ["cilium.kube-proxy: pods"] = all =>
@@ -88,6 +89,7 @@ public sealed class CriteriaTests
                 Nodes = [.. all.Nodes.Select(node => node with { Refused = Told(new FlowLog([], 0, 0)) })],
                 Probes = all.Probes! with { StrangerFlow = Answer.NotAsked<Flow>() },
             },
+        ["policies.dns: no name at all"] = OnProbes(probes => probes with { JupiterClusterName = Probe(ProbeOutcome.Refused) }),
         ["policies.dns: audit"] = InAudit,
         ["policies.dns"] = OnProbes(probes => probes with { JupiterLookup = Probe(ProbeOutcome.Answered) }),
         ["xdp.attached: none"] = OnFilter(filter => filter with { Interfaces = [] }),

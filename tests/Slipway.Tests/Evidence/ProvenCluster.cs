@@ -46,6 +46,8 @@ internal static class ProvenCluster
             HubbleUi = Told("<html></html>"),
             Suite = Told(new SuiteResult(true, "all tests passed")),
             Bench = Bench(60_000),
+            BenchNetwork = "measured",
+            Settings = Told(new WantedSettings([], [])),
             Probes = new ProbeAnswers
             {
                 Pod = Probe(ProbeOutcome.Answered),
@@ -56,6 +58,7 @@ internal static class ProvenCluster
                 FreeLookup = Probe(ProbeOutcome.Answered),
                 JupiterLookup = Probe(ProbeOutcome.Refused),
                 JupiterRpc = Probe(ProbeOutcome.Refused),
+                Refusal = RpcRefusal.NoValidator,
                 JupiterFlow = Told(new Flow { Verdict = FlowVerdict.Forwarded }),
                 StrangerRpc = Probe(ProbeOutcome.TimedOut),
                 StrangerFlow = Told(Refused),
@@ -68,7 +71,10 @@ internal static class ProvenCluster
     public static Answer<AnswerReport> Probe(ProbeOutcome outcome) => Told(new AnswerReport(outcome, 1));
 
     public static NetworkBenchReport Bench(double packets) =>
-        new(default, "w1", "w2", [new BenchFigure("packets", "UDP packets", "packets/s") { Value = packets, AtLeast = 50_000 }]);
+        new(default, "w1", "w2", [new BenchFigure("packets", "UDP packets", "packets/s") { Value = packets, AtLeast = 50_000 }])
+        {
+            Network = "measured",
+        };
 
     public static IReadOnlyList<EndpointPolicy> Host(string enabled, int revision = 2) =>
         EndpointPolicy.Read(EndpointText.Host(enabled, revision, 2))!;
@@ -116,6 +122,7 @@ internal static class ProvenCluster
                     BandwidthDevices = ["eth0"],
                 }
             ),
+            Settings = Told(new AgentSettings(new Dictionary<string, string>())),
             Host = Told(Host("ingress")),
             Health = Told<IReadOnlyList<HealthProbe>>([.. Desired.Spec.Nodes.Select(other => new HealthProbe(other.Name, null))]),
             Iptables = Told<IReadOnlyList<IptablesRule>>([new("filter", "CILIUM_INPUT", "ACCEPT", "cilium")]),

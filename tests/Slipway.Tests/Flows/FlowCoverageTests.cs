@@ -9,6 +9,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Flows;
 using Slipway.Core.Flows.Effects;
 using Slipway.Core.Ports;
+using Slipway.Rehearsal.Kubernetes.Containers;
 using Slipway.Tests.Cilium;
 
 namespace Slipway.Tests.Flows;
@@ -201,6 +202,7 @@ public sealed class FlowCoverageTests : IDisposable
         ) =>
             command switch
             {
+                _ when CheckedCommands.FindRefusal(command) is { } refusal => throw new InvalidOperationException(refusal.Error),
                 ["bash", ..] => await RunScriptAsync(command, cancellationToken),
                 [.., "--first", "1"] => new(0, Line(DateTimeOffset.UnixEpoch, 8001, "FORWARDED"), ""),
                 [.., "--last", "1"] => new(0, Line(DateTimeOffset.UnixEpoch.AddSeconds(4), 8001, "FORWARDED"), ""),

@@ -56,6 +56,7 @@ public sealed class FlowSourceTests
 
         public Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken)
         {
+            Assert.Null(CheckedCommands.FindRefusal(command.Arguments));
             if ((string?)pod["spec"]!["nodeName"] == "worker-2")
             {
                 return Task.FromResult<CommandAnswer?>(new CommandAnswer(1, "", "warning\nno hubble\n"));

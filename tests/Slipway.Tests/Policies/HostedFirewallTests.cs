@@ -57,6 +57,8 @@ public sealed class HostedFirewallTests
     [InlineData("--to cp1 --port 6443", "operators 192.0.2.0/24, 6443/tcp: allowed")]
     [InlineData("--to cp1 --port 2379 --from w1", "2379/tcp: dropped")]
     [InlineData("--to cp1 --port 50000", "other pods, 50000/tcp: unknown")]
+    [InlineData("--to w1 --port 53/udp", "strangers, 53/udp: dropped")]
+    [InlineData("--to w1 --port 31000", "strangers, 31000/tcp: unknown")]
     [InlineData("--to w1 --port 8899", "Jupiter API pods, 8899/tcp: allowed")]
     [InlineData("--to w1 --port 8001/udp", "strangers, 8001/udp: allowed")]
     [InlineData("--to w2 --port 9100", "strangers, 9100/tcp: dropped")]
@@ -133,6 +135,31 @@ public sealed class HostedFirewallTests
 
         Assert.True(run.ExitCode == ExitCodes.Ok, run.Error);
         Assert.Equal(warns, run.Error.Contains("the VLAN bypasses host policies", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("none", "", "allowed")]
+    [InlineData("iptables", "", "allowed")]
+    [InlineData("ebpf", "", "dropped")]
+    [InlineData("ebpf", "{machine: {features: {hostDNS: {forwardKubeDNSToHost: true}}}}", "allowed")]
+    public async Task CoreDNS_reaches_its_node_wherever_Talos_sends_it_there(string masquerade, string patch, string answer)
+    {
+        var spec = Change("1.19.6", $"1.19.6, masquerade: {masquerade}").Replace("vxlan", "none", StringComparison.Ordinal);
+
+        var run = await RunAsync(Patch(spec, patch), "policy simulate --from kube-system/k8s-app=kube-dns --to w1 --port 53/udp --port 53");
+
+        Assert.Matches($"(?s)53/udp: {answer}.*53/tcp: {answer}", run.Out + run.Error);
+    }
+
+    [Theory]
+    [InlineData("ui", "NodePort", "policy simulate --to w1", "NodePort.of.kube-system/hubble-ui.31235")]
+    [InlineData("ui", "NodePort", "validate", "UI has no login")]
+    [InlineData("relay", "LoadBalancer", "validate", "relay has no login")]
+    public async Task An_exposed_Hubble_is_named(string part, string type, string command, string pattern)
+    {
+        var run = await RunAsync(Change("1.19.6", $$"""1.19.6, values: {hubble: { {{part}}: {service: {type: {{type}} } } } }"""), command);
+
+        Assert.Matches(pattern, run.Out + run.Error);
     }
 
     private static string Change(string old, string text) => Spec.Replace(old, text, StringComparison.Ordinal);

@@ -322,7 +322,7 @@ public sealed class RollbackTests : RunTests
         var live = await Fake.ObjectsAsync("cilium.io/v2", "CiliumClusterwideNetworkPolicy", Cancel);
         Assert.Equal(
             wanted.Policies.Select(policy => policy.Content["spec"]?.ToJsonString()).Order(StringComparer.Ordinal),
-            live.Select(policy => policy.Content["spec"]?.ToJsonString()).Order(StringComparer.Ordinal)
+            live.Select(policy => PolicyStamp.Remove(policy.Content)["spec"]?.ToJsonString()).Order(StringComparer.Ordinal)
         );
         Assert.Equal(wanted.Policies.Select(policy => policy.Id).ToHashSet(), live.Select(policy => policy.Id).ToHashSet());
     }

@@ -15,6 +15,7 @@ using Slipway.Core.Spec;
 using Slipway.Core.Upgrades.Effects;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Kubernetes.Containers;
+using Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 using Slipway.Rehearsal.Kubernetes.Patching;
 using Slipway.Tests.Evidence;
 using Slipway.Tests.Planning;
@@ -234,7 +235,7 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
     public async Task<IReadOnlyList<ClusterPod>> FindPodsAsync(string ns, string labels, CancellationToken cancellationToken) =>
         CiliumRuns && labels == AgentQuestions.Labels
             ? [.. (await NodesAsync(cancellationToken)).Select(node => Agent(new(ns, $"cilium-{node.Name}", node.Name, "", node.Ready)))]
-        : labels is "" or "name=cilium-operator" ? [.. PodsBeside]
+        : labels is "" or "name=cilium-operator" or "k8s-app=kube-dns" ? [.. PodsBeside]
         : [];
 
     public Task<string> GetFromPodAsync(ClusterPod pod, int port, string path, CancellationToken cancellationToken) =>
@@ -242,6 +243,19 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
 
     public Task<string> LogAsync(ClusterPod pod, string container, int lines, CancellationToken cancellationToken) =>
         throw new NotSupportedException("this world has no pods");
+
+    /// <summary>Prints something else than an agent would, by its node and the command; null leaves the answer as it is.</summary>
+    public Func<string, IReadOnlyList<string>, string?>? OnAgent { get; set; }
+
+    /// <summary>Returns the answer of an agent that has loaded the present policies.</summary>
+    public string ListPolicies()
+    {
+        lock (_objects)
+        {
+            var policies = _objects.Where(one => one.Key.IsPolicy).Select(one => new Manifest(one.Key, one.Value));
+            return AgentPolicyJson.Write(policies, revision: 2, minor: 20).ToJsonString();
+        }
+    }
 
     /// <summary>Agents follow the release at once.</summary>
     private string Enforcement => (bool?)Release?.Values["policyAuditMode"] == true ? "audit-ingress" : "ingress";
@@ -255,7 +269,11 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
         TimeSpan deadline,
         CancellationToken cancellationToken
     ) =>
-        command.SequenceEqual(AgentQuestions.Host) ? Task.FromResult(new CommandResult(0, EndpointText.Host(Enforcement, 2, 2), ""))
+        CheckedCommands.FindRefusal(command) is { } refusal ? throw new InvalidOperationException(refusal.Error)
+        : OnAgent?.Invoke(pod.Node, command) is { } said ? Task.FromResult(new CommandResult(0, said, ""))
+        : command.SequenceEqual(AgentQuestions.Endpoints) ? Task.FromResult(new CommandResult(0, EndpointText.Host("none", 2, 2), ""))
+        : command.SequenceEqual(AgentQuestions.Policies) ? Task.FromResult(new CommandResult(0, ListPolicies(), ""))
+        : command.SequenceEqual(AgentQuestions.Host) ? Task.FromResult(new CommandResult(0, EndpointText.Host(Enforcement, 2, 2), ""))
         : command.SequenceEqual(EnforcementSwitch.EndAll) ? Task.FromResult(new CommandResult(0, "", ""))
         : OnExec?.Invoke(pod.Node, command) is { } answer ? Task.FromResult(new CommandResult(answer.ExitCode, answer.Output, answer.Error))
         : command is ["cat", "/proc/net/udp", ..] ? Task.FromResult(new CommandResult(0, "no sockets", ""))

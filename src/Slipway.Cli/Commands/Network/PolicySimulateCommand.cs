@@ -45,7 +45,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
 
     private readonly Option<bool> _live = new("--live")
     {
-        Description = "include the policies in the cluster that Slipway did not create, and the nodes' labels there",
+        Description = "include the policies in the cluster that Slipway did not create, and its Services, hostPorts and node labels",
     };
 
     public PolicySimulateCommand()
@@ -72,6 +72,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         ClusterSpec spec,
             nodes;
         SpecFolder files;
+        ForwardedPorts forwarded;
         if (context.Get(_live))
         {
             var input = await SpecInput.ReadAsync(context, cancellationToken);
@@ -82,6 +83,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
             WarnOfRejected(context, session.Spec, others);
             var seen = ClusterObservation.Nothing with { Nodes = await cluster.NodesAsync(cancellationToken) };
             (spec, nodes) = (session.Spec, LiveLabels.AddTo(session.Spec, seen));
+            forwarded = await ReadForwardedAsync(spec, cluster, seen, cancellationToken);
             if (spec.Nodes.Where(node => seen.NodeFor(node) is null).Select(node => node.Name).ToList() is { Count: > 0 } unknown)
             {
                 context.Output.Warn($"not in Kubernetes, so only the labels in the spec are known: {string.Join(", ", unknown)}");
@@ -91,7 +93,11 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         {
             var loaded = await LoadedSpec.LoadWithNetworksAsync(context, cancellationToken);
             (spec, nodes, files) = (loaded.Spec, loaded.Spec, new SpecFolder(loaded.File, loaded.Folder));
-            context.Output.Hint("labels that nodes have in Kubernetes alone are unknown here; --live includes them");
+            forwarded = new(spec, new(CiliumValues.For(spec)), live: null, name => name);
+            context.Output.Hint(
+                "labels that nodes have in Kubernetes alone are unknown here, and so are Services and hostPorts, which bypass host "
+                    + "policies and Talos' firewall; --live includes them"
+            );
         }
 
         others.AddRange(await AddedAsync(context, spec, cancellationToken));
@@ -106,7 +112,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         }
 
         Manifest[] policies = [.. PolicySet.For(spec), .. others];
-        var simulation = new PolicySimulation(policies, mode: mode) { Firewalls = firewalls };
+        var simulation = new PolicySimulation(policies, mode: mode) { Firewalls = firewalls, Forwarded = forwarded };
         var rows = TrafficTable.Build(nodes, simulation, Ends(_from, "--from"), Ends(_to, "--to"), Ports(context));
         string[] cut =
         [
@@ -122,6 +128,22 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         IReadOnlyList<NetworkEnd> Ends(Option<string[]> option, string name) =>
             [.. (context.Get(option) ?? []).Select(text => EndArgument.Parse(nodes, name, text))];
     }
+
+    private static async Task<ForwardedPorts> ReadForwardedAsync(
+        ClusterSpec spec,
+        ICluster cluster,
+        ClusterObservation seen,
+        CancellationToken cancellationToken
+    ) =>
+        new(
+            spec,
+            new(CiliumValues.For(spec)),
+            [
+                .. await cluster.ObjectsAsync("v1", "Service", cancellationToken),
+                .. await cluster.ObjectsAsync("v1", "Pod", cancellationToken),
+            ],
+            name => spec.Nodes.FirstOrDefault(node => seen.NodeFor(node)?.Name == name)?.Name ?? name
+        );
 
     private static void ExplainFirewall(CommandContext context, ClusterSpec spec, FirewallSimulation firewalls)
     {

@@ -12,6 +12,11 @@ public sealed record NetworkBenchReport(DateTimeOffset Time, string From, string
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Simulated { get; init; }
 
+    /// <summary>A checksum of the network that was measured; null in older results, and when it could not be read.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Network { get; init; }
+
     /// <summary>Adds the values of the last run between the same nodes.</summary>
     /// <param name="earlier">Oldest first.</param>
     public NetworkBenchReport ComparedWith(IReadOnlyList<NetworkBenchReport> earlier)

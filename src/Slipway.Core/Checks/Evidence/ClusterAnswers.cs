@@ -23,6 +23,8 @@ public sealed record ClusterAnswers
 
     public Answer<IReadOnlyList<Component>> Workloads { get; init; } = Answer.NotAsked<IReadOnlyList<Component>>();
 
+    internal Answer<WantedSettings> Settings { get; init; } = Answer.NotAsked<WantedSettings>();
+
     /// <summary>Nodes as Hubble's relay sees them.</summary>
     public Answer<IReadOnlyList<HubbleNode>> HubbleNodes { get; init; } = Answer.NotAsked<IReadOnlyList<HubbleNode>>();
 
@@ -31,6 +33,11 @@ public sealed record ClusterAnswers
 
     /// <summary>The last run of 'slipway bench network'; null when there was none.</summary>
     public NetworkBenchReport? Bench { get; init; }
+
+    /// <summary>The checksum that the network between the nodes of <see cref="Bench"/> has now; null when it could not be read.</summary>
+    internal string? BenchNetwork { get; init; }
+
+    internal DateTimeOffset Time { get; init; }
 
     /// <summary>Result of Cilium's own connectivity tests; null when they were not to run.</summary>
     public Answer<SuiteResult>? Suite { get; init; }

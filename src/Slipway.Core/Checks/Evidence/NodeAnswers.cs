@@ -15,6 +15,8 @@ public sealed record NodeAnswers
 
     public Answer<CiliumAgentStatus> Status { get; init; } = Answer.NotAsked<CiliumAgentStatus>();
 
+    internal Answer<AgentSettings> Settings { get; init; } = Answer.NotAsked<AgentSettings>();
+
     /// <summary>Endpoint policy of the node itself, as far as Cilium judges its packets.</summary>
     public Answer<IReadOnlyList<EndpointPolicy>> Host { get; init; } = Answer.NotAsked<IReadOnlyList<EndpointPolicy>>();
 

@@ -32,7 +32,10 @@ public sealed record ProbeAnswers
     /// <summary>The same by a pod with Jupiter's labels.</summary>
     public Answer<AnswerReport> JupiterLookup { get; init; } = Answer.NotAsked<AnswerReport>();
 
-    /// <summary>A validator's RPC port, by a pod with Jupiter's labels.</summary>
+    /// <summary>A name of the cluster, which that pod may ask for.</summary>
+    internal Answer<AnswerReport>? JupiterClusterName { get; init; }
+
+    /// <summary>The RPC on the first validator's node, by a pod with Jupiter's labels.</summary>
     public Answer<AnswerReport> JupiterRpc { get; init; } = Answer.NotAsked<AnswerReport>();
 
     /// <summary>Hubble's verdict on that connection.</summary>
@@ -43,6 +46,14 @@ public sealed record ProbeAnswers
 
     /// <summary>Hubble's verdict on that connection.</summary>
     public Answer<Flow> StrangerFlow { get; init; } = Answer.NotAsked<Flow>();
+
+    /// <summary>Why that node refused Jupiter's pod.</summary>
+    internal RpcRefusal Refusal { get; init; }
+
+    /// <summary>The same attempts at the other validators' nodes.</summary>
+    internal IReadOnlyList<RpcTrial> OtherNodes { get; init; } = [];
+
+    internal IReadOnlyList<RpcServiceCall> RpcServices { get; init; } = [];
 
     /// <summary>When no probe could be placed: the first question shows why.</summary>
     public static ProbeAnswers Failed(string problem)
@@ -63,4 +74,28 @@ public sealed record ProbeAnswers
             StrangerFlow = new Answer<Flow>(other.Command, null, other.Problem),
         };
     }
+}
+
+/// <summary>These are the attempts of Jupiter's pod and of another pod at one node's RPC, each with Hubble's verdict.</summary>
+internal sealed record RpcTrial(
+    string Node,
+    Answer<AnswerReport> Jupiter,
+    Answer<Flow> JupiterFlow,
+    Answer<AnswerReport> Stranger,
+    Answer<Flow> StrangerFlow,
+    RpcRefusal Refusal
+);
+
+/// <summary>This is a call of Jupiter's pod through the Service of a validator's RPC.</summary>
+internal sealed record RpcServiceCall(string Service, Answer<AnswerReport> Answer, bool HasReadyPod);
+
+/// <summary>This says why nothing listens at a node's RPC port, as seen from inside the node.</summary>
+internal enum RpcRefusal
+{
+    /// <summary>A validator may run there, and does not answer.</summary>
+    Unexplained,
+
+    NoValidator,
+
+    OnlyLoopback,
 }

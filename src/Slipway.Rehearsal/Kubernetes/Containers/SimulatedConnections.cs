@@ -3,6 +3,8 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Slipway.Core.Policies;
 using Slipway.Core.Policies.Simulation;
+using Slipway.Core.Validators;
+using Slipway.Rehearsal.Kubernetes.Controllers;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Resources;
 
@@ -12,7 +14,7 @@ namespace Slipway.Rehearsal.Kubernetes.Containers;
 /// Whether a probe's connection gets through, by the policies that are in the cluster. Between simulated machines nothing is sent, but
 /// reachability can still be computed.
 /// </summary>
-internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider time)
+internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider time, SimulatedValidators validators)
 {
     private readonly ConcurrentQueue<JudgedConnection> _judged = new();
 
@@ -30,24 +32,31 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
             return "answered";
         }
 
-        if (FindPod(target) is { } server)
+        var service = All(BuiltInResources.Services).FirstOrDefault(found => found.Text("spec", "clusterIP") == $"{target.Address}");
+        if (service is not null)
         {
-            return Judge(pod, End(server), target) ? "answered" : "timed-out";
+            return FindBackend(service, target.Port) is { } backend ? Connect(pod, backend) : "refused";
         }
 
-        var node = store
-            .List(BuiltInResources.Nodes)
-            .Items.FirstOrDefault(node => Addresses(node.Json).Contains($"{target.Address}"))
-            ?.Json;
-        return node is null
-            ? Judge(pod, NetworkEnd.Outside(target.Address), target)
-                ? "answered"
-                : "timed-out"
-            : !Judge(pod, NetworkEnd.Node(node.Text("metadata", "name")!, Labels(node), IsControlPlane(node)), target)
-                ? "timed-out"
-                // No validator runs on a simulated machine.
-                : "refused";
+        if (All(BuiltInResources.Nodes).FirstOrDefault(found => Addresses(found).Contains($"{target.Address}")) is not { } node)
+        {
+            var end = FindPod(target.Address) is { } server ? End(server) : NetworkEnd.Outside(target.Address);
+            return Judge(pod, end, target) ? "answered" : "timed-out";
+        }
+
+        if (!Judge(pod, NodeEnd(node), target))
+        {
+            return "timed-out";
+        }
+
+        return HasRpcAt(node.Text("metadata", "name")!, target) ? "answered" : "refused";
     }
+
+    /// <summary>Tells whether enforced policies let the pod with this address ask the resolver of its own node.</summary>
+    public bool AllowsResolver(IPAddress address) =>
+        FindPod(address) is { } pod
+        && store.Find(BuiltInResources.Nodes, "", pod.Text("spec", "nodeName")!) is { } node
+        && Simulation().Judge(End(pod), NodeEnd(node.Json), 53, Transport.Udp).Outcome == PolicyOutcome.Allowed;
 
     public string Resolve(JsonObject pod, string name) => Simulation().AllowsLookup(End(pod), name) ? "answered" : "no-such-name";
 
@@ -86,18 +95,33 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
             IsAudit
         );
 
-    /// <summary>By its own address, or by that of a Service in front of it.</summary>
-    private JsonObject? FindPod(IPEndPoint target)
-    {
-        var pods = store.List(BuiltInResources.Pods).Items.Select(pod => pod.Json).ToList();
-        var service = store
-            .List(BuiltInResources.Services)
-            .Items.FirstOrDefault(service => service.Json.Text("spec", "clusterIP") == $"{target.Address}")
-            ?.Json;
-        return service is null
-            ? pods.Find(pod => pod.Text("status", "podIP") == $"{target.Address}" && !pod.Flag("spec", "hostNetwork"))
-            : pods.Find(pod => pod.HasLabels(service.At("spec", "selector")));
-    }
+    private IEnumerable<JsonObject> All(ResourceType type) => store.List(type).Items.Select(item => item.Json);
+
+    private JsonObject? FindPod(IPAddress address) =>
+        All(BuiltInResources.Pods).FirstOrDefault(pod => pod.Text("status", "podIP") == $"{address}" && !pod.Flag("spec", "hostNetwork"));
+
+    /// <summary>A Service leads only to ready pods of its namespace, and only from the ports that it lists.</summary>
+    private IPEndPoint? FindBackend(JsonObject service, int port) =>
+        (
+            from listed in service.Items("spec", "ports")
+            where listed.Number("port") == port
+            from pod in All(BuiltInResources.Pods)
+            where pod.Text("metadata", "namespace") == service.Text("metadata", "namespace")
+            where pod.HasLabels(service.At("spec", "selector")) && Conditions.IsTrue(pod, "Ready")
+            select new IPEndPoint(IPAddress.Parse(pod.Text("status", "podIP")!), (int)(listed.Number("targetPort") ?? port))
+        ).FirstOrDefault();
+
+    /// <summary>Without an address of its own, a private RPC listens on loopback alone.</summary>
+    private bool HasRpcAt(string node, IPEndPoint target) =>
+        All(BuiltInResources.Pods)
+            .Where(pod => pod.Text("spec", "nodeName") == node && pod.Text("status", "phase") == "Running")
+            .Select(pod => SpecValidators.ReadOptions(pod["spec"]).ToLookup(option => option.Name, option => option.Value))
+            .Where(options => options["--rpc-port"].Contains($"{target.Port}"))
+            .Select(options => options["--rpc-bind-address"].FirstOrDefault(options.Contains("--private-rpc") ? "127.0.0.1" : "0.0.0.0"))
+            .Any(address => address == "0.0.0.0" || address == $"{target.Address}") && validators.IsListening(node);
+
+    private static NetworkEnd NodeEnd(JsonObject node) =>
+        NetworkEnd.Node(node.Text("metadata", "name")!, Labels(node), IsControlPlane(node));
 
     private static NetworkEnd End(JsonObject pod) =>
         NetworkEnd.Pod(pod.Text("metadata", "namespace") ?? "", Labels(pod), pod.Text("spec", "nodeName"));

@@ -23,7 +23,10 @@ internal sealed class SimulatedProbes(SimulatedConnections connections)
     private CommandAnswer Try(JsonObject pod, string[] words) =>
         words switch
         {
-            ["connect", var target, ..] when IPEndPoint.TryParse(target, out var end) => Answer("connect", connections.Connect(pod, end)),
+            ["connect" or "health", var target, ..] when IPEndPoint.TryParse(target, out var end) => Answer(
+                words[0],
+                connections.Connect(pod, end)
+            ),
             ["resolve", var name, ..] => Answer("resolve", connections.Resolve(pod, name), "192.0.2.80"),
             ["datagram", _, "--size", var size, ..] when int.TryParse(size, out var bytes) => Answer("datagram", connections.Send(bytes)),
             _ => new CommandAnswer(

@@ -65,6 +65,8 @@ internal sealed class SimulatedValidators(
 
     public bool HasRpc(string node) => SecondsSinceRestart(node) >= Listens;
 
+    public bool IsListening(string node) => has(Misconfiguration.ValidatorLeads, node) && HasRpc(node);
+
     public bool IsStarting(string node) => SecondsSinceRestart(node) < Replayed;
 
     /// <summary>A client that has started on a halted chain gets no shreds.</summary>
@@ -121,7 +123,7 @@ internal sealed class SimulatedValidators(
         LetTimePass();
         NoteHalt(node);
         var own = keys?.Invoke(node) ?? SimulatedKeys.From(node);
-        if (!has(Misconfiguration.ValidatorLeads, node) || !HasRpc(node))
+        if (!IsListening(node))
         {
             return new(1, "", "slipway: connect: Connection refused\n");
         }

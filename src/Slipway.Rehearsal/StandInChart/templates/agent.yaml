@@ -15,9 +15,10 @@ spec:
     metadata:
       labels:
         k8s-app: cilium
+      {{- if .Values.rollOutCiliumPods }}
       annotations:
-        # New values roll the agents, as rollOutCiliumPods does.
         checksum/config: {{ include (print $.Template.BasePath "/configmap.yaml") . | sha256sum | quote }}
+      {{- end }}
     spec:
       hostNetwork: true
       priorityClassName: system-node-critical
@@ -38,7 +39,7 @@ spec:
           command: [cilium-agent, --config-dir=/tmp/cilium/config-map]
           volumeMounts:
             - name: config
-              mountPath: /tmp/cilium/config-map
+              mountPath: /config
       volumes:
         - name: config
           configMap:

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Running;
+using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Evidence.Criteria;
 
@@ -20,6 +21,11 @@ internal static class CiliumCriteria
         new("cilium.healthy", "All Cilium agents are healthy", answers =>
             answers.PerNode(node => node.Status, status => JudgeHealth(status, answers.Desired.CiliumValues))
         ),
+        new("cilium.settings", "All Cilium agents run with the release's settings", JudgeSettings)
+        {
+            // The spec's values may leave the agents' restart to an operator.
+            AfterRun = _ => Weight.Warns,
+        },
         new("cilium.connected", "All nodes reach each other", answers =>
             answers.PerNode(node => node.Health, probes => JudgeProbes(probes, answers.Desired.Spec.Nodes.Count))
         )
@@ -83,6 +89,30 @@ internal static class CiliumCriteria
                 "'kubectl -n kube-system get pods' shows which pods are not ready, and 'kubectl describe' why"
             );
         });
+    }
+
+    private static IEnumerable<Proof> JudgeSettings(ClusterAnswers answers)
+    {
+        if (answers.Desired.CiliumValues["daemon"] is JsonObject daemon && daemon["configSources"] is not null)
+        {
+            return [Proof.From(null, Verdict.NotApplicable("daemon.configSources in cilium.values gives the agents other sources"))];
+        }
+
+        if (answers.Settings.Value is not { } wanted)
+        {
+            return [Proof.From(answers.Settings, _ => Verdict.Unknown(answers.Settings.Problem))];
+        }
+
+        return answers.PerNode(
+            node => node.Settings,
+            settings =>
+                wanted.FindDifferences(settings) is { Count: > 0 } old
+                    ? Verdict.Fail(
+                        $"the agent started with other values of {ShortList.Names(old, 5)}",
+                        $"run '{CiliumPlanner.RestartAgents}'"
+                    )
+                    : Verdict.Pass("the agent started with the present cilium-config")
+        );
     }
 
     private static bool IsReady(Component workload) => workload is { IsCurrent: true, Ready: > 0 } && workload.Ready >= workload.Desired;

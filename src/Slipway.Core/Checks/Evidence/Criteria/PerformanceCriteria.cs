@@ -53,12 +53,24 @@ internal static class PerformanceCriteria
     }
 
     /// <summary>By the last measurement, which somebody started: it loads the network.</summary>
-    private static IEnumerable<Proof> JudgeMeasured(ClusterAnswers answers) =>
-        answers.Bench is not { } bench
-            ? [Proof.From(null, Verdict.Skipped("not measured yet: 'slipway bench network' does, with full load for some seconds"))]
-            : bench
-                .Figures.Where(figure => (figure.AtLeast ?? figure.AtMost) is not null)
-                .Select(figure => Proof.From($"slipway bench network, {bench.Time:yyyy-MM-dd}", Judge(figure)));
+    private static IEnumerable<Proof> JudgeMeasured(ClusterAnswers answers)
+    {
+        if (answers.Bench is not { } bench)
+        {
+            return [Proof.From(null, Verdict.Skipped("not measured yet: 'slipway bench network' does, with full load for some seconds"))];
+        }
+
+        var command = $"slipway bench network --from {bench.From} --to {bench.To}, {bench.Time:yyyy-MM-dd}";
+        if (BenchRelevance.FindFlaw(answers.Desired.Spec, bench, answers.BenchNetwork, answers.Time) is { } flaw)
+        {
+            const string Again = "Run 'slipway bench network' between a validator's node and another";
+            return [Proof.From(command, Verdict.Skipped($"not measured: the last result does not count, because {flaw}. {Again}"))];
+        }
+
+        return bench
+            .Figures.Where(figure => (figure.AtLeast ?? figure.AtMost) is not null)
+            .Select(figure => Proof.From(command, Judge(figure)));
+    }
 
     private static Verdict Judge(BenchFigure figure)
     {

@@ -9,8 +9,6 @@ namespace Slipway.Core.Evidence.Criteria;
 /// <summary>Policies hold on the nodes, and what they refuse is seen.</summary>
 internal static class SecurityCriteria
 {
-    private const string StillAudit = "run 'slipway up': the agents still run in audit mode, which lets all packets in";
-
     private const string Audit =
         "the spec asks for audit mode: violations are counted and let through. When 'slipway flows --since 24h' "
         + "covers that span and shows nothing that you want to keep, set policies.audit: false and run 'slipway up'";
@@ -73,61 +71,13 @@ internal static class SecurityCriteria
                 : DoctorProofs.Find(answers with { Nodes = [.. Validators(answers)] }, "network.firewall")
         );
 
-    /// <summary>Tried on the first validator's node.</summary>
     private static IEnumerable<Proof> JudgeRpc(ClusterAnswers answers)
     {
         const string All = "audit mode lets all pods in; 'slipway policy simulate' shows who would be stopped";
-        if ((WithoutValidators(answers) ?? WithoutAttempts(answers, All)) is { } none)
-        {
-            return none;
-        }
-
-        var probes = answers.Probes!;
-        string[] node = [Validators(answers).First().Node];
-        return new[] { JudgeJupiter(probes), JudgeStranger(probes) }.Select(proof => proof with { Nodes = node });
+        return WithoutValidators(answers)
+            ?? WithoutAttempts(answers, All)
+            ?? RpcJudge.Judge(Validators(answers).First().Node, answers.Probes!);
     }
-
-    /// <summary>Before a validator runs, the port is closed. Only Cilium's verdict tells that from a refusal on the way.</summary>
-    private static Proof JudgeJupiter(ProbeAnswers probes) => Proof.From(probes.JupiterRpc, answer =>
-        {
-            var value = $"a pod with Jupiter's labels: {ConnectivityCriteria.Describe(answer)}";
-            return (answer.Outcome, probes.JupiterFlow.Value) switch
-            {
-                (ProbeOutcome.Answered, _) => Verdict.Pass(value),
-                (ProbeOutcome.Refused, { Verdict: FlowVerdict.Forwarded } flow) => Verdict.Pass(
-                    $"a pod with Jupiter's labels: let in by Hubble's verdict ({Describe(flow)}); no validator listens yet"
-                ),
-                (ProbeOutcome.Refused, null) => Verdict.Unknown(
-                    $"{value}; {probes.JupiterFlow.Problem}",
-                    fix: "repeat it while the validator runs"
-                ),
-                _ => Verdict.Fail(value, "'slipway flows' shows which rule is missing"),
-            };
-        });
-
-    /// <summary>Silence can have many causes. It counts with Cilium's verdict, or when the same port answered Jupiter's pod.</summary>
-    private static Proof JudgeStranger(ProbeAnswers probes) => Proof.From(probes.StrangerRpc, answer =>
-        {
-            const string Simulate = "find the policy that lets it in with 'slipway policy simulate'";
-            var flow = probes.StrangerFlow.Value;
-            var value =
-                $"another pod: {ConnectivityCriteria.Describe(answer)}; "
-                + (flow is null ? probes.StrangerFlow.Problem : $"Hubble's verdict: {Describe(flow)}");
-            return (answer.Outcome, flow) switch
-            {
-                (_, { Verdict: FlowVerdict.Audit }) => Verdict.Fail(value, StillAudit),
-                (ProbeOutcome.Answered or ProbeOutcome.Refused, _) or (_, { Verdict: FlowVerdict.Forwarded }) => Verdict.Fail(
-                    value,
-                    Simulate
-                ),
-                (_, { Verdict: FlowVerdict.Dropped, IsPolicy: true }) => Verdict.Pass(value),
-                (_, not null) => Verdict.Fail(value, "the packet was lost for another reason: check 'slipway flows'"),
-                (ProbeOutcome.TimedOut, null) when probes.JupiterRpc.Value?.Outcome == ProbeOutcome.Answered => Verdict.Pass(
-                    "another pod: no answer from the port that answered Jupiter's pod"
-                ),
-                _ => Verdict.Unknown(value, fix: "repeat it while the validator runs"),
-            };
-        });
 
     /// <summary>A name that nobody can resolve proves nothing, so a pod without restrictions asks for it too.</summary>
     private static IEnumerable<Proof> JudgeDns(ClusterAnswers answers)
@@ -159,6 +109,12 @@ internal static class SecurityCriteria
                     )
                     : Proof.From(null, Verdict.NotApplicable(All)),
             ];
+        }
+
+        // A pod that resolves nothing is refused the forbidden name too.
+        if (answers.Probes.JupiterClusterName is { Value: not { Outcome: ProbeOutcome.Answered } } own)
+        {
+            return [Proof.From(own, _ => Verdict.Fail("Jupiter's pods do not resolve the cluster's names", "'slipway flows' shows why"))];
         }
 
         return [Proof.From(jupiter, answer => answer.Outcome == ProbeOutcome.Answered
@@ -217,7 +173,7 @@ internal static class SecurityCriteria
         && probes is { StrangerRpc.Value.Outcome: ProbeOutcome.TimedOut, StrangerFlow.Value: null }
         && probes.JupiterRpc.Value?.Outcome is ProbeOutcome.Answered or ProbeOutcome.Refused;
 
-    private static string Describe(Flow flow)
+    public static string Describe(Flow flow)
     {
         var (source, destination) = (flow.Source.Pod ?? flow.Source.Address, flow.Destination.Pod ?? flow.Destination.Address);
         var verdict = flow.Verdict switch

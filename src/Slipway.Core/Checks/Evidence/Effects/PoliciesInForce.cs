@@ -2,6 +2,7 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Criteria;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Policies.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 
@@ -11,14 +12,14 @@ namespace Slipway.Core.Evidence.Effects;
 /// Run condition: policies are enforced on the nodes that they select. Ready agents and valid policies do not show it:
 /// a node is open to all for some seconds longer.
 /// </summary>
-internal sealed class PoliciesInForce(ICluster kubernetes, DesiredState desired, IFacts latest)
+internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpoints, DesiredState desired, IFacts latest)
 {
     private const int Named = 3;
 
-    public static PoliciesInForce For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts);
+    public static PoliciesInForce For(RunContext run) => new(run.Kubernetes, AgentConditions.For(run), run.Wanted, run.Facts);
 
-    /// <summary>Empty when there is no node to guard.</summary>
-    public IEnumerable<Condition> Create() => Create(Expected);
+    /// <summary>Empty when there is no node to guard, and the run has changed neither Cilium nor a policy.</summary>
+    public IEnumerable<Condition> Create() => Create(Expected).Concat(endpoints.CreateRebuilt());
 
     /// <summary>
     /// For a cluster with pending changes: the policies that it has now must hold on its ready nodes. Empty while the mode is to change.
@@ -96,7 +97,7 @@ internal sealed class PoliciesInForce(ICluster kubernetes, DesiredState desired,
                 // A run for some nodes does not end 'slipway policy audit', so it does not wait for that.
                 var counts = audit || (desired.Scope is not null && latest.Cluster.SwitchedToAudit.Contains(pair.Node.Name));
                 var wanted = GuardedNodes.PoliciesOf(expected, pair.Node.Name);
-                var proof = Proof.From(await pair.Agent.AskHostAsync(token), endpoints => HostPolicyJudge.Judge(endpoints, counts, wanted));
+                var proof = Proof.From(await pair.Agent.AskHostAsync(token), host => HostPolicyJudge.Judge(host, counts, wanted));
                 return proof.Outcome == EvidenceOutcome.Proven ? null : ((string Node, string Why)?)(pair.Node.Name, proof.Value);
             },
             cancellationToken

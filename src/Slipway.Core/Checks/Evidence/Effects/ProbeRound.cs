@@ -12,6 +12,8 @@ using Slipway.Core.Probes.Effects;
 using Slipway.Core.Probes.Reports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Validators;
+using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Evidence.Effects;
 
@@ -22,15 +24,18 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
 {
     private const int ServerPort = 8001;
 
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(3);
+    /// <summary>Jupiter's pod has little memory.</summary>
+    private const int NodesAtOnce = 8;
 
-    private static readonly TimeSpan s_knock = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Until every node knows a new Service.</summary>
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(10);
 
+    private string ClusterName => $"kubernetes.default.svc.{desired.Spec.Network.DnsDomain}";
+
     /// <param name="readProgram">Gives slipway-probe.</param>
-    /// <param name="agents">To ask Hubble on the validator's node.</param>
+    /// <param name="agents">To ask Hubble on the validators' nodes.</param>
     public async Task<ProbeAnswers> RunAsync(
         Func<CancellationToken, Task<byte[]>> readProgram,
         IReadOnlyList<(NodeSpec Node, AgentQueries Agent)> agents,
@@ -61,7 +66,12 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
             await using var probes = await ProbePods.PlaceAsync(kubernetes, program, pods, alone: false, time, cancellationToken);
             var answers = await TryConnectionsAsync(probes, cancellationToken);
             return guarded
-                ? await TryPoliciesAsync(probes, answers, agents.First(pair => pair.Node == target), cancellationToken)
+                ? await TryPoliciesAsync(
+                    probes,
+                    answers,
+                    [.. agents.Where(pair => pair.Node == target || ValidatorNodes.Contains(pair.Node))],
+                    cancellationToken
+                )
                 : answers;
         }
         catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
@@ -95,7 +105,6 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
 
         var (server, service) = (probes.Address("server"), probes.ServiceAddress("server"));
         var podMtu = PodRouting.For(desired.Spec, desired.CiliumValues).PodMtu;
-        var clusterName = $"kubernetes.default.svc.{desired.Spec.Network.DnsDomain}";
         return new ProbeAnswers
         {
             Pod = await AskAsync(probes, "client", ProbeCommand.Connect(server, ServerPort, s_timeout), cancellationToken),
@@ -106,7 +115,7 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
                 cancellationToken
             ),
             LargePacket = await AskAsync(probes, "client", ProbeCommand.Datagram(server, podMtu), cancellationToken),
-            ClusterName = await AskAsync(probes, "client", ProbeCommand.Resolve(clusterName), cancellationToken),
+            ClusterName = await AskAsync(probes, "client", ProbeCommand.Resolve(ClusterName), cancellationToken),
             Outside = outside,
         };
     }
@@ -114,32 +123,38 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
     private async Task<ProbeAnswers> TryPoliciesAsync(
         ProbePods probes,
         ProbeAnswers answers,
-        (NodeSpec Node, AgentQueries Agent) target,
+        IReadOnlyList<(NodeSpec Node, AgentQueries Agent)> targets,
         CancellationToken cancellationToken
     )
     {
-        var rpc = new IPEndPoint(AddressOf(target.Node, latest), desired.Spec.Policies.Rpc.First);
-        var jupiter = await TryRpcAsync(probes, "jupiter", rpc, target.Agent, cancellationToken);
-        var stranger = await TryRpcAsync(probes, "client", rpc, target.Agent, cancellationToken);
+        var trials = await InParallel.SelectAsync(
+            targets,
+            (target, token) => TryRpcAsync(probes, target.Node, target.Agent, token),
+            cancellationToken,
+            NodesAtOnce
+        );
         answers = answers with
         {
-            JupiterRpc = jupiter.Attempt,
-            JupiterFlow = jupiter.Verdict,
-            StrangerRpc = stranger.Attempt,
-            StrangerFlow = stranger.Verdict,
+            JupiterRpc = trials[0].Jupiter,
+            JupiterFlow = trials[0].JupiterFlow,
+            StrangerRpc = trials[0].Stranger,
+            StrangerFlow = trials[0].StrangerFlow,
+            Refusal = trials[0].Refusal,
+            OtherNodes = trials[1..],
+            RpcServices = await InParallel.SelectAsync(
+                [.. desired.Spec.Validators.Where(validator => validator.HasRpcService)],
+                (validator, token) => TryServiceAsync(probes, validator, token),
+                cancellationToken,
+                NodesAtOnce
+            ),
         };
-        // Gives every other validator's node a packet to drop, which its flow log has to show.
-        await InParallel.SelectAsync(
-            [.. ValidatorNodes.Find(desired.Spec).Where(node => node != target.Node)],
-            (node, token) => AskAsync(probes, "client", ProbeCommand.Connect(AddressOf(node, latest), rpc.Port, s_knock), token),
-            cancellationToken
-        );
         if (ForbiddenName.Find(desired) is { } name)
         {
             var lookup = ProbeCommand.Resolve(name);
             answers = answers with
             {
                 JupiterLookup = await AskAsync(probes, "jupiter", lookup, cancellationToken),
+                JupiterClusterName = await AskAsync(probes, "jupiter", ProbeCommand.Resolve(ClusterName), cancellationToken),
                 FreeLookup = await AskAsync(probes, "client", lookup, cancellationToken),
             };
         }
@@ -147,19 +162,50 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
         return answers;
     }
 
-    private static async Task<(Answer<AnswerReport> Attempt, Answer<Flow> Verdict)> TryRpcAsync(
-        ProbePods probes,
-        string pod,
-        IPEndPoint rpc,
-        AgentQueries agent,
-        CancellationToken cancellationToken
-    )
+    private async Task<RpcTrial> TryRpcAsync(ProbePods probes, NodeSpec node, AgentQueries agent, CancellationToken cancellationToken)
     {
-        var source = probes.Address(pod);
-        var before = await agent.RunAsync(AgentQuestions.Verdicts(source), FlowReader.ReadAnswer, cancellationToken);
-        var attempt = await AskAsync(probes, pod, ProbeCommand.Connect(rpc.Address, rpc.Port, s_timeout), cancellationToken);
-        var after = await agent.RunAsync(AgentQuestions.Verdicts(source), FlowReader.ReadAnswer, cancellationToken);
-        return (attempt, ConnectionVerdict.Find(before, after, source, rpc));
+        var rpc = new IPEndPoint(AddressOf(node, latest), desired.Spec.Policies.Rpc.First);
+        var (jupiter, jupiterFlow) = await TryAsync("jupiter", ProbeCommand.Health(rpc, s_timeout));
+        var (stranger, strangerFlow) = await TryAsync("client", ProbeCommand.Connect(rpc.Address, rpc.Port, s_timeout));
+        var refusal = jupiter.Value?.Outcome == ProbeOutcome.Refused ? await ExplainRefusalAsync(agent, cancellationToken) : default;
+        return new(node.Name, jupiter, jupiterFlow, stranger, strangerFlow, refusal);
+
+        async Task<(Answer<AnswerReport> Attempt, Answer<Flow> Verdict)> TryAsync(string pod, ProbeCommand command)
+        {
+            var source = probes.Address(pod);
+            var before = await agent.RunAsync(AgentQuestions.Verdicts(source), FlowReader.ReadAnswer, cancellationToken);
+            var attempt = await AskAsync(probes, pod, command, cancellationToken);
+            var after = await agent.RunAsync(AgentQuestions.Verdicts(source), FlowReader.ReadAnswer, cancellationToken);
+            return (attempt, ConnectionVerdict.Find(before, after, source, rpc));
+        }
+    }
+
+    /// <summary>The agent shares the node's network, so it also finds a validator that Slipway did not deploy.</summary>
+    private async Task<RpcRefusal> ExplainRefusalAsync(AgentQueries agent, CancellationToken cancellationToken)
+    {
+        var inside = new ValidatorRpc(new ClientShell(kubernetes, set: null, _ => Task.FromResult(agent)), desired.Spec.Policies, time);
+        return await inside.IdentifyAsync(cancellationToken) switch
+        {
+            { Identity: not null } => RpcRefusal.OnlyLoopback,
+            { State: ValidatorState.Absent } => RpcRefusal.NoValidator,
+            _ => RpcRefusal.Unexplained,
+        };
+    }
+
+    private async Task<RpcServiceCall> TryServiceAsync(ProbePods probes, ValidatorSpec validator, CancellationToken cancellationToken)
+    {
+        var id = RpcService.IdOf(validator);
+        var pods = await kubernetes.FindPodsAsync(id.Namespace, $"{ValidatorManifest.PairLabel}={validator.Name}", cancellationToken);
+        var service = await kubernetes.GetAsync(id, cancellationToken);
+        var answer = IPAddress.TryParse(service.FieldText("spec", "clusterIP"), out var address)
+            ? await AskAsync(
+                probes,
+                "jupiter",
+                ProbeCommand.Health(new(address, desired.Spec.Policies.Rpc.First), s_timeout),
+                cancellationToken
+            )
+            : new($"kubectl -n {id.Namespace} get service {id.Name}", null, $"no Service {id.Name} has an address: run 'slipway up'");
+        return new(id.Name, answer, pods.Any(pod => pod.Ready));
     }
 
     private static async Task<Answer<AnswerReport>> AskAsync(

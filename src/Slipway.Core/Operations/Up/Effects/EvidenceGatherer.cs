@@ -1,5 +1,7 @@
 using System.ComponentModel;
+using System.Net;
 using System.Text.Json.Nodes;
+using Slipway.Core.Benchmarks;
 using Slipway.Core.Benchmarks.Effects;
 using Slipway.Core.Cilium;
 using Slipway.Core.Doctor.Effects;
@@ -57,6 +59,7 @@ public static class EvidenceGatherer
         var filtered = await filters.EndAsync(cancellationToken);
         var provoker = new GuardProvoker(run.Kubernetes, run.Ports.Fleet, run.Wanted, run.Facts, run.Ports.Time);
         var trial = provoked is null || program is null ? null : await provoker.RunAsync(provoked, program, cancellationToken);
+        var bench = BenchRelevance.Choose(run.Desired.Spec, new BenchHistory(run.Folder).Read(SimulationWatch.IsSimulated));
         answers = answers with
         {
             Nodes =
@@ -76,7 +79,11 @@ public static class EvidenceGatherer
                 : new("slipway status", null, "the Kubernetes API is not ready"),
             Probes = probes,
             Suite = suite,
-            Bench = new BenchHistory(run.Folder).Read(SimulationWatch.IsSimulated) is [.., var last] ? last : null,
+            Bench = bench,
+            BenchNetwork = bench?.Network is null
+                ? null
+                : await MeasuredNetwork.ReadAsync(run.Kubernetes, run.Ports.Fleet, run.Desired.Spec, bench, cancellationToken),
+            Time = run.Ports.Time.GetUtcNow(),
         };
         return new EvidenceReport
         {
@@ -113,7 +120,18 @@ public static class EvidenceGatherer
                     ),
                 ]
             ),
-            HubbleNodes = await AskRelayAsync(kubernetes, [.. agents.Select(agent => agent.Agent)], cancellationToken),
+            Settings = await AskAsync("kubectl -n kube-system get configmap cilium-config", async () =>
+                WantedSettings.Read(
+                    await kubernetes.GetAsync(new("v1", "ConfigMap", CiliumPlanner.ReleaseNamespace, "cilium-config"), cancellationToken),
+                    await kubernetes.ObjectsAsync(PolicyJson.CiliumApi, "CiliumNodeConfig", cancellationToken)
+                )
+            ),
+            HubbleNodes = await AskRelayAsync(
+                kubernetes,
+                desired.CiliumValues,
+                [.. agents.Select(agent => agent.Agent)],
+                cancellationToken
+            ),
             HubbleUi = await AskAsync("GET / of hubble-ui", () => ReadUiAsync(kubernetes, cancellationToken)),
         };
     }
@@ -127,6 +145,7 @@ public static class EvidenceGatherer
     /// <summary>The relay has no command of its own: an agent's hubble asks it by the address of its Service.</summary>
     private static async Task<Answer<IReadOnlyList<HubbleNode>>> AskRelayAsync(
         ICluster kubernetes,
+        JsonObject values,
         IReadOnlyList<AgentQueries> agents,
         CancellationToken cancellationToken
     )
@@ -135,22 +154,13 @@ public static class EvidenceGatherer
         var service = await AskAsync("kubectl -n kube-system get service hubble-relay", () =>
             kubernetes.GetAsync(new ManifestId("v1", "Service", CiliumPlanner.ReleaseNamespace, "hubble-relay"), cancellationToken)
         );
-        if (service.Value?["spec"] is not { } spec || spec["clusterIP"]?.GetValue<string>() is not { Length: > 0 } address)
+        if (service.Value?["spec"] is not { } spec || !IPAddress.TryParse($"{spec["clusterIP"]}", out var address))
         {
             return new(Command, null, service.Problem ?? "there is no Service hubble-relay");
         }
 
         var port = spec["ports"]?[0]?["port"]?.GetValue<int>() ?? 80;
-        string[] question =
-        [
-            "hubble",
-            "list",
-            "nodes",
-            "--server",
-            $"tcp://{(address.Contains(':') ? $"[{address}]" : address)}:{port}",
-            "-o",
-            "json",
-        ];
+        var question = AgentQuestions.RelayNodes(new(address, port), new ValueReader(values).Flag("hubble/relay/tls/server/enabled"));
         var answer = new Answer<IReadOnlyList<HubbleNode>>(Command, null, "no agent to ask it by");
         // Any agent will do; the first ones may be those that are ill.
         foreach (var agent in agents.Take(3))
@@ -195,6 +205,7 @@ public static class EvidenceGatherer
         node with
         {
             Status = await agent.RunAsync(AgentQuestions.Status, CiliumAgentStatus.Read, cancellationToken),
+            Settings = await agent.AskSettingsAsync(cancellationToken),
             Host = await agent.AskHostAsync(cancellationToken),
             Health = await agent.RunAsync(AgentQuestions.Health, HealthProbe.Read, cancellationToken),
             Iptables = await agent.AskIptablesAsync(cancellationToken),

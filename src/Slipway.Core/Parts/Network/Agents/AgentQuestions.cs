@@ -33,6 +33,10 @@ public static class AgentQuestions
     /// <summary>Only of the node itself: a list of all endpoints has some 50 KB for each pod.</summary>
     public static IReadOnlyList<string> Host { get; } = ["cilium-dbg", "endpoint", "get", "-l", "reserved:host", "-o", "json"];
 
+    internal static IReadOnlyList<string> Endpoints { get; } = ["cilium-dbg", "endpoint", "list", "-o", "json"];
+
+    internal static IReadOnlyList<string> Policies { get; } = ["cilium-dbg", "policy", "get", "-o", "json"];
+
     public static IReadOnlyList<string> Health { get; } = ["cilium-health", "status", "-o", "json"];
 
     public static IReadOnlyList<string> Iptables { get; } = ["iptables-save"];
@@ -44,6 +48,17 @@ public static class AgentQuestions
     /// <summary>The newest are last.</summary>
     public static IReadOnlyList<string> Refused { get; } =
     ["hubble", "observe", "--type", "policy-verdict", "--verdict", "DROPPED", "--verdict", "AUDIT", "--last", "100", "-o", "jsonpb"];
+
+    /// <summary>Asks Hubble's relay for its nodes. The program hands any scheme but tls:// on to gRPC, which refuses tcp://.</summary>
+    /// <param name="hasTls">The relay then has the chart's name for it, signed by the CA that the agent has for Hubble.</param>
+    internal static IReadOnlyList<string> RelayNodes(IPEndPoint relay, bool hasTls)
+    {
+        const string Authority = "/var/lib/cilium/tls/hubble/client-ca.crt";
+        string[] server = hasTls
+            ? [$"tls://{relay}", "--tls-ca-cert-files", Authority, "--tls-server-name", "ui.hubble-relay.cilium.io"]
+            : [$"{relay}"];
+        return ["hubble", "list", "nodes", "--server", .. server, "-o", "json"];
+    }
 
     /// <summary>Verdicts on connections from one address, which a flood from others cannot push out of the answer.</summary>
     internal static IReadOnlyList<string> Verdicts(IPAddress source) =>

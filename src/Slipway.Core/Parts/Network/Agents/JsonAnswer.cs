@@ -34,6 +34,9 @@ internal readonly struct JsonAnswer
                 : text[..LongestText] + "…"
             : null;
 
+    /// <summary>The whole text, for a field that holds a document of its own.</summary>
+    public string Document => _element.ValueKind == JsonValueKind.String ? _element.GetString()! : "";
+
     /// <summary>Protobuf's JSON writes large numbers as text.</summary>
     public long? Number =>
         _element.ValueKind switch

@@ -58,6 +58,13 @@ internal static class HostPolicy
             yield return PolicyJson.From("fromEndpoints", daemon, [PolicyJson.Port(s_talos[0], Tcp)]);
         }
 
+        // Also for a Cilium that does not need it yet: an upgrade reaches the agents before new policies do.
+        if (ValidatorNodes.Find(spec).Any(node => HostDns.ServesPods(spec, node)))
+        {
+            JsonObject[] dns = [PolicyJson.Port(HostDns.Port, Udp), PolicyJson.Port(HostDns.Port, Tcp)];
+            yield return PolicyJson.From("fromEntities", PolicyJson.Texts("cluster"), dns);
+        }
+
         if (NeedsDhcp(spec))
         {
             yield return PolicyJson.From("fromEntities", PolicyJson.Texts("all"), [PolicyJson.Port(68, Udp), PolicyJson.Port(546, Udp)]);

@@ -19,14 +19,14 @@ public static class ManifestComparison
 
     /// <summary>The fields, in dotted form, in which the live object differs.</summary>
     public static IEnumerable<string> FindDifferences(JsonObject desired, JsonObject live) =>
-        FindDifferences(desired, live, "").Concat(FindAddedRules(desired, live));
+        FindDifferences(PolicyStamp.Remove(desired), PolicyStamp.Remove(live), "").Concat(FindAddedRules(desired, live));
 
     /// <summary>The fields of a live Cilium policy's rules that <paramref name="desired"/> lacks.</summary>
     public static IEnumerable<string> FindAddedRules(JsonObject desired, JsonObject live) =>
         PolicySet.IsPolicy(Manifest.Read(desired).Id)
-            ? FindDifferences(live["spec"], desired["spec"], "spec")
+            ? FindDifferences(PolicyStamp.Remove(live)["spec"], PolicyStamp.Remove(desired)["spec"], "spec")
                 .Concat(FindDifferences(live["specs"], desired["specs"], "specs"))
-                .Except(FindDifferences(desired, live, ""))
+                .Except(FindDifferences(PolicyStamp.Remove(desired), PolicyStamp.Remove(live), ""))
                 .Select(path => Excerpt.Clean(path, 200))
             : [];
 

@@ -33,6 +33,10 @@ public sealed record ProbeCommand
             Number(wait.TotalSeconds)
         );
 
+    /// <summary>Calls getHealth of a validator's RPC.</summary>
+    internal static ProbeCommand Health(IPEndPoint rpc, TimeSpan timeout) =>
+        new(2 * timeout, "health", $"{rpc}", "--timeout", Number(timeout.TotalMilliseconds));
+
     /// <summary>Asks a DNS server for a complete name.</summary>
     /// <param name="server">Null for the one that the pod is configured with.</param>
     public static ProbeCommand Resolve(string name, IPAddress? server = null) =>

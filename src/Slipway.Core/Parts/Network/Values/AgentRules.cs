@@ -45,6 +45,8 @@ internal static class AgentRules
         SharedRules.Maglev,
         SharedRules.EventBuffer,
         SharedRules.Hubble,
+        ExposedHubble("ui", "UI"),
+        ExposedHubble("relay", "relay"),
         Survivable(SharedRules.Operators),
         SharedRules.TalosCapabilities,
         SharedRules.ExtraConfig,
@@ -70,6 +72,22 @@ internal static class AgentRules
     }
 
     private static Rule Survivable(Rule rule) => (values, spec, findings) => rule(values, spec, findings.Tolerating(spec));
+
+    private static Rule ExposedHubble(string part, string name) =>
+        (values, _, findings) =>
+        {
+            var path = $"hubble/{part}/service/type";
+            var checksClients = values.Flag($"hubble/{part}/tls/server/enabled") && values.Flag($"hubble/{part}/tls/server/mtls");
+            if (values.Flag($"hubble/{part}/enabled") && values.Text(path) is ("NodePort" or "LoadBalancer") and var type && !checksClients)
+            {
+                findings.Warning(
+                    path,
+                    $"Hubble's {name} has no login, and a {type} bypasses host policies and Talos' firewall: strangers can read all flows",
+                    "ClusterIP",
+                    "'slipway hubble ui' and 'slipway flows' need no open port"
+                );
+            }
+        };
 
     private static Rule OneOf(string path, params string[] allowed) =>
         (values, _, findings) =>

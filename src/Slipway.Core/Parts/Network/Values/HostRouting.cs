@@ -1,3 +1,4 @@
+using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Cilium;
@@ -8,8 +9,7 @@ internal static class HostRouting
     public const string Legacy = "bpf/hostLegacyRouting";
 
     /// <summary>Whether CoreDNS asks a node's own resolver: see talos-patches/40-host-dns.yaml.</summary>
-    public static bool ForwardsDns(ClusterSpec spec) =>
-        spec.Nodes.Any(node => node.FinalNetwork?.ForwardsDnsToHost ?? spec.Cilium.Masquerade != MasqueradeProfile.Ebpf);
+    public static bool ForwardsDns(ClusterSpec spec) => spec.Nodes.Any(node => HostDns.ServesPods(spec, node));
 
     public static ChartValue Choose(ClusterSpec spec)
     {

@@ -38,6 +38,10 @@ internal sealed class AgentView
         var selecting = policies.FindAll(policy => !policy.IsDeleting && Selects(policy.Json, own));
         (Revision, HostRevision) = (CountChanges(policies), CountChanges(selecting) + policies.Count - selecting.Count);
         Policies = [.. selecting.Select(policy => policy.Name)];
+        Loaded = [.. policies.Select(policy => policy.Json)];
+        Start = $"{pod.Text("metadata", "uid")} {own.Text("status", "nodeInfo", "bootID")}";
+        var tag = $"{pod.Items("spec", "containers").FirstOrDefault().Text("image")}".Split('@')[0].Split(':')[^1];
+        Minor = tag.Split('.') is [_, var minor, ..] && int.TryParse(minor, CultureInfo.InvariantCulture, out var number) ? number : 0;
     }
 
     public DateTimeOffset Now { get; }
@@ -49,6 +53,17 @@ internal sealed class AgentView
     public string Address { get; }
 
     public long SecondsUp { get; }
+
+    /// <summary>This text differs for each start of an agent.</summary>
+    public string Start { get; }
+
+    /// <summary>The 19 of Cilium 1.19, by the image's tag.</summary>
+    public int Minor { get; }
+
+    /// <summary>All policies of the cluster.</summary>
+    public IReadOnlyList<JsonObject> Loaded { get; }
+
+    public IEnumerable<string> SettingNames => _config.Select(setting => setting.Key);
 
     public IReadOnlyList<StoredObject> Nodes { get; }
 

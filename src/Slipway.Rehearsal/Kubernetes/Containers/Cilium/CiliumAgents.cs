@@ -1,6 +1,12 @@
+using System.Collections.Concurrent;
 using System.Globalization;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
+using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Flows;
+using Slipway.Core.Policies;
 using Slipway.Core.Validators;
 using Slipway.Rehearsal.Kubernetes.Json;
 
@@ -26,19 +32,23 @@ internal sealed class CiliumAgents(
     /// <summary>Talos' firewall admits so many pings a second, from all senders together.</summary>
     private const int AdmittedPings = 5;
 
-    private readonly SimulatedConnections _connections = new(store, time);
+    private readonly SimulatedConnections _connections = new(store, time, validators.Rpc);
 
-    public Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken) =>
-        command.Container == SpecValidators.Container
-            ? validators.RunAsync(pod, command, cancellationToken)
-            : Task.FromResult(
-                command.Container switch
-                {
-                    Agent => Run(View(pod), [.. command.Arguments]),
-                    SimulatedProbes.Container => new SimulatedProbes(_connections).Run(pod, command),
-                    _ => null,
-                }
-            );
+    /// <summary>An agent keeps the settings that it started with. Its first answer stands for that moment.</summary>
+    private readonly ConcurrentDictionary<string, string> _settingsByStart = new();
+
+    /// <summary>Tells whether Talos on a node has CoreDNS ask the node's own resolver.</summary>
+    public Func<string, bool> ForwardsDns { get; init; } = _ => false;
+
+    public async Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken) =>
+        CheckedCommands.FindRefusal(command.Arguments)
+        ?? command.Container switch
+        {
+            SpecValidators.Container => await validators.RunAsync(pod, command, cancellationToken),
+            Agent => Run(View(pod), [.. command.Arguments]),
+            SimulatedProbes.Container => new SimulatedProbes(_connections).Run(pod, command),
+            _ => null,
+        };
 
     public PortAnswer? Read(JsonObject pod, int port, string path) =>
         (pod.Text("metadata", "labels", "k8s-app"), port, path) switch
@@ -78,6 +88,11 @@ internal sealed class CiliumAgents(
         {
             ["cilium-dbg", "status", ..] => Json(AgentStatusJson.Write(agent)),
             ["cilium-dbg", "endpoint", "list" or "get", ..] => Json(new JsonArray(HostEndpoint(agent))),
+            ["cilium-dbg", "policy", "get", ..] => Json(
+                AgentPolicyJson.Write(agent.Loaded.Select(Manifest.Read), agent.Revision, agent.Minor)
+            ),
+            ["bash", "-c", _, AgentSettings.ScriptName, _] => new(0, _settingsByStart.GetOrAdd(agent.Start, _ => Checksums(agent))),
+            ["bash", "-c", _, DnsLookup.ScriptName, var server, ..] => new(0, $"81 27 129 {128 + LookUp(agent, server)}\n"),
             ["cilium-health", "status", ..] => Json(Health(agent)),
             ["hubble", "list", "nodes", ..] => Json(HubbleJson.Nodes(agent)),
             ["hubble", "status", ..] => Json(HubbleJson.Status(agent)),
@@ -98,6 +113,23 @@ internal sealed class CiliumAgents(
             // An agent shares its node's network, and so reaches what listens there on the loopback address.
             _ => validators.Rpc.Run(agent.Node, words) ?? trials.Run(agent.Node, agent.Pod, words),
         };
+
+    /// <summary>Output of <c>sha256sum</c>. Cilium adds a setting of its own to those of the ConfigMap.</summary>
+    private static string Checksums(AgentView agent) =>
+        string.Concat(
+            agent
+                .SettingNames.Append("config-sources")
+                .Select(name => $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{agent.Config(name)}")))}  {name}\n")
+        );
+
+    /// <summary>Returns CoreDNS' code for an outside name. From Cilium 1.19 on, host policies judge its way to the resolver.</summary>
+    private int LookUp(AgentView agent, string server)
+    {
+        const int ServerFailure = 2,
+            NoSuchName = 3;
+        var isJudged = ForwardsDns(agent.Node) && agent is { Minor: >= 19, Enforcement: "ingress", IsCompiling: false };
+        return isJudged && !_connections.AllowsResolver(IPAddress.Parse(server)) ? ServerFailure : NoSuchName;
+    }
 
     private CommandAnswer Flows(AgentView agent, Func<JudgedConnection, bool> filter) =>
         new(0, HubbleJson.Observe(agent, _connections.Judged, filter));

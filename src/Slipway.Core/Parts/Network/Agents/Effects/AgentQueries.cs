@@ -15,6 +15,24 @@ internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? proble
     public Task<Answer<IReadOnlyList<EndpointPolicy>>> AskHostAsync(CancellationToken cancellationToken) =>
         RunAsync(AgentQuestions.Host, EndpointPolicy.Read, cancellationToken);
 
+    public async Task<Answer<AgentSettings>> AskSettingsAsync(CancellationToken cancellationToken)
+    {
+        var answer = await RunAsync(AgentSettings.Command(AgentSettings.Folder), AgentSettings.Read, cancellationToken);
+        return answer with { Command = $"sha256sum {AgentSettings.Folder}/*" };
+    }
+
+    public Task<Answer<LoadedPolicies>> AskPoliciesAsync(CancellationToken cancellationToken) =>
+        RunAsync(AgentQuestions.Policies, LoadedPolicies.Read, cancellationToken);
+
+    /// <summary>Lists the endpoints of the node and its pods. Each is settled only once it has all that the agent has loaded.</summary>
+    public async Task<Answer<IReadOnlyList<EndpointPolicy>>> AskEndpointsAsync(CancellationToken cancellationToken)
+    {
+        var newest = (await AskPoliciesAsync(cancellationToken)).Value?.Revision;
+        var answer = await RunAsync(AgentQuestions.Endpoints, EndpointPolicy.Read, cancellationToken);
+        var staying = answer.Value?.Where(endpoint => endpoint.State is not ("disconnecting" or "disconnected"));
+        return answer with { Value = staying?.Select(one => one with { WantedRevision = newest ?? one.WantedRevision }).ToList() };
+    }
+
     public Task<Answer<FlowLog>> AskRefusedAsync(CancellationToken cancellationToken) =>
         RunAsync(AgentQuestions.Refused, FlowReader.ReadAnswer, cancellationToken);
 
@@ -87,6 +105,21 @@ internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? proble
         catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
         {
             return new Answer<IReadOnlyList<MetricSample>>(command, null, error.Message);
+        }
+    }
+
+    /// <summary>Finds pods in the agent's namespace that run on its node; none when Kubernetes does not answer.</summary>
+    public async Task<IEnumerable<ClusterPod>> FindPodsOfNodeAsync(string labels, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return agent is null
+                ? []
+                : (await pods.FindPodsAsync(agent.Namespace, labels, cancellationToken)).Where(pod => pod.Node == agent.Node);
+        }
+        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        {
+            return [];
         }
     }
 

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Cilium;
+using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Planning;
@@ -7,6 +8,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks;
 using Slipway.Core.Running;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Policies.Effects;
 
@@ -17,10 +19,15 @@ namespace Slipway.Core.Policies.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EnforcementStop
 {
+    /// <summary>An agent builds the programs of all its endpoints anew, and the old ones drop packets until then.</summary>
+    private static readonly TimeSpan s_rebuilding = TimeSpan.FromMinutes(1);
+
     private readonly ICluster _kubernetes;
     private readonly EffectRecorder _effects;
+    private readonly RunClock _clock;
 
-    internal EnforcementStop(ICluster kubernetes, EffectRecorder effects) => (_kubernetes, _effects) = (kubernetes, effects);
+    internal EnforcementStop(ICluster kubernetes, EffectRecorder effects, RunClock clock) =>
+        (_kubernetes, _effects, _clock) = (kubernetes, effects, clock);
 
     /// <summary>The plan to approve when this is the only change.</summary>
     public static Plan Plan { get; } =
@@ -40,7 +47,7 @@ public sealed class EnforcementStop
             []
         );
 
-    internal static EnforcementStop For(RunContext run) => new(run.Kubernetes, run.Effects);
+    internal static EnforcementStop For(RunContext run) => new(run.Kubernetes, run.Effects, run.Clock);
 
     /// <summary>Outside of a run.</summary>
     public static Task<StoppedEnforcement> RunAsync(RunContext run, CancellationToken cancellationToken) =>
@@ -68,11 +75,18 @@ public sealed class EnforcementStop
     private async Task<StoppedEnforcement> RunAsync(IReadOnlyList<string> openRpc, CancellationToken cancellationToken)
     {
         // Names first: audit mode does not open them.
-        var names = await FindProblemAsync(() => AllowNamesAsync(cancellationToken));
+        var opened = new List<PolicyVersion>();
+        var names = await FindProblemAsync(() => AllowNamesAsync(opened, cancellationToken));
         var agents = await AgentPods.FindByNodeAsync(_kubernetes, cancellationToken);
-        var nodes = await InParallel.SelectAsync(
+        var told = await InParallel.SelectAsync(
             [.. agents.Where(agent => !openRpc.Contains(agent.Key))],
             async (agent, token) => (agent.Key, Problem: await FindProblemAsync(() => StopAsync(agent.Key, agent.Value, token))),
+            cancellationToken
+        );
+        // Only now, so that a slow agent delays no other node's switch.
+        var nodes = await InParallel.SelectAsync(
+            told,
+            async (node, token) => (node.Key, Problem: node.Problem ?? await AwaitAuditAsync(agents[node.Key], opened, token)),
             cancellationToken
         );
         return new StoppedEnforcement(
@@ -88,7 +102,7 @@ public sealed class EnforcementStop
         );
     }
 
-    private async Task AllowNamesAsync(CancellationToken cancellationToken)
+    private async Task AllowNamesAsync(List<PolicyVersion> opened, CancellationToken cancellationToken)
     {
         foreach (var (apiVersion, kind) in PolicySet.Kinds)
         {
@@ -97,7 +111,11 @@ public sealed class EnforcementStop
                 var policy = FormerPolicy.Create(id, live);
                 if (AuditedPolicies.AllowAllNames(policy) is var open && open != policy)
                 {
-                    await _effects.StepAsync($"{id}", "allow all DNS names", () => _kubernetes.ApplyAsync(open, cancellationToken));
+                    await _effects.StepAsync($"{id}", "allow all DNS names", async () =>
+                    {
+                        var stored = await _kubernetes.ApplyAsync(PolicyStamp.Add(open, live), cancellationToken);
+                        opened.Add(PolicyStamp.ReadVersion(new(id, stored)));
+                    });
                 }
             }
         }
@@ -112,6 +130,33 @@ public sealed class EnforcementStop
                 throw new SlipwayException(FailureReason.Unreachable, answer.Problem ?? "no answer");
             }
         });
+
+    /// <returns>Null once the agent drops nothing by a policy; else why it still may.</returns>
+    private async Task<string?> AwaitAuditAsync(ClusterPod pod, List<PolicyVersion> opened, CancellationToken cancellationToken)
+    {
+        var agent = new AgentQueries(_kubernetes, pod, null);
+        return await _clock.AttemptsAsync(s_rebuilding, cancellationToken).UntilAsync(LookAsync, cancellationToken) is { } found
+            ? $"its agent took the command, but may still drop packets: {found}; run 'slipway policy audit' again"
+            : null;
+
+        async Task<string?> LookAsync(CancellationToken token)
+        {
+            if (opened.Count > 0 && (await agent.AskPoliciesAsync(token)).Value?.Versions.IsSupersetOf(opened) == false)
+            {
+                return "it does not allow all DNS names yet";
+            }
+
+            var answer = await agent.AskEndpointsAsync(token);
+            if (answer.Value is not { } endpoints)
+            {
+                return answer.Problem ?? "no answer";
+            }
+
+            return endpoints.FirstOrDefault(endpoint => endpoint is { IsAudit: false, Enabled: not "none" }) is { } enforcing
+                ? $"endpoint {enforcing.Id} enforces its policies"
+                : AgentConditions.FindUnsettled(endpoints);
+        }
+    }
 
     /// <summary>A failure to open one must not keep the others closed.</summary>
     private static async Task<string?> FindProblemAsync(Func<Task> open)

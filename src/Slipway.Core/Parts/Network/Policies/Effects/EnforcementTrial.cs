@@ -15,7 +15,8 @@ namespace Slipway.Core.Policies.Effects;
 
 /// <summary>
 /// Tries on the nodes themselves what the end of the audit will do: for some seconds their policies drop packets, and the node has to
-/// answer new connections. Afterwards they only count again, whatever came of it. A timer on the node sees to that if nobody else does.
+/// answer new connections while its CoreDNS resolves names. Afterwards they only count again, whatever came of it. A timer on the node
+/// sees to that if nobody else does.
 /// </summary>
 internal sealed class EnforcementTrial(
     ITalosFleet fleet,
@@ -57,11 +58,17 @@ internal sealed class EnforcementTrial(
     {
         // A trial of a killed run may still go on there.
         var host = await AwaitAuditAsync(node, agent, cancellationToken);
-        await effects.StepAsync(node.Name, "test enforced policies", () => TryAsync(node, agent, host, cancellationToken));
-        log.Report(node, "reachable with enforced policies");
+        var dns = new DnsWatch(agent, clock.Time);
+        await dns.BeginAsync(cancellationToken);
+        await effects.StepAsync(node.Name, "test enforced policies", () => TryAsync(node, agent, host, dns, cancellationToken));
+        log.Report(
+            node,
+            "reachable with enforced policies",
+            dns.HasServers ? "its CoreDNS resolves names" : "it has no working CoreDNS to try"
+        );
     }
 
-    private async Task TryAsync(NodeSpec node, AgentQueries agent, long host, CancellationToken cancellationToken)
+    private async Task TryAsync(NodeSpec node, AgentQueries agent, long host, DnsWatch dns, CancellationToken cancellationToken)
     {
         log.Report(node, "testing enforced policies for some seconds");
         var started = clock.Now;
@@ -72,7 +79,7 @@ internal sealed class EnforcementTrial(
             var begun = await agent.RunAsync(EnforcementSwitch.Begin(host, s_longest, mark), text => text, cancellationToken);
             problem = begun.Value is null
                 ? (Untried, begun.Problem ?? "no answer")
-                : await WatchAsync(node, agent, started, cancellationToken);
+                : await WatchAsync(node, agent, dns, started, cancellationToken);
         }
         finally
         {
@@ -99,13 +106,14 @@ internal sealed class EnforcementTrial(
     private async Task<(string Cause, string Found)?> WatchAsync(
         NodeSpec node,
         AgentQueries agent,
+        DnsWatch dns,
         Moment started,
         CancellationToken cancellationToken
     )
     {
         var backoff = clock.StartBackoff();
         // Kept when the timer ends the trial: it is what the policies did.
-        string? silence = null;
+        (string Cause, string Found)? harm = null;
         var enforced = new Streak(s_watched);
         while (started.IsWithin(s_longest))
         {
@@ -117,7 +125,12 @@ internal sealed class EnforcementTrial(
             }
             else if ((answer.Problem ?? await FindSilenceAsync(node, cancellationToken)) is { } now)
             {
-                silence = now;
+                harm = ("the node could not be reached with them", now);
+                enforced.Break();
+            }
+            else if (await dns.FindFailureAsync(cancellationToken) is { } failure)
+            {
+                harm = ("they break the cluster's DNS", failure);
                 enforced.Break();
             }
             // A later answer may have got through only because the timer has ended the trial.
@@ -129,7 +142,7 @@ internal sealed class EnforcementTrial(
             await backoff.WaitAsync(cancellationToken);
         }
 
-        return silence is not null ? ("the node could not be reached with them", silence)
+        return harm is not null ? harm
             : enforced.HasBegun ? (Slow, $"less than {s_watched.TotalSeconds} s of answers in a trial of {s_longest.TotalSeconds} s")
             : (Untried, "the agent has not enforced the policies yet");
     }

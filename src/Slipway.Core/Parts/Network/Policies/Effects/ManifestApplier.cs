@@ -49,6 +49,8 @@ internal sealed class ManifestApplier(ICluster kubernetes, DesiredState desired,
 
     private async Task<JsonObject> WriteAsync(Manifest manifest, CancellationToken cancellationToken)
     {
+        manifest = PolicyStamp.Add(manifest, latest.Cluster.Objects.GetValueOrDefault(manifest.Id));
+
         // All rules change in one write: a restored selector beside somebody's deny rule could cut off every node.
         if (latest.Cluster.OwnedPolicies.ContainsKey(manifest.Id) && await kubernetes.GetAsync(manifest.Id, cancellationToken) is { } own)
         {

@@ -7,9 +7,9 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Policies.Effects;
 
 /// <summary>Whether the policies that the run applies are in force. A change that waits for another run is not waited for.</summary>
-internal sealed class PolicyStatus(ICluster kubernetes, DesiredState desired, IFacts latest, RunOptions options)
+internal sealed class PolicyStatus(ICluster kubernetes, AgentConditions agents, DesiredState desired, IFacts latest, RunOptions options)
 {
-    public static PolicyStatus For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Options);
+    public static PolicyStatus For(RunContext run) => new(run.Kubernetes, AgentConditions.For(run), run.Wanted, run.Facts, run.Options);
 
     public Verification Verify() =>
         new(
@@ -21,7 +21,10 @@ internal sealed class PolicyStatus(ICluster kubernetes, DesiredState desired, IF
                     )),
             ],
             options.PolicyTimeout
-        );
+        )
+        {
+            Then = new([.. agents.CreateLoaded()], options.PolicyTimeout),
+        };
 
     private async Task<Verdict> CheckAsync(Manifest manifest, CancellationToken cancellationToken)
     {

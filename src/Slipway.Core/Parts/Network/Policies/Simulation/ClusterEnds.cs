@@ -23,12 +23,19 @@ public static class ClusterEnds
         return NetworkEnd.Node(node.Name, labels, node.Role == NodeRole.ControlPlane);
     }
 
-    /// <summary>One control plane and one worker of all with the same policies and firewall: the others fare alike.</summary>
+    /// <summary>One control plane and one worker of all with the same policies, firewall and ports: the others fare alike.</summary>
     public static IReadOnlyList<NetworkEnd> KindsOfNodes(ClusterSpec spec, PolicySimulation policies) =>
         [
             .. spec
                 .Nodes.Select(Node)
-                .GroupBy(node => (node.HasKubernetesApi, policies.SelectionOf(node), policies.Firewalls?.KindOf(node)))
+                .GroupBy(node =>
+                    (
+                        node.HasKubernetesApi,
+                        policies.SelectionOf(node),
+                        policies.Firewalls?.KindOf(node),
+                        string.Concat(policies.Forwarded?.List(node).Select(port => port.Range) ?? [])
+                    )
+                )
                 .Select(kind =>
                     kind.First() with
                     {

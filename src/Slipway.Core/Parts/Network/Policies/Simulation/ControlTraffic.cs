@@ -26,12 +26,18 @@ public static class ControlTraffic
         [
             .. Needed(spec, policies)
                 .Concat(Sent(spec, policies))
+                .Concat(Lookups(spec, policies))
                 .Select(need =>
                     (need.Port, need.From, need.To, Verdict: policies.Judge(need.From, need.To, need.Port.Ports.First, need.Port.Transport))
                 )
                 .Where(need => need.Verdict.Outcome is PolicyOutcome.Dropped or PolicyOutcome.Audited)
                 .Select(need => $"{need.Port.Name} ({need.Port.Range}) of {need.To.Name} from {need.From.Name}: {need.Verdict.Reason}"),
         ];
+
+    /// <summary>CoreDNS may move to any node, and asks that node's resolver.</summary>
+    private static IEnumerable<(TrafficPort Port, NetworkEnd From, NetworkEnd To)> Lookups(ClusterSpec spec, PolicySimulation policies) =>
+        from node in ClusterEnds.KindsOfNodes(spec with { Nodes = [.. spec.Nodes.Where(node => HostDns.IsJudged(spec, node))] }, policies)
+        select (TrafficTable.Dns, NetworkEnd.Pod(s_clusterDns.Namespace, s_clusterDns.Labels, node.On), node);
 
     /// <summary>
     /// Traffic that nodes send out of the cluster. Validators in pods are left out: nobody knows whether there are any, and a policy that

@@ -65,6 +65,13 @@ internal sealed class FirewallSimulation(ClusterSpec spec, IReadOnlyDictionary<s
 
         var target = spec.Nodes.First(node => node.Name == destination.On);
         var (ranges, protocol) = (AddressesOf(source, target).DefaultIfEmpty(AnyAddress).ToList(), $"{transport}");
+        var isLookup = source.Kind == EndKind.Pod && port == HostDns.Port && transport != Transport.Sctp;
+        if (isLookup && chain.Blocks && HostDns.ServesPods(spec, target))
+        {
+            // Talos itself admits the pod ranges of the machine config to its resolver (network/nftables_chain_config.go).
+            ranges = [.. PodRanges.OutsideSpec(spec, PodRanges.For(spec))];
+        }
+
         // A stranger without an address is none of those whom a rule for everybody excepts.
         var closed = ranges.FindAll(range =>
             !chain.Admits(protocol, port, rule => range == AnyAddress ? rule.Admits(range) : rule.AdmitsAll(range))

@@ -41,7 +41,30 @@ public sealed class PolicySimulation
     /// <summary>Talos' firewall on the nodes; null when Cilium's policies are judged alone.</summary>
     internal FirewallSimulation? Firewalls { get; init; }
 
+    /// <summary>Null when only connections to an end's own sockets are judged.</summary>
+    internal ForwardedPorts? Forwarded { get; init; }
+
     public PolicyVerdict Judge(NetworkEnd source, NetworkEnd destination, int port, Transport transport = Transport.Tcp)
+    {
+        var verdict = JudgeSocket(source, destination, port, transport);
+        return Forwarded?.Correct(verdict, destination, port, transport) ?? verdict;
+    }
+
+    /// <summary>Whether Cilium's DNS proxy lets a pod look up a name. It refuses names in audit mode, too.</summary>
+    public bool AllowsLookup(NetworkEnd pod, string name)
+    {
+        var rules = _policies
+            .Where(policy => Selects(policy.Id, policy.Spec, pod))
+            .SelectMany(policy => PolicyRules.Names(policy.Spec))
+            .ToList();
+        return rules.Count == 0 || rules.Exists(names => names.Any(rule => PeerMatch.MatchesName(rule as JsonObject, name) == true));
+    }
+
+    /// <summary>The same text for ends that the same policies select.</summary>
+    internal string SelectionOf(NetworkEnd end) =>
+        string.Join(',', _policies.Index().Where(policy => Selects(policy.Item.Id, policy.Item.Spec, end)).Select(policy => policy.Index));
+
+    private PolicyVerdict JudgeSocket(NetworkEnd source, NetworkEnd destination, int port, Transport transport)
     {
         if (source.Kind == EndKind.Node && destination.Kind == EndKind.Node && source.On == destination.On)
         {
@@ -68,20 +91,6 @@ public sealed class PolicySimulation
             _ => verdict,
         };
     }
-
-    /// <summary>Whether Cilium's DNS proxy lets a pod look up a name. It refuses names in audit mode, too.</summary>
-    public bool AllowsLookup(NetworkEnd pod, string name)
-    {
-        var rules = _policies
-            .Where(policy => Selects(policy.Id, policy.Spec, pod))
-            .SelectMany(policy => PolicyRules.Names(policy.Spec))
-            .ToList();
-        return rules.Count == 0 || rules.Exists(names => names.Any(rule => PeerMatch.MatchesName(rule as JsonObject, name) == true));
-    }
-
-    /// <summary>The same text for ends that the same policies select.</summary>
-    internal string SelectionOf(NetworkEnd end) =>
-        string.Join(',', _policies.Index().Where(policy => Selects(policy.Item.Id, policy.Item.Spec, end)).Select(policy => policy.Index));
 
     /// <summary>One direction: what the policies that select <paramref name="subject"/> say about the other end.</summary>
     private PolicyVerdict Judge(NetworkEnd subject, NetworkEnd peer, bool ingress, int port, Transport transport)

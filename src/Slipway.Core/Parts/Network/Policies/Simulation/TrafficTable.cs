@@ -64,12 +64,9 @@ public static class TrafficTable
                     : target == Internet ? Senders(spec, policies)
                     : Everybody(spec, policies.Firewalls, target)
                 ).SelectMany(source =>
-                    (ports.Count > 0 ? ports : Known(spec, target)).Select(port => new TrafficRow(
-                        target.Name,
-                        source.Name,
-                        port,
-                        Judge(policies, source, target, port)
-                    ))
+                    (ports.Count > 0 ? ports : [.. Known(spec, target), .. policies.Forwarded?.List(target) ?? []]).Select(
+                        port => new TrafficRow(target.Name, source.Name, port, Judge(policies, source, target, port))
+                    )
                 )
             ),
         ];

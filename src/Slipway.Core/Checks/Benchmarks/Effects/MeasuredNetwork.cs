@@ -1,0 +1,58 @@
+using Slipway.Core.Cilium;
+using Slipway.Core.Daemon;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Benchmarks.Effects;
+
+/// <summary>
+/// Makes a checksum of what decides a measurement: Cilium's release, Slipway's policies, and the machine, system, config and NICs of both
+/// nodes. All of it is read from the cluster, so it also shows the changes of other operators and of the daemon.
+/// </summary>
+internal static class MeasuredNetwork
+{
+    /// <returns>Null when a part could not be read.</returns>
+    public static async Task<string?> ReadAsync(
+        ICluster kubernetes,
+        ITalosFleet fleet,
+        ClusterSpec spec,
+        NetworkBenchReport run,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var release = await kubernetes.FindReleaseAsync(CiliumPlanner.ReleaseNamespace, CiliumPlanner.Release, cancellationToken);
+            List<string?> parts = [$"{release?.Chart} {release?.Values.ToJsonString()}"];
+            foreach (var (apiVersion, kind) in PolicySet.Kinds)
+            {
+                var policies = await kubernetes.OwnedAsync(apiVersion, kind, cancellationToken);
+                parts.AddRange(policies.Select(policy => $"{PolicyStamp.Remove(policy.Live)["spec"]}"));
+            }
+
+            foreach (var node in spec.Nodes.Where(node => node.Name == run.From || node.Name == run.To))
+            {
+                parts.Add(Describe(await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken)));
+            }
+
+            return parts.Contains(null) ? null : SpecChecksum.Hash(parts.OfType<string>().Order(StringComparer.Ordinal));
+        }
+        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        {
+            return null;
+        }
+    }
+
+    private static string? Describe(NodeObservation node)
+    {
+        var nics = node
+            .Links.Where(link => link is { IsPhysical: true, Up: true })
+            .Select(nic => $"{nic.Name} {nic.Driver} {nic.SpeedMbit} {nic.Mtu}");
+        return (node.ActiveConfig ?? node.Config) is { } config
+            ? $"{node.Uuid} {node.Talos} {string.Join(',', nics.Order(StringComparer.Ordinal))} {config.Reveal()}"
+            : null;
+    }
+}

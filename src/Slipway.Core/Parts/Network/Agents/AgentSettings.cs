@@ -1,0 +1,52 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Slipway.Core.Policies;
+
+namespace Slipway.Core.Evidence.Answers;
+
+/// <summary>
+/// These are the settings that an agent has started with. An init container copies them from the ConfigMap, one file each, so a later
+/// change does not show there (Cilium: pkg/option/resolver).
+/// </summary>
+/// <param name="Checksums">SHA-256 by the setting's name: a value may be secret, or have several lines.</param>
+internal sealed record AgentSettings(IReadOnlyDictionary<string, string> Checksums)
+{
+    public const string ScriptName = "slipway-settings";
+
+    public const string Folder = "/tmp/cilium/config-map/..data";
+
+    public static IReadOnlyList<string> Command(string folder) => ["bash", "-c", """cd "$1" && sha256sum -- *""", ScriptName, folder];
+
+    /// <returns>Null when the text has no checksum.</returns>
+    public static AgentSettings? Read(string text)
+    {
+        var lines = text.Split('\n').Select(line => line.Split("  ")).Where(words => words is [{ Length: 64 }, _]).ToList();
+        return lines.Count > 0 ? new(lines.DistinctBy(words => words[1]).ToDictionary(words => words[1], words => words[0])) : null;
+    }
+}
+
+/// <summary>These are the settings that an agent would start with now.</summary>
+/// <param name="Overridden">The names that a CiliumNodeConfig sets for some nodes.</param>
+internal sealed record WantedSettings(JsonObject Data, IReadOnlyList<string> Overridden)
+{
+    public static WantedSettings? Read(JsonObject? configMap, IEnumerable<Manifest> nodeConfigs)
+    {
+        var overrides = nodeConfigs.SelectMany(config => config.Content["spec"]?["defaults"] as JsonObject ?? []);
+        return configMap?["data"] is JsonObject data ? new(data, [.. overrides.Select(setting => setting.Key)]) : null;
+    }
+
+    /// <summary>Names the settings that were added, changed or removed since the agent started.</summary>
+    public IReadOnlyList<string> FindDifferences(AgentSettings agent) =>
+        [
+            .. Data.Select(setting => setting.Key)
+                .Union(agent.Checksums.Keys)
+                .Except(Overridden)
+                // The init container notes here where the settings came from.
+                .Where(name => !name.StartsWith("config-sources", StringComparison.Ordinal))
+                .Where(name => Checksum(name) != agent.Checksums.GetValueOrDefault(name)),
+        ];
+
+    private string? Checksum(string name) =>
+        Data.ContainsKey(name) ? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Data[name]}"))) : null;
+}

@@ -1,0 +1,37 @@
+using Slipway.Core.Policies;
+
+namespace Slipway.Core.Evidence.Answers;
+
+/// <summary>These are the policies that an agent has accepted, by <c>cilium-dbg policy get -o json</c>.</summary>
+/// <param name="Revision">It grows with each change. An endpoint with a lower one may still have older rules.</param>
+internal sealed record LoadedPolicies(long Revision, IReadOnlySet<PolicyVersion> Versions)
+{
+    private const string Origin = "io.cilium.k8s.policy.";
+
+    /// <returns>Null for any other text.</returns>
+    public static LoadedPolicies? Read(string text) =>
+        JsonAnswer.Read(text, answer =>
+            JsonAnswer.Read(answer["policy"].Document, rules =>
+                answer["revision"].Number is { } revision && (rules.IsList || rules.IsNull)
+                    ? new LoadedPolicies(revision, rules.Items.Select(ReadVersion).ToHashSet())
+                    : null
+            )
+        );
+
+    /// <summary>Reads only a rule's labels: its other fields differ between releases of Cilium, and so does the name of this one.</summary>
+    private static PolicyVersion ReadVersion(JsonAnswer rule)
+    {
+        var labels = rule["labels"].Items.Concat(rule["Labels"].Items).ToLookup(label => label["key"].Text, label => label["value"].Text);
+        var id = new ManifestId("cilium.io/v2", Find($"{Origin}derived-from"), Find($"{Origin}namespace"), Find($"{Origin}name"));
+        return new(id, Find($"{Origin}uid"), Find(PolicyVersion.StampLabel));
+
+        string Find(string key) => labels[key].FirstOrDefault() ?? "";
+    }
+}
+
+/// <summary>This names one write of a policy.</summary>
+/// <param name="Stamp">Empty for a policy without the label.</param>
+internal sealed record PolicyVersion(ManifestId Id, string Uid, string Stamp)
+{
+    public const string StampLabel = "slipway.dev/stamp";
+}

@@ -1,0 +1,58 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Daemon;
+using Slipway.Core.Evidence.Answers;
+
+namespace Slipway.Core.Policies;
+
+/// <summary>
+/// Each write of a policy gives its rules a new label, which Cilium's agents repeat. Nothing else shows which version of a policy an agent
+/// has: it keeps the old one if it refuses the new one. The stamp is no part of the desired state, so it never causes a write.
+/// </summary>
+internal static class PolicyStamp
+{
+    /// <param name="live">The policy that this write replaces. A manual edit keeps its stamp, so the repair needs another one.</param>
+    public static Manifest Add(Manifest policy, JsonObject? live)
+    {
+        var content = Remove(policy.Content).DeepClone().AsObject();
+        if (!policy.Id.IsPolicy || content["spec"] is not JsonObject spec)
+        {
+            return policy;
+        }
+
+        var stamp = new JsonObject
+        {
+            ["key"] = PolicyVersion.StampLabel,
+            ["value"] = SpecChecksum.Hash([spec.ToJsonString(), $"{live?["metadata"]?["generation"]}"]),
+            ["source"] = "unspec",
+        };
+        spec["labels"] = PolicyJson.List(Labels(content).Select(label => label.DeepClone()).Append(stamp));
+        return policy with { Content = content };
+    }
+
+    /// <summary>Returns the same object if it has no stamp, and otherwise a copy.</summary>
+    public static JsonObject Remove(JsonObject policy)
+    {
+        if (!Labels(policy).Any(IsStamp))
+        {
+            return policy;
+        }
+
+        var copy = policy.DeepClone().AsObject();
+        var labels = copy["spec"]!["labels"]!.AsArray();
+        labels.RemoveAll(label => label is JsonObject one && IsStamp(one));
+        if (labels.Count == 0)
+        {
+            copy["spec"]!.AsObject().Remove("labels");
+        }
+
+        return copy;
+    }
+
+    public static PolicyVersion ReadVersion(Manifest live) =>
+        new(live.Id, $"{live.Content["metadata"]?["uid"]}", $"{Labels(live.Content).FirstOrDefault(IsStamp)?["value"]}");
+
+    private static IEnumerable<JsonObject> Labels(JsonObject policy) =>
+        ((policy["spec"] as JsonObject)?["labels"] as JsonArray ?? []).OfType<JsonObject>();
+
+    private static bool IsStamp(JsonObject label) => $"{label["key"]}" == PolicyVersion.StampLabel;
+}
