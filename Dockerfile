@@ -2,7 +2,7 @@
 #
 #   src/release/build.sh
 #   docker build --build-arg HELM=.tools/bin/helm -t slipway .
-#   docker run --rm --user "$(id -u):$(id -g)" -v "$PWD:/work" slipway plan -f cluster.yaml
+#   docker run --rm --security-opt label=disable --user "$(id -u):$(id -g)" -v "$PWD:/work" slipway plan -f cluster.yaml
 #
 # HELM is the path of a helm program that .dockerignore lets in; './run' fetches one to .tools/bin/helm, unless the PATH has one to copy there.
 # The base needs glibc, libstdc++, OpenSSL 3, root certificates and time zones, and no .NET.

@@ -22,6 +22,9 @@ internal sealed record Imager(string Program)
 
     private static readonly string[] s_engines = ["docker", "podman"];
 
+    /// <summary>SELinux keeps a container from the user's folders. ':z' would relabel them for good, the Secure Boot keys too.</summary>
+    private static readonly string[] s_run = ["run", "--rm", "-i", "--security-opt", "label=disable"];
+
     public bool IsEngine => s_engines.Contains(Path.GetFileName(Program));
 
     /// <param name="given">Value of --imager, a path or a name; null to use <see cref="Variable"/> or search the PATH.</param>
@@ -70,7 +73,7 @@ internal sealed record Imager(string Program)
             output,
             [.. local.Zip(folders, (source, folder) => (source.Place, folder)).Where(pair => pair.Place != pair.folder)],
             IsEngine
-                ? ["run", "--rm", "-i", .. mounts.SelectMany(mount => new[] { "-v", mount }), $"{Image}:{request.Image.Talos}", "-"]
+                ? [.. s_run, .. mounts.SelectMany(mount => new[] { "-v", mount }), $"{Image}:{request.Image.Talos}", "-"]
                 : ["-", "--output", output],
             request.ProfileText(
                 source => IsEngine ? $"/extension{local.IndexOf(source)}" : folders[local.IndexOf(source)],
@@ -123,6 +126,12 @@ internal sealed record Imager(string Program)
         }
     }
 
+    private static string Advise(string lastLine) =>
+        lastLine.Contains("permission denied", StringComparison.OrdinalIgnoreCase)
+            ? "check that your user may run the imager, and that it may read the extensions and write to the output folder; "
+                + "'ausearch -m avc' shows denials of SELinux"
+            : "the imager's output is above; it must reach the registries of the base installer and the extensions";
+
     /// <param name="profile">Standard input of the imager.</param>
     /// <param name="line">Called for each line that the imager prints.</param>
     /// <exception cref="SlipwayException">The imager could not be started or failed.</exception>
@@ -146,7 +155,7 @@ internal sealed record Imager(string Program)
                 {
                     Expected = "exit code 0",
                     Found = $"exit code {result.ExitCode}",
-                    Hint = "the imager must reach the registries of the base installer and the extensions; the spec was not changed",
+                    Hint = $"{Advise($"{output.Last}")}; the spec was not changed",
                 };
             }
         }

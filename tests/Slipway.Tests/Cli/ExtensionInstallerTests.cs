@@ -120,7 +120,7 @@ public sealed class ExtensionInstallerTests : IDisposable
         Assert.Equal((ExitCodes.Failure, ExitCodes.Ok), (run.ExitCode, print.ExitCode));
         Assert.Contains("no imager found", run.Error, StringComparison.Ordinal);
         Assert.Equal(run.Out, print.Out);
-        Assert.Contains("docker run --rm -i -v ", run.Out, StringComparison.Ordinal);
+        Assert.Contains("docker run --rm -i --security-opt label=disable -v ", run.Out, StringComparison.Ordinal);
         Assert.Contains("ghcr.io/siderolabs/imager:v1.13.9 - <<'PROFILE'\nbaseProfileName: installer\n", run.Out, StringComparison.Ordinal);
         Assert.Contains("    - ociPath: \"/extension0\"\n", run.Out, StringComparison.Ordinal);
         Assert.False(Directory.Exists(_folder["installers"]));
