@@ -125,4 +125,19 @@ public enum Misconfiguration
 
     /// <summary>The Solana cluster goes on after <see cref="ChainHalts"/>.</summary>
     ChainResumes,
+
+    /// <summary>The first installer fails after partitioning. It leaves META, the config on STATE, and an empty EFI partition.</summary>
+    InstallerStopsHalfway,
+
+    /// <summary>As <see cref="InstallerStopsHalfway"/>, but before Talos has made STATE, so no config is saved.</summary>
+    InstallerStopsBeforeState,
+
+    /// <summary>The boot medium is an ISO in the place of iPXE, so Talos halts when it finds META on a disk.</summary>
+    BootsFromIso,
+
+    /// <summary>The kernel lacks efibc, so after a kexec Talos goes on naming the entry that the firmware booted.</summary>
+    StaleBootEntry,
+
+    /// <summary>The machine loses its power for a minute while its first upgrade is written.</summary>
+    PowerCutInUpgrade,
 }

@@ -44,5 +44,9 @@ internal sealed record NodeDisk
 
     public IReadOnlyDictionary<uint, string> Meta { get; init; } = new Dictionary<uint, string>();
 
+    /// <summary>Talos' own view: it asks only whether a disk has META (Talos: v1alpha1_state.go, Installed).</summary>
     public bool IsInstalled => System is not null;
+
+    /// <summary>The disk has Talos' partitions, and nothing that boots.</summary>
+    public bool IsHalfInstalled => IsInstalled && Image is null;
 }

@@ -3,6 +3,7 @@ using Slipway.Core.Installers;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Files;
+using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Resources;
 using Slipway.Talos.Wire.Machine;
 
@@ -20,6 +21,22 @@ internal sealed partial class RehearsedNode
 
     public KernelLogState KernelLog => field ??= new(_simulation.Clock);
 
+    /// <summary>Services with 'configuration: true' among their dependencies (siderolabs/extensions).</summary>
+    private static readonly string[] ServicesWithDocument =
+    [
+        "bird2",
+        "cloudflared",
+        "lldpd",
+        "multipathd",
+        "nebula",
+        "netbird",
+        "newt",
+        "nut-client",
+        "tailscale",
+        "zerotier",
+    ];
+
+    private readonly HashSet<Misconfiguration> _struck = [];
     private int _failedInstalls;
 
     /// <summary>Up to 1.13: the install sequence owns the machine, and a reboot ends it.</summary>
@@ -82,6 +99,13 @@ internal sealed partial class RehearsedNode
             return;
         }
 
+        var savesConfig = StrikesOnce(Misconfiguration.InstallerStopsHalfway);
+        if (savesConfig || StrikesOnce(Misconfiguration.InstallerStopsBeforeState))
+        {
+            After(step, () => StopAfterPartitioning(target, savesConfig ? config : null));
+            return;
+        }
+
         After(step, () => InstallStep(
                 step,
                 again: () => RunInstall(_active ?? config, then),
@@ -94,6 +118,20 @@ internal sealed partial class RehearsedNode
                     then();
                 }
             ));
+    }
+
+    private bool StrikesOnce(Misconfiguration fault) => Has(fault) && _struck.Add(fault);
+
+    /// <summary>The next attempt of 1.14 finds META, and calls the machine installed (controllers/runtime/unattended_install.go).</summary>
+    private void StopAfterPartitioning(DiskHardware target, NodeConfig? saved)
+    {
+        _disk = _disk with { System = target, Config = saved?.Text };
+        Changed(ResourceTypes.SystemDisk);
+        InstallFailed("failed to format partitions: input/output error", again: () =>
+        {
+            (Install, InstallError) = (InstallPhase.Installed, null);
+            Changed(ResourceTypes.UnattendedInstallStatus);
+        });
     }
 
     /// <summary>For 20 minutes, without an event; the same error is logged once (Talos: internal/pkg/containers/image/image.go).</summary>
@@ -146,7 +184,7 @@ internal sealed partial class RehearsedNode
         {
             FailInstallSequence(phase: 2, problem);
 
-            // Nothing was saved, so the node comes back blank.
+            // Unless the installer has partitioned the disk, the node comes back blank.
             BeginReboot("reboot", "install failed", "");
         }
     }
@@ -211,7 +249,7 @@ internal sealed partial class RehearsedNode
     {
         foreach (var extension in ExtensionNames)
         {
-            Service("ext-" + extension, "Running", $"Started task ext-{extension}", null);
+            StartExtensionService(extension == "multipath-tools" ? "multipathd" : extension);
         }
 
         if (ExtensionNames.Contains(FilterExtension.Name))
@@ -221,6 +259,28 @@ internal sealed partial class RehearsedNode
                 [.. Info.Hardware.Links.Select(link => link.Name)],
                 _active is { } config ? FilterFiles.ConfigText(config) : null
             );
+        }
+    }
+
+    private void StartExtensionService(string name)
+    {
+        var hasDocument = _active?.DocumentsOf("ExtensionServiceConfig").Any(document => document.TextAt("name") == name) == true;
+        var (state, message) =
+            hasDocument || !ServicesWithDocument.Contains(name)
+                ? ("Running", $"Started task ext-{name}")
+                : ("Waiting", "Waiting for extension service config");
+        Service($"ext-{name}", state, message, null);
+    }
+
+    private static bool AwaitsDocument(ServiceState service) =>
+        service.State == "Waiting" && ServicesWithDocument.Any(name => service.Id == $"ext-{name}");
+
+    private void StartConfiguredServices()
+    {
+        foreach (var service in _services.Values.Where(AwaitsDocument).ToList())
+        {
+            StartExtensionService(service.Id["ext-".Length..]);
+            CheckBootDone();
         }
     }
 

@@ -120,6 +120,7 @@ internal sealed partial class RehearsedNode
     private void Boot()
     {
         _boots++;
+        var isKexec = _rebootRequested;
         (_rebootRequested, _cutOff) = (false, false);
         _services.Clear();
         _lastStatus = "";
@@ -128,9 +129,8 @@ internal sealed partial class RehearsedNode
         (_etcd, WaitsForEtcd, _active, Persistent) = (null, false, null, null);
         BootedAt = _simulation.Clock.GetUtcNow();
         BootId = new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{Info.Hardware.Uuid}/{_boots}")).AsSpan(0, 16)).ToString();
-        BootDisk();
-        Booted = _disk;
-        if (FindBootProblem() is { } problem)
+        LoadSystem(isKexec);
+        if ((FindReasonToHalt() ?? FindBootProblem()) is { } problem)
         {
             Write(LedgerKind.Fault, problem);
             return;
@@ -165,28 +165,6 @@ internal sealed partial class RehearsedNode
         {
             Up("dashboard", healthy: null);
         }
-    }
-
-    /// <summary>
-    /// An image that does not start costs a boot more: the next one is from the former entry (Talos: bootloader, Revert).
-    /// </summary>
-    private void BootDisk()
-    {
-        if (_disk is { IsNew: true, Previous: { } former } && Has(Misconfiguration.NewImageDoesNotBoot))
-        {
-            Write(LedgerKind.Fault, $"{_disk.Entry} does not boot; {former.Entry} does");
-            _disk = _disk with
-            {
-                Image = former.Image,
-                Entry = former.Entry,
-                Talos = former.Talos,
-                Arguments = former.Arguments,
-                Extensions = former.Extensions,
-                Previous = null,
-            };
-        }
-
-        _disk = _disk with { IsNew = false };
     }
 
     private void EnterMaintenance()
@@ -283,6 +261,7 @@ internal sealed partial class RehearsedNode
         if (
             Stage == MachineStage.Booting
             && Array.TrueForAll(RequiredServices, id => _services.TryGetValue(id, out var service) && service.IsUp)
+            && !_services.Values.Any(AwaitsDocument)
         )
         {
             PublishSequence("boot", SequenceEvent.Types.Action.Stop);
@@ -305,6 +284,7 @@ internal sealed partial class RehearsedNode
     {
         StaticPodsMayChange();
         KubeletMayChange();
+        StartConfiguredServices();
         if (_active is not null)
         {
             Cluster?.MarksMayChange(this, _active);

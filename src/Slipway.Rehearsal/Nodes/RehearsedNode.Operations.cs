@@ -138,8 +138,10 @@ internal sealed partial class RehearsedNode
             SetStage(MachineStage.Upgrading, actor);
             After(Takes(30, 60, "upgrade"), () =>
             {
-                SwitchImage(image, _active);
-                BeginReboot("upgrade", "upgrade", actor);
+                if (TrySwitchImage(image, _active))
+                {
+                    BeginReboot("upgrade", "upgrade", actor);
+                }
             });
             return actor;
         }
@@ -194,7 +196,7 @@ internal sealed partial class RehearsedNode
     {
         lock (_simulation.Gate)
         {
-            if (_simulation.FaultOn(FaultKind.DiskFull, Info.Name) is not null || VersionOf(image) is null)
+            if (_simulation.FaultOn(FaultKind.DiskFull, Info.Name) is not null || VersionOf(image) is null || _disk.IsHalfInstalled)
             {
                 Write(LedgerKind.Fault, "installer failed");
                 return 1;
@@ -202,13 +204,10 @@ internal sealed partial class RehearsedNode
 
             if (disk is null)
             {
-                SwitchImage(image, null);
-            }
-            else
-            {
-                InstallTo(DiskAt(disk)!, image, null);
+                return TrySwitchImage(image, null) ? 0 : 1;
             }
 
+            InstallTo(DiskAt(disk)!, image, null);
             return 0;
         }
     }
@@ -299,8 +298,16 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    private void SwitchImage(string image, NodeConfig? config)
+    private bool TrySwitchImage(string image, NodeConfig? config)
     {
+        if (StrikesOnce(Misconfiguration.PowerCutInUpgrade))
+        {
+            // The installer removes the other entry first, and changes the default last.
+            _disk = _disk with { Previous = null };
+            GoDown("power cut", TimeSpan.FromMinutes(1));
+            return false;
+        }
+
         _disk = _disk with
         {
             Image = image,
@@ -312,6 +319,7 @@ internal sealed partial class RehearsedNode
             Previous = _disk with { Previous = null },
         };
         Write(LedgerKind.Upgraded, image);
+        return true;
     }
 
     /// <summary>Only writes: what runs goes on running, and nothing reboots.</summary>

@@ -65,7 +65,15 @@ internal sealed partial class RehearsedNode
 
     /// <summary>Labels of the partitions on the system disk.</summary>
     public IReadOnlyList<string> SystemPartitions =>
-        _disk.IsInstalled ? ["EFI", "META", "STATE", "EPHEMERAL", .. _active?.OwnPartitions ?? []] : [];
+        _disk switch
+        {
+            { IsInstalled: false } => [],
+            { IsHalfInstalled: true, Config: null } => [.. LoaderPartitions, "META"],
+            _ => [.. LoaderPartitions, "META", "STATE", "EPHEMERAL", .. _active?.OwnPartitions ?? []],
+        };
+
+    /// <summary>GRUB has two more than systemd-boot (Talos: bootloader/grub, GenerateAssets).</summary>
+    public IReadOnlyList<string> LoaderPartitions => Info.Hardware.Bios ? ["EFI", "BIOS", "BOOT"] : ["EFI"];
 
     /// <summary>Labels of the partitions on data disks, by device. They stay when the node forgets its config.</summary>
     public Dictionary<string, string> DataVolumes { get; } = [];

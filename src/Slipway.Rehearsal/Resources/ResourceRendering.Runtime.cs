@@ -102,7 +102,7 @@ internal static partial class ResourceRendering
                 "securitystate",
                 $"secureBoot: {Bool(HasSecureBoot(node))}\n"
                     + "ukiSigningKeyFingerprint: \"\"\npcrSigningKeyFingerprint: \"\"\nselinuxState: enabled, "
-                    + $"permissive\nbootedWithUKI: {Bool(!node.Info.Hardware.Bios)}\nmoduleSignatureEnforced: true\n"
+                    + $"permissive\nbootedWithUKI: {Bool(node.BootedEntry is not null)}\nmoduleSignatureEnforced: true\n"
             ),
         ];
 
@@ -112,7 +112,7 @@ internal static partial class ResourceRendering
 
     /// <summary>Only where systemd-boot started the node (booted_entry.go).</summary>
     private static IEnumerable<ResourceBody> BootedEntries(RehearsedNode node) =>
-        node is { Info.Hardware.Bios: false, Booted.Entry: { } entry } ? [new("bootedentry", $"bootedEntry: {entry}\n")] : [];
+        node.BootedEntry is { } entry ? [new("bootedentry", $"bootedEntry: {entry}\n")] : [];
 
     private static IEnumerable<ResourceBody> BootIds(RehearsedNode node) => [new("boot-id", $"bootID: {node.BootId}\n")];
 

@@ -42,9 +42,9 @@ internal static partial class ResourceRendering
         ("/var/run/lock", OpenMode, "var_lock_t", ""),
     ];
 
-    /// <summary>The boot loader's partition is no volume.</summary>
+    /// <summary>The boot loader's partitions are no volumes.</summary>
     private static IEnumerable<ResourceBody> SystemPartitions(RehearsedNode node) =>
-        node.SystemPartitions.Select((label, index) => Partition(node, label, index + 1)).Where(volume => volume.Id != "EFI");
+        node.SystemPartitions.Select((label, index) => Partition(node, label, index + 1)).Skip(node.LoaderPartitions.Count);
 
     private static ResourceBody Partition(RehearsedNode node, string label, int number)
     {

@@ -17,6 +17,7 @@ internal sealed class NodeCertificates(RehearsedNode node)
     private readonly Lock _gate = new();
     private BcTlsServerOptions? _current;
     private int _generation = -1;
+    private (PemPair? Ca, int Generation) _issuer;
     private DateTimeOffset _made;
     private bool _renewedByFault;
 
@@ -28,7 +29,9 @@ internal sealed class NodeCertificates(RehearsedNode node)
         PemPair? ca;
         lock (node.Simulation.Gate)
         {
-            (generation, api, ca) = (node.ApiGeneration, node.Api, IssuingCa());
+            // A worker keeps its certificate when the last control plane is wiped.
+            ca = IssuingCa() ?? (_issuer.Generation == node.ApiGeneration ? _issuer.Ca : null);
+            (generation, api, _issuer) = (node.ApiGeneration, node.Api, (ca, node.ApiGeneration));
         }
 
         if (api == ApiPresence.Away || (api == ApiPresence.Cluster && ca?.Key is null))

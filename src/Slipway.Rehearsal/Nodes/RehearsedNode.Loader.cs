@@ -1,0 +1,50 @@
+namespace Slipway.Rehearsal.Nodes;
+
+/// <content>Which system a boot starts: one of the disk's two, or that of the boot medium.</content>
+internal sealed partial class RehearsedNode
+{
+    /// <summary>The entry that Talos reads from systemd-boot's variables (Talos: controllers/runtime/booted_entry.go).</summary>
+    public string? BootedEntry { get; private set; }
+
+    private void LoadSystem(bool isKexec)
+    {
+        var keepsEntry = isKexec && Booted.Image is not null && Has(Misconfiguration.StaleBootEntry);
+        BootDisk();
+        Booted = _disk.Image is null ? LoadMedium() : _disk;
+        if (!keepsEntry && !Info.Hardware.Bios)
+        {
+            BootedEntry = Booted.Entry;
+        }
+    }
+
+    /// <summary>An ISO has a systemd-boot of its own.</summary>
+    private NodeDisk LoadMedium() =>
+        Has(Misconfiguration.BootsFromIso)
+            ? new() { Arguments = ["talos.halt_if_installed=1"], Entry = EntryFor(Info.Talos, null) }
+            : new() { Arguments = ["initrd=initramfs-amd64.xz"] };
+
+    /// <summary>
+    /// An image that does not start costs a boot more: the next one is from the former entry (Talos: bootloader, Revert).
+    /// </summary>
+    private void BootDisk()
+    {
+        if (_disk is { IsNew: true, Previous: { } former } && Has(Misconfiguration.NewImageDoesNotBoot))
+        {
+            Write(LedgerKind.Fault, $"{_disk.Entry} does not boot; {former.Entry} does");
+            _disk = _disk with
+            {
+                Image = former.Image,
+                Entry = former.Entry,
+                Talos = former.Talos,
+                Arguments = former.Arguments,
+                Extensions = former.Extensions,
+                Previous = null,
+            };
+        }
+
+        _disk = _disk with { IsNew = false };
+    }
+
+    private string? FindReasonToHalt() =>
+        _disk.IsHalfInstalled && Has(Misconfiguration.BootsFromIso) ? "the ISO halts, because a disk has META" : null;
+}
