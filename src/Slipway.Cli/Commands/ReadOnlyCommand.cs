@@ -38,16 +38,26 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
         var seen = await GatherAsync(run, cancellationToken);
         if (ReportsRefusal && RefusedPlan.FindClosedWindow(run, seen.Pending) is { } closed)
         {
-            var warning = $"'slipway up' refuses this plan now: {closed.Message}; {closed.Found}";
-            seen = seen with { Pending = seen.Pending with { Warnings = [.. seen.Pending.Warnings, warning] } };
+            Warn($"'slipway up' refuses this plan now: {closed.Message}; {closed.Found}");
+        }
+
+        // The plan itself warns of the refusals that follow from its facts.
+        var isRefused = ReportsRefusal && RefusedPlan.Find(run) is not null;
+        if (ReportsRefusal && !isRefused && await RefusedPlan.PreviewAsync(run, seen.Pending, cancellationToken) is { } refusal)
+        {
+            var hasNewHint = refusal.Hint is { } hint && !refusal.Message.Contains(hint, StringComparison.Ordinal);
+            Warn($"'slipway up' refuses this plan: {refusal.Message}{(hasNewHint ? $"; {refusal.Hint}" : "")}");
+            isRefused = true;
         }
 
         PrintResult(context, seen);
         var detailed = context.Get(_detailed);
-        return detailed && ReportsRefusal && RefusedPlan.Find(run) is not null ? ExitCodes.Unsafe
+        return detailed && isRefused ? ExitCodes.Unsafe
             : seen.Pending.Unknown.Count > 0 && (detailed || EndsWithUnknown) ? ExitCodes.Unreachable
             : detailed && !IsAsWanted(seen) ? ExitCodes.ChangesPending
             : ExitCodes.Ok;
+
+        void Warn(string warning) => seen = seen with { Pending = seen.Pending with { Warnings = [.. seen.Pending.Warnings, warning] } };
     }
 
     protected bool IsLimited(CommandContext context) => _nodes is not null && context.Get(_nodes) is [_, ..];

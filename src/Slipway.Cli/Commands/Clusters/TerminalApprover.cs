@@ -23,6 +23,11 @@ internal sealed class TerminalApprover(CommandContext context) : IApprover
             return;
         }
 
+        if (proposal.Refusal is { } refusal)
+        {
+            throw refusal;
+        }
+
         if (!context.Environment.CanAsk)
         {
             throw new SlipwayException(
@@ -32,11 +37,6 @@ internal sealed class TerminalApprover(CommandContext context) : IApprover
             {
                 Hint = "read the plan, then run the same command with --yes",
             };
-        }
-
-        if (proposal.Refusal is { } refusal)
-        {
-            throw refusal;
         }
 
         // Ignore a "yes" that was typed before the plan was shown.

@@ -45,12 +45,8 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     public Func<Plan, string> PlanJson { get; init; } = plan => JsonSerializer.Serialize(plan, RunJson.Default.Plan);
 
     /// <summary>A dry run: the proposal with its refusal. Takes no lock and changes nothing.</summary>
-    public async Task<Proposal> PlanAsync(Operation operation, CancellationToken cancellationToken)
-    {
-        var readOnly = ReadOnlyContext();
-        var proposal = await operation(readOnly, cancellationToken);
-        return proposal with { Refusal = proposal.Refusal ?? MaintenanceGate.For(readOnly).FindRefusal(proposal.Plan) };
-    }
+    public Task<Proposal> PlanAsync(Operation operation, CancellationToken cancellationToken) =>
+        ProposeAsync(operation, isDryRun: true, cancellationToken);
 
     /// <summary>
     /// Makes only the changes of an approved plan. If the run finds more to do, such as on a node that did not answer before, it stops
@@ -64,7 +60,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         var isLocked = HoldsLock || held is not null;
         for (var plans = 1; ; plans++)
         {
-            var proposal = await ApproveAsync(await PlanAsync(operation, cancellationToken), cancellationToken);
+            var proposal = await ApproveAsync(await ProposeAsync(operation, isDryRun: false, cancellationToken), cancellationToken);
             try
             {
                 return await CarryOutAsync(proposal, isLocked, cancellationToken);
@@ -105,6 +101,24 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
     internal RunContext ReadOnlyContext() => Context(Desired, new ReadOnlyJournal(Folder.Path), new CompositeReporter(), approved: null);
 
     private RunLock? LockFolder() => IsRescue ? RunLock.TryAcquire(Folder) : RunLock.Acquire(Folder);
+
+    private async Task<Proposal> ProposeAsync(Operation operation, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var readOnly = ReadOnlyContext();
+        var proposal = await operation(readOnly, cancellationToken);
+        var refusal = proposal.Refusal ?? MaintenanceGate.For(readOnly).FindRefusal(proposal.Plan);
+
+        // Where nobody is asked, the preflight itself comes next.
+        if (proposal.Preview is { } preview && (isDryRun || (Approver.IsPerson && !proposal.Plan.IsEmpty)))
+        {
+            refusal ??= await preview(cancellationToken);
+        }
+
+        return proposal with
+        {
+            Refusal = refusal,
+        };
+    }
 
     private async Task<Proposal> ApproveAsync(Proposal proposal, CancellationToken cancellationToken)
     {

@@ -29,6 +29,9 @@ public sealed record Proposal(Plan Plan, RunPhases Phases)
     /// <summary>True when the first phases find <see cref="Refusal"/> themselves, after they have waited for silent nodes.</summary>
     internal bool RunRefusesItself { get; init; }
 
+    /// <summary>Finds a refusal of the run's preflight in advance, for a dry run and before a person is asked.</summary>
+    internal Func<CancellationToken, Task<SlipwayException?>>? Preview { get; init; }
+
     /// <summary>The state that the run works towards; null for that of the spec.</summary>
     internal DesiredState? Desired { get; init; }
 

@@ -1,4 +1,5 @@
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 
 namespace Slipway.Core.Running;
 
@@ -12,6 +13,15 @@ internal sealed class PreflightPhase(LocalFacts local, IReadOnlyList<IPreflightC
         foreach (var check in checks)
         {
             await check.RunAsync(cancellationToken);
+        }
+    }
+
+    /// <inheritdoc cref="IPreflightCheck.PreviewAsync"/>
+    public async Task PreviewAsync(Plan plan, CancellationToken cancellationToken)
+    {
+        foreach (var check in checks)
+        {
+            await check.PreviewAsync(plan, cancellationToken);
         }
     }
 
@@ -30,7 +40,11 @@ internal interface IPreflightCheck
     /// <exception cref="Failures.SlipwayException">Unsafe or Preflight: a run must not begin.</exception>
     Task RunAsync(CancellationToken cancellationToken);
 
-    /// <summary>The part of the check that needs only the facts of a plan, so that 'plan' can show the refusal too.</summary>
+    /// <summary>Checks a plan that nobody has approved. It is the whole check, unless a part of that needs the approval.</summary>
+    /// <inheritdoc cref="RunAsync"/>
+    Task PreviewAsync(Plan plan, CancellationToken cancellationToken) => RunAsync(cancellationToken);
+
+    /// <summary>The part of the check that needs only the facts of a plan, and asks nobody.</summary>
     /// <exception cref="Failures.SlipwayException">Unsafe: a run would be refused.</exception>
     void ThrowIfRefused() { }
 }

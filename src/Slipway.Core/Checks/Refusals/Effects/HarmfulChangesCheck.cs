@@ -60,6 +60,13 @@ internal sealed class HarmfulChangesCheck(
         ThrowIfRefused();
     }
 
+    /// <summary>A plan has gathered those facts already.</summary>
+    public Task PreviewAsync(Plan plan, CancellationToken cancellationToken)
+    {
+        ThrowIfRefused();
+        return Task.CompletedTask;
+    }
+
     public void ThrowIfRefused() => ThrowIfAny(desired, latest);
 
     /// <exception cref="SlipwayException">Unsafe: the first of them; its message has the others too.</exception>

@@ -1,7 +1,9 @@
 using System.ComponentModel;
 using Slipway.Core.Failures;
+using Slipway.Core.Identity;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Maintenance.Effects;
+using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
 
@@ -19,6 +21,30 @@ public static class RefusedPlan
 
     /// <returns>The refusal of a plan that has to wait for a maintenance window; null when it may begin now.</returns>
     public static SlipwayException? FindClosedWindow(RunContext run, Plan plan) => MaintenanceGate.For(run).FindRefusal(plan);
+
+    /// <summary>Runs the preflight for a plan that <see cref="Find"/> has let pass. It asks nodes and helm, and changes nothing.</summary>
+    /// <inheritdoc cref="Find"/>
+    internal static async Task<SlipwayException?> PreviewAsync(RunContext run, Plan plan, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await (ReachesPreflight(run) ? DayZero.Preflight(run).PreviewAsync(plan, cancellationToken) : Task.CompletedTask);
+            return null;
+        }
+        catch (SlipwayException refusal) when (!cancellationToken.IsCancellationRequested)
+        {
+            refusal.Phase = PhaseIds.Preflight;
+            return refusal;
+        }
+    }
+
+    /// <summary>A run stops earlier at a wrong machine, and at a silent one that it needs. The plan lists both as unknown.</summary>
+    private static bool ReachesPreflight(RunContext run) =>
+        run.Wanted.Spec.Nodes.All(node =>
+            run.Facts.Nodes[node.Name] is { Mode: not NodeMode.Unreachable } seen
+                ? NodeIdentityCheck.Mismatches(node, seen).Count == 0
+                : SilentNodes.CanBeSkipped(node, run.Facts.Cluster)
+        );
 
     private static SlipwayException? Catch(string phase, Action check)
     {

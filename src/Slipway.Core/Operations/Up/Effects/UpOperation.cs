@@ -30,9 +30,11 @@ public static class UpOperation
                 allowBootstrap = false;
             }
 
-            return new Proposal((await ClusterStatus.GatherAsync(readOnly, cancellationToken)).Pending, Phases)
+            var plan = (await ClusterStatus.GatherAsync(readOnly, cancellationToken)).Pending;
+            return new Proposal(plan, Phases)
             {
                 Refusal = RefusedPlan.Find(readOnly),
+                Preview = token => RefusedPlan.PreviewAsync(readOnly, plan, token),
                 RunRefusesItself = true,
                 Unchanged = readOnly.Desired.Scope is { } scope ? $"Nothing to change on {string.Join(", ", scope)}." : null,
             };

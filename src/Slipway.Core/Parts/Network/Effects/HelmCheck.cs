@@ -47,6 +47,19 @@ internal sealed class HelmCheck(IHelm helm, IJournal journal, DesiredState desir
         }
     }
 
+    /// <summary>A pipeline that finds no drift need not have helm.</summary>
+    public async Task PreviewAsync(Plan plan, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await (plan.ChangesCluster ? RunAsync(cancellationToken) : Task.CompletedTask);
+        }
+        catch (SlipwayException error) when (error.Reason == FailureReason.LocalState)
+        {
+            // helm needs a folder, and a plan may be made in a read-only checkout. That is no fault of the plan.
+        }
+    }
+
     private async Task AskChartAsync(CancellationToken cancellationToken)
     {
         var spec = desired.Spec;

@@ -27,6 +27,20 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
         return RunAsync(desired.Spec.Nodes, cancellationToken);
     }
 
+    /// <summary>
+    /// The question carries the cluster's keys, which a blank machine gets only after the approval.
+    /// A node whose network changes is left out too: a plan takes no lock, and another run may be about to begin that trial.
+    /// </summary>
+    public Task PreviewAsync(Plan plan, CancellationToken cancellationToken)
+    {
+        ThrowIfRefused();
+        return RunAsync([.. desired.Spec.Nodes.Where(MayBeAsked)], cancellationToken);
+
+        bool MayBeAsked(NodeSpec node) =>
+            latest.Nodes[node.Name].Mode == NodeMode.Configured
+            && !plan.Actions.Any(action => action.Target == node.Name && action.Trial is not null);
+    }
+
     /// <summary>Known before the first change, so that no node is changed beside one that is refused.</summary>
     public void ThrowIfRefused() => ThrowIfUntested(ConfigPlanner.Untried(desired, latest.Snapshot()), clock.Options);
 

@@ -11,11 +11,10 @@ internal sealed class ArchiveCheck(DesiredState desired, IFacts latest, bool nee
 {
     /// <param name="wipes">True before a wipe: the installation that follows may have a plan of its own.</param>
     public static ArchiveCheck For(RunContext run, bool wipes) =>
-        new(
-            run.Wanted,
-            run.Facts,
-            (wipes && run.Ports.Leader is null) || run.Approved?.Actions.Any(action => action.Cost >= ActionCost.Install) != false
-        );
+        new(run.Wanted, run.Facts, (wipes && run.Ports.Leader is null) || run.Approved is null || Installs(run.Approved));
+
+    public Task PreviewAsync(Plan plan, CancellationToken cancellationToken) =>
+        new ArchiveCheck(desired, latest, Installs(plan)).RunAsync(cancellationToken);
 
     public Task RunAsync(CancellationToken cancellationToken)
     {
@@ -42,4 +41,6 @@ internal sealed class ArchiveCheck(DesiredState desired, IFacts latest, bool nee
 
         return Task.CompletedTask;
     }
+
+    private static bool Installs(Plan plan) => plan.Actions.Any(action => action.Cost >= ActionCost.Install);
 }

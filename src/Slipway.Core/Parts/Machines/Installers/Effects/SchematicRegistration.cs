@@ -42,6 +42,9 @@ internal sealed class SchematicRegistration(IImageFactory? factory, DesiredState
         }
     }
 
+    /// <summary>The factory keeps what it is told, so it is told nothing before the approval.</summary>
+    public Task PreviewAsync(Plan plan, CancellationToken cancellationToken) => Task.CompletedTask;
+
     private async Task ReportAsync(string id, Schematic schematic, string node, CancellationToken cancellationToken)
     {
         var host = desired.Spec.ImageFactory;
