@@ -57,6 +57,10 @@ internal sealed class ExtensionSources(CommandContext context, ClusterSpec spec,
         foreach (var unlisted in given.Where(source => source.Name != FilterExtension.Name && !sources.IsListed(source)))
         {
             context.Output.Warn($"{unlisted.Name} is not in talos.extensions: list it there, or later installers will lack it");
+            foreach (var service in ServiceDocuments.FindWaiting([unlisted.Name], documents: []))
+            {
+                context.Output.Warn($"{service.Problem}; once it is listed, 'slipway validate' checks that each node has one");
+            }
         }
 
         return sources;

@@ -62,7 +62,12 @@ public sealed class UpgradePathTests
     [Fact]
     public async Task An_extension_that_the_new_image_lacks_is_reported_and_no_other_node_is_upgraded()
     {
-        await using var lab = await StartAsync(workers: 1, "v1.13.9", "misconfig:extensions-dropped@cp1!planted");
+        await using var lab = await StartAsync(
+            workers: 1,
+            "v1.13.9",
+            "misconfig:extensions-dropped@cp1!planted",
+            "misconfig:stale-boot-entry@*"
+        );
         await ReplaceAsync(lab, "talos:\n", "talos:\n  extensions: [siderolabs/nvme-cli]\n");
         var with = await lab.Lab.UpAsync();
         Assert.True(with.ExitCode == 0, with.Error);
@@ -75,6 +80,28 @@ public sealed class UpgradePathTests
         Assert.Equal(1, up.ExitCode);
         Assert.Contains("the new image lacks the extension nvme-cli", up.Error, StringComparison.Ordinal);
         Assert.Equal(upgraded + 1, lab.Lab.Count(LedgerKind.Upgraded));
+    }
+
+    [Fact]
+    public async Task A_service_gets_its_document_before_its_image_and_a_power_cut_is_called_a_restart()
+    {
+        await using var lab = await Lab.StartAsync(1, 0, [FaultText.Parse("misconfig:power-cut-in-upgrade@cp1")], Cancel);
+        Assert.Equal(0, (await lab.UpAsync()).ExitCode);
+        await lab.ChangeSpecAsync(
+            spec => spec.Replace("talos:\n", "talos:\n  extensions: [siderolabs/lldpd]\n", StringComparison.Ordinal),
+            Cancel
+        );
+        var without = await lab.PlanAsync();
+        const string Document = "{apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: lldpd, environment: [A=b]}";
+        await lab.ChangeSpecAsync(spec => $"{spec}\npatches: {{all: [{Document}]}}\n", Cancel);
+
+        var cut = await lab.UpAsync();
+        var again = await lab.UpAsync();
+
+        Assert.Matches("restarted before .* was written", cut.Error);
+        Assert.DoesNotContain("somebody else", cut.Out + cut.Error, StringComparison.Ordinal);
+        Assert.True(again.ExitCode == 0, again.Error);
+        Assert.Equal((7, 1), (without.ExitCode, lab.Count(LedgerKind.Upgraded)));
     }
 
     private static async Task<UpgradeLab> StartAsync(int workers, string talos, params string[] faults)

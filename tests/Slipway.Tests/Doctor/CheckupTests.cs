@@ -46,7 +46,7 @@ public sealed class CheckupTests : IDisposable
             Spec = _world.Desired.Spec with { Extensions = extension is null ? [] : [extension] },
             Configs = _world.Desired.Configs.ToDictionary(
                 pair => pair.Key,
-                pair => pair.Key == "w1" ? new Sensitive($"{pair.Value.Reveal().TrimEnd()}\n{service}") : pair.Value
+                pair => pair.Key == "w1" || !fails ? new Sensitive($"{pair.Value.Reveal().TrimEnd()}\n{service}") : pair.Value
             ),
         };
 

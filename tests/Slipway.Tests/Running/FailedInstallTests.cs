@@ -72,6 +72,50 @@ public sealed class FailedInstallTests : RunTests
         Assert.Equal("not answering; cp1: service cri: Failed, failed: no space", error.Found);
         Assert.Matches("port 50001.*discovery service.*virtual IP", error.Hint);
         Assert.Single(Notices(), notice => notice.Contains("port 50001", StringComparison.Ordinal));
+        Assert.Matches("w1: silent.*an ISO halts", string.Concat((await JudgeAsync()).Pending.Warnings));
+    }
+
+    [Theory]
+    [InlineData("EFI, META, STATE", false, "pti=on", true)]
+    [InlineData("EFI, META, STATE", true, "initrd=initramfs-amd64.xz pti=on", true)]
+    [InlineData("EFI, BIOS, BOOT, META", false, "pti=on talos.halt_if_installed=1", true)]
+    [InlineData("EFI, BIOS, BOOT, META", false, "BOOT_IMAGE=/A/vmlinuz pti=on", false)]
+    [InlineData("EFI, BIOS, BOOT, META", false, "pti=on", false)]
+    [InlineData("EFI, META, STATE", true, "pti=on talos.halt_if_installed=0", false)]
+    [InlineData("EFI, META, STATE", null, null, false)]
+    [InlineData(null, false, "initrd=of-a-containers-host", false)]
+    public async Task A_machine_that_runs_from_memory_gets_no_etcd_and_a_missing_boot_entry_alone_proves_nothing(
+        string? partitions,
+        bool? uki,
+        string? cmdline,
+        bool isFromMemory
+    )
+    {
+        Fake.OnApply = node =>
+        {
+            node.Boot = new() { Uki = uki, Cmdline = cmdline };
+            node.Disks = partitions is null
+                ? []
+                : [new("/dev/sda", node.Spec.Install.Serial, null, null, 1UL << 40, true, false) { Content = partitions }];
+        };
+
+        var error = await Record.ExceptionAsync(UpAsync) as SlipwayException;
+
+        Assert.Equal((isFromMemory, isFromMemory), (error?.Phase == PhaseIds.Install, Fake.Nodes.Values.All(node => node.Bootstraps == 0)));
+    }
+
+    [Fact]
+    public async Task A_member_that_runs_from_memory_holds_up_no_change_and_fails_the_last_check()
+    {
+        await UpAsync();
+        var node = Fake.Nodes["cp2"];
+        node.Boot = new() { Cmdline = "initrd=initramfs-amd64.xz" };
+        node.Disks = [new("/dev/sda", node.Spec.Install.Serial, null, null, 1UL << 40, IsSystemDisk: true, ReadOnly: false)];
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Equal(PhaseIds.Verify, error.Phase);
+        Assert.Matches("runs from memory.*'slipway node reset cp2'", string.Concat((await JudgeAsync()).Pending.Warnings));
     }
 
     private IEnumerable<string> Notices() => Fake.Reporter.Events.OfType<Notice>().Select(notice => notice.Message);

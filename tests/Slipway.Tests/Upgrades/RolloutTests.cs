@@ -11,6 +11,19 @@ namespace Slipway.Tests.Upgrades;
 /// <summary>When the next node of an upgrade goes down, and when it does not.</summary>
 public sealed class RolloutTests : FourWorkers
 {
+    [Fact]
+    public async Task A_ready_node_whose_boot_does_not_end_stops_this_run_and_the_next()
+    {
+        Want(node => node with { Profile = "agave" }, "w1", "w2");
+        World.OnReboot = node => node.BootsUntil = DateTimeOffset.MaxValue;
+
+        var first = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+        var second = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.Equal(["w1"], Upgraded);
+        Assert.All([first, second], error => Assert.Contains("'slipway up --node w1'", error.Hint, StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(null)]
     [InlineData("registry.example/own:v1.14.0")]

@@ -49,6 +49,7 @@ public static class ChangeRefusals
                     .Concat(NewerVersions.Find(desired.Spec))
                     .Concat(NameRules.Find(desired, observed))
                     .Concat(DataLossRules.FindForInstalls(desired.Spec, observed))
+                    .Concat(MemoryBootRefusals.Find(desired, observed))
                     .Concat(DataDiskRefusals.Find(desired, observed))
                     .Concat(ImageRefusals.Find(desired, observed))
                     .Concat(Cilium(desired, observed))

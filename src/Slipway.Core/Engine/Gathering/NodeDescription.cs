@@ -15,6 +15,7 @@ public static class NodeDescription
             NodeMode.Unreachable when seen.Failure is null or { Reason: FailureReason.Unreachable or FailureReason.TimedOut } => Silent,
             NodeMode.Unreachable when seen.Fingerprint is not null => "in maintenance mode, with another fingerprint than in the spec",
             NodeMode.Unreachable => $"unreachable: {seen.Failure.Message}",
+            _ when MemoryBoot.FindSign(seen) is not null => MemoryBoot.State,
             NodeMode.Maintenance when seen.Stage is NodeStage.Unknown or NodeStage.Maintenance => "in maintenance mode",
             _ when seen.InstallFailure is { } failure => $"installation failed, Talos retries: {failure}",
             _ when seen.Ready && seen.Stage == NodeStage.Running => "running, ready",

@@ -25,6 +25,7 @@ public static class Planner
     [
         ChangeRefusals.Warnings,
         SilentNodes.Warnings,
+        MemoryBootRefusals.Warnings,
         EndpointRefusals.Warnings,
         PolicyRefusals.Warnings,
         ValidatorPortRefusals.Warnings,

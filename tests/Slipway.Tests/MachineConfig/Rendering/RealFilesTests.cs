@@ -140,6 +140,38 @@ public sealed class RealFilesTests
         AssertWarning(true, "bond1 has no miimon, updelay", text.Replace("patches: {}", Patch, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("lldpd", "other", true)]
+    [InlineData("lldpd", "lldpd", false)]
+    [InlineData("multipath-tools", "multipath-tools", true)]
+    [InlineData("multipath-tools", "multipathd", false)]
+    [InlineData("nvme-cli", "other", false)]
+    public void The_service_of_an_extension_may_need_its_document(string extension, string document, bool warns)
+    {
+        var patch = $"{{apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: {document}, environment: [A=b]}}";
+        var text = Spec("1.13", patches: $"worker: [{patch}]")
+            .Replace("role: worker", $"role: worker, talos: {{extensions: [siderolabs/{extension}]}}", StringComparison.Ordinal);
+
+        AssertWarning(warns, "every 70 minutes", text);
+    }
+
+    [Theory]
+    [InlineData("gatewayAPI: {enabled: true}", "other", true)]
+    [InlineData("gatewayAPI: {enabled: true}", "gateway-api", false)]
+    [InlineData("gatewayAPI: {enabled: false}", "other", false)]
+    [InlineData("hubble: {metrics: {serviceMonitor: {enabled: true}}}", "gateway-api", true)]
+    [InlineData("clustermesh: {apiserver: {tls: {auto: {method: certmanager}}}}", "other", true)]
+    [InlineData("clustermesh: {mcsapi: {enabled: true}}", "other", false)]
+    [InlineData("clustermesh: {mcsapi: {enabled: true, installCRDs: false}}", "other", true)]
+    [InlineData("operator: {skipCRDCreation: true}", "other", true)]
+    public void Values_of_the_chart_may_need_a_manifest_with_CRDs(string values, string manifest, bool warns)
+    {
+        var text = Spec("1.13", patches: $"all: [{{cluster: {{extraManifests: ['https://example.com/{manifest}/all.yaml']}}}}]")
+            .Replace("masquerade: ebpf", $"masquerade: ebpf, values: {{{values}}}", StringComparison.Ordinal);
+
+        AssertWarning(warns, "needs the CRDs", text);
+    }
+
     private static string Spec(string talos, string network = "mtu: 1500", string patches = "") =>
         $$"""
             name: lab

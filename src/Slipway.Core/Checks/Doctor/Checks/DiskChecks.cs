@@ -48,6 +48,12 @@ internal static partial class DiskChecks
     /// <summary>The disk that the spec names: there and usable before the install, the system's own after it.</summary>
     private static Verdict JudgeInstallDisk(NodeSubject subject)
     {
+        if (MemoryBoot.FindSign(subject.Seen) is { } sign)
+        {
+            var way = MemoryBoot.DescribeWayOn(subject.Seen, subject.Node.Address);
+            return Fail("Talos booted from the system disk", $"it {MemoryBoot.State}: {sign}", way);
+        }
+
         var install = subject.Node.Install;
         var wanted = InstallDisk.Describe(install);
         if (install is { Serial: null, Wwid: null, Disk: null } || subject.Seen.Disks.Count == 0)

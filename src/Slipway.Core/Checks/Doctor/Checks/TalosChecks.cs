@@ -43,7 +43,7 @@ internal static class TalosChecks
         new(
             "talos.extension",
             "extensions are installed only by an upgrade to an image that includes them; Talos does not report missing ones",
-            JudgeExtensions,
+            subject => JudgeExtensions(subject).Concat(JudgeServiceDocuments(subject)),
             CheckStages.BlankMachine | CheckStages.BeforeChange | CheckStages.Running
         ),
         new(
@@ -161,7 +161,7 @@ internal static class TalosChecks
                 : subject.Seen.Boot is not null
                     ? $"the machine was wiped and keeps its Talos: set this node's talos.version and installer to {version} "
                         + $"until it has joined, or {BootFromImage(subject, wanted.Line)}"
-                : $"{BootFromImage(subject, "the spec's version")}, or change talos.version";
+                : $"{BootFromImage(subject, "the spec's version")}, or give this node 'talos: {{version: {version}}}' under nodes";
             return blank && version < wanted ? Fail(wanted.Line, version.ToString(), fix) : Warn(wanted.Line, version.ToString(), fix);
         }
 
@@ -242,6 +242,30 @@ internal static class TalosChecks
                 $"ext-{name}"
             );
         }
+    }
+
+    /// <summary>A node that waits for the document already holds up no run, since the run makes nothing worse.</summary>
+    private static IEnumerable<Verdict> JudgeServiceDocuments(NodeSubject subject)
+    {
+        if (subject.Spec is not { } spec)
+        {
+            return [];
+        }
+
+        // The spec need not list what an installer of the operator's own has.
+        var running = subject.Seen.Boot?.Extensions.Select(extension => extension.Name).ToList() ?? [];
+        var next = NodeImage.Select(spec, subject.Node).Extensions.Union(running.Except(spec.DropExtensions));
+        return from service in ServiceDocuments.FindWaiting(next, subject.Intent.ExtensionServices)
+            let waitsAlready = subject.Seen.Config is { } live
+                && ServiceDocuments.FindWaiting(running, NodeIntentReader.Read(live.Reveal()).ExtensionServices).Contains(service)
+            select PassIf(
+                false,
+                $"a document for {service.Name}",
+                $"none; {service.Problem}",
+                service.Fix,
+                $"ext-{service.Name}",
+                waitsAlready ? Outcome.Warning : Outcome.Failed
+            );
     }
 
     /// <summary>

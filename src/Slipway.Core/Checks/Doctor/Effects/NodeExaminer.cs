@@ -125,7 +125,8 @@ public sealed class NodeExaminer(ITalosFleet fleet)
         {
             null or FailureReason.Unreachable or FailureReason.TimedOut =>
                 "check that the machine is on, its address is correct, and port 50000 is reachable; "
-                    + "if it is gone for good, 'slipway node replace' puts another machine in its place",
+                    + "if it is gone for good, 'slipway node replace' puts another machine in its place. "
+                    + $"On a new machine, {MemoryBoot.IfHalted}",
             FailureReason.MaintenanceMode => "run the command where the machine is reachable, or through a bastion with HTTPS_PROXY",
             FailureReason.BadInput => "correct the setting that is named above",
             _ => "another machine may have this address, or the secrets file belongs to another cluster",

@@ -26,6 +26,7 @@ internal sealed class Rollout(
     NodeConnector connector,
     NodeWaiter waiter,
     AgentReturn agents,
+    BootEnd boot,
     ITalosFleet fleet,
     DesiredState desired,
     IFacts latest,
@@ -47,6 +48,7 @@ internal sealed class Rollout(
             NodeConnector.For(run),
             NodeWaiter.For(run),
             AgentReturn.For(run),
+            BootEnd.For(run),
             run.Ports.Fleet,
             run.Wanted,
             run.Facts,
@@ -73,6 +75,7 @@ internal sealed class Rollout(
             await validators.CheckReturnAsync(turn.Node, cancellationToken);
         }
 
+        await boot.AwaitEarlierAsync([.. down.Select(turn => turn.Node)], cancellationToken);
         await drain.ResumeAsync([.. down.Select(turn => turn.Node)], cancellationToken);
 
         var controlPlanes = all.FindAll(turn => turn.Node.Role == NodeRole.ControlPlane);
@@ -172,7 +175,7 @@ internal sealed class Rollout(
             try
             {
                 var booted = await AwaitBackAsync(node, before, change, ranEtcd, held, cancellationToken);
-                agent = restarted is var (pod, boot) && boot != booted.BootId ? pod : agent;
+                agent = restarted is var (pod, bootId) && bootId != booted.BootId ? pod : agent;
 
                 // An agent that was broken before any run took its node down may need a later phase of this very run.
                 if (agent is not null && (agent.Ready || isResumed))
@@ -260,6 +263,7 @@ internal sealed class Rollout(
             seen => HasRebooted(seen) && (seen.Ready || !wasReady) && (!ranEtcd || seen.EtcdMemberId is not null),
             cancellationToken
         );
+        await (wasReady && before.Stage == NodeStage.Running ? boot.AwaitAsync(node, cancellationToken) : Task.CompletedTask);
         await (change.AwaitServing?.Invoke(cancellationToken) ?? Task.CompletedTask);
         return booted;
 

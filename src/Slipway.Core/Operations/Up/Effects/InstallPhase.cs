@@ -6,6 +6,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
+using Slipway.Core.Refusals;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -51,6 +52,8 @@ internal sealed class InstallPhase(
                 try
                 {
                     var seen = await WaitAsync(node, stop.Token);
+                    // One look is many calls, and may span the reboot from the medium into the disk.
+                    seen = MemoryBoot.FindSign(seen) is null ? seen : await WaitAsync(node, stop.Token);
                     NodeConnector.Identify(node, seen);
                     if (!seen.Ready)
                     {
@@ -69,6 +72,8 @@ internal sealed class InstallPhase(
         {
             await watch.StopAsync();
         }
+
+        ThrowIfFromMemory();
     }
 
     /// <summary>
@@ -84,6 +89,22 @@ internal sealed class InstallPhase(
                 ),
             ]
         );
+
+    private void ThrowIfFromMemory()
+    {
+        var installed = desired.Spec.Nodes.Where(node => latest.Blank.Contains(node.Name));
+        var found = installed.Select(node => MemoryBootRefusals.Find(node, latest.Nodes[node.Name])).OfType<ChangeRefusal>();
+        if (found.Concat(MemoryBootRefusals.Find(desired, latest.Snapshot())).FirstOrDefault() is { } refusal)
+        {
+            throw new SlipwayException(FailureReason.Rejected, $"{refusal}")
+            {
+                Node = refusal.Nodes[0],
+                Expected = Booted,
+                Found = refusal.Found,
+                Hint = refusal.Hint,
+            };
+        }
+    }
 
     private async Task<NodeObservation> WaitAsync(NodeSpec node, CancellationToken cancellationToken)
     {
@@ -154,7 +175,15 @@ internal sealed class InstallPhase(
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && MayLackCertificate(node))
         {
-            throw Explain(error, error.Found, $"{error.Hint}. If the machine runs: {DescribeWayToCertificate()}");
+            throw Explain(
+                error,
+                error.Found,
+                $"{error.Hint}. If the machine runs: {DescribeWayToCertificate()}. Also, {MemoryBoot.IfHalted}"
+            );
+        }
+        catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && latest.Blank.Contains(node.Name))
+        {
+            throw Explain(error, error.Found, $"{error.Hint}; {MemoryBoot.IfHalted}");
         }
     }
 
@@ -205,7 +234,8 @@ internal sealed class InstallPhase(
                 + "registry have the image?), then run the same command again. "
                 // The sequence has phases after the one that writes the disk.
                 + (isBlank ? "The machine has a new key" : "If the machine comes back in maintenance mode, it has a new key")
-                + $": compare its fingerprint with the console, and add --trust-fingerprint {node.Name}={key}",
+                + $": compare its fingerprint with the console, and add --trust-fingerprint {node.Name}={key}. If the installer had "
+                + $"partitioned the disk, an ISO halts and no installer runs again: first {MemoryBoot.EraseByMedium}",
         };
     }
 

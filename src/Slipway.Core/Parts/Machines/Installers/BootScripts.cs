@@ -43,7 +43,7 @@ internal sealed record BootScripts(string Factory, ReleaseVersion Talos, string 
             // Without imgfree, images that the hoster's script has loaded become part of the initramfs.
             return SecureBoot
                 ? $"#!ipxe\nimgfree\nkernel {files}/metal-{Architecture}-secureboot-uki.efi\nboot\n"
-                : $"#!ipxe\nimgfree\nkernel {files}/{Kernel} initrd={Initramfs} {line}\ninitrd {files}/{Initramfs}\nboot\n";
+                : $"#!ipxe\nimgfree\nkernel {files}/{Kernel} {line}\ninitrd {files}/{Initramfs}\nboot\n";
         }
     }
 
@@ -81,8 +81,12 @@ internal sealed record BootScripts(string Factory, ReleaseVersion Talos, string 
 
     private string Initramfs => $"initramfs-{Architecture}.xz";
 
+    /// <summary>A kexec needs no <c>initrd=</c>, but <see cref="Observing.MemoryBoot"/> knows a boot medium by it.</summary>
     private string CommandLine =>
-        string.Join(' ', [Usual, Architecture == "arm64" ? "console=ttyAMA0 console=tty0" : "console=tty0", .. KernelArguments]);
+        string.Join(
+            ' ',
+            [$"initrd={Initramfs}", Usual, Architecture == "arm64" ? "console=ttyAMA0 console=tty0" : "console=tty0", .. KernelArguments]
+        );
 
     private string Files(string host) => $"{Root(host)}/image/{Schematic.Id}/{Talos}";
 

@@ -13,15 +13,24 @@ namespace Slipway.Core.Upgrades;
 internal static class UpgradeResult
 {
     /// <summary>
-    /// A node that cannot boot a new image boots the former one again by itself. Where both have the same version and no schematic, only
-    /// the boot entry tells.
+    /// A node that cannot boot a new image boots the former one again by itself. Version, extensions and kernel arguments count
+    /// before the boot entry, which Talos guesses after a kexec (controllers/runtime/booted_entry.go).
     /// </summary>
     public static bool HasFallenBack(NodeImage image, NodeObservation before, NodeObservation seen) =>
         image.Talos.IsAtLeast(1, 12)
         && before.Boot?.Entry is { } entry
         && entry == seen.Boot?.Entry
-        // Talos guesses the entry after a kexec. A new version is the better witness.
-        && (seen.Talos != image.Talos || before.Talos == image.Talos);
+        && BootedSystem.From(seen).LooksLike(BootedSystem.From(before));
+
+    /// <summary>The failure of a node that went down before its installer had ended. It says nothing about the image.</summary>
+    public static SlipwayException Restarted(NodeSpec node, NodeImage image, NodeObservation seen) =>
+        new(FailureReason.Rejected, $"{node.Name} ({node.Address}): restarted before {image.Name} was written")
+        {
+            Node = node.Name,
+            Expected = "the node stays up until its installer has ended",
+            Found = $"a new boot of Talos {seen.Talos}, with no sign of the new image",
+            Hint = "look for a power cut, a crash or somebody's reboot in the machine's event log, then run the same command to continue",
+        };
 
     /// <exception cref="SlipwayException">Rejected: the node runs its former system, or lacks extensions or kernel arguments.</exception>
     public static void ThrowIfNotUpgraded(
@@ -66,7 +75,9 @@ internal static class UpgradeResult
                         ? missing
                         : Describe(left, seen, hasFallenBack),
                 Hint =
-                    "when a new Talos fails to start, it reverts to the old one; no other node was upgraded. Watch the console during the "
+                    "when a new Talos fails to start, it reverts to the old one; no other node was upgraded. "
+                    + (before.Talos?.IsAtLeast(1, 13) == false ? "A power cut during the upgrade looks the same. " : "")
+                    + "Watch the console during the "
                     + $"next attempt, and check 'talosctl -n {node.Address} dmesg'; to stay on the old image, restore it in the spec",
             };
         }

@@ -38,6 +38,8 @@ internal static class FinalConfigCheck
         FirewallRule.Check,
         AddressRules.CheckAddressFilters,
         AddressRules.CheckOverlayNetworks,
+        PrerequisiteRules.CheckServiceDocuments,
+        PrerequisiteRules.CheckCrds,
         (config, _) => OverriddenSettings.Check(config),
         (config, request) => PatchedFilterMode.Check(config, request.Spec, request.Node),
     ];

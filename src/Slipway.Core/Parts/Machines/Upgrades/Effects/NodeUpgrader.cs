@@ -73,6 +73,7 @@ internal sealed partial class NodeUpgrader(
             Prepare = async token =>
             {
                 await PullAsync(upgrade, token);
+                await SendServiceDocumentsAsync(upgrade, token);
                 return upgrade.IsUnderWay ? Takedown.UnderWay
                     : upgrade.Pulled.DoesTheRest ? Takedown.DrainsItself
                     : Takedown.Drain;
@@ -95,6 +96,20 @@ internal sealed partial class NodeUpgrader(
             async () => upgrade.Pulled = await GetAsync(upgrade.Node, upgrade.Image, cancellationToken),
             cancellationToken
         );
+
+    /// <summary>The rest of the config follows the upgrade, but a service of the new image may hold up the boot for its document.</summary>
+    private async Task SendServiceDocumentsAsync(Upgrade upgrade, CancellationToken cancellationToken)
+    {
+        var (node, before) = (upgrade.Node, upgrade.Before);
+        if (before is { Config: { } live, ActiveConfig: null } && ServiceDocuments.AddNew(live, desired.Configs[node.Name]) is { } config)
+        {
+            FormerFiles.KeepConfig(effects, before);
+            var apply = new ApplyRequest(config, ApplyMode.NoReboot, Maintenance: false);
+            await RequestAsync(upgrade, () => effects.StepAsync(node.Name, $"add {ServiceDocuments.Kind}", SendAsync), cancellationToken);
+
+            Task SendAsync() => fleet.Node(node).ApplyConfigurationAsync(apply, CancellationToken.None);
+        }
+    }
 
     /// <summary>From Talos 1.13 on. A call without a good answer may have written the image: only a reboot tells.</summary>
     private async Task WriteAsync(Upgrade upgrade, CancellationToken cancellationToken)
@@ -153,6 +168,7 @@ internal sealed partial class NodeUpgrader(
         }
 
         await marks.MarkAsync(node, mark, seen, cancellationToken);
+        upgrade.MayBeWritten = upgrade.Pulled.DoesTheRest;
         await fleet.Node(node).UpgradeAsync(upgrade.Pulled, Progress(node), cancellationToken);
         await marks.UpdateAsync(node, mark with { IsWritten = true }, seen, cancellationToken);
     }
@@ -164,6 +180,7 @@ internal sealed partial class NodeUpgrader(
             return;
         }
 
+        upgrade.MayBeWritten = true;
         await RequestAsync(upgrade, () => RebootAsync(upgrade.Node), cancellationToken);
         if (upgrade.Running.BootId != upgrade.Before.BootId)
         {
@@ -175,6 +192,11 @@ internal sealed partial class NodeUpgrader(
     private async Task CheckAsync(Upgrade upgrade, NodeObservation seen, CancellationToken cancellationToken)
     {
         var (node, before, running) = (upgrade.Node, upgrade.Before, BootedSystem.From(seen));
+        if (!upgrade.MayBeWritten && upgrade.Mark.FindProgress(seen) is UpgradeProgress.RunsFormer or UpgradeProgress.Unknown)
+        {
+            throw UpgradeResult.Restarted(node, upgrade.Image, seen);
+        }
+
         var mark = upgrade.Mark with { IsWritten = true };
         mark =
             UpgradeResult.HasFallenBack(upgrade.Image, before, seen) || mark.FindProgress(seen) == UpgradeProgress.RunsFormer
@@ -248,7 +270,7 @@ internal sealed partial class NodeUpgrader(
                 alsoLost: FailureReason.NotYet
             );
 
-    /// <summary>Another operator's run may have been faster while this one pulled and drained: no node is rebooted twice.</summary>
+    /// <summary>A power cut or another operator's run may come in between. No node is rebooted twice.</summary>
     private async Task<bool> IsMovingAsync(Upgrade upgrade, CancellationToken cancellationToken)
     {
         if (
@@ -257,7 +279,7 @@ internal sealed partial class NodeUpgrader(
             && HasMoved(seen, upgrade.Running)
         )
         {
-            log.Notice($"{upgrade.Node.Name}: already rebooting or being upgraded by somebody else; waiting for it", warning: true);
+            log.Notice($"{upgrade.Node.Name}: went down unasked; waiting to see which system it boots", warning: true);
             upgrade.IsUnderWay = true;
         }
 
@@ -319,6 +341,9 @@ internal sealed partial class NodeUpgrader(
 
         /// <summary>Set when the new system has booted with all that it should have.</summary>
         public (UpgradeMark Mark, NodeObservation Seen)? Booted { get; set; }
+
+        /// <summary>The installer has ended, or runs in a call that does not tell its end.</summary>
+        public bool MayBeWritten { get; set; }
 
         /// <summary>The node is on its way to the new image, or there already.</summary>
         public bool IsUnderWay { get; set; }

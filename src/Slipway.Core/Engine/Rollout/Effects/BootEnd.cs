@@ -1,0 +1,60 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Rollouts;
+
+/// <summary>
+/// Waits for the end of a node's boot. Talos calls a node ready while the service of an extension still waits, and reboots it after 70
+/// minutes (Talos: controllers/runtime/machine_status.go; v1alpha1_sequencer_tasks.go, StartAllServices).
+/// </summary>
+internal sealed class BootEnd(NodeWaiter waiter, DesiredState desired, IFacts latest, RunOptions options)
+{
+    public static BootEnd For(RunContext run) => new(NodeWaiter.For(run), run.Wanted, run.Facts, run.Options);
+
+    /// <summary>Waits for the nodes that an earlier run took down, before the same change reaches the next ones.</summary>
+    public async Task AwaitEarlierAsync(IReadOnlyList<NodeSpec> next, CancellationToken cancellationToken)
+    {
+        foreach (var node in next.Count == 0 ? [] : desired.NodesInScope.Except(next))
+        {
+            if (latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true, Ready: true })
+            {
+                await AwaitAsync(node, cancellationToken);
+            }
+        }
+    }
+
+    public async Task AwaitAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        if (latest.Nodes.GetValueOrDefault(node.Name)?.Stage != NodeStage.Booting)
+        {
+            return;
+        }
+
+        try
+        {
+            await waiter.WaitAsync(
+                node,
+                "the boot ends",
+                options.UpgradeTimeout,
+                seen => seen.Stage == NodeStage.Running,
+                cancellationToken
+            );
+        }
+        catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut)
+        {
+            throw new SlipwayException(error.Reason, error.Message, error)
+            {
+                Node = node.Name,
+                Expected = "all services of the node are up",
+                Found = error.Found,
+                Hint =
+                    "Talos reboots the node 70 minutes after its start. If the service of an extension waits, add its "
+                    + $"ExtensionServiceConfig as a patch or drop the extension, and run 'slipway up --node {node.Name}'",
+            };
+        }
+    }
+}
