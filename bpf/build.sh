@@ -26,5 +26,6 @@ arch="$(dpkg-architecture -qDEB_HOST_MULTIARCH 2>/dev/null || echo "$(uname -m)-
 cd "$here"
 "$clang" -target bpf -mcpu=v3 -O2 -g -std=gnu11 -Wall -Wextra -Werror -Wno-unused-parameter -Wno-address-of-packed-member \
   -ffile-prefix-map="$here"=. -fdebug-prefix-map="$here"=. -idirafter "/usr/include/$arch" -c solana_xdp.bpf.c -o "$out.part"
-"$strip" -g "$out.part"
+# libbpf reads neither the labels of jumps nor the relocations of line numbers, which are a third of the compressed object.
+"$strip" -g --wildcard --strip-symbol='LBB*' --remove-section=.rel.BTF.ext "$out.part"
 mv "$out.part" "$out"
