@@ -49,20 +49,23 @@ internal sealed unsafe class FloodedQueue : IDisposable
 
     private State* Shared => (State*)_memory.Pointer;
 
+    private Span<uint> Delays => new(Shared->Delays, 3 * Tally.Steps);
+
     /// <summary>Floods for one round, and adds what became of each sender's packets to the tallies.</summary>
-    public void Flood(int perSecond, int ring, Tallies tallies)
+    /// <param name="isLasting">Half a round comes first that is not counted, and uses up the bursts of the limits.</param>
+    public void Flood(int perSecond, int ring, Tallies tallies, bool isLasting = false)
     {
         Shared->Interval = 1_000_000_000 / perSecond;
         // An odd distance puts the honest packets at every place of a batch in turn.
         Shared->StakedEvery = (perSecond / StakedPerSecond) | 1;
         Shared->UnstakedEvery = Shared->StakedEvery * (StakedPerSecond / UnstakedPerSecond);
-        var delays = new Span<uint>(Shared->Delays, 3 * Tally.Steps);
-        delays.Clear();
         var packets = RoundLength / Shared->Interval / Batch * Batch;
         _wire.World.Inside(() =>
         {
             Libc.StayOn(Cpu);
             Libc.Before(priority: 1);
+            Poll(isLasting ? packets / Batch / 2 * Batch : 0, ring);
+            Delays.Clear();
             Poll(packets, ring);
             Libc.Before(priority: 0);
         });
@@ -70,9 +73,9 @@ internal sealed unsafe class FloodedQueue : IDisposable
         // The quarantine empties its queue, and the kernel's own threads get their turn.
         Thread.Sleep(100);
         var (staked, unstaked) = (1 + ((packets - 1) / Shared->StakedEvery), 1 + ((packets - 2) / Shared->UnstakedEvery));
-        tallies.Staked.Add(staked, delays[..Tally.Steps]);
-        tallies.Unstaked.Add(unstaked, delays.Slice(Tally.Steps, Tally.Steps));
-        tallies.Flood.Add(packets - staked - unstaked, delays[^Tally.Steps..]);
+        tallies.Staked.Add(staked, Delays[..Tally.Steps]);
+        tallies.Unstaked.Add(unstaked, Delays.Slice(Tally.Steps, Tally.Steps));
+        tallies.Flood.Add(packets - staked - unstaked, Delays[^Tally.Steps..]);
     }
 
     public void Dispose()

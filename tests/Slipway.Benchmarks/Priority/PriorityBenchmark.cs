@@ -21,22 +21,32 @@ internal static class PriorityBenchmark
         (Protection.None, "no filter"),
         (Protection.Nft, "nft, limit per source"),
         (Protection.Filter, "ours"),
-        (Protection.Quarantine, "ours with quarantine"),
+        // Between our two rows, so that each begins with rested buckets.
         (Protection.Ideal, "ideal filter"),
+        (Protection.Quarantine, "ours with quarantine"),
     ];
 
     public static Command Command()
     {
         var ring = new Option<int>("--ring") { Description = "packets that the queue's ring holds", DefaultValueFactory = _ => 4096 };
         var rounds = new Option<int>("--rounds") { Description = "of half a second, for each row", DefaultValueFactory = _ => 8 };
+        var lasting = new Option<bool>("--lasting") { Description = "leave out the start of the flood in each round" };
         var floods = new Option<string[]>("--flood") { Description = "only this flood; may be repeated" };
         floods.AcceptOnlyFromAmong([.. FloodKind.All.Select(flood => flood.Key)]);
-        var command = new Command("priority", "loss and delay of staked and unstaked senders in a flood; as root") { ring, rounds, floods };
-        command.SetAction(parsed => Run(parsed.GetValue(ring), parsed.GetValue(rounds), parsed.GetValue(floods) ?? []));
+        var command = new Command("priority", "loss and delay of staked and unstaked senders in a flood; as root")
+        {
+            ring,
+            rounds,
+            lasting,
+            floods,
+        };
+        command.SetAction(parsed =>
+            Run(parsed.GetValue(ring), parsed.GetValue(rounds), parsed.GetValue(lasting), parsed.GetValue(floods) ?? [])
+        );
         return command;
     }
 
-    private static void Run(int ring, int rounds, string[] floods)
+    private static void Run(int ring, int rounds, bool isLasting, string[] floods)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(ring, 2 * PacketGenerator.Batch);
         ArgumentOutOfRangeException.ThrowIfLessThan(rounds, 1);
@@ -52,7 +62,7 @@ internal static class PriorityBenchmark
                 using var node = new ProtectedNode(filter, programs, flood);
                 using var queue = new FloodedQueue(node.Wire, programs, flood);
                 Console.Out.WriteLine();
-                Measure(flood.Name, node, queue, ring, rounds).Write(Console.Out);
+                Measure(flood.Name, node, queue, ring, rounds, isLasting).Write(Console.Out);
             }
         }
         finally
@@ -61,7 +71,7 @@ internal static class PriorityBenchmark
         }
     }
 
-    private static Table Measure(string flood, ProtectedNode node, FloodedQueue queue, int ring, int rounds)
+    private static Table Measure(string flood, ProtectedNode node, FloodedQueue queue, int ring, int rounds, bool isLasting)
     {
         // The filter has heard the unstaked sender before the flood. A newcomer would share the fate of forged sources.
         node.Protect(Protection.Filter);
@@ -76,7 +86,7 @@ internal static class PriorityBenchmark
             foreach (var (protection, _, tallies) in rows)
             {
                 node.Protect(protection);
-                queue.Flood(perSecond, ring, tallies);
+                queue.Flood(perSecond, ring, tallies, isLasting);
             }
         }
 

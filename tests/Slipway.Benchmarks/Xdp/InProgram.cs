@@ -30,11 +30,14 @@ internal sealed class InProgram(Contenders contenders, FilterUnderTest filter)
     /// <summary>Times linear frames in this build and another by turns. The ratio is of their whole times.</summary>
     public IReadOnlyList<XdpRow> Compare(FilterUnderTest other)
     {
-        var pairs = LinearCases(filter).Zip(LinearCases(other), (ours, theirs) => new[] { ours, theirs }).ToList();
-        var found = Stopwatches.Run([new("", contenders.Drop, Packets.FromStakeholder), .. pairs.SelectMany(pair => pair)]);
-        return [.. pairs.Zip(found.Skip(1).Chunk(2), (pair, ns) => Row(pair[0].Name, ns[0], ns[1]))];
+        var bare = Stopwatches.Run([new("", contenders.Drop, Packets.FromStakeholder)])[0];
+        return [.. LinearCases(filter).Zip(LinearCases(other), Row)];
 
-        XdpRow Row(string name, double ours, double theirs) => new($"compared, {name}", ours, ours - found[0], ours / theirs);
+        XdpRow Row(TimedCase ours, TimedCase theirs)
+        {
+            var (ns, ratio) = Stopwatches.Compare(ours, theirs);
+            return new($"compared, {ours.Name}", ns, ns - bare, ratio);
+        }
     }
 
     private static TimedCase[] LinearCases(FilterUnderTest build) =>

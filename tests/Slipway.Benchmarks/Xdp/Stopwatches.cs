@@ -17,20 +17,33 @@ internal static class Stopwatches
     private const uint Repeat = 200_000;
 
     /// <summary>Nanoseconds a packet, in the order of the cases.</summary>
-    public static double[] Run(IReadOnlyList<TimedCase> cases)
+    public static double[] Run(IReadOnlyList<TimedCase> cases) => [.. Time(cases, Rounds, Repeat).Select(FasterHalf)];
+
+    /// <summary>
+    /// The first case's time, and its ratio to the second's. The median over short neighbouring runs shows a few percent also on a
+    /// machine whose speed wanders.
+    /// </summary>
+    public static (double Nanoseconds, double Ratio) Compare(TimedCase first, TimedCase second)
+    {
+        var found = Time([first, second], 3 * Rounds, Repeat / 10);
+        var ratios = found[0].Zip(found[1], (one, other) => one / other).Order().ToList();
+        return (FasterHalf(found[0]), ratios[ratios.Count / 2]);
+    }
+
+    private static List<List<double>> Time(IReadOnlyList<TimedCase> cases, int rounds, uint repeat)
     {
         var found = cases.Select(_ => new List<double>()).ToList();
         OnOneCpu(0, () =>
         {
-            for (var round = 0; round < Rounds; round++)
+            for (var round = 0; round < rounds; round++)
             {
                 for (var at = 0; at < cases.Count; at++)
                 {
-                    found[at].Add(Once(cases[at].Program, cases[at].Frame, Repeat, cases[at].Linear));
+                    found[at].Add(Once(cases[at].Program, cases[at].Frame, repeat, cases[at].Linear));
                 }
             }
         });
-        return [.. found.Select(FasterHalf)];
+        return found;
     }
 
     /// <summary>The same packet in the same program, alone and while another CPU does it too.</summary>
