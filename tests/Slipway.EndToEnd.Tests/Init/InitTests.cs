@@ -14,7 +14,7 @@ public sealed class InitTests
     [InlineData(1, 0, "v1.14.0", "--name lab")]
     [InlineData(1, 1, "v1.10.9", "--operator-cidrs 127.0.0.1,192.0.2.0/24")]
     // Before Talos 1.13 a blank machine tells fewer facts.
-    [InlineData(1, 1, "v1.12.11", "--talos-version v1.13.9 --kubernetes-version v1.31.5 --endpoint https://localhost:6443")]
+    [InlineData(1, 1, "v1.12.11", "--talos-version v1.12.12 --kubernetes-version v1.31.5 --endpoint https://localhost:6443")]
     public async Task A_draft_draws_no_warning(int controlPlanes, int workers, string talos, string options)
     {
         var names = Enumerable.Range(1, controlPlanes).Select(i => $"cp{i}").Concat(Enumerable.Range(1, workers).Select(i => $"w{i}"));
