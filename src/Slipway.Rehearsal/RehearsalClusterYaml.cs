@@ -40,9 +40,11 @@ internal static class RehearsalClusterYaml
         if (options.Filter)
         {
             var cpus = options.HasCpuLayout ? $", cpus: {CpuLayout}" : "";
+            // No validator runs here to name the stakes, and a real agent must not ask any other host.
+            var stake = options.Agent is null ? "https://rpc.example" : "http://127.0.0.1:8899";
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"xdp: {{mode: observe, stake: {{rpc: \"http://127.0.0.1:8899\"}}}}\nprofiles:\n  agave: {{installer: "
+                $"xdp: {{mode: observe, stake: {{rpc: \"{stake}\"}}}}\nprofiles:\n  agave: {{installer: "
                     + $"\"{FilterInstaller}:{options.Talos}\"{cpus}}}\n"
             );
         }

@@ -47,7 +47,7 @@ public sealed class RehearsalHost : IAsyncDisposable
                 (fault, node) => _simulation!.Has(fault, MachineName(node)),
                 node => FindMachine(node)?.Active is { } config && NodeFirewall.Blocks(config),
                 new PolicyTrials(options.Time, EnforcePolicies),
-                new ValidatorContainers(
+                _simulation!.Validators = new ValidatorContainers(
                     store,
                     options.Time,
                     (fault, node) => _simulation!.Has(fault, MachineName(node)),

@@ -24,6 +24,9 @@ public static class FilterExtension
     /// <summary>The agent's status, rewritten every few seconds; Read needs os:admin.</summary>
     public const string StatusFile = "/run/slipway/xdp/status.json";
 
+    /// <summary>The agent's configuration, in its container.</summary>
+    internal const string ConfigFile = "/usr/local/etc/slipway/xdp.json";
+
     /// <param name="version">As the extension's manifest has it, with or without a 'v'.</param>
     public static bool HasVersion(string version, ReleaseVersion wanted) =>
         ReleaseVersion.TryParse(version, out var found) && found == wanted;

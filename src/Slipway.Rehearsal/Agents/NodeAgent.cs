@@ -34,27 +34,30 @@ internal sealed class NodeAgent : IDisposable
           ip link set "$link" up
           number=$((number + 1))
         done
-        "$@" <&- &
-        agent=$!
-        read -r ignored || true
-        kill -TERM "$agent"
-        wait "$agent"
+        # The lines of its input start and stop the agent in turn.
+        while read -r start; do
+          "$@" <&- &
+          agent=$!
+          read -r stop || true
+          kill -TERM "$agent"
+          wait "$agent" || true
+        done
         """;
 
-    /// <summary>For an agent to start, or to take a new configuration, by the clock on the wall.</summary>
+    /// <summary>For an agent to start, by the clock on the wall.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
     private readonly string _folder;
     private readonly Process _shell;
-    private string? _config;
-    private DateTime _configured;
+
+    /// <summary>Null while the service is stopped.</summary>
+    private DateTime? _startedAt;
 
     public NodeAgent(AgentProgram program, string folder, IReadOnlyList<string> links, string? config)
     {
         _folder = folder;
         Directory.CreateDirectory(Path.Combine(folder, "run"));
         Directory.CreateDirectory(Path.Combine(folder, "bpf"));
-        Configure(config);
         var start = new ProcessStartInfo(
             "unshare",
             [
@@ -90,32 +93,37 @@ internal sealed class NodeAgent : IDisposable
         _shell.OutputDataReceived += (_, _) => { };
         _shell.BeginErrorReadLine();
         _shell.BeginOutputReadLine();
+        Start(config);
     }
 
     private string ConfigFile => Path.Combine(_folder, "xdp.json");
 
-    /// <summary>Whole and under the same name, as Talos writes it.</summary>
-    public void Configure(string? config)
+    /// <summary>Starts a stopped agent.</summary>
+    /// <param name="config">Null for no file.</param>
+    public void Start(string? config)
     {
-        if (config == _config)
+        if (config is not null)
         {
-            return;
+            PrivateFiles.Write(ConfigFile, config);
         }
 
-        _configured = DateTime.UtcNow;
-        _config = config;
-        if (config is null)
-        {
-            File.Delete(ConfigFile);
-            return;
-        }
+        _startedAt = DateTime.UtcNow;
+        Toggle();
+    }
 
-        PrivateFiles.Write(ConfigFile, config);
+    /// <summary>Ends the agent's process. Its filter and its files stay.</summary>
+    public void Stop()
+    {
+        if (_startedAt is not null)
+        {
+            _startedAt = null;
+            Toggle();
+        }
     }
 
     /// <summary>
-    /// A file of the agent's own, once it has had the time that it needs. Its times are told by the rehearsal's clock, which runs
-    /// ahead of the agent's; all else is as the agent wrote it.
+    /// A file of the agent's own, once it has had the time that it needs. Its date and the agent's start are told by the
+    /// rehearsal's clock, which runs ahead of the agent's; all else is as the agent wrote it.
     /// </summary>
     /// <param name="path">On the node.</param>
     /// <returns>Null when the agent has not written it.</returns>
@@ -135,7 +143,6 @@ internal sealed class NodeAgent : IDisposable
         var ahead = now - DateTimeOffset.UtcNow;
         Shift(file, "writtenAt", ahead);
         Shift(file, "startedAt", ahead);
-        Shift(file["config"] as JsonObject, "loadedAt", ahead);
         return file.ToJsonString() + "\n";
     }
 
@@ -156,21 +163,18 @@ internal sealed class NodeAgent : IDisposable
     /// <summary>Whether the node serves this path out of the agent's folder.</summary>
     public static bool Owns(string path) => Path.GetDirectoryName(path) == StatusFolder;
 
-    /// <summary>It has written since its configuration is there, and acts by it or says why not.</summary>
-    private bool HasSettled()
+    private void Toggle()
     {
-        if (
-            Parse(Path.Combine(_folder, "run", "status.json")) is not { } status
-            || status["writtenAt"]?.GetValue<DateTimeOffset>().UtcDateTime < _configured
-        )
+        if (!_shell.HasExited)
         {
-            return false;
+            _shell.StandardInput.WriteLine();
         }
-
-        var wanted = _config is { } text && JsonNode.Parse(text)?["mode"]?.GetValue<string>() is { } mode ? mode : "observe";
-        return string.Equals(status["mode"]?.GetValue<string>(), wanted, StringComparison.OrdinalIgnoreCase)
-            || status["config"]?["findings"] is JsonArray { Count: > 0 };
     }
+
+    /// <summary>False until the newest process has written its first status.</summary>
+    private bool HasSettled() =>
+        _startedAt is not { } started
+        || Parse(Path.Combine(_folder, "run", "status.json"))?["startedAt"]?.GetValue<DateTimeOffset>().UtcDateTime >= started;
 
     private static JsonObject? Parse(string path)
     {
@@ -185,9 +189,9 @@ internal sealed class NodeAgent : IDisposable
         }
     }
 
-    private static void Shift(JsonObject? at, string name, TimeSpan ahead)
+    private static void Shift(JsonObject at, string name, TimeSpan ahead)
     {
-        if (at?[name] is { } time)
+        if (at[name] is { } time)
         {
             at[name] = time.GetValue<DateTimeOffset>() + ahead;
         }

@@ -9,25 +9,22 @@ internal sealed class NodeAgents(AgentProgram program) : IDisposable
     private readonly ConcurrentDictionary<string, NodeAgent> _agents = new(StringComparer.Ordinal);
     private readonly ConcurrentBag<NodeAgent> _ended = [];
 
-    /// <summary>As Talos starts the service at each boot.</summary>
+    /// <summary>Starts the service. Within one boot, it finds what its last process left in the kernel.</summary>
     /// <param name="links">Names of the machine's NICs.</param>
-    /// <param name="config">The file that the machine config carries; null when it carries none.</param>
+    /// <param name="config">The file in the service's container; null when there is none.</param>
     public void Start(string node, IReadOnlyList<string> links, string? config)
     {
-        Stop(node);
+        if (Find(node) is { } agent)
+        {
+            agent.Start(config);
+            return;
+        }
+
         _agents[node] = new NodeAgent(program, Path.Combine(_folder, $"{node}-{Guid.NewGuid():N}"), links, config);
     }
 
-    public void Configure(string node, string? config)
-    {
-        if (_agents.TryGetValue(node, out var agent))
-        {
-            agent.Configure(config);
-        }
-    }
-
     /// <summary>Does not wait: the caller blocks all machines.</summary>
-    public void Stop(string node)
+    public void Remove(string node)
     {
         if (_agents.TryRemove(node, out var agent))
         {
@@ -43,7 +40,7 @@ internal sealed class NodeAgents(AgentProgram program) : IDisposable
     {
         foreach (var node in _agents.Keys)
         {
-            Stop(node);
+            Remove(node);
         }
 
         foreach (var agent in _ended)

@@ -1,70 +1,45 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Filter;
-using Slipway.Rehearsal.Configs;
+using Slipway.Rehearsal.Agents;
 using Slipway.Rehearsal.Nodes;
+using Slipway.Rehearsal.Resources;
 
 namespace Slipway.Rehearsal.Files;
 
 /// <summary>
 /// Files that the filter's agent writes on a node whose image has the extension: a made-up traffic of 1,000 packets a second since the
-/// boot (unless a real agent runs there), of which one in a hundred comes from nobody and goes beyond a limit. No packet is looked at.
-/// The node loses no packets, so a guard never arms.
+/// boot (unless a real agent runs there). Once stakes are known, one in a hundred comes from a stranger and goes beyond a limit. No packet
+/// is looked at. The node loses no packets, so a guard never arms.
 /// </summary>
 internal static class FilterFiles
 {
     /// <summary>Version of the extension and its agent.</summary>
     public static string Version => FilterExtension.Version;
 
-    private const string ConfigFile = "/usr/local/etc/slipway/xdp.json";
-
     public static void Add(RehearsedNode node, IDictionary<string, string> files)
     {
-        if (
-            node.Simulation.Agents is not null
-            || !node.ExtensionNames.Contains(FilterExtension.Name, StringComparer.Ordinal)
-            || node.Active is not { } active
-        )
+        if (node.Simulation.Agents is not null || node.FilterAgent is not { } agent || node.Has(Misconfiguration.NoExtension))
         {
             return;
         }
 
-        var now = node.Simulation.Clock.GetUtcNow();
-        var config = ConfigOf(active);
-        var mode = config?["mode"]?.GetValue<string>() switch
+        var now = agent.EndedAt ?? node.Simulation.Clock.GetUtcNow();
+        if (agent.Config["stake"] is { } source && Answers(node, source))
         {
-            "enforce" => "Enforce",
-            "guard" => config["stake"] is null ? "Observe" : "Guard",
-            "off" => "Off",
-            _ => "Observe",
-        };
-        files[FilterExtension.StatusFile] = Status(node, now, mode, config).ToJsonString() + "\n";
-        files["/run/slipway/xdp/tables.json"] = Tables(node, now, mode, config).ToJsonString() + "\n";
-    }
-
-    /// <summary>The agent's configuration as the machine config carries it; null when it carries none.</summary>
-    public static string? ConfigText(NodeConfig active)
-    {
-        var document = active
-            .DocumentsOf("ExtensionServiceConfig")
-            .FirstOrDefault(document => document.TextAt("name") == FilterExtension.Name);
-        var file = document.ItemsAt("configFiles").FirstOrDefault(file => file.TextAt("mountPath") == ConfigFile);
-        return file.TextAt("content");
-    }
-
-    private static JsonObject? ConfigOf(NodeConfig active)
-    {
-        try
-        {
-            return ConfigText(active) is { } content ? JsonNode.Parse(content) as JsonObject : null;
+            agent.StakeAt = now;
         }
-        catch (System.Text.Json.JsonException)
-        {
-            // The agent would observe with its defaults.
-            return null;
-        }
+
+        files[FilterExtension.StatusFile] = Status(node, now, agent).ToJsonString() + "\n";
+        files[PortLimits.File] = Tables(node, now, agent).ToJsonString() + "\n";
     }
 
-    private static JsonObject Status(RehearsedNode node, DateTimeOffset now, string mode, JsonObject? config)
+    /// <summary>A list and a remote RPC always answer. On the node's loopback only its validator listens.</summary>
+    private static bool Answers(RehearsedNode node, JsonNode source) =>
+        !Uri.TryCreate((string?)source["rpc"], UriKind.Absolute, out var rpc)
+        || !rpc.IsLoopback
+        || node.Simulation.Validators?.Listens(node.Hostname) == true;
+
+    private static JsonObject Status(RehearsedNode node, DateTimeOffset now, SimulatedAgent agent)
     {
         var seconds = (long)Math.Max((now - node.BootedAt).TotalSeconds, 0);
         return new JsonObject
@@ -72,22 +47,23 @@ internal static class FilterFiles
             ["schema"] = 1,
             ["version"] = Version,
             ["writtenAt"] = now + node.ClockError,
-            ["startedAt"] = node.BootedAt + node.ClockError,
+            ["startedAt"] = agent.StartedAt + node.ClockError,
             ["everySeconds"] = 5,
-            ["mode"] = mode,
-            ["guard"] = mode == "Guard" ? new JsonObject { ["armed"] = false } : null,
-            ["observation"] = Observation(node, seconds, mode, config),
+            ["mode"] = agent.Mode,
+            ["guard"] = agent.Mode == "Guard" ? new JsonObject { ["armed"] = false } : null,
+            ["observation"] = agent.Mode == "Off" ? null : Observation(node, seconds, agent),
             ["heartbeatStale"] = false,
             ["config"] = new JsonObject
             {
-                ["path"] = ConfigFile,
+                ["path"] = FilterExtension.ConfigFile,
                 ["generation"] = 1,
-                ["missing"] = config is null,
-                ["loadedAt"] = node.BootedAt + node.ClockError,
+                ["missing"] = agent.IsMissingFile,
+                ["loadedAt"] = agent.StartedAt + node.ClockError,
+                ["findings"] = agent.Finding is { } finding ? new JsonArray($"{FilterExtension.ConfigFile}:1:1: {finding}") : [],
             },
-            ["interfaces"] = new JsonArray([.. Interfaces(node, config, seconds)]),
-            ["counters"] = Counters(seconds, mode, config),
-            ["stake"] = config?["stake"] is null ? null : Stake(seconds),
+            ["interfaces"] = agent.Mode == "Off" && !node.HasOldFilterAgent ? [] : new JsonArray([.. Interfaces(node, agent.Config, seconds)]),
+            ["counters"] = Counters(seconds, agent),
+            ["stake"] = agent.Config["stake"] is null ? null : Stake(seconds, now - agent.StakeAt),
             ["tables"] = new JsonObject
             {
                 ["peers"] = 1,
@@ -99,13 +75,14 @@ internal static class FilterFiles
         };
     }
 
-    /// <summary>Those that the configuration names, each with its slot; all NICs where it names none.</summary>
-    private static IEnumerable<JsonObject> Interfaces(RehearsedNode node, JsonObject? config, long seconds)
+    /// <summary>Those that the configuration names, by themselves or by their bond; all NICs where it names none.</summary>
+    private static IEnumerable<JsonObject> Interfaces(RehearsedNode node, JsonObject config, long seconds)
     {
-        var named = (config?["interfaces"] as JsonArray ?? []).OfType<JsonObject>().ToList();
+        var named = (config["interfaces"] as JsonArray ?? []).OfType<JsonObject>().ToList();
         foreach (var (index, link) in node.Info.Hardware.Links.Index())
         {
-            var entry = named.Find(one => (string?)one["name"] == link.Name || (string?)one["mac"] == link.Mac);
+            var names = NodeLinks.Bonds(node).Where(bond => bond.Members.Contains(link.Name)).Select(bond => bond.Name).Append(link.Name);
+            var entry = named.Find(one => names.Contains((string?)one["name"]) || (string?)one["mac"] == link.Mac);
             if (entry is null && named.Count > 0)
             {
                 continue;
@@ -124,7 +101,7 @@ internal static class FilterFiles
                 ["index"] = index + 2,
                 ["mac"] = link.Mac,
                 ["driver"] = link.Driver,
-                ["mtu"] = 1500,
+                ["mtu"] = NodeLinks.Mtu(node, link.Name),
                 ["up"] = true,
                 ["slot"] = slot,
                 ["attach"] = attach,
@@ -154,49 +131,61 @@ internal static class FilterFiles
             _ => ("tcx", owner, "another program holds the XDP hook"),
         };
 
-    private static JsonArray Counters(long seconds, string mode, JsonObject? config) =>
-        new(
-            Counter("Staked", "Pass", "Accepted", seconds * 990),
-            mode == "Enforce" && config?["quarantine"] is not null
-                ? Counter("Unknown", "Quarantine", "QuarantineSource", seconds * 10)
-                : Counter("Unknown", mode == "Enforce" ? "Drop" : "WouldDrop", "SourceLimit", seconds * 10)
-        );
-
-    private static JsonObject Observation(RehearsedNode node, long seconds, string mode, JsonObject? config)
+    private static JsonArray Counters(long seconds, SimulatedAgent agent)
     {
-        var samples = 1 + (seconds * 10 / 64);
+        var staked = Counter("Staked", "Pass", "Accepted", seconds * 990);
+        return agent switch
+        {
+            { Mode: "Off" } => [],
+            { StakeAt: null } => new(Counter("Unknown", "Pass", "Accepted", seconds * 1000)),
+            { Mode: not "Enforce" } => new(staked, Counter("Unknown", "WouldDrop", "SourceLimit", seconds * 10)),
+            _ when agent.Config["quarantine"] is null => new(staked, Counter("Unknown", "Drop", "SourceLimit", seconds * 10)),
+            _ => new(staked, Counter("Unknown", "Quarantine", "QuarantineSource", seconds * 10)),
+        };
+    }
+
+    private static JsonObject Observation(RehearsedNode node, long seconds, SimulatedAgent agent)
+    {
+        var samples = agent.StakeAt is null ? 0 : 1 + (seconds * 10 / 64);
+        var sender = new JsonObject
+        {
+            ["address"] = "203.0.113.7",
+            ["class"] = "Unknown",
+            ["role"] = "Gossip",
+            ["reason"] = "SourceLimit",
+            ["samples"] = samples,
+        };
         return new JsonObject
         {
             ["since"] = node.BootedAt,
             ["seconds"] = seconds,
-            ["secondsWithStake"] = config?["stake"] is null ? 0 : seconds,
+            ["secondsWithStake"] = agent.StakeAt is null ? 0 : seconds,
             ["lost"] = new JsonObject(),
-            ["counters"] = Counters(seconds, mode, config),
+            ["counters"] = Counters(seconds, agent),
             ["samples"] = samples,
-            ["senders"] = new JsonArray(
-                new JsonObject
-                {
-                    ["address"] = "203.0.113.7",
-                    ["class"] = "Unknown",
-                    ["role"] = "Gossip",
-                    ["reason"] = "SourceLimit",
-                    ["samples"] = samples,
-                }
-            ),
+            ["senders"] = samples == 0 ? [] : new JsonArray(sender),
         };
     }
 
-    private static JsonObject Stake(long seconds) =>
+    /// <param name="silence">The time since the source last answered; null when it never did.</param>
+    private static JsonObject Stake(long seconds, TimeSpan? silence) =>
         new()
         {
             ["source"] = "rehearsed",
-            ["ageSeconds"] = seconds % 60,
-            ["staked"] = 1,
+            ["ageSeconds"] = silence?.TotalSeconds + (seconds % 60),
+            ["staked"] = silence is null ? 0 : 1,
             ["known"] = 0,
-            ["hasNode"] = true,
+            ["hasNode"] = silence is not null,
+            ["stale"] = silence switch
+            {
+                null => "there is no stake table yet",
+                { Ticks: > 0 } => "the node's validator does not answer",
+                _ => null,
+            },
             ["shredVersion"] = 0,
-            ["refreshes"] = 1 + (seconds / 60),
-            ["failures"] = 0,
+            ["refreshes"] = silence is null ? 0 : 1 + (seconds / 60),
+            ["failures"] = silence == TimeSpan.Zero ? 0 : 1,
+            ["lastError"] = silence == TimeSpan.Zero ? null : "Connection refused",
         };
 
     private static JsonObject Counter(string group, string verdict, string reason, long packets) =>
@@ -210,12 +199,12 @@ internal static class FilterFiles
             ["bytes"] = packets * 1200,
         };
 
-    private static JsonObject Tables(RehearsedNode node, DateTimeOffset now, string mode, JsonObject? config) =>
+    private static JsonObject Tables(RehearsedNode node, DateTimeOffset now, SimulatedAgent agent) =>
         new()
         {
             ["schema"] = 1,
             ["writtenAt"] = now + node.ClockError,
-            ["mode"] = mode,
+            ["mode"] = agent.Mode,
             ["ownAddresses"] = new JsonArray(JsonValue.Create(node.Info.Address.ToString())),
             ["ports"] = new JsonArray(
                 new JsonObject
@@ -227,22 +216,25 @@ internal static class FilterFiles
                 }
             ),
             ["peers"] = new JsonArray([
-                .. Peers(config, "operators", "Operator"),
-                .. Peers(config, "clusterNodes", "Node"),
-                .. Peers(config, "banned", "Banned"),
-                .. Peers(config, "known", "Known"),
-                new JsonObject
-                {
-                    ["network"] = "192.0.2.1/32",
-                    ["class"] = "Staked",
-                    ["weight"] = 3,
-                    ["lamports"] = 62_500_000_000_000,
-                },
+                .. Peers(agent.Config, "operators", "Operator"),
+                .. Peers(agent.Config, "clusterNodes", "Node"),
+                .. Peers(agent.Config, "banned", "Banned"),
+                .. Peers(agent.Config, "known", "Known"),
+                .. agent.StakeAt is null ? [] : new[] { StakedPeer() },
             ]),
         };
 
-    private static IEnumerable<JsonObject> Peers(JsonObject? config, string list, string peerClass) =>
-        (config?[list] as JsonArray ?? []).Select(network => new JsonObject
+    private static JsonObject StakedPeer() =>
+        new()
+        {
+            ["network"] = "192.0.2.1/32",
+            ["class"] = "Staked",
+            ["weight"] = 3,
+            ["lamports"] = 62_500_000_000_000,
+        };
+
+    private static IEnumerable<JsonObject> Peers(JsonObject config, string list, string peerClass) =>
+        (config[list] as JsonArray ?? []).Select(network => new JsonObject
         {
             ["network"] = network!.GetValue<string>(),
             ["class"] = peerClass,

@@ -1,8 +1,6 @@
-using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal.Configs;
-using Slipway.Rehearsal.Files;
 using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Resources;
 using Slipway.Talos.Wire.Machine;
@@ -250,15 +248,6 @@ internal sealed partial class RehearsedNode
         foreach (var extension in ExtensionNames)
         {
             StartExtensionService(extension == "multipath-tools" ? "multipathd" : extension);
-        }
-
-        if (ExtensionNames.Contains(FilterExtension.Name))
-        {
-            _simulation.Agents?.Start(
-                Info.Name,
-                [.. Info.Hardware.Links.Select(link => link.Name)],
-                _active is { } config ? FilterFiles.ConfigText(config) : null
-            );
         }
     }
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Slipway.Rehearsal.Configs;
-using Slipway.Rehearsal.Files;
 using Slipway.Rehearsal.Resources;
 using Slipway.Talos.Wire.Machine;
 
@@ -99,7 +98,7 @@ internal sealed partial class RehearsedNode
         CancelTrial();
         _services.Clear();
         _staticPods.Clear();
-        _simulation.Agents?.Stop(Info.Name);
+        FilterGoesDown();
         Write(LedgerKind.Rebooted, reason);
         Cluster?.Down(this);
         Stage = MachineStage.Unknown;
@@ -292,7 +291,7 @@ internal sealed partial class RehearsedNode
         }
 
         FormatDataDisks();
-        _simulation.Agents?.Configure(Info.Name, _active is { } config ? FilterFiles.ConfigText(config) : null);
+        FilterMayChange();
         Changed(ResourceTypes.MachineConfig);
         Changed(ResourceTypes.MachineType);
         Changed(ResourceTypes.HostnameStatus);

@@ -1,3 +1,4 @@
+using Slipway.Core.Filter;
 using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Resources;
 using Slipway.Talos.Wire.Machine;
@@ -138,6 +139,11 @@ internal sealed partial class RehearsedNode
         }
 
         service.Set(state, message, healthy, _simulation.Clock.GetUtcNow());
+        if (id == FilterExtension.Service)
+        {
+            FilterServiceChanged(service.IsUp);
+        }
+
         Publish(
             new ServiceStateEvent
             {

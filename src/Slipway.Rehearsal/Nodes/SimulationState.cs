@@ -30,6 +30,9 @@ internal sealed class SimulationState(
     /// <summary>Null where a stand-in writes what the filter's agents would.</summary>
     public NodeAgents? Agents { get; init; }
 
+    /// <summary>Null until the simulated Kubernetes runs.</summary>
+    public ValidatorContainers? Validators { get; set; }
+
     /// <summary>The ledger disks of voting validators. It is its own lock.</summary>
     public SimulatedIdentities? Identities { get; init; }
 

@@ -115,7 +115,7 @@ public sealed class VerifyFaultsTests
                 kubernetes: {version: v1.33.5}
                 network: {operatorCIDRs: [127.0.0.0/8]}
                 policies: {audit: false, gossip: 8000-8030}
-                xdp: {mode: enforce, stake: {rpc: "http://127.0.0.1:8899"}}
+                xdp: {mode: enforce, stake: {rpc: "https://rpc.example"}}
                 profiles:
                   agave: {installer: "registry.example/installer-slipway-xdp:v1.13.9"}
                 nodes:

@@ -33,7 +33,7 @@ public sealed class XdpCommandsTests
         var peers = await XdpAsync(lab, "peers", "--class", "operator");
         Assert.True(peers.ExitCode == 0, peers.Out + peers.Error);
         Assert.Contains("127.0.0.0/8", peers.Out, StringComparison.Ordinal);
-        Assert.DoesNotContain("192.0.2.1/32", peers.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain($"{lab.Host.Nodes[0].Address}/32", peers.Out, StringComparison.Ordinal);
 
         var top = await XdpAsync(lab, "top", "--count", "2", "--every", "1");
         Assert.True(top.ExitCode == 0, top.Out + top.Error);

@@ -46,6 +46,9 @@ internal sealed class ValidatorContainers
 
     public SimulatedValidators Rpc { get; }
 
+    /// <summary>Whether a validator runs on the node, by its pod or by a fault.</summary>
+    public bool Listens(string node) => _has(Misconfiguration.ValidatorLeads, node) || Answers(node);
+
     /// <returns>Null for any other file of a node than the record of a holder.</returns>
     public static string? ReadRecord(SimulatedIdentities? identities, string path)
     {

@@ -1,0 +1,54 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Slipway.Rehearsal.Agents;
+
+/// <summary>One process of the filter's agent on a simulated node. It knows only the file that it was started with.</summary>
+/// <param name="File">Null when the container has none; empty when it has only the mount point of an earlier one.</param>
+/// <param name="Config">The configuration in force.</param>
+/// <param name="Finding">Why the file is not in force.</param>
+internal sealed record SimulatedAgent(string? File, JsonObject Config, string? Finding, DateTimeOffset StartedAt)
+{
+    /// <summary>Its last status stays on the node.</summary>
+    public DateTimeOffset? EndedAt { get; set; }
+
+    /// <summary>When its stake source last answered.</summary>
+    public DateTimeOffset? StakeAt { get; set; }
+
+    public bool IsMissingFile => string.IsNullOrEmpty(File) && Finding is null;
+
+    /// <summary>The mode in force, as a status spells it.</summary>
+    public string Mode =>
+        (string?)Config["mode"] switch
+        {
+            "off" => "Off",
+            "enforce" when Config["stake"] is not null => "Enforce",
+            "guard" when Config["stake"] is not null => "Guard",
+            _ => "Observe",
+        };
+
+    /// <summary>Decides as the agent's ConfigWatch does.</summary>
+    /// <param name="former">The process before it, whose configuration replaces a bad file.</param>
+    /// <param name="isOld">Up to version 0.3.1 an agent observes without a file, and takes an empty file for a bad one.</param>
+    public static SimulatedAgent Start(string? file, SimulatedAgent? former, bool isOld, DateTimeOffset now) =>
+        file switch
+        {
+            null or "" when !isOld => new(file, new() { ["mode"] = "off" }, null, now),
+            null => new(file, [], null, now),
+            "" => new(file, former?.Config ?? [], "the file is empty", now),
+            _ when Parse(file) is { } config => new(file, config, null, now),
+            _ => new(file, former?.Config ?? [], "this is not JSON", now),
+        };
+
+    private static JsonObject? Parse(string file)
+    {
+        try
+        {
+            return JsonNode.Parse(file) as JsonObject;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}
