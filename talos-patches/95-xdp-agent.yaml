@@ -5,8 +5,8 @@
 #           Beside it stake.json, when cluster.yaml names a list of stake instead of an RPC.
 # Why       The agent travels inside the system extension and knows nothing of the cluster. All of this is in cluster.yaml
 #           already; what Talos can set by itself (RPS, XPS: 75-steering.yaml) is not repeated here.
-# Where     Validators' nodes, when xdp.mode is not off. A node whose image has no such extension does not mind.
-# Since     ExtensionServiceConfig from Talos 1.7. A change restarts the service.
+# Where     Validators' nodes. With xdp.mode off, the nodes whose image has the extension.
+# Since     ExtensionServiceConfig from Talos 1.7. A change restarts the service; for a new document Slipway does.
 # Source    Talos: pkg/machinery/config/types/runtime/extensions/service_config.go
 # Check     The service ext-slipway-xdp is healthy, and its status tells this configuration.
 slipway:

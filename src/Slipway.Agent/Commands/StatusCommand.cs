@@ -39,7 +39,7 @@ internal static class StatusCommand
 
         text.Append(
             CultureInfo.InvariantCulture,
-            $"config      {(status.Config.Missing ? "defaults, no file" : status.Config.Path)}, generation {status.Config.Generation}\n"
+            $"config      {(status.Config.Missing ? "no file" : status.Config.Path)}, generation {status.Config.Generation}\n"
         );
         foreach (var nic in status.Interfaces)
         {

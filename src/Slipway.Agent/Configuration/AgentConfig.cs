@@ -6,7 +6,7 @@ using Slipway.Xdp.Attaching;
 namespace Slipway.Agent.Configuration;
 
 /// <summary>
-/// The content of <c>/usr/local/etc/slipway/xdp.json</c>. Every key has a default; a node without the file observes with the defaults.
+/// The content of <c>/usr/local/etc/slipway/xdp.json</c>. Every key has a default; without the file the filter is off.
 /// </summary>
 internal sealed record AgentConfig
 {

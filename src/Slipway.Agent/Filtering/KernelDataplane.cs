@@ -25,6 +25,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
     private FilterPlan? _inForce;
     private IReadOnlyList<ushort>? _apart;
     private bool _armed;
+    private bool _isOff;
 
     public TableStatus? Tables =>
         _fill is null
@@ -43,6 +44,13 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
 
     public void Configure(FilterPlan plan, AgentConfig config)
     {
+        _isOff = plan.Mode == FilterMode.Off;
+        if (_isOff)
+        {
+            Detach();
+            return;
+        }
+
         lock (_gate)
         {
             if (_node is null)
@@ -70,6 +78,11 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
 
     public IReadOnlyList<InterfaceStatus> Attach(IReadOnlyList<InterfaceConfig> interfaces, Action<string> problem)
     {
+        if (_isOff)
+        {
+            return [];
+        }
+
         lock (_gate)
         {
             var all = _nics.List();
@@ -153,7 +166,10 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
         // Else it would join again the slot that was just left.
         _pacer?.Dispose();
         _pacer = null;
-        _node?.Detach();
+        _node?.Dispose();
+        (_node, _keeper, _fill, _inForce, _apart) = (null, null, null, null, null);
+        // By the pins, which also finds the filter of an earlier agent, and needs no program that the kernel could refuse.
+        NodeFilter.DetachAll(pins);
     }
 
     public void Dispose()

@@ -116,7 +116,7 @@ internal sealed partial class AgentLoop(
         var config = _watch.Config;
         log(
             _watch.Status.Missing
-                ? $"{paths.Config} does not exist: observing with the defaults"
+                ? $"{paths.Config} is missing or empty: the filter is off"
                 : $"configuration {_watch.Status.Generation} is in force: mode {config.ModeInForce.ToString().ToLowerInvariant()}"
         );
         _audit?.Dispose();

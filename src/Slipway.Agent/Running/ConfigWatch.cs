@@ -7,11 +7,13 @@ namespace Slipway.Agent.Running;
 /// <summary>
 /// The configuration in force. The file is compared by content each round, since a file watcher does not notice a new bind mount. With an
 /// invalid file the last valid configuration stays in force; at the start that is the one that an earlier agent kept. When the file
-/// disappears nothing changes; at the start a missing file means the defaults.
+/// disappears nothing changes; at the start a missing or empty file means mode off.
 /// </summary>
 internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider time)
 {
     private const int MostFindings = 50;
+
+    private static readonly byte[] s_off = [.. """{"mode": "off"}"""u8];
 
     private byte[]? _seen;
     private byte[]? _unkept;
@@ -45,7 +47,7 @@ internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider tim
         {
             _seen = null;
             return Status.Generation == 0
-                ? Begin(AgentConfig.Default, missing: true, [])
+                ? BeginWithoutFile()
                 : Stay(Status.Missing ? [] : [$"{path}: the file is gone; what was in force stays in force"]);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
@@ -60,6 +62,12 @@ internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider tim
         }
 
         _seen = content;
+        // When its document is removed, Talos restarts the service with the empty mount point. Later, an empty file is being rewritten.
+        if (content.Length == 0 && Status.Generation == 0)
+        {
+            return BeginWithoutFile();
+        }
+
         var result = ConfigReader.Read(content);
         if (result.Config is not { } config)
         {
@@ -82,6 +90,13 @@ internal sealed class ConfigWatch(string path, KeptConfig kept, TimeProvider tim
             KeepProblem = kept.Write(content);
             _unkept = KeepProblem is null ? null : content;
         }
+    }
+
+    /// <summary>Mode off is kept too, or a bad file would later bring back the drops from before it.</summary>
+    private bool BeginWithoutFile()
+    {
+        _unkept = s_off;
+        return Begin(ConfigReader.Read(s_off).Config!, missing: true, []);
     }
 
     private bool Refuse(IReadOnlyList<string> findings)

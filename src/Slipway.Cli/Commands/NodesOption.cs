@@ -29,13 +29,7 @@ internal sealed class NodesOption : Option<string[]>
             }
             : session;
 
-    /// <summary>The nodes that were named, or else those with the XDP filter; never none.</summary>
-    public IReadOnlyList<NodeSpec> SelectFiltered(CommandContext context, ClusterSpec spec, string expected, string hint)
-    {
-        var filtered = spec.Nodes.Where(node => AgentConfigJson.IsWanted(spec, node)).ToList();
-        var file = context.Settings.File ?? GlobalOptions.DefaultFile;
-        return ChosenNodes.Select(spec, filtered, context.Get(this) ?? []) is { Count: > 0 } chosen
-            ? chosen
-            : throw TextFiles.Bad(file, "no node in the spec has the filter enabled", expected, hint);
-    }
+    /// <summary>The nodes that were named, or else those with the XDP filter.</summary>
+    public IReadOnlyList<NodeSpec> SelectFiltered(CommandContext context, ClusterSpec spec) =>
+        ChosenNodes.Select(spec, [.. spec.Nodes.Where(node => AgentConfigJson.IsWanted(spec, node))], context.Get(this) ?? []);
 }

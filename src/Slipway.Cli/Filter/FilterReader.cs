@@ -68,6 +68,7 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
     private static NodeFilterReport Evaluate(NodeFilterReport report, TimedStatus read, DateTimeOffset byOurClock)
     {
         var (file, now) = (read.File, read.Now ?? byOurClock);
+        report = report with { HasStatusFile = file.Problem is null ? file.Text is not null : null };
         if (file.Text is not { } text)
         {
             return report with
@@ -98,6 +99,11 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
             problems.Add($"the agent rejected its configuration: {status.Config.Findings[0]}");
         }
 
+        if (FilterStatus.Read(text) is { } judged && BlindFilter.Find(judged) is { } blind)
+        {
+            problems.Add($"{blind}; {BlindFilter.Fix}");
+        }
+
         return report with
         {
             Status = status,
@@ -126,6 +132,9 @@ internal sealed record NodeFilterReport
 
     /// <summary>Null when there is no readable status file.</summary>
     public AgentStatus? Status { get; init; }
+
+    /// <summary>Null when the node did not tell.</summary>
+    internal bool? HasStatusFile { get; init; }
 
     /// <summary>Null when not requested.</summary>
     public AgentTables? Tables { get; init; }

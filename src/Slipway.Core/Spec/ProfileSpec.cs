@@ -60,9 +60,7 @@ internal static class XdpSlots
     /// Neither starts while the filter holds the slot.
     /// </summary>
     public static string Choose(NodeSpec node) =>
-        node.Interface is not { Nics.Count: > 0 }
-            ? Own
-            : node.Layout?.XdpSlot ?? (node.Client == ValidatorClient.Firedancer ? Follow : Own);
+        node.Interface is null ? Own : node.Layout?.XdpSlot ?? (node.Client == ValidatorClient.Firedancer ? Follow : Own);
 }
 
 /// <summary>How a machine starts Talos, which decides where kernel arguments have to stand.</summary>

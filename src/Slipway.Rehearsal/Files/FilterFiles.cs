@@ -35,9 +35,7 @@ internal static class FilterFiles
 
     /// <summary>A list and a remote RPC always answer. On the node's loopback only its validator listens.</summary>
     private static bool Answers(RehearsedNode node, JsonNode source) =>
-        !Uri.TryCreate((string?)source["rpc"], UriKind.Absolute, out var rpc)
-        || !rpc.IsLoopback
-        || node.Simulation.Validators?.Listens(node.Hostname) == true;
+        !Uri.TryCreate((string?)source["rpc"], UriKind.Absolute, out var rpc) || !rpc.IsLoopback || node.HasValidator;
 
     private static JsonObject Status(RehearsedNode node, DateTimeOffset now, SimulatedAgent agent)
     {
@@ -61,7 +59,8 @@ internal static class FilterFiles
                 ["loadedAt"] = agent.StartedAt + node.ClockError,
                 ["findings"] = agent.Finding is { } finding ? new JsonArray($"{FilterExtension.ConfigFile}:1:1: {finding}") : [],
             },
-            ["interfaces"] = agent.Mode == "Off" && !node.HasOldFilterAgent ? [] : new JsonArray([.. Interfaces(node, agent.Config, seconds)]),
+            ["interfaces"] =
+                agent.Mode == "Off" && !node.HasOldFilterAgent ? [] : new JsonArray([.. Interfaces(node, agent.Config, seconds)]),
             ["counters"] = Counters(seconds, agent),
             ["stake"] = agent.Config["stake"] is null ? null : Stake(seconds, now - agent.StakeAt),
             ["tables"] = new JsonObject

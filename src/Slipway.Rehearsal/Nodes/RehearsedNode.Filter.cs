@@ -13,6 +13,9 @@ internal sealed partial class RehearsedNode
     /// <summary>The newest process of this boot; null when there was none.</summary>
     public SimulatedAgent? FilterAgent { get; private set; }
 
+    /// <summary>Whether a validator listened on the node when the agent's files were last asked for.</summary>
+    public bool HasValidator { get; set; }
+
     /// <summary>Makes the agent behave as those up to version 0.3.1, from its next start on.</summary>
     public bool HasOldFilterAgent { get; set; }
 
@@ -48,7 +51,9 @@ internal sealed partial class RehearsedNode
         }
         else if (FilterAgent is not { EndedAt: null })
         {
-            var mounted = _filterDocument.ItemsAt("configFiles").FirstOrDefault(one => one.TextAt("mountPath") == FilterExtension.ConfigFile);
+            var mounted = _filterDocument
+                .ItemsAt("configFiles")
+                .FirstOrDefault(one => one.TextAt("mountPath") == FilterExtension.ConfigFile);
             var file = mounted.TextAt("content") ?? (FilterAgent?.File is null ? null : "");
             FilterAgent = SimulatedAgent.Start(file, FilterAgent, HasOldFilterAgent, now);
             _simulation.Agents?.Start(Info.Name, [.. Info.Hardware.Links.Select(link => link.Name)], file);

@@ -19,7 +19,12 @@ internal sealed partial class MachineApi
     public override async Task Read(ReadRequest request, IServerStreamWriter<Data> responseStream, ServerCallContext context)
     {
         var node = NodeCall.Create(context).Node;
-        // Outside of the gate: a real agent takes its own time.
+        // Outside of the gate: Kubernetes has a lock of its own, and a real agent takes its own time.
+        if (NodeAgent.Owns(request.Path))
+        {
+            node.HasValidator = node.Simulation.Validators?.Listens(node.Hostname) == true;
+        }
+
         var own =
             NodeAgent.Owns(request.Path) && node.Simulation.Agents?.Find(node.Info.Name) is { } agent
                 ? await agent.ReadAsync(request.Path, node.Simulation.Clock.GetUtcNow() + node.ClockError, context.CancellationToken)

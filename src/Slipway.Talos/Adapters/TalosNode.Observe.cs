@@ -1,4 +1,5 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Filter;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.MachineConfig;
@@ -223,7 +224,7 @@ internal sealed partial class TalosNode
         var install = facts.InstallFailureAsync(cancellationToken);
         var booted = new BootFacts(connection).ReadAsync(cancellationToken);
         await Task.WhenAll(type, hostname, config, active, boot, member, time, install, booted);
-        return seen with
+        seen = seen with
         {
             MachineType = await type,
             Hostname = await hostname,
@@ -235,6 +236,13 @@ internal sealed partial class TalosNode
             InstallFailure = await install,
             Boot = await booted,
         };
+        return seen.HasFilterExtension ? seen with { FilterAgent = await ReadFilterAgentAsync(connection, cancellationToken) } : seen;
+    }
+
+    private static async Task<FilterAgentObservation?> ReadFilterAgentAsync(TalosConnection connection, CancellationToken cancellationToken)
+    {
+        var file = await ReadAsync(new FilesApi(connection), FilterExtension.StatusFile, cancellationToken);
+        return file.Text is { } text ? FilterStatus.Read(text)?.Summarize() : null;
     }
 
     private static DiskObservation Complete(DiskObservation disk, CosiResource resource) =>

@@ -1,5 +1,8 @@
+using Slipway.Core.Filter;
 using Slipway.EndToEnd.Tests.Kills;
+using Slipway.MachineConfig;
 using Slipway.Rehearsal;
+using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.EndToEnd.Tests.Xdp;
 
@@ -41,6 +44,8 @@ public sealed class FilterWayTests
         Assert.Contains("met: XDP filter active on w1 (mode: enforce)", enforce.Error + enforce.Out, StringComparison.Ordinal);
         Assert.Equal(1, lab.Count(LedgerKind.Upgraded));
 
+        Assert.Contains("the stake source has not answered yet", (await lab.SlipwayAsync("xdp", "status")).Out, StringComparison.Ordinal);
+
         await lab.ChangeSpecAsync(
             spec =>
                 spec.Replace(With, "registry.example/installer:v1.13.9", StringComparison.Ordinal)
@@ -51,6 +56,56 @@ public sealed class FilterWayTests
         Assert.Equal(7, drop.ExitCode);
         Assert.Contains("would remove the extension slipway-xdp", drop.Error, StringComparison.Ordinal);
         Assert.Equal(1, lab.Count(LedgerKind.Upgraded));
+    }
+
+    [Fact]
+    public async Task Every_way_to_and_from_off_reaches_an_old_agent_without_a_reboot()
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
+        await using var lab = await Lab.StartAsync(1, 1, cancellationToken);
+        var node = lab.Host.Machines[1];
+        node.HasOldFilterAgent = true;
+        await lab.ChangeSpecAsync(
+            spec => spec + $"profiles: {{agave: {{installer: '{With}'}}}}\nxdp: {{mode: enforce, stake: {{rpc: 'https://rpc.example'}}}}\n",
+            cancellationToken
+        );
+        await ArriveAsync("Enforce", "up");
+        var (boot, enforcing) = (node.BootId, new Sensitive(node.Active!.Text));
+
+        await ArriveAsync("Off", "xdp", "mode", "off");
+        Assert.Equal(0, (await lab.PlanAsync()).ExitCode);
+        await ArriveAsync("Enforce", "rollback");
+        await ArriveAsync("Off", "up");
+
+        // Earlier releases removed the document for mode off, and the agent went on with its last one.
+        await ApplyAsync(enforcing, FilterSettings.Remove(enforcing));
+        Assert.Contains("drops packets although", (await lab.SlipwayAsync("xdp", "status")).Out, StringComparison.Ordinal);
+        Assert.Contains("mode is enforce, not off", (await lab.DoctorAsync("-o", "json")).Out, StringComparison.Ordinal);
+        Assert.Equal(2, (await lab.PlanAsync()).ExitCode);
+        await ArriveAsync("Off", "xdp", "mode", "off");
+        await ArriveAsync("Off", "rollback");
+
+        // A run ended after it had sent a new document, and before it restarted the agent.
+        await ApplyAsync(FilterSettings.Remove(enforcing), enforcing);
+        Assert.Equal("Off", node.FilterAgent!.Mode);
+        await ArriveAsync("Enforce", "xdp", "mode", "enforce");
+        Assert.Equal(boot, node.BootId);
+
+        async Task ArriveAsync(string mode, params string[] command)
+        {
+            var run = await lab.SlipwayAsync([.. command, "--yes"]);
+            Assert.True(run.ExitCode == 0, run.Out + run.Error);
+            Assert.Equal((mode, null, null), (node.FilterAgent!.Mode, node.FilterAgent.Finding, node.FilterAgent.EndedAt));
+        }
+
+        async Task ApplyAsync(params Sensitive[] configs)
+        {
+            foreach (var config in configs)
+            {
+                node.Apply(config.Reveal(), ApplyMode.NoReboot, dryRun: false, trial: null, admin: true);
+                await lab.PassAsync(TimeSpan.FromSeconds(10), cancellationToken);
+            }
+        }
     }
 
     [Fact]

@@ -84,6 +84,12 @@ public sealed class AttachMatrixTests
         home.Configure(Wishes.Guard());
         home.Until(status => Attached(status, "driver-frags"));
         AssertKernel(wire, "driver-frags");
+        home.Configure(Wishes.Guard(mode: "off"));
+        home.Until(status => status is { Mode: Slipway.Xdp.FilterMode.Off, Interfaces: [], Problems: [] });
+        AssertKernel(wire, "none");
+        home.Configure(Wishes.Guard());
+        home.Until(status => Attached(status, "driver-frags"));
+        AssertKernel(wire, "driver-frags");
         home.Configure(Wishes.Guard("off"));
         home.Until(status => Attached(status, "none"));
         AssertKernel(wire, "none");

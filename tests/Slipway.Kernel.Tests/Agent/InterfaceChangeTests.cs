@@ -139,7 +139,7 @@ public sealed class InterfaceChangeTests : IDisposable
     }
 
     [Fact]
-    public void Without_a_file_the_agent_observes_with_its_defaults_and_ends_well()
+    public void Without_a_file_the_filter_is_off_and_the_agent_ends_well()
     {
         // The defaults write to /run: one that is this agent's alone.
         using var agent = _home.Start("unshare", "--mount", "sh", "-c", "mount -t tmpfs tmpfs /run && exec \"$0\" \"$@\"");
@@ -149,7 +149,7 @@ public sealed class InterfaceChangeTests : IDisposable
         var status = Slipway.Xdp.Status.StatusJson.ReadStatus(File.ReadAllBytes(Path.Combine(folder, "status.json")))!;
 
         Assert.Empty(status.Problems);
-        Assert.Equal((Slipway.Xdp.FilterMode.Observe, true), (status.Mode, status.Config.Missing));
+        Assert.Equal((Slipway.Xdp.FilterMode.Off, true), (status.Mode, status.Config.Missing));
         Assert.Equal(0, agent.Stop());
     }
 

@@ -58,6 +58,10 @@ public sealed class RehearsedFilterTests
             Assert.Contains("met: XDP filter active on w1 (mode: enforce)", enforce.Text, StringComparison.Ordinal);
             Assert.DoesNotContain(host.Ledger, entry => entry.Kind == LedgerKind.Upgraded);
             Assert.Contains("slw_xdp", Links(host.Nodes[1].LinkName), StringComparison.Ordinal);
+
+            var off = await SlipwayAsync(folder, "xdp", "mode", "off", "--yes");
+            Assert.True(off.Code == 0, off.Text);
+            Assert.DoesNotContain("slw_xdp", Links(host.Nodes[1].LinkName), StringComparison.Ordinal);
         }
 
         Assert.Empty(Agents());

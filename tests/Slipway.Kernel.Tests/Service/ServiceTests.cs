@@ -125,13 +125,13 @@ public sealed class ServiceTests(ShippedExtension shipped) : IDisposable
     }
 
     [Fact]
-    public void Without_a_configuration_it_observes_and_stays()
+    public void Without_a_configuration_it_is_off_and_stays()
     {
         using var service = _host.Start();
 
         var status = _host.Until(_ => true);
 
-        Assert.Equal((FilterMode.Observe, true), (status.Mode, status.Config.Missing));
+        Assert.Equal((FilterMode.Off, true), (status.Mode, status.Config.Missing));
         Assert.Empty(status.Config.Findings);
         Assert.False(service.HasEnded, service.Said);
         Assert.Equal(0, service.End("TERM"));

@@ -129,7 +129,7 @@ public sealed class RepairPolicyTests : DaemonTests
             new(
                 config.Reveal()
                     + "---\napiVersion: v1alpha1\nkind: ExtensionServiceConfig\nname: slipway-xdp\nconfigFiles:\n"
-                    + $"- mountPath: /config.json\n  content: '{{\"mode\": \"{mode}\"}}'\n"
+                    + $"- mountPath: /usr/local/etc/slipway/xdp.json\n  content: '{{\"mode\": \"{mode}\"}}'\n"
             );
     }
 

@@ -126,7 +126,8 @@ public sealed class MisconfiguredMachines : IAsyncLifetime
               features: {rx-udp-gro-forwarding: true} }
             ---
             {apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: slipway-xdp,
-              configFiles: [{mountPath: /usr/local/etc/slipway/xdp.json, content: '{"mode": "enforce"}'}]}
+              configFiles: [{mountPath: /usr/local/etc/slipway/xdp.json,
+                content: '{"mode": "enforce", "stake": {"rpc": "https://rpc.example"} }'}]}
             ---
             {apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: nodeagent}
             ---

@@ -67,6 +67,14 @@ public sealed class NodeChecksTests
         Assert.Equal((CheckOutcome.Warn, "0.1.0"), (line.Outcome, line.Got));
     }
 
+    [Fact]
+    public void A_blind_filter_is_a_failure()
+    {
+        var subject = WithAgent(""" "observation":{"seconds":60,"counters":[{"reason":"NotIp","packets":600000}]}""");
+
+        Assert.Equal(CheckOutcome.Fail, subject.Line("xdp.extension", "packets").Outcome);
+    }
+
     private static NodeSubject WithAgent(string fields)
     {
         var subject = Subjects.Worker();

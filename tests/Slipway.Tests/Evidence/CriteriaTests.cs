@@ -94,6 +94,7 @@ public sealed class CriteriaTests
         ["policies.dns"] = OnProbes(probes => probes with { JupiterLookup = Probe(ProbeOutcome.Answered) }),
         ["xdp.attached: none"] = OnFilter(filter => filter with { Interfaces = [] }),
         ["xdp.attached: elsewhere"] = OnFilter(filter => filter with { Interfaces = [new("eth0", "own", "tc", "taken")] }),
+        ["xdp.counters: blind"] = OnFilter(filter => filter with { Counters = [.. filter.Counters!, new(null, "Pass", "NotIp", 50_000)] }),
         ["xdp.counters: bypassed"] = OnFilter(_ =>
             ProvenCluster.Filter(10, 10) with
             {

@@ -2,6 +2,7 @@ using System.Text;
 using Slipway.Core.Doctor;
 using Slipway.Core.Filter;
 using Slipway.MachineConfig.Versions;
+using Slipway.Tests.Architecture;
 using Slipway.Xdp.Status;
 using FilterMode = Slipway.Core.Spec.FilterMode;
 using InterfaceSpec = Slipway.Core.Spec.InterfaceSpec;
@@ -55,7 +56,7 @@ public sealed class FilterJudgeTests
         Assert.Equal(["the agent's mode is off, not observe"], Evaluate(s_well with { Mode = Slipway.Xdp.FilterMode.Off }));
         Assert.Equal(["the running agent has version 0.0.9, but the image has 0.1.0"], Evaluate(s_well with { Version = "0.0.9" }));
         Assert.Equal(
-            ["the agent has no configuration and uses its defaults"],
+            ["the agent started without a configuration"],
             Evaluate(s_well with { Config = s_well.Config with { Missing = true } })
         );
         Assert.Equal(
@@ -115,6 +116,78 @@ public sealed class FilterJudgeTests
     public void Nulls_make_a_status_unreadable(string interfaces) =>
         Assert.Null(FilterStatus.Read($$"""{"schema":1,"version":"0.1.0","config":{},"interfaces":{{interfaces}}}"""));
 
+    [Theory]
+    [InlineData("none", null, null)]
+    [InlineData("driver", null, "the filter is attached to eth0")]
+    [InlineData("none", "the kernel says no", "the kernel says no")]
+    public void Mode_off_counts_only_when_the_filter_has_left_the_kernel(string attach, string? problem, string? found)
+    {
+        var status = s_well with
+        {
+            Mode = Slipway.Xdp.FilterMode.Off,
+            Interfaces = [Link("eth0", "own", attach)],
+            Problems = problem is null ? [] : [problem],
+        };
+
+        Assert.Equal(found, FilterJudge.FindOtherSettings(Read(status), FilterMode.Off));
+    }
+
+    [Theory]
+    [InlineData("all links are blind", 30_000, 0, true)]
+    [InlineData("one of four links is blind", 7_500, 22_500, true)]
+    [InlineData("a quiet link gets only ARP, LLDP and LACP", 40, 0, false)]
+    [InlineData("a busy link gets much ARP", 300, 30_000, false)]
+    [InlineData("the filter was mended", 0, 30_000, false)]
+    public void A_blind_filter_shows_in_the_growth_of_its_counters(string situation, ulong notIp, ulong read, bool isBlind)
+    {
+        const ulong Old = 1_000_000_000;
+        var before = Read(s_well with { Counters = Count(Old, 0) });
+        var after = Read(
+            s_well with
+            {
+                WrittenAt = s_now.AddSeconds(600),
+                Counters = Count(Old + (notIp * 600), read * 600),
+                Observation = new()
+                {
+                    Since = s_now,
+                    Seconds = 600,
+                    SecondsWithStake = 0,
+                    Lost = new(),
+                    Counters = Count(notIp * 600, read * 600),
+                },
+            }
+        );
+
+        Assert.All([BlindFilter.Find(after), BlindFilter.Find(before, after)], found =>
+            Assert.True(isBlind == (found is not null), situation)
+        );
+
+        static CounterStatus[] Count(ulong notIp, ulong read) =>
+            [Cell(Slipway.Xdp.Reason.NotIp, notIp), Cell(Slipway.Xdp.Reason.Accepted, read)];
+
+        static CounterStatus Cell(Slipway.Xdp.Reason reason, ulong packets) =>
+            new()
+            {
+                Role = default,
+                Group = default,
+                Verdict = default,
+                Reason = reason,
+                Packets = packets,
+                Bytes = 0,
+            };
+    }
+
+    [Fact]
+    public void The_alert_for_a_blind_filter_has_the_same_rule()
+    {
+        var reason = Slipway.Agent.EnumNames.Format(Slipway.Xdp.Reason.NotIp);
+
+        Assert.Matches(
+            FormattableString.Invariant($@"reason=.{reason}.* > {BlindFilter.LeastRate}\)\n.* > {BlindFilter.LeastShare}\n"),
+            File.ReadAllText(Path.Combine(SourceTree.Root, "src/Slipway.Cli/Monitoring/prometheus/rules.yaml"))
+        );
+    }
+
     [Fact]
     public void The_image_comes_before_the_service_and_the_service_before_the_agent()
     {
@@ -152,6 +225,8 @@ public sealed class FilterJudgeTests
         );
         Assert.Empty(FilterJudge.Problems(s_node, FilterMode.Observe, new ReleaseVersion(0, 1, 0), [extension], [service], word, s_now));
     }
+
+    private static FilterStatus Read(AgentStatus status) => FilterStatus.Read(Encoding.UTF8.GetString(StatusJson.Write(status)))!;
 
     private static IReadOnlyList<string> Evaluate(AgentStatus status) =>
         FilterJudge.Problems(

@@ -57,6 +57,7 @@ public sealed class SettingRisksTests
     [InlineData("""{"mode": "enforce"}""", "Validator")]
     [InlineData("""{"mode": "enforce", "rate": 100, "limits": {"staked": {"total": {"packetsPerSecond": 100}}}}""", "Validator")]
     [InlineData("""{"stake": {"rpc": "https://b.example"}}""", "Validator", """{"stake": {"rpc": "https://a.example"}}""")]
+    [InlineData("""{"mode": "observe"}""", "None", """{"mode": "off", "interfaces": [{"name": "lo", "slot": "off"}]}""")]
     public void The_filter_is_judged_setting_by_setting(string after, string risks, string before = """{"mode": "enforce", "rate": 100}""")
     {
         Assert.Equal(risks, $"{Plan(Filter(before), Filter(after)).Risks}");

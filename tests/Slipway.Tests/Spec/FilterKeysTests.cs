@@ -142,7 +142,8 @@ public sealed class FilterKeysTests
         {
             var spec = WithValidator($"mode: {mode}, stake: {{rpc: 'http://127.0.0.1:8899'}}, quarantine: true", $"client: agave, {Apart}");
             var content = JsonSerializer.Serialize(AgentConfigJson.Render(spec, spec.Nodes[^1]));
-            return new($"{{apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: slipway-xdp, configFiles: [{{content: {content}}}]}}");
+            var file = $"{{mountPath: {FilterExtension.ConfigFile}, content: {content}}}";
+            return new($"{{apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: slipway-xdp, configFiles: [{file}]}}");
         }
     }
 
@@ -173,6 +174,55 @@ public sealed class FilterKeysTests
 
         Assert.Contains(finding ?? "", string.Join('\n', findings), StringComparison.Ordinal);
         Assert.Equal(finding is null ? 0 : 1, findings.Count);
+    }
+
+    [Theory]
+    [InlineData("bond: {members: [{name: a}, {name: b}]}", "a b")]
+    [InlineData("bond: {members: [{pci: '0000:81:00.0'}, {pci: '0000:81:00.1'}]}", "eth0")]
+    [InlineData(
+        "bond: {members: [{mac: '02:00:00:00:00:01'}, {mac: '02:00:00:00:00:02'}]}, vlan: {id: 7, addresses: [10.0.0.21/24]}",
+        "eth0"
+    )]
+    public void The_slot_reaches_every_member_of_a_bond_however_it_is_chosen(string link, string names) =>
+        Assert.All(["client: firedancer", "client: agave, xdpSlot: follow"], profile =>
+        {
+            var spec = WithValidator(Guard, profile, $", {link}");
+
+            Assert.Equal(
+                names.Split(' ').Select(name => $"{name} Follow"),
+                ReadByAgent(spec).Interfaces.Select(nic => $"{nic.Name} {nic.Slot}")
+            );
+            Assert.Single(new FilterStatus { Interfaces = [new("a", "follow", "tcx", null)] }.FindUnguarded(spec.Nodes[^1]));
+        });
+
+    [Fact]
+    public void Firedancer_without_an_interface_is_warned_of()
+    {
+        var spec = WithValidator("mode: observe", "client: firedancer");
+
+        Assert.Empty(FilterRules.CheckValidators(spec, "c"));
+        var finding = Assert.Single(FilterRules.CheckValidators(spec with { Nodes = [spec.Nodes[^1] with { Interface = null }] }, "c"));
+        Assert.Contains("XDP slot of every NIC of v1", finding.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(Guard, 1)]
+    [InlineData("mode: enforce, stake: {rpc: 'https://rpc.example'}", 0)]
+    public void A_stake_source_where_nothing_listens_is_warned_of(string xdp, int warnings) =>
+        Assert.Equal(warnings, FilterRules.CheckValidators(WithValidator(xdp, "client: agave"), "c").Count(one => one.Path == "xdp.stake"));
+
+    [Theory]
+    [InlineData("client: agave", false)]
+    [InlineData("client: agave, extensions: [example/slipway-xdp]", true)]
+    public void Mode_off_names_no_NIC_and_is_rendered_only_for_an_image_with_the_filter(string profile, bool isRendered)
+    {
+        var spec = WithValidator("mode: off", profile);
+
+        Assert.Equal(isRendered, AgentConfigJson.IsRendered(spec, spec.Nodes[^1]));
+        Assert.True(
+            ConfigReader.Read(Encoding.UTF8.GetBytes(AgentConfigJson.RenderOff(spec.Nodes[^1]))).Config
+                is { Mode: Slipway.Xdp.FilterMode.Off, Interfaces: [{ Name: "lo", Slot: Slipway.Xdp.Attaching.SlotPolicy.Off }] }
+        );
     }
 
     private static ClusterSpec WithValidator(string xdp, string profile, string link = "")

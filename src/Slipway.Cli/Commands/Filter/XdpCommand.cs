@@ -1,7 +1,10 @@
 using Slipway.Cli.Composition;
 using Slipway.Cli.Filter;
+using Slipway.Cli.Input;
 using Slipway.Core.Layouts;
+using Slipway.Core.Policies;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands.Filter;
 
@@ -14,12 +17,24 @@ internal abstract class XdpCommand : SlipwayCommand
         : base(name, description) => Options.Add(_nodes);
 
     protected IReadOnlyList<NodeSpec> Nodes(CommandContext context, ClusterSession session) =>
-        _nodes.SelectFiltered(
-            context,
-            session.Spec,
-            "xdp.mode observe, guard or enforce, and a node with a validator's profile",
-            "use --node to check a node anyway"
-        );
+        _nodes.SelectFiltered(context, session.Spec) is { Count: > 0 } nodes ? nodes : throw NoFilter(context);
+
+    /// <summary>Reads the named nodes, or else every node on which an agent runs or should run, validators first.</summary>
+    protected async Task<(string Cluster, IReadOnlyList<NodeFilterReport> Reports)> ReadAllAgentsAsync(
+        CommandContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        var (spec, areNamed) = (session.Spec, context.Get(_nodes) is [_, ..]);
+        var nodes = _nodes.Select(context, spec).OrderBy(node => !areNamed && !ValidatorNodes.Contains(node)).ToList();
+        var reports = await ReadAsync(session, nodes, tables: false, cancellationToken);
+        List<NodeFilterReport> shown = [.. reports.Where((report, index) => areNamed || MayHaveAgent(nodes[index], report))];
+        return (spec.Name, shown.Count > 0 ? shown : throw NoFilter(context));
+
+        bool MayHaveAgent(NodeSpec node, NodeFilterReport report) =>
+            AgentConfigJson.IsRendered(spec, node) || (report.HasStatusFile ?? ValidatorNodes.Contains(node));
+    }
 
     protected async Task<(string Cluster, IReadOnlyList<NodeFilterReport> Reports)> ReadAsync(
         CommandContext context,
@@ -28,17 +43,36 @@ internal abstract class XdpCommand : SlipwayCommand
     )
     {
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
-        var reader = new FilterReader(session.Fleet, session.Time);
-        var nodes = Nodes(context, session);
-        var reports = await reader.ReadAsync(nodes, tables, cancellationToken);
-        return (session.Spec.Name, [.. reports.Zip(nodes, ExplainAbsence)]);
-
-        NodeFilterReport ExplainAbsence(NodeFilterReport report, NodeSpec node) =>
-            report.Status is null && !AgentConfigJson.IsWanted(session.Spec, node)
-                ? report with
-                {
-                    Problems = [$"{node.Name} has no filter in the spec", .. report.Problems],
-                }
-                : report;
+        return (session.Spec.Name, await ReadAsync(session, Nodes(context, session), tables, cancellationToken));
     }
+
+    private static async Task<IReadOnlyList<NodeFilterReport>> ReadAsync(
+        ClusterSession session,
+        IReadOnlyList<NodeSpec> nodes,
+        bool tables,
+        CancellationToken cancellationToken
+    )
+    {
+        var reports = await new FilterReader(session.Fleet, session.Time).ReadAsync(nodes, tables, cancellationToken);
+        return [.. reports.Zip(nodes, (report, node) => AgentConfigJson.IsWanted(session.Spec, node) ? report : ExplainUnwanted(report))];
+    }
+
+    private static NodeFilterReport ExplainUnwanted(NodeFilterReport report) =>
+        report.Status?.Mode switch
+        {
+            null => report with { Problems = [$"{report.Node} has no filter in the spec", .. report.Problems] },
+            Xdp.FilterMode.Guard or Xdp.FilterMode.Enforce => report with
+            {
+                Problems = ["the filter drops packets although the spec wants none here; 'slipway up' switches it off", .. report.Problems],
+            },
+            _ => report,
+        };
+
+    private static BadInputException NoFilter(CommandContext context) =>
+        TextFiles.Bad(
+            context.Settings.File ?? GlobalOptions.DefaultFile,
+            "no node in the spec has the filter enabled",
+            "xdp.mode observe, guard or enforce, and a node with a validator's profile",
+            "use --node to check a node anyway"
+        );
 }

@@ -13,7 +13,7 @@ internal sealed class XdpModeCommand : OperationCommand
     private readonly Argument<FilterMode> _mode = Choice.Argument<FilterMode>(
         "mode",
         "observe: only count packets that would be dropped; guard: drop them while the node loses packets; enforce: always drop them; "
-            + "off: pass everything"
+            + "off: pass everything and free the XDP slot"
     );
 
     public XdpModeCommand()
@@ -31,7 +31,10 @@ internal sealed class XdpModeCommand : OperationCommand
         var mode = context.Get(_mode);
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         var source = ClusterSession.Source(context, input);
-        if (mode == FilterMode.Observe && await ObserveAtOnceAsync(context, input, source, cancellationToken) is { } code)
+        if (
+            mode is FilterMode.Observe or FilterMode.Off
+            && await SwitchAtOnceAsync(context, mode, input, source, cancellationToken) is { } code
+        )
         {
             return code;
         }
@@ -41,9 +44,10 @@ internal sealed class XdpModeCommand : OperationCommand
         return ExitCodes.Ok;
     }
 
-    /// <returns>The exit code; null when no node has a filter yet, and the spec is fit for a run that brings one.</returns>
-    private async Task<int?> ObserveAtOnceAsync(
+    /// <returns>The exit code; null when no node has a filter to switch, and the spec is fit for an ordinary run.</returns>
+    private async Task<int?> SwitchAtOnceAsync(
         CommandContext context,
+        FilterMode mode,
         SpecInput input,
         SpecSource source,
         CancellationToken cancellationToken
@@ -51,7 +55,10 @@ internal sealed class XdpModeCommand : OperationCommand
     {
         List<Diagnostic> unread = [];
         await using var session = ClusterSession.OpenInEmergency(context, input, unread, out var isWhole);
-        var change = await ObserveSwitch.PrepareAsync(session.Operations(context), source, cancellationToken);
+        var change =
+            mode == FilterMode.Off
+                ? await ObserveSwitch.PrepareOffAsync(session.Operations(context), source, cancellationToken)
+                : await ObserveSwitch.PrepareAsync(session.Operations(context), source, cancellationToken);
         if (!change.MayHaveFilters && isWhole)
         {
             return null;
@@ -65,15 +72,15 @@ internal sealed class XdpModeCommand : OperationCommand
 
         var filters = await change.RunAsync(cancellationToken);
         filters = filters with { Problems = [.. filters.Problems, .. unread.Select(error => $"a node was left out: {error}")] };
-        context.Output.Write("XdpMode", filters, console => Write(console, filters));
+        context.Output.Write("XdpMode", filters, console => Write(console, change.ModeName, filters));
         return filters.Problems.Count == 0 ? ExitCodes.Ok : ExitCodes.Failure;
     }
 
-    private static void Write(IAnsiConsole console, ObservingFilters filters)
+    private static void Write(IAnsiConsole console, string mode, ObservingFilters filters)
     {
         console.WriteLine(
-            filters.Nodes.Count > 0 ? $"mode observe sent to: {string.Join(", ", filters.Nodes)}; check with 'slipway xdp status'"
-            : filters.Problems.Count > 0 ? "no node was changed"
+            filters.Nodes.Count > 0 ? $"mode {mode} sent to: {string.Join(", ", filters.Nodes)}; each agent there reports it"
+            : filters.Problems.Count > 0 ? "no node reports a new mode"
             : "no changes needed"
         );
         foreach (var problem in filters.Problems)

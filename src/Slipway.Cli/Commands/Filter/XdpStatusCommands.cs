@@ -19,7 +19,7 @@ internal sealed class XdpStatusCommand()
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        var (cluster, reports) = await ReadAsync(context, tables: false, cancellationToken);
+        var (cluster, reports) = await ReadAllAgentsAsync(context, cancellationToken);
         context.Output.Write("XdpStatus", new Statuses(cluster, reports), console => XdpStatusView.Write(console, reports));
         return reports.All(report => report.Healthy) ? ExitCodes.Ok : ExitCodes.Failure;
     }

@@ -54,6 +54,8 @@ tests:
       - {series: 'slipway_xdp_interface_info{node="w1",interface="eth0",attach="driver"}', values: "1x120"}
       - {series: 'slipway_xdp_packets_total{node="w1",group="staked",verdict="pass"}', values: "0+9000000x120"}
       - {series: 'slipway_xdp_packets_total{node="w1",group="unknown",verdict="drop"}', values: "0+60000x120"}
+      - {series: 'slipway_xdp_packets_total{node="w1",group="unknown",verdict="pass",reason="not-ip"}', values: "0+18000x120"}
+      - {series: 'slipway_xdp_packets_total{node="w2",group="unknown",verdict="pass",reason="not-ip"}', values: "0+600x120"}
       - {series: 'slipway_xdp_stake_age_seconds{node="w1"}', values: "600x120"}
       # A short flood, and a restart of the validator that is the stake source.
       - {series: 'slipway_xdp_guard_armed{node="w1"}', values: "0x30 1x5 0x83"}
@@ -136,6 +138,7 @@ tests:
       - {series: 'slipway_xdp_interface_info{node="w1",interface="eth0",attach="none"}', values: "0x120"}
       - {series: 'slipway_xdp_packets_total{node="w1",group="staked",verdict="drop"}', values: "0+6000x120"}
       - {series: 'slipway_xdp_packets_total{node="w1",group="unknown",verdict="would-drop"}', values: "0+900000x120"}
+      - {series: 'slipway_xdp_packets_total{node="w1",group="unknown",verdict="pass",reason="not-ip"}', values: "0+300000x120"}
       - {series: 'slipway_xdp_stake_age_seconds{node="w1"}', values: "30000x120"}
       - {series: 'slipway_xdp_guard_armed{node="w1"}', values: "1x120"}
       - {series: 'slipway_xdp_guard_ready{node="w2"}', values: "0x120"}
@@ -163,6 +166,7 @@ tests:
           - {labels: '{alertname="ValidatorBehind"}', value: 1}
           - {labels: '{alertname="ValidatorDelinquent"}', value: 1}
           - {labels: '{alertname="ValidatorDown"}', value: 1}
+          - {labels: '{alertname="XdpBlind"}', value: 1}
           - {labels: '{alertname="XdpDropsStaked"}', value: 1}
           - {labels: '{alertname="XdpFlood"}', value: 1}
           - {labels: '{alertname="XdpGuardArmed"}', value: 1}

@@ -246,6 +246,15 @@ groups:
         annotations:
           summary: "{{ $labels.node }}: the packet filter is not attached to {{ $labels.interface }}"
           description: "Floods reach the validator. Run: slipway doctor network"
+      - alert: XdpBlind
+        expr: >-
+          (sum by (node) (rate(slipway_xdp_packets_total{reason="not-ip"}[5m])) > 200)
+          / sum by (node) (rate(slipway_xdp_packets_total[5m])) > 0.05
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }}: the packet filter cannot read {{ $value | humanizePercentage }} of its packets"
+          description: "Floods reach the validator. Run: slipway xdp status --node {{ $labels.node }}"
       - alert: XdpDropsStaked
         expr: sum by (node) (rate(slipway_xdp_packets_total{group="staked",verdict=~"drop|quarantine"}[5m])) > 10
         for: 5m

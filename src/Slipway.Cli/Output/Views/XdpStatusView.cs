@@ -10,7 +10,7 @@ internal static class XdpStatusView
     {
         console.Table(
             reports.SelectMany(
-                report => (report.Status?.Interfaces ?? []).DefaultIfEmpty(),
+                report => (report.Status?.Interfaces ?? []).Where(link => link is not { Name: "lo", Attach: "none" }).DefaultIfEmpty(),
                 (report, link) => (Report: report, Link: link)
             ),
             new("NODE", row => row.Report.Node, row => row.Report.Healthy ? Color.Green : Color.Yellow),

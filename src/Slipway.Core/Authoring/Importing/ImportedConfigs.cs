@@ -2,6 +2,8 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Filter;
+using Slipway.Core.Layouts;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
@@ -94,7 +96,7 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
     /// <summary>The living config. Without a pod network no pod uses DNS yet, so that follows the drafted Cilium.</summary>
     private Sensitive Wanted(LiveNode node)
     {
-        var live = WithHostname(node);
+        var live = WithRenderedOff(WithHostname(node), spec.Nodes.First(other => other.Name == node.Name));
         if (!cluster.HasNoPodNetwork)
         {
             return live;
@@ -103,6 +105,15 @@ internal sealed class ImportedConfigs(LiveCluster cluster, SpecTree tree, Cluste
         var dns = TalosPatches.For(node.Read, Request(node, [])).Where(patch => patch.Name.Contains("host-dns", StringComparison.Ordinal));
         return ConfigPatcher.Apply("config", live.Reveal(), [.. dns], node.Talos).Config ?? live;
     }
+
+    /// <summary>A filter that is off needs no patch, which would keep it off whatever xdp.mode says later.</summary>
+    private Sensitive WithRenderedOff(Sensitive live, NodeSpec node) =>
+        (FilterSettings.ReadMode(live), AgentConfigJson.IsRendered(spec, node)) switch
+        {
+            (FilterMode.Off, false) => FilterSettings.Remove(live),
+            (FilterMode.Off or null, true) when spec.Xdp.Mode == FilterMode.Off => FilterSettings.SwitchOff(live, node),
+            _ => live,
+        };
 
     /// <summary>A name that Talos made up or got by DHCP is written down, so that a new installation keeps it.</summary>
     private static Sensitive WithHostname(LiveNode node) =>

@@ -181,7 +181,8 @@ internal sealed class SpecTree(LiveCluster cluster)
 
     private string? AgentFile(string path) =>
         cluster
-            .Nodes.Select(node => node.Read.Named("ExtensionServiceConfig", Filter.FilterExtension.Name)?.Find("configFiles"))
+            .Nodes.Where(node => Filter.FilterSettings.ReadMode(node.Config) != FilterMode.Off)
+            .Select(node => node.Read.Named("ExtensionServiceConfig", Filter.FilterExtension.Name)?.Find("configFiles"))
             .OfType<YamlSequenceNode>()
             .SelectMany(files => files.Children.OfType<YamlMappingNode>())
             .FirstOrDefault(file => file.Find("mountPath").Text() == path)

@@ -1,5 +1,6 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Final;
+using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -14,7 +15,7 @@ internal static class NodeSubjects
     /// <param name="stage">When the node is not blank: a machine without a config is looked at as one.</param>
     public static NodeSubject Create(DesiredState desired, NodeSpec node, NodeObservation seen, CheckStages stage)
     {
-        var config = desired.Configs[node.Name].Reveal();
+        var config = FilterSettings.Complete(desired.Configs[node.Name], node, seen).Reveal();
         var intent = NodeIntentReader.Read(config);
         var image = NodeImage.Select(desired.Spec.For(node), node);
         return CreateWithoutIntent(desired, node, seen, stage) with

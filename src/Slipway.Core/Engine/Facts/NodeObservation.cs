@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Failures;
+using Slipway.Core.Filter;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
@@ -91,6 +92,11 @@ public sealed record NodeObservation
     /// <summary>Null on a machine without Talos on a disk, and where the node was asked for its stage alone.</summary>
     public BootObservation? Boot { get; init; }
 
+    internal bool HasFilterExtension => Boot?.Extensions.Any(extension => extension.Name == FilterExtension.Name) == true;
+
+    /// <summary>Null when no status of the packet filter's agent was read.</summary>
+    internal FilterAgentObservation? FilterAgent { get; init; }
+
     /// <summary>Says whether a machine in maintenance mode booted with Secure Boot. <see cref="Boot"/> says it of the others.</summary>
     internal bool? SecureBoot { get; init; }
 
@@ -133,6 +139,11 @@ public sealed record NodeFailure(FailureReason Reason, string Message)
 }
 
 public sealed record UnmetCondition(string Name, string Reason);
+
+/// <param name="LoadedAt">When it last took a configuration, by the node's clock.</param>
+/// <param name="HasFile">False when it started without a file. It then sees none until it restarts.</param>
+/// <param name="MayDrop">Its mode is guard or enforce.</param>
+internal sealed record FilterAgentObservation(DateTimeOffset LoadedAt, bool HasFile, bool MayDrop);
 
 /// <summary>A user volume as Talos reports it (VolumeStatus, MountStatus).</summary>
 /// <param name="Name">Without Talos' prefix <c>u-</c>.</param>

@@ -115,7 +115,8 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
 
     private string? ForNode(PlannedAction action, NodeSpec node)
     {
-        var (seen, wanted) = (observed.Nodes[node.Name], desired.Configs[node.Name]);
+        var seen = observed.Nodes[node.Name];
+        var wanted = FilterSettings.Complete(desired.Configs[node.Name], node, seen);
         if (Disturbs(action) && observed.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: false })
         {
             return $"somebody cordoned {node.Name}";

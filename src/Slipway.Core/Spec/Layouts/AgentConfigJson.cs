@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Slipway.Core.Filter;
+using Slipway.Core.Installers;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 
@@ -22,6 +23,10 @@ public static class AgentConfigJson
     /// <summary>True where the filter shall run: it guards validators.</summary>
     public static bool IsWanted(ClusterSpec spec, NodeSpec node) => spec.Xdp.Mode != FilterMode.Off && ValidatorNodes.Contains(node);
 
+    /// <summary>True where the spec gives the agent a file. Mode off has one where the image is known to bring an agent.</summary>
+    internal static bool IsRendered(ClusterSpec spec, NodeSpec node) =>
+        spec.Xdp.Mode == FilterMode.Off ? NodeImage.Select(spec, node).Extensions.Contains(FilterExtension.Name) : IsWanted(spec, node);
+
     /// <summary>Named feeds, and the senders of policies.open: on the validator's own ports they must not count as strangers.</summary>
     public static IReadOnlyList<string> KnownNetworks(ClusterSpec spec) => [.. spec.Xdp.Known.Union(Opening.NamedNetworks(spec.Policies))];
 
@@ -31,18 +36,12 @@ public static class AgentConfigJson
         var config = new JsonObject
         {
             ["version"] = 1,
-            ["mode"] = spec.Xdp.Mode switch
-            {
-                FilterMode.Enforce => "enforce",
-                FilterMode.Guard => "guard",
-                FilterMode.Observe => "observe",
-                _ => "off",
-            },
+            ["mode"] = spec.Xdp.Mode.ToString().ToLowerInvariant(),
             ["ports"] = new JsonArray(Port(spec.Policies.Gossip, "udp", "guarded"), Port(spec.Policies.Rpc, "tcp", "rpc")),
             ["operators"] = Texts(spec.Network.OperatorCidrs),
             ["clusterNodes"] = Texts(NodeAddresses.Collect(spec.Nodes)),
             ["banned"] = Texts(spec.Policies.DenyCidrs),
-            ["metrics"] = new JsonObject { ["listen"] = $"{AnyAddress(node)}:{FilterExtension.MetricsPort}" },
+            ["metrics"] = Metrics(node),
         };
         if (KnownNetworks(spec) is { Count: > 0 } known)
         {
@@ -66,10 +65,11 @@ public static class AgentConfigJson
             config["limits"] = section;
         }
 
-        if (node.Interface is { Nics.Count: > 0 } link)
+        if (node.Interface is { } link)
         {
-            var slot = XdpSlots.Choose(node);
-            config["interfaces"] = new JsonArray([.. link.Nics.Select(nic => new JsonObject { ["name"] = nic, ["slot"] = slot })]);
+            // A member that is chosen by MAC or PCI address has no name here. The agent finds the members of a bond itself.
+            var names = link.Nics.Count < link.Bond?.Members.Count ? [link.Name] : link.Nics;
+            config["interfaces"] = new JsonArray([.. names.Select(name => Interface(name, XdpSlots.Choose(node)))]);
         }
 
         if (NodeLayout.Create(node).AgentCpus is { } cpus)
@@ -96,7 +96,23 @@ public static class AgentConfigJson
         return config.ToJsonString(s_options) + "\n";
     }
 
-    private static string AnyAddress(NodeSpec node) => node.Address.Contains(':') ? "[::]" : "0.0.0.0";
+    /// <summary>
+    /// The file that nodes get for mode off. Agents up to 0.3.1 hold their slots in that mode too, and those of every NIC unless the file
+    /// names an interface. So it names one that is no NIC.
+    /// </summary>
+    internal static string RenderOff(NodeSpec node) =>
+        new JsonObject
+        {
+            ["version"] = 1,
+            ["mode"] = "off",
+            ["metrics"] = Metrics(node),
+            ["interfaces"] = new JsonArray(Interface("lo", "off")),
+        }.ToJsonString(s_options) + "\n";
+
+    private static JsonObject Interface(string name, string slot) => new() { ["name"] = name, ["slot"] = slot };
+
+    private static JsonObject Metrics(NodeSpec node) =>
+        new() { ["listen"] = $"{(node.Address.Contains(':') ? "[::]" : "0.0.0.0")}:{FilterExtension.MetricsPort}" };
 
     private static JsonObject Stake(StakeSpec stake) =>
         stake.Rpc is { } rpc ? new JsonObject { ["rpc"] = rpc.ToString() } : new JsonObject { ["file"] = StakeList.NodePath };

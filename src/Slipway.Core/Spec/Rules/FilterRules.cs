@@ -105,10 +105,53 @@ internal static class FilterRules
         static string Names(List<SpecValue> nodes) => ShortList.Names([.. nodes.Select(node => $"{node.TextOf("name")}")], 3);
     }
 
-    /// <summary>Only validators get the filter, so a mode without one protects nothing.</summary>
-    public static IEnumerable<Diagnostic> CheckValidators(ClusterSpec spec, string file)
+    /// <summary>Checks that a filter which is on fits the validators that it guards.</summary>
+    public static IEnumerable<Diagnostic> CheckValidators(ClusterSpec spec, string file) =>
+        spec.Xdp.Mode == FilterMode.Off
+            ? []
+            : [.. CheckAnyValidator(spec, file), .. CheckOwnRpc(spec, file), .. CheckFiredancer(spec, file)];
+
+    /// <summary>Operators may start validators themselves, so a missing one is only a warning.</summary>
+    private static IEnumerable<Diagnostic> CheckOwnRpc(ClusterSpec spec, string file)
     {
-        if (spec.Xdp.Mode != FilterMode.Off && ValidatorNodes.Find(spec).Count == 0)
+        if (spec.Xdp is not { Mode: FilterMode.Guard or FilterMode.Enforce, Stake.Rpc: { IsLoopback: true } rpc })
+        {
+            yield break;
+        }
+
+        var port = spec.Policies.Rpc.First;
+        var silent = ValidatorNodes.Find(spec).Where(node => spec.ValidatorOn(node.Name) is null || rpc.Port != port).ToList();
+        if (silent.Count > 0)
+        {
+            yield return Warn(
+                spec,
+                file,
+                "xdp.stake",
+                $"no validator of the spec listens at {rpc.Authority} on {ShortList.Names([.. silent.Select(node => node.Name)], 3)}; "
+                    + "until something answers there, strangers have no limit",
+                silent.Exists(node => spec.ValidatorOn(node.Name) is not null)
+                    ? $"the validators listen on port {port}"
+                    : "add the nodes to 'validators', start a validator there yourself, or name an RPC by https"
+            );
+        }
+    }
+
+    /// <summary>The agent takes the slot of every NIC unless its configuration names an interface.</summary>
+    private static IEnumerable<Diagnostic> CheckFiredancer(ClusterSpec spec, string file) =>
+        from node in ValidatorNodes.Find(spec)
+        where node is { Client: ValidatorClient.Firedancer, Interface: null, Layout: null or { XdpSlot: null } }
+        select Warn(
+            spec,
+            file,
+            "xdp.mode",
+            $"the filter takes the XDP slot of every NIC of {node.Name}, so Firedancer cannot start there",
+            "give the node an 'interface'; the filter then leaves the slot free"
+        );
+
+    /// <summary>Only validators get the filter, so a mode without one protects nothing.</summary>
+    private static IEnumerable<Diagnostic> CheckAnyValidator(ClusterSpec spec, string file)
+    {
+        if (ValidatorNodes.Find(spec).Count == 0)
         {
             const string message = "no node is marked as a validator, so no node gets the filter";
             yield return Diagnostic.ForFile(file, message, $"a worker with `profile: {ValidatorNodes.SuggestProfile(spec)}`") with

@@ -44,13 +44,13 @@ internal static class NicRules
             if (
                 node.Find("profile") is { } profile
                 && ProfileRules.FindProfile(root, node)?.TextOf("xdpSlot") is not (null or XdpSlots.Own)
-                && (node.Find("interface") is null || node.ItemsOf("interface", "bond", "members").Any(nic => nic.Find("name") is null))
+                && node.Find("interface") is null
             )
             {
                 findings.Error(
                     profile,
                     $"the profile {profile.Text} sets xdpSlot, but the node does not name its NICs",
-                    "interface.name, and the members of a bond by name",
+                    "interface.name",
                     "'slipway discover' shows each node's links"
                 );
             }

@@ -75,17 +75,27 @@ public sealed class AgentLoopTests : IAsyncDisposable
         Assert.Equal((FilterMode.Observe, 2L, 0), (loop.Status!.Mode, loop.Status.Config.Generation, loop.Status.Problems.Count));
     }
 
-    [Fact]
-    public async Task No_file_at_the_start_means_the_defaults_whatever_was_kept()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_missing_or_empty_file_at_the_start_means_off_and_no_bad_file_brings_the_drops_back(bool isMissing)
     {
+        var file = Path.Combine(folder, "xdp.json");
         Configure("\"mode\": \"enforce\"");
         await RoundAsync();
-        File.Delete(Path.Combine(folder, "xdp.json"));
 
-        var watch = new ConfigWatch(Path.Combine(folder, "xdp.json"), new KeptConfig(Kept), time);
+        // Talos rewrites the file in place, so a running agent may find it empty.
+        await File.WriteAllTextAsync(file, "", TestContext.Current.CancellationToken);
+        await RoundAsync();
+        Assert.Equal(FilterMode.Enforce, loop.Status!.Mode);
+
+        var watch = new ConfigWatch(isMissing ? $"{file}.none" : file, new KeptConfig(Kept), time);
         Assert.True(watch.HasChanged());
+        Assert.False(watch.HasChanged());
+        watch.Keep();
 
-        Assert.Equal((FilterMode.Observe, true, 0), (watch.Config.Mode, watch.Status.Missing, watch.Status.Findings.Count));
+        Assert.Equal((FilterMode.Off, true, 0), (watch.Config.Mode, watch.Status.Missing, watch.Status.Findings.Count));
+        Assert.Equal(FilterMode.Off, new KeptConfig(Kept).Read().Config!.Mode);
     }
 
     [Theory]

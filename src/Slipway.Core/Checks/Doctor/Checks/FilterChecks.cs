@@ -26,7 +26,7 @@ internal static class FilterChecks
             "xdp.extension",
             "the extension is part of the installed image; without it no packets are filtered",
             JudgeExtension,
-            files: subject => subject.WantsFilter ? [FilterExtension.StatusFile] : []
+            files: subject => subject.WantsFilter || subject.Seen.HasFilterExtension ? [FilterExtension.StatusFile] : []
         ),
     ];
 
@@ -75,7 +75,10 @@ internal static class FilterChecks
     {
         if (!subject.WantsFilter)
         {
-            yield return NotApplicable("the filter is not enabled for this node");
+            // A patch may give the agent settings of its own.
+            yield return subject.Seen.HasFilterExtension && !subject.Intent.ExtensionServices.Contains(FilterExtension.Name)
+                ? JudgeOff(subject)
+                : NotApplicable("the filter is not enabled for this node");
             yield break;
         }
 
@@ -118,6 +121,11 @@ internal static class FilterChecks
         {
             yield return JudgeAgent(subject, extension);
             var status = subject.File(FilterExtension.StatusFile).Text is { } text ? FilterStatus.Read(text) : null;
+            if (status is not null && BlindFilter.Find(status) is { } blind)
+            {
+                yield return Fail("the filter reads the packets of its links", blind, BlindFilter.Fix, "packets");
+            }
+
             if (status?.Stake is { } stake)
             {
                 yield return JudgeStake(stake);
@@ -134,6 +142,26 @@ internal static class FilterChecks
                 );
             }
         }
+    }
+
+    /// <summary>The agent runs wherever the image has it, also where no filter is wanted.</summary>
+    private static Verdict JudgeOff(NodeSubject subject)
+    {
+        const string expected = "off, as reported by the agent";
+        var silence = FilterJudge.DescribeProblem(subject.File(FilterExtension.StatusFile), subject.Detail.Clock?.Local, out var status);
+        // A filter outlives its agent, so the last status counts however old it is.
+        if (status is null)
+        {
+            return Unknown(silence, "agent");
+        }
+
+        var fix = subject.Spec?.Xdp.Mode == FilterMode.Off ? "run 'slipway xdp mode off'" : Rebuild;
+        return FilterJudge.FindActivity(status) switch
+        {
+            null => Pass(expected, "off", "agent"),
+            var found when status.Summarize().MayDrop => Fail(expected, found, "run 'slipway up'", "agent"),
+            var found => Warn(expected, found, fix, "agent"),
+        };
     }
 
     /// <summary>
@@ -170,7 +198,7 @@ internal static class FilterChecks
             problems.Count == 0,
             "attached, as reported by the agent",
             problems.Count == 0 ? status!.Mode.ToString().ToLowerInvariant() : string.Join("; ", problems),
-            "'slipway xdp status' shows all details",
+            status?.Config is { HasFile: false } ? "run 'slipway up'" : "'slipway xdp status' shows all details",
             "agent"
         );
     }

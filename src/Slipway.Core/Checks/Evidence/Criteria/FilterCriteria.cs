@@ -70,6 +70,11 @@ internal static class FilterCriteria
 
     private static Verdict JudgeCounters(IReadOnlyList<FilterStatus> words)
     {
+        if (BlindFilter.Find(words[0], words[^1]) is { } blind)
+        {
+            return Verdict.Fail(blind, BlindFilter.Fix);
+        }
+
         var (before, after) = (Sum(words[0], _ => true), Sum(words[^1], _ => true));
         if (after > before)
         {

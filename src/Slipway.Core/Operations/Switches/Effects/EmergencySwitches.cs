@@ -54,8 +54,8 @@ public static class AuditSwitch
 }
 
 /// <summary>
-/// 'slipway xdp mode observe', the way out of a filter that drops too much. It needs only the Talos API: each node gets its own config
-/// back, with another mode and no other change.
+/// 'slipway xdp mode observe' and 'off', the ways out of a filter that drops too much. They need only the Talos API: each node gets its
+/// own config back, in which only the filter's settings are new.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ObserveSwitch
@@ -63,15 +63,18 @@ public sealed class ObserveSwitch
     private readonly OperationRunner _runner;
     private readonly SpecSource _source;
     private readonly FilterSettingsChange _change;
+    private readonly FilterMode _mode;
 
-    private ObserveSwitch(OperationRunner runner, SpecSource source, FilterSettingsChange change) =>
-        (_runner, _source, _change) = (runner, source, change);
+    private ObserveSwitch(OperationRunner runner, SpecSource source, FilterSettingsChange change, FilterMode mode) =>
+        (_runner, _source, _change, _mode) = (runner, source, change, mode);
+
+    internal string ModeName => _mode.ToString().ToLowerInvariant();
 
     /// <summary>False when every node answered, and none has a filter.</summary>
     public bool MayHaveFilters => _change.MayHaveFilters;
 
     public Proposal Proposal =>
-        new(_change.Plan, new RunPhases { Work = MayHaveFilters ? new("xdp mode observe") : null })
+        new(_change.Plan, new RunPhases { Work = MayHaveFilters ? new($"xdp mode {ModeName}") : null })
         {
             Unchanged = MayHaveFilters
                 ? "No changes to the filter's settings; other settings were not checked."
@@ -90,10 +93,27 @@ public sealed class ObserveSwitch
         var change = await FilterSettingsChange.PrepareAsync(
             runner.ReadOnlyContext(),
             nodes,
-            (_, live) => FilterSettings.Observing(live),
+            (_, seen) => FilterSettings.Observing(seen.Config!),
             cancellationToken
         );
-        return new ObserveSwitch(runner, source, change);
+        return new ObserveSwitch(runner, source, change, FilterMode.Observe);
+    }
+
+    /// <summary>Looks at all nodes, since an agent runs wherever the image has the extension.</summary>
+    internal static async Task<ObserveSwitch> PrepareOffAsync(
+        OperationRunner runner,
+        SpecSource source,
+        CancellationToken cancellationToken
+    )
+    {
+        var change = await FilterSettingsChange.PrepareAsync(
+            runner.ReadOnlyContext(),
+            runner.Desired.Spec.Nodes,
+            (node, seen) =>
+                seen.HasFilterExtension || FilterSettings.AreIn(seen.Config!) ? FilterSettings.SwitchOff(seen.Config!, node) : null,
+            cancellationToken
+        );
+        return new ObserveSwitch(runner, source, change, FilterMode.Off);
     }
 
     /// <summary>Asks for approval and changes the nodes. Afterwards it writes the mode to the spec, if it can.</summary>
@@ -120,18 +140,19 @@ public sealed class ObserveSwitch
     {
         try
         {
-            FilterModeOperation.Edit(_source, FilterMode.Observe).Write();
+            FilterModeOperation.Edit(_source, _mode).Write();
         }
         catch (Exception error) when (error is SlipwayException or BadInputException)
         {
             _runner.Warn(
-                $"the spec still has the old mode, which the next 'slipway up' would restore; write 'mode: observe' there: {error.Message}"
+                $"the spec still has the old mode, which the next 'slipway up' would restore; write 'mode: {ModeName}' there: "
+                    + error.Message
             );
         }
     }
 }
 
-/// <param name="Nodes">Nodes that got the new mode.</param>
+/// <param name="Nodes">Nodes that got the new mode, and whose agents report it.</param>
 /// <param name="Problems">Errors of the other nodes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ObservingFilters(IReadOnlyList<string> Nodes, IReadOnlyList<string> Problems);

@@ -66,11 +66,7 @@ public static class FilterModeOperation
 
     /// <summary>Changing the filter mode must not trigger other changes, such as a node upgrade.</summary>
     private static SlipwayException? FindOtherChange(Plan plan, FilterMode mode) =>
-        // Access files are only on this machine.
-        plan
-            .Actions.Where(action => action.Phase != PhaseIds.Access)
-            .FirstOrDefault(action => action.Changes.Count == 0 || action.Changes.Any(change => change.Document != FilterSettings.Document))
-            is { } other
+        plan.Actions.FirstOrDefault(action => !IsAllowed(action)) is { } other
             ? new SlipwayException(FailureReason.Unsafe, "more than the filter's mode would change")
             {
                 Expected = "a cluster that matches the spec, except for the mode",
@@ -80,6 +76,16 @@ public static class FilterModeOperation
                     + "'slipway up' applies them",
             }
             : null;
+
+    private static bool IsAllowed(PlannedAction action) =>
+        action switch
+        {
+            // Access files are only on this machine.
+            { Phase: PhaseIds.Access } => true,
+            // The restart of an agent that lacks its settings.
+            { Phase: PhaseIds.ControlPlanes or PhaseIds.Workers, Kind: ActionKind.Execute } => true,
+            _ => action.Changes.Count > 0 && action.Changes.All(change => change.Document == FilterSettings.Document),
+        };
 
     private static BadInputException Bad(string name, string message, string expected, string? hint = null) =>
         new([Diagnostic.ForFile(name, message, expected, hint)]);

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Configs.Final;
+using Slipway.Core.Filter;
 using Slipway.Core.Identity;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Leaving;
@@ -81,7 +82,7 @@ public static class ConfigPlanner
         seen.Mode switch
         {
             NodeMode.Maintenance => Install(desired, node, seen),
-            NodeMode.Configured when Start(seen, desired.Configs[node.Name]) is { } live => Change(desired, node, seen, live),
+            NodeMode.Configured => Change(desired, node, seen, FilterSettings.Complete(desired.Configs[node.Name], node, seen)),
             _ => null,
         };
 
@@ -117,9 +118,14 @@ public static class ConfigPlanner
     private static IEnumerable<string> TakenSpace(NodeSpec node, NodeObservation seen, IEnumerable<string> volumes) =>
         PlannedDisk.FindPatched(node, seen, volumes).Select(volume => $"{volume} takes space on a disk that its diskSelector matches");
 
-    private static PlannedAction? Change(DesiredState desired, NodeSpec node, NodeObservation seen, string live)
+    private static PlannedAction? Change(DesiredState desired, NodeSpec node, NodeObservation seen, Sensitive config)
     {
-        var wanted = desired.Configs[node.Name].Reveal();
+        if (Start(seen, config) is not { } live)
+        {
+            return null;
+        }
+
+        var wanted = config.Reveal();
         var differences = ConfigDiff.Compare(live, wanted);
         if (differences.Count > 0 && KubernetesImages.Compare(live, wanted) is { Count: > 0 } images)
         {
@@ -130,7 +136,7 @@ public static class ConfigPlanner
 
         if (differences.Count == 0 || Hostnames.IsOnlyFixed(seen, live, wanted))
         {
-            return null;
+            return FilterSettings.NeedRestart(config, seen) ? PlannedAction.Execute(node.Name, FilterSettings.Restart) : null;
         }
 
         // The config is sent after the upgrade, so what it costs is up to the Talos that the node has then.
@@ -139,10 +145,7 @@ public static class ConfigPlanner
         var rebooting = settings.Where(setting => setting.Risks.HasFlag(Risks.Reboot)).ToList();
         var cost = rebooting.Count > 0 ? ActionCost.Reboot : ActionCost.Live;
         var trial = NetworkTrial.For(changes, cost, talos, () => NetworkFirst.Select(live, wanted, talos) is not null);
-        var added = ConfigVolume
-            .OnDisks(desired.Configs[node.Name])
-            .Except(ConfigVolume.OnDisks(seen.ActiveConfig ?? seen.Config))
-            .ToList();
+        var added = ConfigVolume.OnDisks(config).Except(ConfigVolume.OnDisks(seen.ActiveConfig ?? seen.Config)).ToList();
         var action = new PlannedAction
         {
             Disks = added.Count == 0 ? null : PlannedDisk.ForConfig(node, seen, added),
@@ -154,7 +157,8 @@ public static class ConfigPlanner
             Consequences =
             [
                 .. RebootCause(rebooting),
-                .. Unsaved(seen, desired.Configs[node.Name]),
+                .. Unsaved(seen, config),
+                .. cost == ActionCost.Live && FilterSettings.NeedRestart(config, seen) ? new[] { FilterSettings.Restart } : [],
                 .. TakenSpace(node, seen, added),
                 .. cost == ActionCost.Live ? ApiServerRestarts.Describe(desired.Spec, node, changes) : [],
             ],

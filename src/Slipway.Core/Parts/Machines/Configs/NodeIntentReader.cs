@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using Slipway.Core.Filter;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
@@ -53,7 +54,13 @@ public static class NodeIntentReader
                 ?.Find("match")
                 .Text(),
             BlocksIngress = FindKind(documents, "NetworkDefaultActionConfig").LastOrDefault()?.Root.Find("ingress").Text() == "block",
-            ExtensionServices = [.. FindKind(documents, "ExtensionServiceConfig").Select(document => document.Name).OfType<string>()],
+            ExtensionServices =
+            [
+                .. FindKind(documents, "ExtensionServiceConfig")
+                    .Where(document => FilterSettings.ReadMode([document]) != FilterMode.Off)
+                    .Select(document => document.Name)
+                    .OfType<string>(),
+            ],
         };
     }
 

@@ -86,6 +86,7 @@ internal static partial class SettingRisks
     private static bool Takes(PlannedChange change) =>
         change switch
         {
+            { Shown.Document: Filter, Before: { } before } when OfModeOff().IsMatch(before.Reveal()) => false,
             { After: null } => true,
             { Shown.Document: Filter } => Narrows(change),
             _ => FindDefault(change) is { } usual && IsLowered(change.Before?.Reveal() ?? usual, change.After.Reveal()),
@@ -128,6 +129,10 @@ internal static partial class SettingRisks
         RegexOptions.IgnorePatternWhitespace
     )]
     private static partial Regex Data();
+
+    /// <summary>The values of the filter's mode off, which protect nothing: the mode, and the loopback as its only interface.</summary>
+    [GeneratedRegex(@"^(off|lo|\W+name\W+lo\W+slot\W+off\W+)$")]
+    private static partial Regex OfModeOff();
 
     /// <summary>Beyond <see cref="NetworkChanges"/>. Policies find a validator's node by its label.</summary>
     [GeneratedRegex(

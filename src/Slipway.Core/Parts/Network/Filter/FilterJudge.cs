@@ -95,6 +95,36 @@ public static class FilterJudge
             : null;
     }
 
+    /// <summary>Says why the agent does not work by its file, in this mode; null when it does.</summary>
+    /// <param name="mode">Null for any.</param>
+    internal static string? FindOtherSettings(FilterStatus status, FilterMode? mode) =>
+        status switch
+        {
+            { Config.HasFile: false } => "the agent started without a configuration",
+            { Config.Findings: [var finding, ..] } => $"the agent rejected its configuration: {finding}",
+            _ when mode == FilterMode.Off => FindActivity(status),
+            _ when mode is { } wanted && status.Mode != wanted => DescribeMode(status, wanted),
+            _ => null,
+        };
+
+    /// <summary>Says why a filter is not off; null when it drops nothing and holds no slot.</summary>
+    internal static string? FindActivity(FilterStatus status) =>
+        status switch
+        {
+            { Mode: not FilterMode.Off } => DescribeMode(status, FilterMode.Off),
+            _ when status.Interfaces?.FirstOrDefault(link => link.Attach != "none") is { } link => $"the filter is attached to {link.Name}",
+            // An agent also reports mode off when the kernel refused its change, and the former filter still runs.
+            { Problems: [var problem, ..] } => problem,
+            _ => null,
+        };
+
+    internal static string SuggestRestart(NodeSpec node) =>
+        $"'slipway logs {FilterExtension.Service} -n {node.Name}' shows why; "
+        + $"'slipway service {node.Name} --restart {FilterExtension.Service}' restarts the agent";
+
+    private static string DescribeMode(FilterStatus status, FilterMode wanted) =>
+        $"the agent's mode is {status.Mode.ToString().ToLowerInvariant()}, not {wanted.ToString().ToLowerInvariant()}";
+
     /// <summary>Problems that a running agent reports.</summary>
     /// <param name="node">Whose NICs are to be guarded.</param>
     /// <param name="mode">Null for any.</param>
@@ -111,20 +141,11 @@ public static class FilterJudge
             problems.Add($"the running agent has version {status.Version}, but the image has {extension.Version}");
         }
 
-        if (status.Config is { Missing: true })
-        {
-            problems.Add("the agent has no configuration and uses its defaults");
-        }
-
         // In front of the mode: they may say why it is another one.
         problems.AddRange(status.Problems ?? []);
-        if (status.Config!.Findings is [var finding, ..])
+        if (FindOtherSettings(status, mode) is { } other)
         {
-            problems.Add($"the agent rejected its configuration: {finding}");
-        }
-        else if (mode is { } wanted && status.Mode != wanted)
-        {
-            problems.Add($"the agent's mode is {status.Mode.ToString().ToLowerInvariant()}, not {wanted.ToString().ToLowerInvariant()}");
+            problems.Add(other);
         }
 
         problems.AddRange(

@@ -1,8 +1,10 @@
 using System.ComponentModel;
 using System.Text.RegularExpressions;
+using Slipway.Core.Layouts;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
+using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
@@ -17,7 +19,10 @@ public static partial class FilterSettings
     /// <summary>As a plan names it.</summary>
     public const string Document = $"ExtensionServiceConfig/{FilterExtension.Name}";
 
-    public static bool AreIn(Sensitive config) => Parse(config).Exists(document => document.Label == Document);
+    /// <summary>The summary of the action, or of the step, for an agent that <see cref="NeedRestart"/> finds.</summary>
+    internal const string Restart = "restart the filter's agent, which started without its settings";
+
+    public static bool AreIn(Sensitive config) => MayBeIn(config) && Parse(config).Exists(document => document.Label == Document);
 
     /// <summary>
     /// The live config with the filter's settings of the desired one, and nothing else changed; null where one of them has none.
@@ -35,14 +40,78 @@ public static partial class FilterSettings
         return new Sensitive(MachineConfigText.Write(documents));
     }
 
-    /// <summary>The live config with a filter that observes where it enforced, and nothing else changed; null when it has none.</summary>
+    /// <summary>The live config with a filter that observes, and nothing else changed; null when it has none, or that is off.</summary>
     internal static Sensitive? Observing(Sensitive live)
     {
         var documents = Parse(live);
-        var enforcing = FindEnforcing(documents);
-        enforcing.ForEach(file => file.Value = Quarantine().Replace(Enforce().Replace(file.Value!, "observe"), ""));
-        return documents.Exists(document => document.Label == Document) ? new Sensitive(MachineConfigText.Write(documents)) : null;
+        if (FindFile(documents) is not { } file || ReadMode(documents) == FilterMode.Off)
+        {
+            return null;
+        }
+
+        file.Value = Quarantine().Replace(Mode().Replace(file.Value!, "observe"), "");
+        return new Sensitive(MachineConfigText.Write(documents));
     }
+
+    /// <summary>The config with the settings of mode off, in the place of any others.</summary>
+    internal static Sensitive SwitchOff(Sensitive config, NodeSpec node)
+    {
+        var off = Parse(
+            new Sensitive(
+                $"""
+                apiVersion: v1alpha1
+                kind: ExtensionServiceConfig
+                name: {FilterExtension.Name}
+                configFiles:
+                  - mountPath: {FilterExtension.ConfigFile}
+                    content: |
+                      {AgentConfigJson.RenderOff(node).TrimEnd().ReplaceLineEndings("\n      ")}
+
+                """
+            )
+        );
+        return Replace(config, off);
+    }
+
+    /// <summary>The config without the filter's settings.</summary>
+    internal static Sensitive Remove(Sensitive config) => Replace(config, []);
+
+    /// <summary>
+    /// The config that a node gets for a wanted one. The filter's settings are never removed, but switched off: without them, agents up
+    /// to 0.3.1 go on with their last ones. For the same reason an agent that drops without any settings gets those of mode off.
+    /// </summary>
+    internal static Sensitive Complete(Sensitive wanted, NodeSpec node, NodeObservation seen) =>
+        !AreIn(wanted) && seen.Config is { } live && (AreIn(live) || seen.FilterAgent is { MayDrop: true })
+            ? SwitchOff(wanted, node)
+            : wanted;
+
+    /// <summary>True when the node's agent cannot see the settings of this config before it restarts.</summary>
+    internal static bool NeedRestart(Sensitive config, NodeObservation seen) =>
+        seen.FilterAgent is { HasFile: false } && ReadMode(config) is not null;
+
+    internal static bool AreChangedBy(IEnumerable<ConfigChange> changes) => changes.Any(change => change.Document == Document);
+
+    /// <summary>Null for a config without the agent's file.</summary>
+    internal static FilterMode? ReadMode(Sensitive config) => MayBeIn(config) ? ReadMode(Parse(config)) : null;
+
+    /// <inheritdoc cref="ReadMode(Sensitive)"/>
+    internal static FilterMode? ReadMode(IEnumerable<ConfigDocument> documents)
+    {
+        if (FindFile(documents)?.Value is not { } file)
+        {
+            return null;
+        }
+
+        // The agent observes when its file names no mode.
+        return Enum.TryParse<FilterMode>(Mode().Match(file).Value, ignoreCase: true, out var mode) ? mode : FilterMode.Observe;
+    }
+
+    internal static YamlScalarNode? FindFile(IEnumerable<ConfigDocument> documents) =>
+        documents
+            .Where(document => document.Label == Document)
+            .SelectMany(document => document.Root.Find("configFiles").Maps())
+            .LastOrDefault(file => file.Find("mountPath").Text() == FilterExtension.ConfigFile)
+            ?.Find("content") as YamlScalarNode;
 
     /// <summary>One line among many in a plan, and the one that undoes 'slipway xdp mode observe'.</summary>
     internal static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed)
@@ -51,10 +120,8 @@ public static partial class FilterSettings
             .NodesInScope.Where(node =>
                 ValidatorNodes.Contains(node)
                 && observed.Nodes.GetValueOrDefault(node.Name)?.Config is { } live
-                // Spares the daemon parsing every config at every check.
-                && desired.Configs[node.Name].Reveal().Contains(FilterExtension.Name, StringComparison.Ordinal)
-                && FindEnforcing(Parse(desired.Configs[node.Name])).Count > 0
-                && FindEnforcing(Parse(live)).Count == 0
+                && Rank(desired.Configs[node.Name]) > 0
+                && Rank(live) == 0
             )
             .Select(node => node.Name)
             .ToList();
@@ -63,32 +130,31 @@ public static partial class FilterSettings
             return [];
         }
 
-        var mode = Enforce().Match(FindEnforcing(Parse(desired.Configs[nodes[0]]))[0].Value!).Value;
+        var mode = $"{ReadMode(desired.Configs[nodes[0]])}".ToLowerInvariant();
         var when = mode == "guard" ? " whenever the node is overloaded" : "";
         return [$"the filter on {ShortList.Names(nodes, 4)} begins to drop packets{when} (mode: {mode})"];
     }
 
     /// <summary>True from no filter or observe to guard or enforce, and from guard to enforce.</summary>
-    internal static bool DropsMore(Sensitive wanted, Sensitive live)
-    {
-        return Rank(wanted) > Rank(live);
+    internal static bool DropsMore(Sensitive wanted, Sensitive live) => Rank(wanted) > Rank(live);
 
-        static int Rank(Sensitive config) =>
-            FindEnforcing(Parse(config)) is [var file, ..] ? (Enforce().Match(file.Value!).Value == "guard" ? 1 : 2) : 0;
-    }
+    private static Sensitive Replace(Sensitive config, List<ConfigDocument> settings) =>
+        new(MachineConfigText.Write([.. Parse(config).Where(document => document.Label != Document), .. settings]));
 
-    /// <summary>The contents of the agent's files that set the mode to enforce or guard.</summary>
-    private static List<YamlScalarNode> FindEnforcing(List<ConfigDocument> documents) =>
-        [
-            .. documents
-                .Where(document => document.Label == Document)
-                .SelectMany(document => document.Root.AllNodes.OfType<YamlScalarNode>())
-                .Where(file => Enforce().IsMatch(file.Value ?? "")),
-        ];
+    private static int Rank(Sensitive config) =>
+        ReadMode(config) switch
+        {
+            FilterMode.Enforce => 2,
+            FilterMode.Guard => 1,
+            _ => 0,
+        };
+
+    /// <summary>Spares the daemon parsing every config at every check.</summary>
+    private static bool MayBeIn(Sensitive config) => config.Reveal().Contains(FilterExtension.Name, StringComparison.Ordinal);
 
     // In the text, so that the file is byte for byte what the spec renders with the new mode.
-    [GeneratedRegex("""(?<="mode"\s*:\s*")(?:enforce|guard)(?=")""")]
-    private static partial Regex Enforce();
+    [GeneratedRegex("""(?<="mode"\s*:\s*")[a-z]+(?=")""")]
+    private static partial Regex Mode();
 
     // A filter that observes has none. Left in, it would make an older agent refuse the emergency switch.
     [GeneratedRegex(""",\s*"quarantine"\s*:\s*\{[^{}]*"packetsPerSecond"[^{}]*\}""")]

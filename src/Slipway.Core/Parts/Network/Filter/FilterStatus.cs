@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Filter;
@@ -26,6 +27,9 @@ public sealed record FilterStatus
     }
 
     public DateTimeOffset WrittenAt { get; init; }
+
+    [JsonInclude]
+    internal DateTimeOffset StartedAt { get; init; }
 
     public int EverySeconds { get; init; }
 
@@ -61,14 +65,27 @@ public sealed record FilterStatus
         AnswerJson.Read(text, FilterStatusJson.Default.FilterStatus) is { Schema: KnownSchema, Config: not null } status ? status : null;
 
     /// <summary>NICs of the spec that the agent does not guard, and gives no reason for.</summary>
-    public IReadOnlyList<string> FindUnguarded(NodeSpec node) =>
-        [.. (node.Interface?.Nics ?? []).Except(Guarded.Select(link => link.Name), StringComparer.Ordinal)];
+    public IReadOnlyList<string> FindUnguarded(NodeSpec node)
+    {
+        List<string> named = [.. (node.Interface?.Nics ?? []).Except(Guarded.Select(link => link.Name), StringComparer.Ordinal)];
+        return named.Count == 0 && Guarded.Count < node.Interface?.Bond?.Members.Count ? [$"every member of {node.Interface.Name}"] : named;
+    }
+
+    internal FilterAgentObservation Summarize() => new(Config!.LoadedAt, Config.HasFile, Mode is FilterMode.Guard or FilterMode.Enforce);
 }
 
-/// <param name="Missing">True when there is no file and the agent goes by its defaults.</param>
+/// <param name="Missing">True when there is no file.</param>
 /// <param name="Findings">Errors in the current file; the last good one is in force then.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FilterConfigStatus(bool Missing, IReadOnlyList<string>? Findings);
+public sealed record FilterConfigStatus(bool Missing, IReadOnlyList<string>? Findings)
+{
+    [JsonInclude]
+    internal DateTimeOffset LoadedAt { get; init; }
+
+    /// <summary>Agents up to 0.3.1 take the empty mount point of a removed document for a bad file.</summary>
+    internal bool HasFile =>
+        !Missing && Findings?.Any(finding => finding?.Contains("the file is empty", StringComparison.Ordinal) == true) != true;
+}
 
 /// <param name="AgeSeconds">Age of the stake table; null before the first good answer.</param>
 /// <param name="HasNode">An address of the node itself is in the table; only then do strangers have default limits.</param>
@@ -85,6 +102,10 @@ public sealed record FilterObservation(double Seconds)
 {
     [JsonInclude]
     internal NodeLosses? Lost { get; init; }
+
+    /// <summary>The growth of the counters in that time.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<FilterCounter>? Counters { get; init; }
 }
 
 /// <summary>The node lost these packets outside the filter: at the validator's sockets, in CPUs' backlogs and in NICs' rings.</summary>

@@ -33,6 +33,7 @@ container:
       options: [rbind, ro]
     # There is no mount for the configuration: Talos itself binds /usr/local/etc/slipway/xdp.json here, read-only, when
     # the machine config has an ExtensionServiceConfig named slipway-xdp, and restarts the service when it changes.
+    # For a new document it does not, so Slipway does.
   security:
     # Receive and transmit steering (RPS, XPS) and threaded NAPI are set below /sys/class/net.
     writeableSysfs: true
@@ -44,7 +45,7 @@ depends:
   # the wrong file system or end the start. cri is the first service behind /var. It comes before the kubelet.
   - service: cri
   # Never `configuration: true`: Talos ends a boot that waits 70 minutes for a service with a reboot, and then again.
-  # Without a configuration the agent observes with its defaults and drops nothing.
+  # Without a configuration the filter is off.
 
 # The agent never ends by itself. If it is killed, the filter stays on the NIC by its pin until the agent is back.
 restart: always

@@ -1,6 +1,8 @@
 using Slipway.Core.ControlPlane;
 using Slipway.Core.ControlPlane.Effects;
 using Slipway.Core.Etcd;
+using Slipway.Core.Filter;
+using Slipway.Core.Filter.Effects;
 using Slipway.Core.Guard.Effects;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
@@ -22,6 +24,7 @@ internal sealed class NodeConfigurer(
     ConfigSender sender,
     NetworkTrialRunner trials,
     ControlPlanePods pods,
+    FilterDelivery filter,
     DownRequest request,
     NodeWaiter waiter,
     InstallWatch installs,
@@ -42,6 +45,7 @@ internal sealed class NodeConfigurer(
             ConfigSender.For(run),
             NetworkTrialRunner.For(run),
             ControlPlanePods.For(run),
+            FilterDelivery.For(run),
             DownRequest.For(run),
             NodeWaiter.For(run),
             run.Installs,
@@ -65,7 +69,14 @@ internal sealed class NodeConfigurer(
         CancellationToken cancellationToken
     )
     {
-        Record(node, before);
+        var wanted = FilterSettings.Complete(desired.Configs[node.Name], node, before);
+        Record(node, before, wanted);
+        if (action.Kind == ActionKind.Execute)
+        {
+            // The node has its config already, and only the filter's agent lacks it.
+            return new NodeChange { Act = token => filter.AwaitAsync(node, before, wanted, token), Expected = Running };
+        }
+
         var isControlPlane = node.Role == NodeRole.ControlPlane && before.Mode == NodeMode.Configured;
         var podsBefore = isControlPlane ? await pods.BeginAsync(node, cancellationToken) : [];
         if (before.Mode == NodeMode.Maintenance)
@@ -80,14 +91,26 @@ internal sealed class NodeConfigurer(
             Prepare = async token =>
             {
                 log.Report(node, "sending the machine config");
-                await (trial is null ? Task.CompletedTask : ChangeNetworkAsync(node, before, trial, token));
+                await (trial is null ? Task.CompletedTask : ChangeNetworkAsync(node, before, wanted, trial, token));
 
                 // Talos does not drain a node for a changed config.
                 return Takedown.Drain;
             },
             Act = token => SendAsync(trial is null ? ApplyMode.Auto : ApplyMode.NoReboot, token),
             Expected = Running,
-            AwaitServing = isControlPlane ? token => AwaitControlPlaneAsync(node, before, podsBefore, token) : null,
+            AwaitServing = async token =>
+            {
+                await (isControlPlane ? AwaitControlPlaneAsync(node, before, podsBefore, token) : Task.CompletedTask);
+
+                // After a reboot the agent starts with its file, and its trouble must not keep a validator's node cordoned.
+                if (
+                    action.Cost == ActionCost.Live
+                    && (FilterSettings.AreChangedBy(action.Changes) || FilterSettings.NeedRestart(wanted, before))
+                )
+                {
+                    await filter.AwaitAsync(node, before, wanted, token);
+                }
+            },
         };
         return action.Cost != ActionCost.Reboot
             ? change
@@ -112,7 +135,7 @@ internal sealed class NodeConfigurer(
 
         async Task SendAsync(ApplyMode mode, CancellationToken token)
         {
-            var outcome = await sender.SendAsync(node, desired.Configs[node.Name], before.Mode, mode, token);
+            var outcome = await sender.SendAsync(node, wanted, before.Mode, mode, token);
             foreach (var warning in outcome?.Warnings ?? [])
             {
                 log.Notice($"{node.Name}: {warning}", warning: true);
@@ -144,10 +167,14 @@ internal sealed class NodeConfigurer(
     }
 
     /// <summary>Tries the new network and, where the rest needs a reboot, keeps it before that.</summary>
-    private async Task ChangeNetworkAsync(NodeSpec node, NodeObservation before, NetworkTrial trial, CancellationToken cancellationToken)
+    private async Task ChangeNetworkAsync(
+        NodeSpec node,
+        NodeObservation before,
+        Sensitive wanted,
+        NetworkTrial trial,
+        CancellationToken cancellationToken
+    )
     {
-        var wanted = desired.Configs[node.Name];
-
         // The node may have been upgraded since the plan was made, but not since it was observed.
         var first =
             trial.AheadOfReboot && ConfigPlanner.Start(before, wanted) is { } live
@@ -172,11 +199,11 @@ internal sealed class NodeConfigurer(
         );
 
     /// <summary>Keeps what a node had and gets, for whoever wonders later. The secrets have one home, and it is not here.</summary>
-    private void Record(NodeSpec node, NodeObservation before)
+    private void Record(NodeSpec node, NodeObservation before, Sensitive wanted)
     {
         FormerFiles.KeepConfig(effects, before);
         Keep($"{node.Name}.before.yaml", before.Config);
-        Keep($"{node.Name}.after.yaml", desired.Configs[node.Name]);
+        Keep($"{node.Name}.after.yaml", wanted);
         if (before.Mode != NodeMode.Maintenance)
         {
             return;

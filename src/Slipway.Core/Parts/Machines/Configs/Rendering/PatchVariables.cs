@@ -37,8 +37,8 @@ internal static class PatchVariables
             ["channels"] = Set(nic is { Queues: not null }),
             ["features"] = Set(nic is { Features.Count: > 0 }),
             ["jit"] = Set(profile?.BpfJitHarden is not null),
-            ["agent"] = AgentConfigJson.IsWanted(request.Spec, request.Node) ? "on" : "off",
-            ["stake"] = request.StakeList is null ? "asked" : "listed",
+            ["agent"] = AgentConfigJson.IsRendered(request.Spec, request.Node) ? "on" : "off",
+            ["stake"] = request.StakeList is null || request.Spec.Xdp.Mode == FilterMode.Off ? "asked" : "listed",
         };
     }
 
@@ -99,9 +99,13 @@ internal static class PatchVariables
             values["jit-harden"] = Tree.Text(Number(level)!.Value!);
         }
 
-        if (AgentConfigJson.IsWanted(request.Spec, request.Node))
+        if (AgentConfigJson.IsRendered(request.Spec, request.Node))
         {
-            values["agent-config"] = Tree.Block(AgentConfigJson.Render(request.Spec, request.Node));
+            values["agent-config"] = Tree.Block(
+                request.Spec.Xdp.Mode == FilterMode.Off
+                    ? AgentConfigJson.RenderOff(request.Node)
+                    : AgentConfigJson.Render(request.Spec, request.Node)
+            );
             if (request.StakeList is { } list)
             {
                 values["stake-list"] = Tree.Block(list);

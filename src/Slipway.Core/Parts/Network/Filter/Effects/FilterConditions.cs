@@ -89,7 +89,10 @@ internal sealed class FilterConditions(ITalosFleet fleet, DesiredState desired, 
                     now ?? clock.Time.GetUtcNow()
                 )
                     is [var first, ..]
-                ? Verdict.Waiting($"{node.Name}: {first}", node.Name)
+                ? Verdict.Waiting($"{node.Name}: {first}", node.Name) with
+                {
+                    Fix = FilterJudge.SuggestRestart(node),
+                }
                 : Verdict.Met;
         }
         catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)

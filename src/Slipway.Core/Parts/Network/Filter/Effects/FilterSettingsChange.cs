@@ -36,15 +36,20 @@ public sealed class FilterSettingsChange
     {
         var configs = run.Desired.Configs;
         var guarded = run.Desired.Spec.Nodes.Where(node => FilterSettings.AreIn(configs[node.Name])).ToList();
-        var change = await PrepareAsync(run, guarded, (node, live) => FilterSettings.PutInto(live, configs[node.Name]), cancellationToken);
+        var change = await PrepareAsync(
+            run,
+            guarded,
+            (node, seen) => FilterSettings.PutInto(seen.Config!, configs[node.Name]),
+            cancellationToken
+        );
         return change._nodes.Count == 0 ? null : change;
     }
 
-    /// <param name="change">Makes a node's new config from its live one; null when that has no filter.</param>
+    /// <param name="change">Makes the new config of a node whose live one was read; null when it has no filter.</param>
     internal static async Task<FilterSettingsChange> PrepareAsync(
         RunContext run,
         IReadOnlyList<NodeSpec> guarded,
-        Func<NodeSpec, Sensitive, Sensitive?> change,
+        Func<NodeSpec, NodeObservation, Sensitive?> change,
         CancellationToken cancellationToken
     )
     {
@@ -62,7 +67,7 @@ public sealed class FilterSettingsChange
                 unknown.Add(new UnknownPart(node.Name, seen.Failure?.Message ?? "cannot read the filter settings from its machine config"));
             }
 
-            if (seen.Config is not { } live || change(node, live) is not { } config)
+            if (seen.Config is not { } live || change(node, seen) is not { } config)
             {
                 continue;
             }
@@ -72,12 +77,16 @@ public sealed class FilterSettingsChange
             {
                 actions.Add(Action(node, changes));
             }
+            else if (FilterSettings.NeedRestart(config, seen))
+            {
+                actions.Add(Action(node, []) with { Kind = ActionKind.Execute, Summary = FilterSettings.Restart });
+            }
         }
 
         return new FilterSettingsChange(new Plan(actions, []) { Unknown = unknown }, nodes);
     }
 
-    /// <summary>Sends them to all nodes at once: one that fails keeps none from the others.</summary>
+    /// <summary>Sends them to all nodes at once, and waits for their agents. A node that fails keeps none from the others.</summary>
     /// <returns>The errors, by node.</returns>
     public Task<IReadOnlyDictionary<string, string>> SendAsync(RunContext run, CancellationToken cancellationToken) =>
         FilterSettingsSender.For(run).SendAsync(Plan, _nodes, cancellationToken);

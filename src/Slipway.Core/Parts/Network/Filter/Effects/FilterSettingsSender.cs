@@ -6,14 +6,23 @@ using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
+using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 
 namespace Slipway.Core.Filter.Effects;
 
-/// <summary>Applies the configs of a <see cref="FilterSettingsChange"/>, and records them in the journal.</summary>
-internal sealed class FilterSettingsSender(ITalosFleet fleet, DesiredState desired, EffectRecorder effects, RunLog log, RunClock clock)
+/// <summary>Applies the configs of a <see cref="FilterSettingsChange"/>, records them, and waits for the agents.</summary>
+internal sealed class FilterSettingsSender(
+    ITalosFleet fleet,
+    FilterDelivery delivery,
+    DesiredState desired,
+    EffectRecorder effects,
+    RunLog log,
+    RunClock clock
+)
 {
-    public static FilterSettingsSender For(RunContext run) => new(run.Ports.Fleet, run.Wanted, run.Effects, run.Log, run.Clock);
+    public static FilterSettingsSender For(RunContext run) =>
+        new(run.Ports.Fleet, FilterDelivery.For(run), run.Wanted, run.Effects, run.Log, run.Clock);
 
     public async Task<IReadOnlyDictionary<string, string>> SendAsync(
         Plan plan,
@@ -22,22 +31,34 @@ internal sealed class FilterSettingsSender(ITalosFleet fleet, DesiredState desir
     )
     {
         var (started, problems) = (clock.Now, new ConcurrentDictionary<string, string>(StringComparer.Ordinal));
-        await Parallel.ForEachAsync(plan.Actions, clock.Parallel(cancellationToken), async (action, _) =>
+        await ForEachAsync(plan.Actions.Where(action => action.Kind == ActionKind.Update).Select(action => action.Target), (node, _) =>
         {
-            try
-            {
-                var node = desired.Spec.Nodes.First(node => node.Name == action.Target);
-                var (before, config) = nodes[node.Name];
-                FormerFiles.KeepConfig(effects, before);
-                var request = new ApplyRequest(config, ApplyMode.NoReboot, Maintenance: false);
-                await effects.EffectAsync(action, () => fleet.Node(node).ApplyConfigurationAsync(request, CancellationToken.None));
-            }
-            catch (SlipwayException error)
-            {
-                problems[action.Target] = error.Message;
-            }
+            var (before, config) = nodes[node.Name];
+            FormerFiles.KeepConfig(effects, before);
+            var request = new ApplyRequest(config, ApplyMode.NoReboot, Maintenance: false);
+            return effects.EffectAsync(plan.Actions.First(action => action.Target == node.Name), () =>
+                fleet.Node(node).ApplyConfigurationAsync(request, CancellationToken.None)
+            );
         });
+
+        // Also the nodes that had these settings already: their agents may not work by them.
+        await ForEachAsync([.. nodes.Keys.Except(problems.Keys)], (node, token) =>
+            delivery.AwaitAsync(node, nodes[node.Name].Before, nodes[node.Name].Config, token)
+        );
         log.Report(new RunFinished(problems.IsEmpty, effects.Done.Count, started.Age) { Time = clock.Time.GetUtcNow() });
         return problems;
+
+        Task ForEachAsync(IEnumerable<string> names, Func<NodeSpec, CancellationToken, Task> act) =>
+            Parallel.ForEachAsync(names, clock.Parallel(cancellationToken), async (name, token) =>
+            {
+                try
+                {
+                    await act(desired.Spec.Nodes.First(node => node.Name == name), token);
+                }
+                catch (SlipwayException error)
+                {
+                    problems[name] = string.Join("; ", new[] { error.Message, error.Found, error.Hint }.OfType<string>());
+                }
+            });
     }
 }
