@@ -56,6 +56,9 @@ public sealed class RehearsalHost : IAsyncDisposable
                     identities
                 )
             )
+            {
+                ForwardsDns = node => FindMachine(node)?.Active?.ForwardsDnsToHost == true,
+            }
         );
         Endpoint = options.Site?.Endpoint ?? new Uri($"https://{block.VirtualAddress}:6443");
         _faults = new FaultsState(options.Faults);

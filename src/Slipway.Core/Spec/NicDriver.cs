@@ -122,9 +122,6 @@ internal sealed record NicDriver(string Name)
     /// <summary>Returns null for a driver of which nothing is known.</summary>
     public static NicDriver? Find(string? name) => Array.Find(s_all, driver => driver.Name == name);
 
-    /// <summary>False for a driver of which nothing is known.</summary>
-    public static bool LacksXdp(string? name) => Find(name) is { Xdp: null };
-
     /// <summary>Names the drivers that cannot run XDP while an offload is on.</summary>
     public static IReadOnlyList<string> ListExcluding(string offload) =>
         [.. s_all.Where(driver => driver.ExcludedOffloads.Contains(offload)).Select(driver => driver.Name)];

@@ -48,6 +48,9 @@ internal sealed class NodeConfig
 
     public bool IsControlPlane => MachineType == "controlplane";
 
+    internal bool ForwardsDnsToHost =>
+        (Document("ResolverConfig").At("hostDNS") ?? _main.At("machine", "features", "hostDNS")).FlagAt("forwardKubeDNSToHost");
+
     public string? MachineToken => _main.TextAt("machine", "token");
 
     public string? ClusterToken => _main.TextAt("cluster", "token");

@@ -89,9 +89,9 @@ internal static class FilterFiles
 
             var slot = (string?)entry?["slot"] ?? "own";
             var (attach, owner, why) = Attachment(slot, node.Has(Misconfiguration.XdpSlotTaken) ? "another program" : "");
-            if ((node.IsNicInSafeMode || link.Driver == "bnx2x") && attach == "driver-frags")
+            if (attach == "driver-frags" && node.FindXdpRefusal(link) is { } refusal)
             {
-                (attach, owner, why) = ("tcx", "", "the driver refuses XDP");
+                (attach, owner, why) = ("tcx", "", refusal);
             }
 
             yield return new JsonObject

@@ -20,7 +20,7 @@ public sealed class VerifyFaultsTests
     private static readonly (string Fault, string Node, string[] Criteria)[] s_faults =
     [
         ("policies-late", "w1", ["policies.in-force", "policies.blocking"]),
-        ("policies-in-audit", "w2", ["policies.in-force", "policies.blocking"]),
+        ("policies-in-audit", "w2", ["policies.in-force", "policies.blocking", "policies.rpc"]),
         ("no-fair-queue", "w3", ["performance.bandwidth-manager"]),
         ("xdp-slot-taken", "w4", ["xdp.attached"]),
         ("kube-proxy-rules", "w5", ["cilium.iptables"]),

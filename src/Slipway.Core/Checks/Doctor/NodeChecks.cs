@@ -17,7 +17,7 @@ public static class NodeChecks
         .. SriovChecks.All,
         .. ImageChecks.All,
         DriverChecks.Xdp,
-        .. FilterChecks.All.Where(check => check.Id != DriverChecks.Xdp.Id),
+        .. FilterChecks.All,
         .. KubernetesChecks.All,
         NetworkChecks.Firewall,
     ];

@@ -1,4 +1,5 @@
 using Slipway.Core.Configs.Generation;
+using Slipway.Core.Doctor;
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 using Slipway.Core.Layouts;
@@ -12,9 +13,6 @@ namespace Slipway.Core.Spec.Rules;
 /// <summary>Rules about the XDP filter.</summary>
 internal static class FilterRules
 {
-    /// <summary>Single-buffer XDP fits a page; the strictest common driver ends at some 3,000 bytes.</summary>
-    private const int SingleBufferMtu = 3000;
-
     /// <summary>CONFIG_HZ of Talos' kernel.</summary>
     private const int Ticks = 250;
 
@@ -52,7 +50,7 @@ internal static class FilterRules
 
         var mtu = root.Find("network") is { } network && network.Find("mtu") is { } value ? value.IntegerOf() : 9000;
         var cilium = root.TextOf("cilium", "version") is { } version ? ReleaseVersion.Parse(version) : CiliumSpec.DefaultVersion;
-        if (acceleration?.Text == "native" && mtu > SingleBufferMtu && cilium < LoadsWithFragments)
+        if (acceleration?.Text == "native" && mtu > NicDriver.SafeMtuWithoutFragments && cilium < LoadsWithFragments)
         {
             findings.Warning(
                 acceleration,

@@ -1,14 +1,12 @@
-using System.Globalization;
 using Slipway.Core.Filter;
 using Slipway.Core.Installers;
-using Slipway.Core.Observing;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using static Slipway.Core.Running.Verdict;
 
 namespace Slipway.Core.Doctor.Checks;
 
-/// <summary>Checks of the XDP filter and of the drivers that it runs in.</summary>
+/// <summary>Checks of the XDP filter.</summary>
 internal static class FilterChecks
 {
     private const string Rebuild = $"run '{InstallerTag.Command}', then 'slipway up'";
@@ -16,59 +14,12 @@ internal static class FilterChecks
     public static IReadOnlyList<Check> All { get; } =
     [
         new(
-            "link.xdp",
-            "without native XDP at this MTU the filter falls back to tc, which needs several times more CPU per packet",
-            JudgeLinkXdp,
-            CheckStages.BlankMachine | CheckStages.Running,
-            endsRun: false
-        ),
-        new(
             "xdp.extension",
             "the extension is part of the installed image; without it no packets are filtered",
             JudgeExtension,
             files: subject => subject.WantsFilter || subject.Seen.HasFilterExtension ? [FilterExtension.StatusFile] : []
         ),
     ];
-
-    /// <summary>The driver runs XDP in native mode at the wanted MTU.</summary>
-    private static IEnumerable<Verdict> JudgeLinkXdp(NodeSubject subject) =>
-        subject.WantsXdp ? subject.PerNic(JudgeDriver) : [NotApplicable("XDP is not used on this node")];
-
-    private static Verdict JudgeDriver(NodeSubject subject, LinkObservation nic)
-    {
-        var mtu = Math.Max(nic.Mtu, subject.WantedMtu ?? nic.Mtu);
-        var expected = string.Create(CultureInfo.InvariantCulture, $"native XDP at MTU {mtu}");
-        // The run would install the machine, and fail at its end because the filter is not where the spec wants it.
-        var wouldFail = subject is { GetsInstalled: true, WantsFilter: true } && XdpSlots.Choose(subject.Node) == XdpSlots.Own;
-        if (XdpDriver.Find(nic.Driver ?? "") is not { } driver)
-        {
-            const string fix = "use a NIC with the driver mlx5, ice or bnxt, or accept tc with 'xdpSlot: tcx' in the node's profile";
-            return wouldFail && NicDriver.LacksXdp(nic.Driver)
-                ? Fail(expected, $"driver {nic.Driver} without native XDP", fix, nic.Name)
-                : Warn(expected, $"driver {nic.Driver ?? "unknown"} without known native XDP support", fix, nic.Name);
-        }
-
-        if (ImageChecks.FindMissingFirmware(subject, nic) is [var firmware, ..])
-        {
-            return Warn(expected, $"{driver.Name} has no XDP without {firmware}", "add the extension: see link.firmware", nic.Name);
-        }
-
-        if (!driver.Takes(mtu))
-        {
-            var most = driver.MaxMtu > 0 ? driver.MaxMtu : 1500;
-            var found = $"{driver.Name} supports native XDP only up to MTU {most}";
-            var fix = $"lower the MTU to {most} or less, or accept tc with 'xdpSlot: tcx' in the node's profile";
-            // The filter has a way round; Cilium's agent and a validator with AF_XDP have none.
-            return subject.NeedsXdp || (wouldFail && driver.MaxMtu > 0 && !driver.Takes(subject.WantedMtu ?? nic.Mtu))
-                ? Fail(expected, found, fix, nic.Name)
-                : Warn(expected, found, fix, nic.Name);
-        }
-
-        var got = $"{driver.Name}, {(driver.Frags && mtu > driver.MaxMtu ? "in several pieces" : "in one piece")}";
-        return driver.Note is null
-            ? Pass(expected, got, nic.Name)
-            : Warn(expected, $"{got}; {driver.Note}", "test it on this NIC before relying on it", nic.Name);
-    }
 
     /// <summary>The system extension with the filter is in the image, and its service runs.</summary>
     private static IEnumerable<Verdict> JudgeExtension(NodeSubject subject)

@@ -100,9 +100,12 @@ public static class ConfigPlanner
     {
         var config = desired.Configs.GetValueOrDefault(node.Name);
         var volumes = node.Disks.Keys.Select(name => $"u-{name}").Union(ConfigVolume.OnDisks(config)).ToList();
-        var effect = InstallDisk.Find(node.Install, seen.Disks) is { IsSystemDisk: true }
-            ? "has Talos already, so no installer runs; it gets the config, and keeps its other partitions"
-            : "all data is overwritten";
+        var effect = InstallDisk.Find(node.Install, seen.Disks) switch
+        {
+            not { IsSystemDisk: true } => "all data is overwritten",
+            _ when MemoryBoot.FindSign(seen) is not null => "has Talos' partitions, but the machine has not booted from it",
+            _ => "has Talos already, so no installer runs; it gets the config, and keeps its other partitions",
+        };
         return new()
         {
             Target = node.Name,
