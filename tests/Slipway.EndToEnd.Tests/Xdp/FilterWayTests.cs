@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Slipway.Core.Filter;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.MachineConfig;
@@ -72,7 +73,9 @@ public sealed class FilterWayTests
         await ArriveAsync("Enforce", "up");
         var (boot, enforcing) = (node.BootId, new Sensitive(node.Active!.Text));
 
-        await ArriveAsync("Off", "xdp", "mode", "off");
+        var report = JsonNode.Parse(await ArriveAsync("Off", "xdp", "mode", "off", "-o", "json"))!;
+        Assert.Equal(("RunReport", "w1"), ($"{report["kind"]}", $"{report["done"]![0]!["target"]}"));
+        Assert.All(report["nodes"]!.AsArray(), row => Assert.NotNull(row!["talos"]));
         Assert.Equal(0, (await lab.PlanAsync()).ExitCode);
         await ArriveAsync("Enforce", "rollback");
         await ArriveAsync("Off", "up");
@@ -91,11 +94,12 @@ public sealed class FilterWayTests
         await ArriveAsync("Enforce", "xdp", "mode", "enforce");
         Assert.Equal(boot, node.BootId);
 
-        async Task ArriveAsync(string mode, params string[] command)
+        async Task<string> ArriveAsync(string mode, params string[] command)
         {
             var run = await lab.SlipwayAsync([.. command, "--yes"]);
             Assert.True(run.ExitCode == 0, run.Out + run.Error);
             Assert.Equal((mode, null, null), (node.FilterAgent!.Mode, node.FilterAgent.Finding, node.FilterAgent.EndedAt));
+            return run.Out;
         }
 
         async Task ApplyAsync(params Sensitive[] configs)

@@ -70,10 +70,21 @@ internal sealed class XdpModeCommand : OperationCommand
             return ExitCodes.Ok;
         }
 
-        var filters = await change.RunAsync(cancellationToken);
+        var (filters, report) = await change.SwitchAsync(cancellationToken);
         filters = filters with { Problems = [.. filters.Problems, .. unread.Select(error => $"a node was left out: {error}")] };
-        context.Output.Write("XdpMode", filters, console => Write(console, change.ModeName, filters));
+        // Scripts know a different document from each of the two modes.
+        if (mode == FilterMode.Off)
+        {
+            context.Output.Write("RunReport", report with { Warnings = filters.Problems }, WriteTable);
+        }
+        else
+        {
+            context.Output.Write("XdpMode", filters, WriteTable);
+        }
+
         return filters.Problems.Count == 0 ? ExitCodes.Ok : ExitCodes.Failure;
+
+        void WriteTable(IAnsiConsole console) => Write(console, change.ModeName, filters);
     }
 
     private static void Write(IAnsiConsole console, string mode, ObservingFilters filters)

@@ -3,6 +3,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Journal;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Policies;
 using Slipway.Core.Policies.Effects;
 using Slipway.Core.Running;
@@ -64,9 +65,10 @@ public sealed class ObserveSwitch
     private readonly SpecSource _source;
     private readonly FilterSettingsChange _change;
     private readonly FilterMode _mode;
+    private readonly IFacts _seen;
 
-    private ObserveSwitch(OperationRunner runner, SpecSource source, FilterSettingsChange change, FilterMode mode) =>
-        (_runner, _source, _change, _mode) = (runner, source, change, mode);
+    private ObserveSwitch(OperationRunner runner, SpecSource source, FilterSettingsChange change, FilterMode mode, IFacts seen) =>
+        (_runner, _source, _change, _mode, _seen) = (runner, source, change, mode, seen);
 
     internal string ModeName => _mode.ToString().ToLowerInvariant();
 
@@ -90,13 +92,14 @@ public sealed class ObserveSwitch
             .Select(node => node.Name)
             .ToHashSet();
         var nodes = runner.Desired.Spec.Nodes.Where(node => validators?.Contains(node.Name) != false).ToList();
+        var readOnly = runner.ReadOnlyContext();
         var change = await FilterSettingsChange.PrepareAsync(
-            runner.ReadOnlyContext(),
+            readOnly,
             nodes,
             (_, seen) => FilterSettings.Observing(seen.Config!),
             cancellationToken
         );
-        return new ObserveSwitch(runner, source, change, FilterMode.Observe);
+        return new ObserveSwitch(runner, source, change, FilterMode.Observe, readOnly.Facts);
     }
 
     /// <summary>Looks at all nodes, since an agent runs wherever the image has the extension.</summary>
@@ -106,20 +109,24 @@ public sealed class ObserveSwitch
         CancellationToken cancellationToken
     )
     {
+        var readOnly = runner.ReadOnlyContext();
         var change = await FilterSettingsChange.PrepareAsync(
-            runner.ReadOnlyContext(),
+            readOnly,
             runner.Desired.Spec.Nodes,
             (node, seen) =>
                 seen.HasFilterExtension || FilterSettings.AreIn(seen.Config!) ? FilterSettings.SwitchOff(seen.Config!, node) : null,
             cancellationToken
         );
-        return new ObserveSwitch(runner, source, change, FilterMode.Off);
+        return new ObserveSwitch(runner, source, change, FilterMode.Off, readOnly.Facts);
     }
 
     /// <summary>Asks for approval and changes the nodes. Afterwards it writes the mode to the spec, if it can.</summary>
-    public async Task<ObservingFilters> RunAsync(CancellationToken cancellationToken)
+    public async Task<ObservingFilters> RunAsync(CancellationToken cancellationToken) => (await SwitchAsync(cancellationToken)).Filters;
+
+    /// <inheritdoc cref="RunAsync"/>
+    internal async Task<(ObservingFilters Filters, RunReport Report)> SwitchAsync(CancellationToken cancellationToken)
     {
-        var problems = await _runner.RunUnlockedAsync(Proposal, run => _change.SendAsync(run, cancellationToken), cancellationToken);
+        var (problems, report) = await _runner.RunUnlockedAsync(Proposal, run => SendAsync(run, cancellationToken), cancellationToken);
         if (MayHaveFilters)
         {
             WriteSpec();
@@ -130,10 +137,19 @@ public sealed class ObserveSwitch
             _runner.Warn("another run is active and may restore the old mode; run this command again when that run has ended");
         }
 
-        return new ObservingFilters(
+        var filters = new ObservingFilters(
             [.. _change.Plan.Actions.Select(action => action.Target).Where(node => !problems.ContainsKey(node))],
             [.. _change.Plan.Unknown.Select(part => part.ToString()), .. problems.Select(problem => $"{problem.Key}: {problem.Value}")]
         );
+        return (filters, report);
+    }
+
+    private async Task<(IReadOnlyDictionary<string, string>, RunReport)> SendAsync(RunContext run, CancellationToken cancellationToken)
+    {
+        var (date, started) = (run.Clock.Time.GetUtcNow(), run.Clock.Now);
+        var problems = await _change.SendAsync(run, cancellationToken);
+        var report = new PhaseRunner(run, Proposal.Phases).Report(date, started.Age);
+        return (problems, report with { Nodes = [.. run.Wanted.Spec.Nodes.Select(node => PhaseRunner.Row(node, _seen.Nodes.GetValueOrDefault(node.Name)))] });
     }
 
     private void WriteSpec()
