@@ -71,7 +71,7 @@ internal static unsafe class Ethtool
         }
     }
 
-    /// <summary>Makes the driver replace all its receive buffers, by halving its rings and restoring them. Returns 0 or the errno.</summary>
+    /// <summary>Makes the driver replace its receive buffers, by halving and restoring its rings. Returns 0 or the errno.</summary>
     public static int TryRefillRings(string nic)
     {
         var rings = stackalloc uint[RingWords];

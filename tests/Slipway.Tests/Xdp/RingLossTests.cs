@@ -4,7 +4,7 @@ namespace Slipway.Tests.Xdp;
 
 public sealed class RingLossTests
 {
-    /// <summary>Each row has the counters of a driver after its rings lost 7 frames, and the kernel dropped 100 of unknown protocols.</summary>
+    /// <summary>In each row the rings lost 7 frames, and the kernel dropped 100 of unknown protocols.</summary>
     [Theory]
     [InlineData("mlx5_core", 7, 100, "rx_out_of_buffer", 7)]
     [InlineData("i40e", 7, 100, "rx_missed_errors", 7)]
