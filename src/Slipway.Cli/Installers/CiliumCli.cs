@@ -23,10 +23,14 @@ internal static partial class CiliumCli
     /// </summary>
     private static readonly string[] s_withoutHistory = ["--test", "!check-log-errors", "--test", "!no-unexpected-packet-drops"];
 
+    /// <summary>The other tests apply policies and expect drops, which audit mode does not make.</summary>
+    private static readonly string[] s_withoutPolicies = ["--test", "no-policies"];
+
     /// <summary>Runs the tests of connections, which takes minutes.</summary>
     /// <param name="line">Called for each line that the program prints.</param>
     public static async Task<Answer<SuiteResult>> TestConnectivityAsync(
         string kubeconfig,
+        bool isAudit,
         Func<string, string?> environment,
         Action<string> line,
         CancellationToken cancellationToken
@@ -43,6 +47,7 @@ internal static partial class CiliumCli
         }
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var filter = isAudit ? [.. s_withoutHistory, .. s_withoutPolicies] : s_withoutHistory;
         string? report = null;
         var output = new ProgramOutput(
             text =>
@@ -57,7 +62,7 @@ internal static partial class CiliumCli
         {
             var result = await CliWrap
                 .Cli.Wrap(program)
-                .WithArguments(["connectivity", "test", "--kubeconfig", kubeconfig, "--namespace-labels", Privileged, .. s_withoutHistory])
+                .WithArguments(["connectivity", "test", "--kubeconfig", kubeconfig, "--namespace-labels", Privileged, .. filter])
                 .WithStandardOutputPipe(output.Pipe)
                 .WithStandardErrorPipe(errors.Pipe)
                 .WithValidation(CommandResultValidation.None)

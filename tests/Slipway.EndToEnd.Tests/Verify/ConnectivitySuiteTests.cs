@@ -55,6 +55,8 @@ public sealed class ConnectivitySuiteTests(StandingCluster cluster)
         {
             var asked = await File.ReadAllTextAsync(folder.At("asked"), TestContext.Current.CancellationToken);
             Assert.Null(CheckedCommands.FindRefusal(["cilium", asked.TrimEnd()]));
+            // The cluster is in audit mode.
+            Assert.EndsWith("--test no-policies\n", asked, StringComparison.Ordinal);
             var labels = "pod-security.kubernetes.io/enforce=privileged";
             Assert.Contains($"--kubeconfig {cluster.Kubeconfig} --namespace-labels {labels}", asked, StringComparison.Ordinal);
         }

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Slipway.Core.Benchmarks;
 using Slipway.Core.Evidence;
 using Slipway.Core.Probes.Reports;
@@ -41,6 +42,17 @@ public sealed class UnseenTicksTests
         var probes = s_probes with { RpcServices = [new("main-rpc", ProvenCluster.Probe(answer), hasReadyPod)] };
 
         Assert.Equal(outcome, Evaluate("policies.rpc", s_well with { Probes = probes }).Outcome);
+    }
+
+    [Fact]
+    public void A_relay_that_wants_a_client_certificate_is_not_ticked()
+    {
+        var values = s_well.Desired.CiliumValues.DeepClone().AsObject();
+        values["hubble"]!["relay"]!["tls"] = JsonNode.Parse("""{"server": {"enabled": true, "mtls": true}}""");
+
+        var line = Evaluate("hubble.flows", s_well with { Desired = s_well.Desired with { CiliumValues = values } });
+
+        Assert.Equal(EvidenceOutcome.NotApplicable, line.Outcome);
     }
 
     [Theory]

@@ -31,9 +31,11 @@ public sealed class AgentEffectsTests : RunTests
     }
 
     [Fact]
-    public async Task A_run_fails_while_an_endpoint_is_behind_its_agent()
+    public async Task A_run_fails_while_an_endpoint_is_not_rebuilt_but_not_for_one_that_needs_no_new_revision()
     {
         Fake.OnAgent = (_, command) => command.SequenceEqual(AgentQuestions.Endpoints) ? EndpointText.Host("ingress", 1, 1) : null;
+        await UpAsync("old");
+        Fake.OnAgent = (_, command) => command.SequenceEqual(AgentQuestions.Endpoints) ? EndpointText.Host("ingress", 1, 2) : null;
 
         var error = await Assert.ThrowsAsync<SlipwayException>(() => UpAsync("new"));
 
@@ -63,6 +65,44 @@ public sealed class AgentEffectsTests : RunTests
         var stopped = await EnforcementStop.RunAsync(Fake.Context(journal), Cancel);
 
         Assert.Equal((isOpen, isOpen ? 0 : 1), (stopped.Nodes.Contains("w2"), stopped.Problems.Count));
+    }
+
+    [Fact]
+    public async Task Audit_mode_also_ends_the_trial_of_a_killed_run()
+    {
+        await UpAsync("old");
+        var isInTrial = true;
+        Fake.OnAgent = (node, command) =>
+            (node, command) switch
+            {
+                ("w2", [_, "endpoint", "config", _, "PolicyAuditMode=Enabled"]) => $"{isInTrial = false}",
+                ("w2", [_, "endpoint", ..]) => EndpointText.Host(isInTrial ? "ingress" : "audit-ingress", 2, 2),
+                _ => null,
+            };
+        using var journal = FileJournal.Start(Fake.Folder, Fake.Time);
+
+        var stopped = await EnforcementStop.RunAsync(Fake.Context(journal), Cancel);
+
+        Assert.Equal((false, 0), (isInTrial, stopped.Problems.Count));
+    }
+
+    [Fact]
+    public async Task No_trial_begins_while_an_agent_has_the_former_policies()
+    {
+        Fake.Desired = Fake.Desired with { CiliumValues = new JsonObject { ["policyAuditMode"] = true } };
+        await UpAsync("old");
+        var kept = Fake.ListPolicies();
+        Fake.OnAgent = (_, command) =>
+        {
+            Assert.DoesNotContain(EnforcementSwitch.Name, command);
+            return command.SequenceEqual(AgentQuestions.Policies) ? kept : null;
+        };
+        Fake.Desired = Fake.Desired with { CiliumValues = new JsonObject { ["policyAuditMode"] = false } };
+
+        var error = await Assert.ThrowsAsync<SlipwayException>(() => UpAsync("new"));
+
+        Assert.Equal("cilium", error.Phase);
+        Assert.Contains("lacks the present version", error.Found, StringComparison.Ordinal);
     }
 
     [Theory]

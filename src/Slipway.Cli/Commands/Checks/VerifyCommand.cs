@@ -5,6 +5,7 @@ using Slipway.Cli.Input;
 using Slipway.Cli.Installers;
 using Slipway.Cli.Output.Pages;
 using Slipway.Cli.Output.Views;
+using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Files;
 using Slipway.Core.Layouts;
@@ -70,6 +71,7 @@ internal sealed class VerifyCommand : SlipwayCommand
         var suite = context.Get(_suite)
             ? await CiliumCli.TestConnectivityAsync(
                 session.Folder.Kubeconfig,
+                CiliumPlanner.IsAudit(run.Wanted.CiliumValues),
                 context.Environment.Variable,
                 line => context.Output.Note($"{line}"),
                 cancellationToken

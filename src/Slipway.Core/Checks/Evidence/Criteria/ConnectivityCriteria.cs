@@ -32,7 +32,7 @@ internal static class ConnectivityCriteria
         new("connectivity.suite", "Cilium's own connectivity tests pass", answers =>
             [
                 answers.Suite is { } suite
-                    ? Proof.From(suite, result => Verdict.PassIf(result.HasPassed, result.Summary, AdviseOnSuite(answers)))
+                    ? Proof.From(suite, result => JudgeSuite(result, answers))
                     : Proof.From(null, Verdict.Skipped("they take minutes: --connectivity-test runs them")),
             ]
         ),
@@ -57,10 +57,12 @@ internal static class ConnectivityCriteria
             _ => answer.Detail ?? "unreachable",
         };
 
-    private static string AdviseOnSuite(ClusterAnswers answers) =>
-        CiliumPlanner.IsAudit(answers.Desired.CiliumValues)
-            ? "tests that expect a drop fail in audit mode: repeat them once policies.audit is false"
-            : "its output names the failed tests; 'cilium connectivity test --test NAME' repeats one";
+    private static Verdict JudgeSuite(SuiteResult result, ClusterAnswers answers) =>
+        Verdict.PassIf(
+            result.HasPassed,
+            result.Summary + (CiliumPlanner.IsAudit(answers.Desired.CiliumValues) ? "; in audit mode only tests without policies run" : ""),
+            "its output names the failed tests; 'cilium connectivity test --test NAME' repeats one"
+        );
 
     private static Verdict JudgeLookup(AnswerReport answer)
     {

@@ -51,6 +51,13 @@ internal static class ObservabilityCriteria
 
     private static IEnumerable<Proof> JudgeRelay(ClusterAnswers answers)
     {
+        var values = new ValueReader(answers.Desired.CiliumValues);
+        if (values.Flag("hubble/relay/tls/server/enabled") && values.Flag("hubble/relay/tls/server/mtls"))
+        {
+            yield return Proof.From(null, Verdict.Skipped("the relay asks for a client certificate: run 'hubble list nodes' with yours"));
+            yield break;
+        }
+
         yield return Off(answers, "hubble/relay/enabled") ?? Proof.From(answers.HubbleNodes, nodes =>
             {
                 var away = nodes.Where(node => !node.IsConnected).ToList();

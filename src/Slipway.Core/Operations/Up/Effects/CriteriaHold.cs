@@ -26,8 +26,8 @@ internal sealed class CriteriaHold(
 {
     private const int Named = 5;
 
-    /// <summary>For an agent's controllers and Hubble's relay to try again after a start or a reboot.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
+    /// <summary>For an agent's controllers to try again after a start or a reboot. Hubble's relay backs off for up to 144 s.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
 
     private Moment? _started;
 

@@ -24,13 +24,11 @@ internal sealed class AgentQueries(IPods pods, ClusterPod? agent, string? proble
     public Task<Answer<LoadedPolicies>> AskPoliciesAsync(CancellationToken cancellationToken) =>
         RunAsync(AgentQuestions.Policies, LoadedPolicies.Read, cancellationToken);
 
-    /// <summary>Lists the endpoints of the node and its pods. Each is settled only once it has all that the agent has loaded.</summary>
+    /// <summary>Lists the endpoints of the node and of its pods, without those that are being deleted.</summary>
     public async Task<Answer<IReadOnlyList<EndpointPolicy>>> AskEndpointsAsync(CancellationToken cancellationToken)
     {
-        var newest = (await AskPoliciesAsync(cancellationToken)).Value?.Revision;
         var answer = await RunAsync(AgentQuestions.Endpoints, EndpointPolicy.Read, cancellationToken);
-        var staying = answer.Value?.Where(endpoint => endpoint.State is not ("disconnecting" or "disconnected"));
-        return answer with { Value = staying?.Select(one => one with { WantedRevision = newest ?? one.WantedRevision }).ToList() };
+        return answer with { Value = answer.Value?.Where(endpoint => endpoint.State is not ("disconnecting" or "disconnected")).ToList() };
     }
 
     public Task<Answer<FlowLog>> AskRefusedAsync(CancellationToken cancellationToken) =>

@@ -45,6 +45,10 @@ internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired,
     }
 
     /// <summary>Each endpoint has programs with its agent's rules and settings. The answers are long, so only a change asks.</summary>
+    /// <remarks>
+    /// A pod that starts during an import may stay behind the agent's revision, with the right rules (cilium/cilium#48195).
+    /// So each endpoint is held against the revision that it is meant to have.
+    /// </remarks>
     public IEnumerable<Condition> CreateRebuilt()
     {
         const string Description = "Cilium has applied the changes to all nodes and pods";

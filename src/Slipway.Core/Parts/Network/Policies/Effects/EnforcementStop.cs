@@ -125,6 +125,13 @@ public sealed class EnforcementStop
         _effects.StepAsync(node, "stop enforcing policies", async () =>
         {
             var interview = new AgentQueries(_kubernetes, agent, null);
+            // In a trial only the node's own endpoint enforces. The agent's option is set already then, and would rebuild nothing.
+            var own = (await interview.AskHostAsync(cancellationToken)).Value?.FirstOrDefault(endpoint => endpoint.IsHost);
+            if (own is { JudgesIngress: true, IsAudit: false })
+            {
+                await interview.RunAsync(EnforcementSwitch.End(own.Id), text => text, cancellationToken);
+            }
+
             if (await interview.RunAsync(EnforcementSwitch.EndAll, text => text, cancellationToken) is { Value: null } answer)
             {
                 throw new SlipwayException(FailureReason.Unreachable, answer.Problem ?? "no answer");
@@ -141,7 +148,8 @@ public sealed class EnforcementStop
 
         async Task<string?> LookAsync(CancellationToken token)
         {
-            if (opened.Count > 0 && (await agent.AskPoliciesAsync(token)).Value?.Versions.IsSupersetOf(opened) == false)
+            var loaded = (await agent.AskPoliciesAsync(token)).Value;
+            if (loaded?.Versions.IsSupersetOf(opened) == false)
             {
                 return "it does not allow all DNS names yet";
             }
@@ -152,9 +160,10 @@ public sealed class EnforcementStop
                 return answer.Problem ?? "no answer";
             }
 
+            // A new option of the agent raises its revision, and rebuilds every endpoint.
             return endpoints.FirstOrDefault(endpoint => endpoint is { IsAudit: false, Enabled: not "none" }) is { } enforcing
                 ? $"endpoint {enforcing.Id} enforces its policies"
-                : AgentConditions.FindUnsettled(endpoints);
+                : AgentConditions.FindUnsettled([.. endpoints.Select(one => one with { WantedRevision = loaded?.Revision ?? one.WantedRevision })]);
         }
     }
 

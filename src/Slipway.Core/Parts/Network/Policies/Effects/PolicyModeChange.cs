@@ -1,6 +1,7 @@
 using Slipway.Core.Cilium;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Policies.Effects;
@@ -9,9 +10,9 @@ namespace Slipway.Core.Policies.Effects;
 /// Prepares a Cilium release change. If it starts policy enforcement, each node tests that first; if it ends enforcement,
 /// all nodes open at once.
 /// </summary>
-internal sealed class PolicyModeChange(PoliciesPhase policies, EnforcementTrial trial, DesiredState desired, IFacts latest)
+internal sealed class PolicyModeChange(PoliciesPhase policies, AgentConditions agents, EnforcementTrial trial, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
 {
-    public static PolicyModeChange For(RunContext run) => new(PoliciesPhase.For(run), EnforcementTrial.For(run), run.Wanted, run.Facts);
+    public static PolicyModeChange For(RunContext run) => new(PoliciesPhase.For(run), AgentConditions.For(run), EnforcementTrial.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
 
     /// <summary>Whether policies only count now, and are enforced afterwards.</summary>
     public bool EndsAudit => latest.Cluster.Release is { } live && CiliumPlanner.EndsAudit(live.Values, desired.CiliumValues);
@@ -21,6 +22,9 @@ internal sealed class PolicyModeChange(PoliciesPhase policies, EnforcementTrial 
         if (EndsAudit)
         {
             await policies.PrepareAsync(cancellationToken);
+            // Else the trial might pass with the former policies.
+            var poller = new ConditionPoller(log, clock.Time, clock.Options);
+            await poller.WaitAsync(PhaseIds.Cilium, [.. agents.CreateLoaded()], clock.Options.PolicyTimeout, cancellationToken);
             await trial.RunAsync(cancellationToken);
         }
         else if (latest.Cluster.Release is { } live && CiliumPlanner.EndsAudit(desired.CiliumValues, live.Values))
