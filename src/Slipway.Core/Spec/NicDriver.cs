@@ -22,7 +22,8 @@ internal sealed record NicDriver(string Name)
             ExcludedOffloads = [Lro, HardwareGro],
             PutsHeadersInFragments = true,
         },
-        WithXdp("virtio_net", frags: true, 3506),
+        // receive_mergeable_xdp
+        WithXdp("virtio_net", frags: true, 3506) with { FullRing = LossCounter.HostOnly },
         // bnxt_xdp_set
         WithXdp("bnxt_en", frags: true, 3502) with
         {
@@ -40,7 +41,7 @@ internal sealed record NicDriver(string Name)
             ExcludesVirtualFunctions = true,
             FullRing = LossCounter.EthtoolOnly,
         },
-        WithXdp("ixgbevf", frags: false, 3050),
+        WithXdp("ixgbevf", frags: false, 3050) with { LacksZeroCopy = true },
         // i40e_set_ringparam
         WithXdp("i40e", frags: true, 3046, "its fragments are known to be faulty: try it before relying on it") with
         {
@@ -68,7 +69,7 @@ internal sealed record NicDriver(string Name)
         WithXdp("vmxnet3", frags: false, 0),
         WithXdp("hv_netvsc", frags: false, 0),
         WithXdp("idpf", frags: false, 0),
-        WithXdp("mlx4_en", frags: false, 0),
+        WithXdp("mlx4_en", frags: false, 0) with { LacksZeroCopy = true },
         new NicDriver("bnx2").Needing(WithoutFirmware.NoLink, "bnx2-bnx2x"),
         new NicDriver("bnx2x").Needing(WithoutFirmware.NoLink, "bnx2-bnx2x"),
         WithXdp("qede", frags: false, 0).Needing(WithoutFirmware.NoLink, "qlogic-firmware"),
@@ -175,7 +176,7 @@ internal sealed record NicDriver(string Name)
     public NicRefusal? FindQueueRefusal(ReleaseVersion talos, IEnumerable<string> kernelArguments) =>
         QueuesLockedBy is var (module, since) && talos >= since && !kernelArguments.Any(argument => Blacklists(argument, module))
             ? new(
-                $"{Name} refuses another number of queues while the module {module} is loaded",
+                $"{Name} refuses another number of queues on a card with RDMA, while the module {module} is loaded",
                 $"add module_blacklist={module} to kernelArgs of the node's profile, or remove nic.queues"
             )
             : null;
@@ -235,6 +236,9 @@ internal enum LossCounter
 
     /// <summary>Without pause frames only 'ethtool -S' shows the loss, and Talos' API does not serve that.</summary>
     EthtoolOnly,
+
+    /// <summary>Only the hypervisor sees the loss. The column drop has the packets that the filter dropped.</summary>
+    HostOnly,
 }
 
 /// <summary>Says how a NIC behaves without its driver's extensions.</summary>

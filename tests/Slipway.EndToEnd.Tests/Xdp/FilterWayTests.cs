@@ -75,6 +75,7 @@ public sealed class FilterWayTests
 
         var report = JsonNode.Parse(await ArriveAsync("Off", "xdp", "mode", "off", "-o", "json"))!;
         Assert.Equal(("RunReport", "w1"), ($"{report["kind"]}", $"{report["done"]![0]!["target"]}"));
+        Assert.Contains("link may be down", $"{report["done"]![0]!["consequences"]}", StringComparison.Ordinal);
         Assert.All(report["nodes"]!.AsArray(), row => Assert.NotNull(row!["talos"]));
         Assert.Equal(0, (await lab.PlanAsync()).ExitCode);
         await ArriveAsync("Enforce", "rollback");

@@ -103,6 +103,7 @@ public sealed class DriverChecksTests
     [InlineData("mlx5_core", 600, 0, CheckOutcome.Pass, "600 dropped")]
     [InlineData("igb", 0, 600, CheckOutcome.Warn, "600 overruns")]
     [InlineData("igb", 5000, 0, CheckOutcome.Pass, "0 overruns")]
+    [InlineData("virtio_net", 5000, 0, CheckOutcome.Pass, "not visible")]
     [InlineData("ixgbe", 0, 0, CheckOutcome.Pass, "not visible")]
     public void Loss_is_read_where_the_driver_counts_it(string driver, int drop, int fifo, CheckOutcome outcome, string found)
     {

@@ -85,7 +85,7 @@ public sealed class FilterJudgeTests
             ["the filter lost contact with its agent and passes unknown senders"],
             Evaluate(s_well with { HeartbeatStale = true })
         );
-        Assert.Equal(["no memory"], Evaluate(s_well with { Problems = ["no memory"] }));
+        Assert.Equal(["no memory"], Evaluate(s_well with { Problems = ["no memory", "affinity: only a warning"] }));
         Assert.Equal(
             ["the last status of the agent is 16 s old (expected every 5 s)"],
             Evaluate(s_well with { WrittenAt = s_now.AddSeconds(-16) })

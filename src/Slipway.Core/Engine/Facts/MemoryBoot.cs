@@ -44,7 +44,8 @@ internal static class MemoryBoot
         // (controllers/runtime/security_state.go).
         var labels = system.Content?.Split(", ") ?? [];
         return labels.Contains("EFI") && !labels.Contains("BOOT") && seen.Boot.Uki == false
-            ? $"{system.Device} is partitioned for systemd-boot, which has no entry of Talos"
+            ? $"{system.Device} is partitioned for systemd-boot, but the EFI variable LoaderEntryDefault names no entry of Talos "
+                + "(clear it, if it is left from another system)"
             : null;
     }
 

@@ -77,6 +77,11 @@ internal static class FilterChecks
                 yield return Fail("the filter reads the packets of its links", blind, BlindFilter.Fix, "packets");
             }
 
+            if (status?.FindAffinityProblem() is { } unmoved)
+            {
+                yield return Warn("the NIC's interrupts on cpus.network", unmoved, "change the profile, then run 'slipway up'", "interrupts");
+            }
+
             if (status?.Stake is { } stake)
             {
                 yield return JudgeStake(stake);

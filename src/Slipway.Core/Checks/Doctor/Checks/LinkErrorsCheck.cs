@@ -33,11 +33,11 @@ internal static class LinkErrorsCheck
 
         var place = NicDriver.Find(nic.Driver)?.FullRing;
         var seconds = double.TryParse(subject.File(Uptime).Text?.Split(' ')[0], CultureInfo.InvariantCulture, out var uptime) ? uptime : 0;
-        var dropped = place == LossCounter.Fifo ? 0 : counter.RxDropped - (seconds * StrayFramesPerSecond);
+        var dropped = place is LossCounter.Fifo or LossCounter.HostOnly ? 0 : counter.RxDropped - (seconds * StrayFramesPerSecond);
 
         // Some drivers count one packet in both columns.
         var lost = counter.RxErrors + counter.TxErrors + Math.Max(counter.RxFifo, dropped);
-        var unseen = place == LossCounter.EthtoolOnly ? $"; a full ring of {nic.Driver} is not visible" : "";
+        var unseen = place is LossCounter.EthtoolOnly or LossCounter.HostOnly ? $"; a full ring of {nic.Driver} is not visible" : "";
         return PassIf(
             lost <= counter.RxPackets * TolerableErrors,
             "fewer than 1 in 100000",

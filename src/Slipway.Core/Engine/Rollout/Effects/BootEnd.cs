@@ -52,8 +52,9 @@ internal sealed class BootEnd(NodeWaiter waiter, DesiredState desired, IFacts la
                 Expected = "all services of the node are up",
                 Found = error.Found,
                 Hint =
-                    "Talos reboots the node 70 minutes after its start. If the service of an extension waits, add its "
-                    + $"ExtensionServiceConfig as a patch or drop the extension, and run 'slipway up --node {node.Name}'",
+                    "Talos reboots the node 70 minutes after its start. 'talosctl services' shows what a service waits for. Add its "
+                    + "ExtensionServiceConfig or its kernel module as a patch, or drop its extension; then run "
+                    + $"'slipway up --node {node.Name}'",
             };
         }
     }

@@ -162,6 +162,7 @@ public static class ConfigPlanner
                 .. RebootCause(rebooting),
                 .. Unsaved(seen, config),
                 .. cost == ActionCost.Live && FilterSettings.NeedRestart(config, seen) ? new[] { FilterSettings.Restart } : [],
+                .. cost == ActionCost.Live ? FilterSettings.DescribeSlotChange(config, seen) : [],
                 .. TakenSpace(node, seen, added),
                 .. cost == ActionCost.Live ? ApiServerRestarts.Describe(desired.Spec, node, changes) : [],
             ],

@@ -142,7 +142,7 @@ public static class FilterJudge
         }
 
         // In front of the mode: they may say why it is another one.
-        problems.AddRange(status.Problems ?? []);
+        problems.AddRange((status.Problems ?? []).Where(problem => problem != status.FindAffinityProblem()));
         if (FindOtherSettings(status, mode) is { } other)
         {
             problems.Add(other);

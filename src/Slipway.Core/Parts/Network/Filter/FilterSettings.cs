@@ -89,6 +89,12 @@ public static partial class FilterSettings
     internal static bool NeedRestart(Sensitive config, NodeObservation seen) =>
         seen.FilterAgent is { HasFile: false } && ReadMode(config) is not null;
 
+    /// <summary>Names the cost of a live change to or from mode off (Linux: ice_xdp_setup_prog, mlx5e_xdp_set).</summary>
+    internal static IEnumerable<string> DescribeSlotChange(Sensitive wanted, NodeObservation seen) =>
+        seen is { HasFilterExtension: true, Config: { } live } && (ReadMode(wanted) == FilterMode.Off) != (ReadMode(live) == FilterMode.Off)
+            ? ["taking or freeing the XDP slot restarts the NIC's queues, and its link may be down for seconds"]
+            : [];
+
     internal static bool AreChangedBy(IEnumerable<ConfigChange> changes) => changes.Any(change => change.Document == Document);
 
     /// <summary>Null for a config without the agent's file.</summary>

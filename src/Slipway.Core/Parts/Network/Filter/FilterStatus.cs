@@ -71,6 +71,10 @@ public sealed record FilterStatus
         return named.Count == 0 && Guarded.Count < node.Interface?.Bond?.Members.Count ? [$"every member of {node.Interface.Name}"] : named;
     }
 
+    /// <summary>Finds the problem of an interrupt that the kernel would not move. The filter works all the same.</summary>
+    internal string? FindAffinityProblem() =>
+        Problems?.FirstOrDefault(problem => problem?.StartsWith("affinity:", StringComparison.Ordinal) == true);
+
     internal FilterAgentObservation Summarize() => new(Config!.LoadedAt, Config.HasFile, Mode is FilterMode.Guard or FilterMode.Enforce);
 }
 

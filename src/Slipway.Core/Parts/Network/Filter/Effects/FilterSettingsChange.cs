@@ -75,7 +75,7 @@ public sealed class FilterSettingsChange
             nodes[node.Name] = (seen, config);
             if (ConfigDiff.Between(live.Reveal(), config.Reveal()) is { Count: > 0 } changes)
             {
-                actions.Add(Action(node, changes));
+                actions.Add(Action(node, changes) with { Consequences = [.. FilterSettings.DescribeSlotChange(config, seen)] });
             }
             else if (FilterSettings.NeedRestart(config, seen))
             {
