@@ -43,10 +43,16 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
 
         // The plan itself warns of the refusals that follow from its facts.
         var isRefused = ReportsRefusal && RefusedPlan.Find(run) is not null;
-        if (ReportsRefusal && !isRefused && await RefusedPlan.PreviewAsync(run, seen.Pending, cancellationToken) is { } refusal)
+        var stop = ReportsRefusal && !isRefused ? await RefusedPlan.PreviewAsync(run, seen.Pending, cancellationToken) : null;
+        if (stop is not null && TransientFailures.IsTransient(stop.Reason))
         {
-            var hasNewHint = refusal.Hint is { } hint && !refusal.Message.Contains(hint, StringComparison.Ordinal);
-            Warn($"'slipway up' refuses this plan: {refusal.Message}{(hasNewHint ? $"; {refusal.Hint}" : "")}");
+            // A pipeline repeats a plan with unknown parts, and calls a person for a refused one.
+            seen = seen with { Pending = seen.Pending with { Unknown = [.. seen.Pending.Unknown, new(stop.Node ?? "preflight", stop.Message)] } };
+        }
+        else if (stop is not null)
+        {
+            var hasNewHint = stop.Hint is { } hint && !stop.Message.Contains(hint, StringComparison.Ordinal);
+            Warn($"'slipway up' refuses this plan: {stop.Message}{(hasNewHint ? $"; {stop.Hint}" : "")}");
             isRefused = true;
         }
 

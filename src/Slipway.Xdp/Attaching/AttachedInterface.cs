@@ -14,8 +14,8 @@ public sealed class AttachedInterface : IDisposable
 {
     private const int MaxRaceRetries = 5;
 
-    /// <summary>Up to this MTU a frame fits into one page beside the room that XDP needs.</summary>
-    private const int OnePageMtu = 3400;
+    /// <summary>Up to this MTU a frame with all its headers fits into a page, beside the 576 bytes that XDP needs.</summary>
+    private const int OnePageMtu = 3486;
 
     private readonly NodeFilter _node;
     private readonly NicPins _pins;

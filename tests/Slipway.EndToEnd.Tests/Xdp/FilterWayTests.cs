@@ -93,6 +93,8 @@ public sealed class FilterWayTests
         await ApplyAsync(FilterSettings.Remove(enforcing), enforcing);
         Assert.Equal("Off", node.FilterAgent!.Mode);
         await ArriveAsync("Enforce", "xdp", "mode", "enforce");
+        await ArriveAsync("Off", "xdp", "mode", "off");
+        await ArriveAsync("Guard", "xdp", "mode", "guard");
         Assert.Equal(boot, node.BootId);
 
         async Task<string> ArriveAsync(string mode, params string[] command)

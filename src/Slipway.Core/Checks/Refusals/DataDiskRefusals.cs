@@ -1,6 +1,7 @@
 using System.Globalization;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Filter;
 using Slipway.Core.Guard;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -23,7 +24,7 @@ internal static class DataDiskRefusals
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         desired.Spec.Nodes.SelectMany(node =>
             observed.Nodes.GetValueOrDefault(node.Name) is { Disks.Count: > 0 } seen
-            && seen.Config?.Reveal() != desired.Configs[node.Name].Reveal()
+            && seen.Config?.Reveal() != FilterSettings.Complete(desired.Configs[node.Name], node, seen).Reveal()
                 ? CheckInstallDisk(node, seen)
                     .Concat(ArrayRules.Find(node, seen) is { } array ? [array] : Check(node, seen))
                     .Concat(CheckSizes(node, seen.Disks, UserVolumes.Read(desired.Configs[node.Name])))

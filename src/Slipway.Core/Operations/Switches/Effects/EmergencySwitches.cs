@@ -80,7 +80,7 @@ public sealed class ObserveSwitch
         {
             Unchanged = MayHaveFilters
                 ? "No changes to the filter's settings; other settings were not checked."
-                : "No node has the filter.",
+                : "No node has a filter that is on.",
         };
 
     /// <summary>Looks at the validators; at all nodes when the spec has errors, and so does not tell which they are.</summary>
@@ -130,6 +130,12 @@ public sealed class ObserveSwitch
         if (MayHaveFilters)
         {
             WriteSpec();
+        }
+
+        var off = _seen.Nodes.Values.Where(node => node.Config is { } live && FilterSettings.ReadMode(live) == FilterMode.Off);
+        if (_mode == FilterMode.Observe && off.Select(node => node.Name).Order(StringComparer.Ordinal).ToList() is [_, ..] names)
+        {
+            _runner.Warn($"the filter stays off on {string.Join(", ", names)}: only 'slipway up' with a valid spec switches it on");
         }
 
         if (RunLock.IsHeld(_runner.Folder))

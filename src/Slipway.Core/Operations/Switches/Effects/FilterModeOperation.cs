@@ -82,8 +82,7 @@ public static class FilterModeOperation
         {
             // Access files are only on this machine.
             { Phase: PhaseIds.Access } => true,
-            // The restart of an agent that lacks its settings.
-            { Phase: PhaseIds.ControlPlanes or PhaseIds.Workers, Kind: ActionKind.Execute } => true,
+            { Kind: ActionKind.Execute, Summary: FilterSettings.Restart } => true,
             _ => action.Changes.Count > 0 && action.Changes.All(change => change.Document == FilterSettings.Document),
         };
 

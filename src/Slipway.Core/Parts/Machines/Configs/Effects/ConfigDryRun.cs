@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Slipway.Core.Failures;
+using Slipway.Core.Filter;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
@@ -104,7 +105,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
             .Node(node)
             .ApplyConfigurationAsync(
                 new ApplyRequest(
-                    desired.Configs[node.Name],
+FilterSettings.Complete(desired.Configs[node.Name], node, seen),
                     ApplyMode.Auto,
                     seen.Mode == NodeMode.Maintenance,
                     DryRun: true,

@@ -17,8 +17,6 @@ internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired,
 {
     private const int Named = 3;
 
-    private const string Fix = "'kubectl -n kube-system logs POD -c cilium-agent' shows why; deleting that pod restarts the agent";
-
     public static AgentConditions For(RunContext run) => new(run.Kubernetes, run.Wanted, run.Facts, run.Effects, run.Log);
 
     private bool HasChanges => effects.Done.Any(action => action.Phase is PhaseIds.Cilium or PhaseIds.Policies);
@@ -116,7 +114,7 @@ internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired,
             async (agent, _) => (agent.Node, agent.Pod!.Name, Answer: await ask(new(kubernetes, agent.Pod, null))),
             cancellationToken
         );
-        var (late, silent) = (new List<(string Node, string Text)>(), new List<string>());
+        var (late, silent) = (new List<(string Node, string Pod, string Text)>(), new List<string>());
         foreach (var (node, pod, answer) in answers)
         {
             if (answer.Value is null)
@@ -125,7 +123,7 @@ internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired,
             }
             else if (findLag(answer.Value) is { } lag)
             {
-                late.Add((node, $"pod {pod} on {node}: {lag}"));
+                late.Add((node, pod, $"pod {pod} on {node}: {lag}"));
             }
             else
             {
@@ -135,7 +133,7 @@ internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired,
 
         if (late.Count > 0)
         {
-            return Verdict.Waiting(ShortList.Sentences([.. late.Select(agent => agent.Text)], Named), late[0].Node) with { Fix = Fix };
+            return Verdict.Waiting(ShortList.Sentences([.. late.Select(agent => agent.Text)], Named), late[0].Node) with { Fix = $"'kubectl -n kube-system logs {late[0].Pod} -c cilium-agent' shows why; deleting that pod restarts the agent" };
         }
 
         if (silent.Count > 0 && HasChanges)
