@@ -95,6 +95,10 @@ public sealed class FilterWayTests
         await ArriveAsync("Enforce", "xdp", "mode", "enforce");
         await ArriveAsync("Off", "xdp", "mode", "off");
         await ArriveAsync("Guard", "xdp", "mode", "guard");
+
+        // The other emergency switch also stops an agent that drops without a document.
+        await ApplyAsync(FilterSettings.Remove(enforcing));
+        await ArriveAsync("Off", "xdp", "mode", "observe");
         Assert.Equal(boot, node.BootId);
 
         async Task<string> ArriveAsync(string mode, params string[] command)

@@ -120,6 +120,8 @@ public sealed class FilterJudgeTests
     [InlineData("none", null, null)]
     [InlineData("driver", null, "the filter is attached to eth0")]
     [InlineData("none", "the kernel says no", "the kernel says no")]
+    [InlineData("none", "metrics: 0.0.0.0:9967: Address already in use", null)]
+    [InlineData("none", "the configuration cannot be kept for a start with a bad one: No space left on device", null)]
     public void Mode_off_counts_only_when_the_filter_has_left_the_kernel(string attach, string? problem, string? found)
     {
         var status = s_well with

@@ -28,6 +28,11 @@ public sealed class AgentEffectsTests : RunTests
 
         Assert.Contains($"w2: it {found} CiliumClusterwideNetworkPolicy/slipway-a", error.Found, StringComparison.Ordinal);
         Assert.Contains("restarts the agent", error.Hint, StringComparison.Ordinal);
+        if (after is not null)
+        {
+            // The next run has no policy to change, and gets past the validators' phases.
+            Assert.Equal("verify", (await Assert.ThrowsAsync<SlipwayException>(() => UpAsync(after))).Phase);
+        }
     }
 
     [Fact]

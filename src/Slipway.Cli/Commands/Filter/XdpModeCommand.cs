@@ -90,7 +90,7 @@ internal sealed class XdpModeCommand : OperationCommand
     private static void Write(IAnsiConsole console, string mode, ObservingFilters filters)
     {
         console.WriteLine(
-            filters.Nodes.Count > 0 ? $"mode {mode} sent to: {string.Join(", ", filters.Nodes)}; each agent there reports it"
+            filters.Nodes.Count > 0 ? $"mode {mode} sent to: {string.Join(", ", filters.Nodes)}; each agent there reports its new settings"
             : filters.Problems.Count > 0 ? "no node reports a new mode"
             : "no changes needed"
         );

@@ -256,8 +256,10 @@ internal static class TalosChecks
         var running = subject.Seen.Boot?.Extensions.Select(extension => extension.Name).ToList() ?? [];
         var next = NodeImage.Select(spec, subject.Node).Extensions.Union(running.Except(spec.DropExtensions));
         return from service in ServiceDocuments.FindWaiting(next, subject.Intent.ExtensionServices)
-            let waitsAlready = subject.Seen.Config is { } live
-                && ServiceDocuments.FindWaiting(running, NodeIntentReader.Read(live.Reveal()).ExtensionServices).Contains(service)
+            let documents = subject.Seen.Config is { } live ? NodeIntentReader.Read(live.Reveal()).ExtensionServices : []
+            // A wiped node comes back as it was.
+            let waitsAlready = (subject.Seen.Config is not null || !subject.GetsInstalled)
+                && ServiceDocuments.FindWaiting(running, documents).Contains(service)
             select PassIf(
                 false,
                 $"a document for {service.Name}",

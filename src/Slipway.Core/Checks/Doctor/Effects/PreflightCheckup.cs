@@ -1,3 +1,4 @@
+using Slipway.Core.Doctor.Checks;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
@@ -34,8 +35,11 @@ internal sealed class PreflightCheckup(ITalosFleet fleet, DesiredState desired, 
             {
                 log.Notice($"{checkup.Node}: {line}", warning: true);
 
+                // A run of chosen steps, such as a repair, must not stop at what the NIC of a running node refuses already.
+                var isBeside = desired.Steps is not null && line.Check == DriverChecks.Xdp.Id && !latest.Blank.Contains(checkup.Node);
+
                 // A node that went away meanwhile is the affair of the phase that needs it.
-                if (line.Outcome == CheckOutcome.Fail && endsRun.GetValueOrDefault(line.Check))
+                if (line.Outcome == CheckOutcome.Fail && endsRun.GetValueOrDefault(line.Check) && !isBeside)
                 {
                     failed.Add((checkup.Node, line));
                 }

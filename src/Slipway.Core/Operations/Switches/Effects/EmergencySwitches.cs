@@ -96,7 +96,10 @@ public sealed class ObserveSwitch
         var change = await FilterSettingsChange.PrepareAsync(
             readOnly,
             nodes,
-            (_, seen) => FilterSettings.Observing(seen.Config!),
+            // An agent that drops although its settings were removed has none that could observe.
+            (node, seen) =>
+                FilterSettings.Observing(seen.Config!)
+                ?? (seen.FilterAgent is { MayDrop: true } ? FilterSettings.SwitchOff(seen.Config!, node) : null),
             cancellationToken
         );
         return new ObserveSwitch(runner, source, change, FilterMode.Observe, readOnly.Facts);
@@ -127,15 +130,10 @@ public sealed class ObserveSwitch
     internal async Task<(ObservingFilters Filters, RunReport Report)> SwitchAsync(CancellationToken cancellationToken)
     {
         var (problems, report) = await _runner.RunUnlockedAsync(Proposal, run => SendAsync(run, cancellationToken), cancellationToken);
-        if (MayHaveFilters)
+        var off = _seen.Nodes.Values.Where(_change.LeavesOff).Select(node => node.Name).Order(StringComparer.Ordinal).ToList();
+        if (_mode == FilterMode.Observe && off.Count > 0)
         {
-            WriteSpec();
-        }
-
-        var off = _seen.Nodes.Values.Where(node => node.Config is { } live && FilterSettings.ReadMode(live) == FilterMode.Off);
-        if (_mode == FilterMode.Observe && off.Select(node => node.Name).Order(StringComparer.Ordinal).ToList() is [_, ..] names)
-        {
-            _runner.Warn($"the filter stays off on {string.Join(", ", names)}: only 'slipway up' with a valid spec switches it on");
+            _runner.Warn($"the filter is off on {string.Join(", ", off)}, and does not observe: 'slipway up' switches it on");
         }
 
         if (RunLock.IsHeld(_runner.Folder))
@@ -153,7 +151,20 @@ public sealed class ObserveSwitch
     private async Task<(IReadOnlyDictionary<string, string>, RunReport)> SendAsync(RunContext run, CancellationToken cancellationToken)
     {
         var (date, started) = (run.Clock.Time.GetUtcNow(), run.Clock.Now);
-        var problems = await _change.SendAsync(run, cancellationToken);
+        IReadOnlyDictionary<string, string> problems;
+        try
+        {
+            problems = await _change.SendAsync(run, cancellationToken);
+        }
+        finally
+        {
+            // Also when the wait for an agent is interrupted, or the next run would bring the drops back.
+            if (MayHaveFilters)
+            {
+                WriteSpec();
+            }
+        }
+
         var report = new PhaseRunner(run, Proposal.Phases).Report(date, started.Age);
         return (problems, report with { Nodes = [.. run.Wanted.Spec.Nodes.Select(node => PhaseRunner.Row(node, _seen.Nodes.GetValueOrDefault(node.Name)))] });
     }

@@ -114,9 +114,13 @@ public static class FilterJudge
             { Mode: not FilterMode.Off } => DescribeMode(status, FilterMode.Off),
             _ when status.Interfaces?.FirstOrDefault(link => link.Attach != "none") is { } link => $"the filter is attached to {link.Name}",
             // An agent also reports mode off when the kernel refused its change, and the former filter still runs.
-            { Problems: [var problem, ..] } => problem,
-            _ => null,
+            _ => status.Problems?.FirstOrDefault(MayBeOfKernel),
         };
+
+    /// <summary>A busy port or a full disk keeps no filter attached.</summary>
+    private static bool MayBeOfKernel(string? problem) =>
+        problem?.StartsWith("metrics:", StringComparison.Ordinal) == false
+        && !problem.StartsWith("the configuration cannot be kept", StringComparison.Ordinal);
 
     internal static string SuggestRestart(NodeSpec node) =>
         $"'slipway logs {FilterExtension.Service} -n {node.Name}' shows why; "

@@ -91,6 +91,11 @@ public sealed class FilterSettingsChange
     public Task<IReadOnlyDictionary<string, string>> SendAsync(RunContext run, CancellationToken cancellationToken) =>
         FilterSettingsSender.For(run).SendAsync(Plan, _nodes, cancellationToken);
 
+    /// <summary>True when the node's filter is in mode off after this change.</summary>
+    internal bool LeavesOff(NodeObservation seen) =>
+        (_nodes.TryGetValue(seen.Name, out var changed) ? changed.Config : seen.Config) is { } config
+        && FilterSettings.ReadMode(config) == FilterMode.Off;
+
     private static PlannedAction Action(NodeSpec node, IReadOnlyList<ConfigChange> changes) =>
         new()
         {

@@ -23,7 +23,8 @@ internal sealed class PolicyStatus(ICluster kubernetes, AgentConditions agents, 
             options.PolicyTimeout
         )
         {
-            Then = new([.. agents.CreateLoaded()], options.PolicyTimeout),
+            // Else the last phase asks, so that a stale agent on another node keeps no validator from starting.
+            Then = agents.HasChanges ? new([.. agents.CreateLoaded()], options.PolicyTimeout) : null,
         };
 
     private async Task<Verdict> CheckAsync(Manifest manifest, CancellationToken cancellationToken)
