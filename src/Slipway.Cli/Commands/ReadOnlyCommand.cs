@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Composition;
+using Slipway.Cli.Output;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Refusals.Effects;
 using Slipway.Core.Running;
@@ -47,7 +48,10 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
         if (stop is not null && TransientFailures.IsTransient(stop.Reason))
         {
             // A pipeline repeats a plan with unknown parts, and calls a person for a refused one.
-            seen = seen with { Pending = seen.Pending with { Unknown = [.. seen.Pending.Unknown, new(stop.Node ?? "preflight", stop.Message)] } };
+            seen = seen with
+            {
+                Pending = seen.Pending with { Unknown = [.. seen.Pending.Unknown, new(stop.Node ?? "preflight", stop.Message)] },
+            };
         }
         else if (stop is not null)
         {
@@ -57,6 +61,11 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
         }
 
         PrintResult(context, seen);
+        if (isRefused && context.Settings.Format == OutputFormat.Table)
+        {
+            context.Output.Warn("'slipway up' would be refused: the reason is above the plan");
+        }
+
         var detailed = context.Get(_detailed);
         return detailed && isRefused ? ExitCodes.Unsafe
             : seen.Pending.Unknown.Count > 0 && (detailed || EndsWithUnknown) ? ExitCodes.Unreachable

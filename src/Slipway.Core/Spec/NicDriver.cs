@@ -23,7 +23,10 @@ internal sealed record NicDriver(string Name)
             PutsHeadersInFragments = true,
         },
         // receive_mergeable_xdp
-        WithXdp("virtio_net", frags: true, 3506) with { FullRing = LossCounter.HostOnly },
+        WithXdp("virtio_net", frags: true, 3506) with
+        {
+            FullRing = LossCounter.HostOnly,
+        },
         // bnxt_xdp_set
         WithXdp("bnxt_en", frags: true, 3502) with
         {
@@ -41,7 +44,10 @@ internal sealed record NicDriver(string Name)
             ExcludesVirtualFunctions = true,
             FullRing = LossCounter.EthtoolOnly,
         },
-        WithXdp("ixgbevf", frags: false, 3050) with { LacksZeroCopy = true },
+        WithXdp("ixgbevf", frags: false, 3050) with
+        {
+            LacksZeroCopy = true,
+        },
         // i40e_set_ringparam
         WithXdp("i40e", frags: true, 3046, "its fragments are known to be faulty: try it before relying on it") with
         {
@@ -69,7 +75,10 @@ internal sealed record NicDriver(string Name)
         WithXdp("vmxnet3", frags: false, 0),
         WithXdp("hv_netvsc", frags: false, 0),
         WithXdp("idpf", frags: false, 0),
-        WithXdp("mlx4_en", frags: false, 0) with { LacksZeroCopy = true },
+        WithXdp("mlx4_en", frags: false, 0) with
+        {
+            LacksZeroCopy = true,
+        },
         new NicDriver("bnx2").Needing(WithoutFirmware.NoLink, "bnx2-bnx2x"),
         new NicDriver("bnx2x").Needing(WithoutFirmware.NoLink, "bnx2-bnx2x"),
         WithXdp("qede", frags: false, 0).Needing(WithoutFirmware.NoLink, "qlogic-firmware"),

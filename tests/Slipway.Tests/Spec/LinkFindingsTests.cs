@@ -18,7 +18,7 @@ public sealed class LinkFindingsTests
     [InlineData(Native, Nic, null)]
     [InlineData(Native, Vlan, "error: .*eth0.7.*best-effort")]
     [InlineData("version: v1.20.1, acceleration: best-effort", Vlan, null)]
-    [InlineData("version: v1.20.1, values: {loadBalancer: {acceleration: native}}", Vlan, "error: .*eth0.7")]
+    [InlineData("version: v1.20.1, values: {loadBalancer: {acceleration: native}}", Vlan, "error: .*loadBalancer.acceleration.*eth0.7")]
     [InlineData(Native + ", devices: [eth0], values: {bpf: {vlanBypass: [7]}}", Vlan, null)]
     [InlineData(Native, Patch + "VLANConfig, name: v9, vlanID: 9, parent: eth0, addresses: [{address: 10.9.0.2/24}]}]", "error: .*v9")]
     [InlineData(Native, Bridge, "warning: .*br0")]
@@ -41,6 +41,15 @@ public sealed class LinkFindingsTests
     [InlineData(Nic + ", privateInterface: {name: eth1, mtu: 9000, addresses: [10.9.0.2/24]}", "[--xdp-zero-copy]", null)]
     public Task Zero_copy_needs_a_NIC_with_a_small_MTU(string node, string arguments, string? pattern) =>
         AssertFindingAsync("zero-copy", pattern, node, Validator($"arguments: {arguments}"));
+
+    [Fact]
+    public Task Zero_copy_finds_the_slot_taken_by_a_value_of_Ciliums_chart() =>
+        AssertFindingAsync(
+            "zero-copy",
+            "Cilium takes.*loadBalancer.acceleration",
+            Nic,
+            Validator("arguments: [--xdp-zero-copy]") + "\ncilium: {version: v1.20.1, values: {loadBalancer: {acceleration: native}}}"
+        );
 
     [Theory]
     [InlineData(Nic, "cluster: mainnet", true)]

@@ -60,7 +60,7 @@ internal static class MemoryBoot
                 + $"-e {address} -n {address} reset --wipe-mode system-disk --graceful=false --reboot --wait=false'",
         };
         return $"let the firmware boot {seen.Name} from its disk. If that fails, the disk is half installed; {erase}. Boot the medium "
-            + "again, and 'slipway up' installs the machine";
+            + $"again, and run 'slipway up --trust-fingerprint {seen.Name}=FINGERPRINT' with the new one from its console";
     }
 
     /// <summary>iPXE and 'boot-script' name their initramfs, and every ISO has the other (Talos: pkg/imager/imager.go).</summary>

@@ -20,7 +20,7 @@ public static partial class BlankMachineCheck
     /// The console's usage line with <c>--cert-fingerprint</c> is printed once and not corrected.
     /// </summary>
     public const string KeyRenewal =
-        "A machine in maintenance mode creates a new key every 12 hours, when its clock is set, and when its address or "
+        "A machine in maintenance mode creates a new key at each boot, every 12 hours, when its clock is set, and when its address or "
         + "hostname changes. The current fingerprint is in the last line 'server certificate issued' on its console";
 
     /// <summary>

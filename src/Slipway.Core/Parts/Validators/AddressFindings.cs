@@ -56,7 +56,8 @@ internal static class AddressFindings
                 $"nodes.{pod.Node.Name}",
                 $"the spec gives {pod.Node.Name} no public address for IPv4, and a validator of {cluster.Name} does not start behind an "
                     + "ordinary NAT",
-                "a public address under 'interface' of the node, or a one-to-one NAT for each node"
+                "a public address under 'interface' of the node, with --bind-address in nodeArguments if the gateway is private; or a "
+                    + "one-to-one NAT for each node"
             ) with
             {
                 IsAdvice = true,

@@ -1,3 +1,4 @@
+using Slipway.Core.Cilium;
 using Slipway.Core.Doctor;
 using Slipway.Core.Spec;
 
@@ -22,7 +23,7 @@ internal static class ZeroCopy
                 option,
                 $"{string.Join(", and ", all.Select(one => one.Problem))}: Agave would not start",
                 string.Join(", and ", all.Select(one => one.Expected)),
-                "or leave the option out; Agave's XDP also works in copy mode"
+                "you can also leave the option out; Agave's XDP also works in copy mode"
             )
             : null;
 
@@ -36,9 +37,9 @@ internal static class ZeroCopy
             );
         }
 
-        if (pod.Spec.Cilium.Acceleration != AccelerationProfile.Disabled)
+        if (CiliumXdp.Find(pod.Spec.Cilium) is { } cilium)
         {
-            yield return ("needs the XDP slot of the NIC, which Cilium takes", "cilium.acceleration: disabled");
+            yield return ("needs the XDP slot of the NIC, which Cilium takes", $"{cilium.Key}: disabled");
         }
 
         var network = pod.Spec.NetworkOf(pod.Node);
@@ -53,7 +54,7 @@ internal static class ZeroCopy
         {
             yield return (
                 $"loads a program that {(mtu > NicDriver.LargestMtuWithoutFragments ? "all" : "some")} drivers refuse at MTU {mtu}",
-                $"an interface.mtu or network.mtu of at most {NicDriver.SafeMtuWithoutFragments}"
+                $"network.mtu, and any interface.mtu, of at most {NicDriver.SafeMtuWithoutFragments}"
             );
         }
     }

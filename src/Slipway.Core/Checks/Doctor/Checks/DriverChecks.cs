@@ -101,7 +101,7 @@ internal static class DriverChecks
             && (cilium.DetectsDevices || CiliumDeviceRules.Selects(cilium.Devices, FindBond(subject, nic) ?? nic.Name))
         )
         {
-            yield return new(cilium.Program, cilium.IsRequired, "set cilium.acceleration to disabled");
+            yield return new(cilium.Program, cilium.IsRequired, $"set {cilium.Key} to disabled");
         }
     }
 

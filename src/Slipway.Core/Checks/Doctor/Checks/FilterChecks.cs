@@ -79,7 +79,12 @@ internal static class FilterChecks
 
             if (status?.FindAffinityProblem() is { } unmoved)
             {
-                yield return Warn("the NIC's interrupts on cpus.network", unmoved, "change the profile, then run 'slipway up'", "interrupts");
+                yield return Warn(
+                    "the NIC's interrupts on cpus.network",
+                    unmoved,
+                    "change the profile, then run 'slipway up'",
+                    "interrupts"
+                );
             }
 
             if (status?.Stake is { } stake)

@@ -49,10 +49,12 @@ internal sealed class PreflightCheckup(ITalosFleet fleet, DesiredState desired, 
         if (failed.Count > 0)
         {
             var first = failed[0];
+            var lines = failed
+                .GroupBy(found => $"{found.Line}", found => found.Node)
+                .Select(same => $"{string.Join(", ", same)}: {same.Key}");
             throw new SlipwayException(
                 FailureReason.Preflight,
-                $"{failed.Count} preflight {(failed.Count == 1 ? "check" : "checks")} failed: "
-                    + $"{string.Join("; ", failed.Select(found => $"{found.Node}: {found.Line}"))}"
+                $"{failed.Count} preflight {(failed.Count == 1 ? "check" : "checks")} failed: " + string.Join("; ", lines)
             )
             {
                 Node = first.Node,

@@ -166,7 +166,13 @@ public sealed class ObserveSwitch
         }
 
         var report = new PhaseRunner(run, Proposal.Phases).Report(date, started.Age);
-        return (problems, report with { Nodes = [.. run.Wanted.Spec.Nodes.Select(node => PhaseRunner.Row(node, _seen.Nodes.GetValueOrDefault(node.Name)))] });
+        return (
+            problems,
+            report with
+            {
+                Nodes = [.. run.Wanted.Spec.Nodes.Select(node => PhaseRunner.Row(node, _seen.Nodes.GetValueOrDefault(node.Name)))],
+            }
+        );
     }
 
     private void WriteSpec()

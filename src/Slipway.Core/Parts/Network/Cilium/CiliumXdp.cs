@@ -4,16 +4,22 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Cilium;
 
 /// <summary>Describes the XDP program that Cilium attaches to each of its devices for acceleration.</summary>
+/// <param name="Key">The key of the spec that asks for it.</param>
 /// <param name="IsRequired">One failed attach ends the agent. Only best-effort forgives it (Cilium: pkg/datapath/loader).</param>
 /// <param name="Devices">The patterns that name devices.</param>
 /// <param name="DetectsDevices">Cilium also takes links that no pattern names.</param>
-internal sealed record CiliumXdp(bool IsRequired, XdpProgram Program, IReadOnlyList<string> Devices, bool DetectsDevices)
+internal sealed record CiliumXdp(string Key, bool IsRequired, XdpProgram Program, IReadOnlyList<string> Devices, bool DetectsDevices)
 {
+    /// <summary>The first of these values wins.</summary>
+    private static readonly string[] s_values = ["extraConfig/bpf-lb-acceleration", "loadBalancer/acceleration"];
+
     /// <summary>Reads the spec's keys and the user's values. Returns null when Cilium attaches nothing to a driver.</summary>
     public static CiliumXdp? Find(CiliumSpec cilium)
     {
         var values = new ValueReader(UserValues.Read(cilium, "", []).Values);
-        var mode = (values.Text("extraConfig/bpf-lb-acceleration") ?? values.Text("loadBalancer/acceleration")) switch
+        var path = Array.Find(s_values, value => values.Text(value) is not null);
+        var key = path is null ? "cilium.acceleration" : $"cilium.values.{path.Replace('/', '.')}";
+        var mode = (path is null ? null : values.Text(path)) switch
         {
             null => cilium.Acceleration,
             "native" => AccelerationProfile.Native,
@@ -24,6 +30,6 @@ internal sealed record CiliumXdp(bool IsRequired, XdpProgram Program, IReadOnlyL
         var program = cilium.Version.IsAtLeast(1, 19) ? XdpProgram.WithFragments : XdpProgram.WithoutFragments;
         return mode == AccelerationProfile.Disabled
             ? null
-            : new(mode == AccelerationProfile.Native, program, devices, devices.Count == 0 || values.Flag("forceDeviceDetection"));
+            : new(key, mode == AccelerationProfile.Native, program, devices, devices.Count == 0 || values.Flag("forceDeviceDetection"));
     }
 }

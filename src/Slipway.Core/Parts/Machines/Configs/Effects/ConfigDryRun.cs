@@ -105,7 +105,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
             .Node(node)
             .ApplyConfigurationAsync(
                 new ApplyRequest(
-FilterSettings.Complete(desired.Configs[node.Name], node, seen),
+                    FilterSettings.Complete(desired.Configs[node.Name], node, seen),
                     ApplyMode.Auto,
                     seen.Mode == NodeMode.Maintenance,
                     DryRun: true,

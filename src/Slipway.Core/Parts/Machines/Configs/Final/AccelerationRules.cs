@@ -10,7 +10,6 @@ namespace Slipway.Core.Configs.Final;
 /// <summary>Finds the links on which Cilium's native acceleration fails with any NIC.</summary>
 internal static class AccelerationRules
 {
-    private const string Key = "cilium.acceleration";
     private const string Expected = "best-effort or disabled";
 
     private static readonly NetworkLink s_kubeSpan = new("kubespan", LinkKind.WireGuard);
@@ -35,11 +34,11 @@ internal static class AccelerationRules
             var problem = $"native acceleration cannot attach to {link.Name}, {obstacle}";
             if ((isNamed || IsAlwaysDetected(link)) && request.Spec.Cilium.Defaults != CiliumDefaults.Chart)
             {
-                config.Error(link.Place, Key, $"{problem}: Cilium's agent would crash in a loop", Expected);
+                config.Error(link.Place, xdp.Key, $"{problem}: Cilium's agent would crash in a loop", Expected);
             }
             else
             {
-                config.Warning(link.Place, Key, $"{problem}: Cilium's agent crashes if it selects that link", Expected);
+                config.Warning(link.Place, xdp.Key, $"{problem}: Cilium's agent crashes if it selects that link", Expected);
             }
         }
     }

@@ -134,7 +134,10 @@ internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired,
 
         if (late.Count > 0)
         {
-            return Verdict.Waiting(ShortList.Sentences([.. late.Select(agent => agent.Text)], Named), late[0].Node) with { Fix = $"'kubectl -n kube-system logs {late[0].Pod} -c cilium-agent' shows why; deleting that pod restarts the agent" };
+            return Verdict.Waiting(ShortList.Sentences([.. late.Select(agent => agent.Text)], Named), late[0].Node) with
+            {
+                Fix = $"'kubectl -n kube-system logs {late[0].Pod} -c cilium-agent' shows why; deleting that pod restarts the agent",
+            };
         }
 
         if (silent.Count > 0 && HasChanges)

@@ -163,7 +163,9 @@ public sealed class EnforcementStop
             // A new option of the agent raises its revision, and rebuilds every endpoint.
             return endpoints.FirstOrDefault(endpoint => endpoint is { IsAudit: false, Enabled: not "none" }) is { } enforcing
                 ? $"endpoint {enforcing.Id} enforces its policies"
-                : AgentConditions.FindUnsettled([.. endpoints.Select(one => one with { WantedRevision = loaded?.Revision ?? one.WantedRevision })]);
+                : AgentConditions.FindUnsettled([
+                    .. endpoints.Select(one => one with { WantedRevision = loaded?.Revision ?? one.WantedRevision }),
+                ]);
         }
     }
 

@@ -10,9 +10,18 @@ namespace Slipway.Core.Policies.Effects;
 /// Prepares a Cilium release change. If it starts policy enforcement, each node tests that first; if it ends enforcement,
 /// all nodes open at once.
 /// </summary>
-internal sealed class PolicyModeChange(PoliciesPhase policies, AgentConditions agents, EnforcementTrial trial, DesiredState desired, IFacts latest, RunLog log, RunClock clock)
+internal sealed class PolicyModeChange(
+    PoliciesPhase policies,
+    AgentConditions agents,
+    EnforcementTrial trial,
+    DesiredState desired,
+    IFacts latest,
+    RunLog log,
+    RunClock clock
+)
 {
-    public static PolicyModeChange For(RunContext run) => new(PoliciesPhase.For(run), AgentConditions.For(run), EnforcementTrial.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
+    public static PolicyModeChange For(RunContext run) =>
+        new(PoliciesPhase.For(run), AgentConditions.For(run), EnforcementTrial.For(run), run.Wanted, run.Facts, run.Log, run.Clock);
 
     /// <summary>Whether policies only count now, and are enforced afterwards.</summary>
     public bool EndsAudit => latest.Cluster.Release is { } live && CiliumPlanner.EndsAudit(live.Values, desired.CiliumValues);
