@@ -75,6 +75,29 @@ public sealed class NodeChecksTests
         Assert.Equal(CheckOutcome.Fail, subject.Line("xdp.extension", "packets").Outcome);
     }
 
+    [Fact]
+    public void An_interrupt_that_cannot_move_is_a_warning() =>
+        Assert.Equal(CheckOutcome.Warn, WithAgent("\"problems\":[\"affinity: no space\"]").Line("xdp.extension", "interrupts").Outcome);
+
+    [Theory]
+    [InlineData(true, CheckOutcome.Warn)]
+    [InlineData(false, CheckOutcome.Fail)]
+    public void A_waiting_extension_stops_a_new_machine_but_not_the_return_of_a_wiped_one(bool isWiped, CheckOutcome outcome)
+    {
+        var subject = Subjects.Worker();
+        var seen = subject.Seen with
+        {
+            Config = null,
+            Boot = new() { Extensions = [new("lldpd", "1.0.0")] },
+            Disks = [new("/dev/sda", "A", null, null, 1UL << 40, IsSystemDisk: isWiped, ReadOnly: false)],
+        };
+
+        Assert.Equal(
+            outcome,
+            (subject with { Seen = seen, Stage = CheckStages.BlankMachine }).Line("talos.extension", "ext-lldpd").Outcome
+        );
+    }
+
     private static NodeSubject WithAgent(string fields)
     {
         var subject = Subjects.Worker();

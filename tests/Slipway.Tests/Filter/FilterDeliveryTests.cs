@@ -3,7 +3,9 @@ using Slipway.Core.Filter;
 using Slipway.Core.Filter.Effects;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing;
+using Slipway.Core.Operating;
 using Slipway.MachineConfig;
+using Slipway.Tests.Cli.Commands;
 using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Filter;
@@ -39,6 +41,24 @@ public sealed class FilterDeliveryTests : IDisposable
     [InlineData("""{"loadedAt": "1970-01-02T00:00:00Z", "findings": ["unknown key"]}""", "slipway extension installer")]
     public async Task Settings_that_do_not_arrive_are_a_failure_with_a_next_step(string report, string step) =>
         Assert.Contains(step, (await Assert.ThrowsAsync<SlipwayException>(() => DeliverAsync(report))).Hint, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task An_emergency_switch_writes_the_spec_although_its_wait_is_interrupted()
+    {
+        const string Text = "xdp: {mode: enforce}\n";
+        using var folder = new CommandFolder(Text);
+        using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        var node = _world.Nodes["w1"];
+        node.Config = new($"{_world.Desired.Configs["w1"].Reveal().TrimEnd()}\n---\n{Config(100).Reveal()}");
+        node.Boot = new() { Extensions = [new(FilterExtension.Name, FilterExtension.Version)] };
+        var source = new SpecSource("cluster.yaml", folder.At("cluster.yaml"), Text, _ => throw new NotSupportedException());
+        var change = await ObserveSwitch.PrepareAsync(_world.Operations(), source, interrupt.Token);
+        node.WhileFilesAreRead = interrupt.Cancel;
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => change.RunAsync(interrupt.Token));
+
+        Assert.Equal("xdp: {mode: observe}\n", folder.Read("cluster.yaml"));
+    }
 
     public void Dispose() => _world.Dispose();
 
