@@ -19,8 +19,10 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
     public static PoliciesInForce For(RunContext run) => new(run.Kubernetes, AgentConditions.For(run), run.Wanted, run.Facts);
 
     /// <summary>After a change, the phase of the policies has seen them loaded already.</summary>
-    public IEnumerable<Condition> Create() =>
-        Create(Expected).Concat(endpoints.HasChanges ? endpoints.CreateRebuilt() : endpoints.CreateLoaded());
+    public IEnumerable<Condition> Create() => Create(Expected).Concat(endpoints.HasChanges ? [] : endpoints.CreateLoaded());
+
+    /// <summary>Comes after <see cref="Create()"/>, whose failure says more about a node's own endpoint.</summary>
+    public IEnumerable<Condition> CreateForAllEndpoints() => endpoints.CreateRebuilt();
 
     /// <summary>
     /// For a cluster with pending changes: the policies that it has now must hold on its ready nodes. Empty while the mode is to change.

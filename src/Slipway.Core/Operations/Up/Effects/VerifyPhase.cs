@@ -62,7 +62,7 @@ internal sealed class VerifyPhase(
         Verify(ObserveAndJudgeAsync) with
         {
             // Last but for the checkup, so that one broken disk holds up neither etcd nor Cilium nor policies.
-            Then = new Verification(volumes.Create(), clock.Options.VerifyTimeout)
+            Then = new Verification([.. policies.CreateForAllEndpoints(), .. volumes.Create()], clock.Options.VerifyTimeout)
             {
                 Then = checkups.CreateForAll() with
                 {
