@@ -45,7 +45,8 @@ public sealed class FilterWayTests
         Assert.Contains("met: XDP filter active on w1 (mode: enforce)", enforce.Error + enforce.Out, StringComparison.Ordinal);
         Assert.Equal(1, lab.Count(LedgerKind.Upgraded));
 
-        Assert.Contains("the stake source has not answered yet", (await lab.SlipwayAsync("xdp", "status")).Out, StringComparison.Ordinal);
+        var unwrapped = (await lab.SlipwayAsync("xdp", "status")).Out.ReplaceLineEndings(" ");
+        Assert.Contains("the stake source has not answered yet", unwrapped, StringComparison.Ordinal);
 
         await lab.ChangeSpecAsync(
             spec =>

@@ -41,7 +41,7 @@ internal static class XdpStatusView
 
             if (report.Status?.Stake?.Warning() is { } warning)
             {
-                console.EndLine(0, $"{report.Node} ({report.Address}): {warning}");
+                console.Paragraph("", $"{report.Node} ({report.Address}): {warning}");
             }
 
             foreach (var problem in report.Problems)
