@@ -22,12 +22,12 @@ internal sealed record RehearsedProof(EvidenceReport Evidence, IReadOnlyList<Val
     /// <summary>Makes up the Secrets and other objects that validators wait for. Any content starts a simulated one.</summary>
     public static IEnumerable<Manifest> CreateSources(ClusterSpec spec) =>
         [
-            .. spec.Validators.Select(validator => SpecValidators.Namespace(validator.Namespace)),
+            .. spec.Validators.Select(validator => ValidatorManifest.Namespace(validator.Namespace)),
             .. from validator in spec.Validators
             from node in spec.Nodes
             where validator.Nodes.Contains(node.Name)
-            let pod = ValidatorPlanner.Template(SpecValidators.StatefulSet(spec, validator, node, ValidatorMemory.Default))
-            from reference in PodReference.List(pod?["spec"], validator.Namespace)
+            let pod = new SetView(ValidatorObjects.StatefulSet(spec, validator, node, ValidatorMemory.Default)).Template
+            from reference in PodReference.List(pod.Spec, validator.Namespace)
             group reference.Key by reference.Id into keys
             select MakeUp(keys.Key, keys.OfType<string>().Distinct()),
         ];

@@ -19,9 +19,9 @@ internal sealed partial class RehearsedNode
         {
             _hasLedger = false;
         }
-        else if (SpecValidators.FindContainer(pod) is not null)
+        else if (PodJson.FindContainer(pod) is not null)
         {
-            if (SpecValidators.ReadOptions(pod).Select(FindFailure).FirstOrDefault(found => found is not null) is { } failure)
+            if (PodJson.ReadOptions(pod).Select(FindFailure).FirstOrDefault(found => found is not null) is { } failure)
             {
                 return (PodStatus.CrashLoop, failure);
             }
@@ -43,7 +43,7 @@ internal sealed partial class RehearsedNode
 
     private string? FindZeroCopyRefusal(JsonNode pod)
     {
-        var named = SpecValidators.ReadOptions(pod).FirstOrDefault(option => option.Name == "--xdp-interface")?.Value;
+        var named = PodJson.ReadOptions(pod).FirstOrDefault(option => option.Name == "--xdp-interface")?.Value;
         return FindXdpRefusal(Info.Hardware.Links.FirstOrDefault(link => link.Name == named, Info.Hardware.Links[0]), XdpProgram.ZeroCopy);
     }
 }

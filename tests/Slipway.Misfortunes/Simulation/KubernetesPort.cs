@@ -333,7 +333,7 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
         var runs = machine.ValidatorStarted is not null;
         return command switch
         {
-            _ when container == SpecValidators.Container && !runs => throw new SlipwayException(
+            _ when container == ValidatorObjects.Container && !runs => throw new SlipwayException(
                 FailureReason.Kubernetes,
                 "container not found"
             ),

@@ -159,7 +159,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
     private static bool IsWanted(Manifest set) => $"{set.Content["spec"]!["replicas"]}" != "0";
 
     private static bool Owns(Manifest set, Manifest pod) =>
-        DeployedValidator.PodOf(set) == pod.Id ? IsWanted(set) : WorkPod.IdOf(set) == pod.Id;
+        new SetView(set).PodId == pod.Id ? IsWanted(set) : WorkPod.IdOf(new(set)) == pod.Id;
 
     private static string UidOf(Manifest pod) => (string)pod.Content["metadata"]!["uid"]!;
 
@@ -212,7 +212,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
         var objects = data.Objects.RemoveAll(one => one.Id.Kind == "Pod" && (!sets.Exists(set => Owns(set, one)) || HasEnded(one)));
         foreach (var set in sets.Where(IsWanted))
         {
-            var (id, node) = (DeployedValidator.PodOf(set), set.Id.Name);
+            var (id, node) = (new SetView(set).PodId, set.Id.Name);
             if (!objects.Exists(one => one.Id == id) && !data.Nodes[node].IsCordoned && site.Behind(node) is not null)
             {
                 var pod = JsonNode.Parse(set.Content["spec"]!["template"]!.ToJsonString())!.AsObject();

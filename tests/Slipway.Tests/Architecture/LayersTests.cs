@@ -21,6 +21,17 @@ public sealed partial class LayersTests
     public void A_layer_uses_only_those_below_it() => AssertNone(Upward(s_references));
 
     [Fact]
+    public void A_room_of_the_validators_uses_only_those_before_it()
+    {
+        string[] rooms = ["Workload", "Validation", "Rpc", "Switching", "Status", "Rollout"];
+
+        Assert.DoesNotContain(SourceTree.Files(s_core), file => FindRoom(file) < 0);
+        AssertNone(s_references.Where(used => FindRoom(used.From) < FindRoom(used.To)));
+
+        int? FindRoom(string file) => file.Split('/') is ["Parts", "Validators", var room, ..] ? rooms.IndexOf(room) : null;
+    }
+
+    [Fact]
     public void Folders_beside_each_other_form_no_cycle() => AssertNone(InCycles(s_references));
 
     /// <summary>

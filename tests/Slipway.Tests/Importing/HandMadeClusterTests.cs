@@ -143,7 +143,7 @@ public sealed class HandMadeClusterTests
             Nodes = ["w1"],
             Namespace = "kube-system",
         };
-        var set = SpecValidators.StatefulSet(spec, validator, spec.Nodes.Single(node => node.Name == "w1"), "1Gi");
+        var set = ValidatorObjects.StatefulSet(spec, validator, spec.Nodes.Single(node => node.Name == "w1"), "1Gi");
         await File.WriteAllTextAsync(cluster["validator.json"], set.Content.ToJsonString(), Cancel);
         await cluster.KubectlAsync("apply", "--server-side", "-f", cluster["validator.json"]);
 

@@ -19,11 +19,11 @@ public sealed class RunningPodsTests
         var released = Released();
         if (wasTakenOver)
         {
-            SpecValidators.FindContainer(released.Pod!["spec"])!["command"]![2] = "the script of 'validator manifest'";
+            PodJson.FindContainer(released.Pod!.Spec)!["command"]![2] = "the script of 'validator manifest'";
         }
 
         var updated = Update(released, Spec);
-        var restarted = updated with { Pod = Template(updated) };
+        var restarted = updated with { PodObject = Template(updated) };
 
         Assert.Equal("pod", Assert.Single(ValidatorSettings.Compare(Template(released), Template(updated))).Path);
         Assert.All([updated, Update(updated, Spec), Update(restarted, Spec)], member =>
@@ -42,7 +42,7 @@ public sealed class RunningPodsTests
     {
         var updated = Update(Released(), Spec);
 
-        Assert.All([Released(), updated, updated with { Pod = Template(updated) }], member =>
+        Assert.All([Released(), updated, updated with { PodObject = Template(updated) }], member =>
         {
             var changed = Update(member, Spec.Replace(from, to, StringComparison.Ordinal));
             Assert.True(IsDue(changed));
@@ -53,21 +53,25 @@ public sealed class RunningPodsTests
     private static PairMember Released()
     {
         var set = Manifest.Read(JsonNode.Parse(Read("statefulsets.json"))![0]!.AsObject());
-        return new("w1", set, ValidatorPlanner.Template(set)!.DeepClone().AsObject());
+        return new("w1", set, new SetView(set).Template.Json.DeepClone().AsObject());
     }
 
     private static PairMember Update(PairMember live, string text)
     {
         var spec = SpecReader.Read("cluster.yaml", text).Spec!;
-        var set = SpecValidators.StatefulSet(spec, spec.Validators[0], spec.Nodes[1], ValidatorSettings.FindMemory(live.Pod)!, live);
-        return live with { Set = set };
+        var set = ValidatorObjects.StatefulSet(
+            spec,
+            spec.Validators[0],
+            spec.Nodes[1],
+            ValidatorSettings.FindMemory(live.PodObject)!,
+            live
+        );
+        return live with { SetObject = set };
     }
 
-    private static bool IsDue(PairMember member) =>
-        SpecValidators.FindAnnotation(member.Pod, SpecValidators.Checksum)
-        != SpecValidators.FindAnnotation(Template(member), SpecValidators.Checksum);
+    private static bool IsDue(PairMember member) => member.Pod!.Checksum != member.Set.Template.Checksum;
 
-    private static JsonObject Template(PairMember member) => ValidatorPlanner.Template(member.Set)!.AsObject();
+    private static JsonObject Template(PairMember member) => member.Set.Template.Json.AsObject();
 
     private static string Read(string name) => File.ReadAllText(Path.Combine(Snapshot.Folder, "Format4", name));
 }

@@ -38,7 +38,7 @@ public sealed class ArgumentUsesTests
             """
         );
 
-        var found = DataFolders.Find(SpecValidators.StatefulSet(spec, spec.Validators[0], spec.Nodes[1], ValidatorMemory.Default));
+        var found = DataFolders.Find(new(ValidatorObjects.StatefulSet(spec, spec.Validators[0], spec.Nodes[1], ValidatorMemory.Default)));
 
         Assert.Equal(expected, found is null ? null : string.Join(' ', found.Emptied));
     }

@@ -123,7 +123,7 @@ public sealed class BrokenValidatorTests : IDisposable
     {
         var renamed = Main with { Name = "prod", Image = "agave:v4.5.1" };
 
-        var restored = ValidatorPlanner.Template(RestoredValidators.Find([Set(Main, "w1")], renamed, Set(renamed, "w1")))!;
+        var restored = new SetView(RestoredValidators.Find([new(Set(Main, "w1"))], renamed, new(Set(renamed, "w1")))!).Template.Json;
 
         Assert.Equal(Main.Image, ValidatorSettings.FindImage(restored));
         Assert.Equal("prod-holder", $"{restored["spec"]!["volumes"]!.AsArray()[^1]!["configMap"]!["name"]}");
@@ -141,7 +141,7 @@ public sealed class BrokenValidatorTests : IDisposable
     private NodeSpec Node(string name) => _world.Nodes[name].Spec with { Profile = "agave" };
 
     private Manifest Set(ValidatorSpec validator, string node) =>
-        SpecValidators.StatefulSet(_world.Desired.Spec, validator, Node(node), "8Gi");
+        ValidatorObjects.StatefulSet(_world.Desired.Spec, validator, Node(node), "8Gi");
 
     private async Task SetStatusAsync(string node, string status) =>
         (await _world.GetAsync(new("v1", "Pod", "validators", $"{node}-0"), Cancel))!["status"] = JsonNode.Parse($"{{{status}}}");
@@ -162,7 +162,7 @@ public sealed class BrokenValidatorTests : IDisposable
         foreach (var set in validators.SelectMany(validator => validator.Nodes.Select(node => Set(validator, node))))
         {
             await _world.ApplyAsync(set, Cancel);
-            await _world.ApplyAsync(new(DeployedValidator.PodOf(set), ValidatorPlanner.Template(set)!.DeepClone().AsObject()), Cancel);
+            await _world.ApplyAsync(new(new SetView(set).PodId, new SetView(set).Template.Json.DeepClone().AsObject()), Cancel);
             await SetStatusAsync(set.Id.Name, """ "phase": "Running" """);
         }
 

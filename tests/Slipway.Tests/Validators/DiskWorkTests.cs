@@ -114,11 +114,11 @@ public sealed class DiskWorkTests : IDisposable
             new(node, PairBench.Sets[0], null) { Identity = node, Record = HolderRecord.Parse(line) };
     }
 
-    private static Manifest With(string field, JsonNode value)
+    private static SetView With(string field, JsonNode value)
     {
         var set = Manifest.Read(PairBench.Sets[0].Content.DeepClone().AsObject());
-        SpecValidators.FindContainer(ValidatorPlanner.Template(set)!["spec"])![field] = value;
-        return set;
+        PodJson.FindContainer(new SetView(set).Template.Spec)![field] = value;
+        return new(set);
     }
 
     private string At(string file) => Path.Combine(_folder.FullName, file);

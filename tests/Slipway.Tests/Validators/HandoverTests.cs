@@ -114,7 +114,7 @@ public sealed class HandoverTests
         return new("main", "validators", "account", [Member(0, first), Member(1, second)]);
 
         PairMember Member(int index, string text) =>
-            new($"w{index + 1}", PairBench.Sets[index], ValidatorPlanner.Template(PairBench.Sets[index])!.AsObject())
+            new($"w{index + 1}", PairBench.Sets[index], new SetView(PairBench.Sets[index]).Template.Json.AsObject())
             {
                 Identity = text.Split(' ')[0] is not "-" and var identity ? identity : null,
                 Record = HolderRecord.Parse(text.Split(' ', 2).ElementAtOrDefault(1) ?? ""),

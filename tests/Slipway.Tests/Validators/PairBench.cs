@@ -64,7 +64,7 @@ internal sealed class PairBench : IDisposable
     public static ValidatorSpec Validator => s_spec.Validators[0];
 
     public static IReadOnlyList<Manifest> Sets { get; } =
-    [.. s_spec.Nodes.Skip(1).Select(node => SpecValidators.StatefulSet(s_spec, Validator, node, "230Gi"))];
+    [.. s_spec.Nodes.Skip(1).Select(node => ValidatorObjects.StatefulSet(s_spec, Validator, node, "230Gi"))];
 
     public SimulatedIdentities Clients { get; }
 
@@ -198,7 +198,7 @@ internal sealed class PairBench : IDisposable
 
     private JsonObject Pod(string node)
     {
-        var pod = ValidatorPlanner.Template(Sets[0])!.DeepClone().AsObject();
+        var pod = new SetView(Sets[0]).Template.Json.DeepClone().AsObject();
         pod["metadata"]!["uid"] = $"{_pods[node]}";
         pod["status"] = JsonNode.Parse("""{"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}""");
         return pod;

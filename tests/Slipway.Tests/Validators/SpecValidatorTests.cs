@@ -79,7 +79,7 @@ public sealed class SpecValidatorTests
             TestContext.Current.CancellationToken
         );
         await File.WriteAllTextAsync(Path.Combine(folder.Path, "term"), term, TestContext.Current.CancellationToken);
-        var script = $"{SpecValidators.FindContainer(Template(Spec)["spec"])!["command"]![2]}"
+        var script = $"{PodJson.FindContainer(Template(Spec)["spec"])!["command"]![2]}"
             .Replace(ValidatorScripts.Start, """echo "$3" """, StringComparison.Ordinal)
             .Replace("/holder/", "", StringComparison.Ordinal)
             .Replace("solana-keygen", """echo key >"$unstaked.new" && true""", StringComparison.Ordinal);
@@ -106,7 +106,7 @@ public sealed class SpecValidatorTests
             Assert.Single(Options(Spec + "    arguments: [-n, 'own:8001']"), option => option.Name == "--entrypoint").Value
         );
 
-        static IReadOnlyList<AgaveOption> Options(string text) => SpecValidators.ReadOptions(Template(text)["spec"]);
+        static IReadOnlyList<AgaveOption> Options(string text) => PodJson.ReadOptions(Template(text)["spec"]);
     }
 
     [Theory]
@@ -117,7 +117,7 @@ public sealed class SpecValidatorTests
     {
         var pod = Template(Spec + $$"""profiles: {agave: {cpus: {housekeeping: 0-7, workload: 8-63, {{keys}} } } }""")["spec"];
 
-        Assert.Equal(expected, (int)SpecValidators.FindContainer(pod)!["resources"]!["limits"]!["cpu"]!);
+        Assert.Equal(expected, (int)PodJson.FindContainer(pod)!["resources"]!["limits"]!["cpu"]!);
     }
 
     [Fact]
@@ -155,10 +155,10 @@ public sealed class SpecValidatorTests
 
         var pod = Template(Spec + Patch)["spec"]!;
 
-        Assert.True(SpecValidators.ObeysRecord(pod));
+        Assert.True(PodJson.ObeysRecord(pod));
         Assert.Equal(3, pod["tolerations"]!.AsArray().Count);
         Assert.Equal(["keys", "ledger", "holder", "geyser"], pod["volumes"]!.AsArray().Select(volume => $"{volume!["name"]}"));
-        Assert.Equal(4, SpecValidators.FindContainer(pod)!["volumeMounts"]!.AsArray().Count);
+        Assert.Equal(4, PodJson.FindContainer(pod)!["volumeMounts"]!.AsArray().Count);
     }
 
     [Fact]
@@ -201,9 +201,9 @@ public sealed class SpecValidatorTests
     public void The_rest_of_a_pod_is_shown_by_its_values_without_the_servers_defaults(string patch, string expected)
     {
         var (live, wanted) = (Template(Spec), Template($"{Spec}    patch: {{spec: {{{patch}}}}}"));
-        var container = SpecValidators.FindContainer(live["spec"])!;
+        var container = PodJson.FindContainer(live["spec"])!;
         container["resources"]!["limits"]!["cpu"] = "54";
-        SpecValidators.FindContainer(wanted["spec"])!["resources"]!["limits"]!["cpu"] ??= 54;
+        PodJson.FindContainer(wanted["spec"])!["resources"]!["limits"]!["cpu"] ??= 54;
         (container["imagePullPolicy"], container["readinessProbe"]!["failureThreshold"]) = ("IfNotPresent", 3);
         (live["spec"]!["schedulerName"], live["spec"]!["initContainers"]![0]!["resources"]!["limits"]!["cpu"]) = (
             "default-scheduler",
@@ -225,6 +225,6 @@ public sealed class SpecValidatorTests
     private static JsonNode Template(string text)
     {
         var spec = SpecReader.Read("cluster.yaml", text).Spec!;
-        return ValidatorPlanner.Template(SpecValidators.StatefulSet(spec, spec.Validators[0], spec.Nodes[1], "230Gi"))!;
+        return new SetView(ValidatorObjects.StatefulSet(spec, spec.Validators[0], spec.Nodes[1], "230Gi")).Template.Json;
     }
 }

@@ -43,12 +43,12 @@ public sealed class StoppedHolderTests
         Assert.Equal("first run 'slipway up'", Assert.Throws<SlipwayException>(() => KeepsRole(Plain, $"{Plain}, {Waits}")).Hint);
 
     private static bool KeepsRole(string now, string next) =>
-        DiskWork.KeepsRole(new(Read(now).Nodes[1], null, CreateStopped(now), null, null), CreateStopped(next));
+        DiskWork.KeepsRole(new(Read(now).Nodes[1], null, new(CreateStopped(now)), null, null), new(CreateStopped(next)));
 
     private static Manifest CreateStopped(string keys)
     {
         var spec = Read(keys);
-        var set = StopMarks.Scale(SpecValidators.StatefulSet(spec, spec.Validators[0], spec.Nodes[1], "230Gi"), 0);
+        var set = StopMarks.Scale(new(ValidatorObjects.StatefulSet(spec, spec.Validators[0], spec.Nodes[1], "230Gi")), 0).Manifest;
         set.Content["metadata"]!["annotations"] = StopMarks.CreatePatch(StopMarks.Stopped)["metadata"]!["annotations"]!.DeepClone();
         return set;
     }

@@ -43,7 +43,7 @@ public sealed class SuccessorTests
     public void A_quota_does_not_count_the_pod_that_is_replaced(int cpus, bool fits)
     {
         var quota = Parse($$"""{"spec": {"hard": {"limits.cpu": "{{cpus}}"} }, "status": {"used": {"limits.cpu": "55"} } }""");
-        var next = Create() with { Present = ValidatorPlanner.Template(Create().Set)!.AsObject(), Quotas = [quota] };
+        var next = Create() with { Present = Create().Set.Template, Quotas = [quota] };
 
         Assert.Equal(fits, next.FindObstacle() is null);
     }
@@ -79,7 +79,7 @@ public sealed class SuccessorTests
     public void A_holder_cannot_start_with_itself_among_its_known_validators()
     {
         var next = Create();
-        SpecValidators.FindContainer(next.Pod)!["args"]!.AsArray().Add((JsonNode)"--known-validator=own");
+        PodJson.FindContainer(next.Pod)!["args"]!.AsArray().Add((JsonNode)"--known-validator=own");
         var file = PodReference.FindIdentity(next.Pod, "validators")!;
 
         Assert.Null((next with { Key = new(file, "other", ["other"]) }).FindObstacle());
@@ -130,7 +130,7 @@ public sealed class SuccessorTests
     public void A_pod_that_asks_no_record_must_not_have_the_key_of_a_voter(string? account, string secret, bool isRefused)
     {
         var spec = ReadSpec("");
-        var other = SpecValidators.StatefulSet(
+        var other = ValidatorObjects.StatefulSet(
             spec,
             spec.Validators[0] with
             {
@@ -141,13 +141,13 @@ public sealed class SuccessorTests
             "1Gi"
         );
 
-        Assert.Equal(isRefused, SecondHolders.Find(other, [other, Create().Set]) is not null);
+        Assert.Equal(isRefused, SecondHolders.Find(new(other), [new(other), Create().Set]) is not null);
     }
 
     private static Successor Create(string patch = "")
     {
         var spec = ReadSpec(patch);
-        return new(spec.Nodes[1], SpecValidators.StatefulSet(spec, spec.Validators[0], spec.Nodes[1], "230Gi"), StartMoment.Now)
+        return new(spec.Nodes[1], new(ValidatorObjects.StatefulSet(spec, spec.Validators[0], spec.Nodes[1], "230Gi")), StartMoment.Now)
         {
             Seen = new("w1", true, null, "", []) { Labels = new Dictionary<string, string> { ["kubernetes.io/hostname"] = "w1" } },
             NodeStatus = JsonNode.Parse("""{"allocatable": {"cpu": "56", "memory": "256000Mi"}}"""),

@@ -46,7 +46,7 @@ public sealed class SwitchWaitsTests
         async Task<JsonObject?> FindPodSlowlyAsync()
         {
             await Task.Delay(TimeSpan.FromMinutes(13), time, Cancel);
-            return ++looks == 2 && isGoneThen ? null : holder.Pod;
+            return ++looks == 2 && isGoneThen ? null : holder.PodObject!.AsObject();
         }
     }
 

@@ -245,7 +245,7 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
     public async Task A_validator_in_a_pod_is_asked_without_Cilium()
     {
         await StartPodsAsync();
-        var set = (await ValidatorFacts.StatefulSetsAsync(_world, Cancel))[0];
+        var set = (await _world.ValidatorsAsync(Cancel))[0];
         var shell = new ClientShell(_world, set, _ => throw new InvalidOperationException("the agent was asked"));
 
         var status = await new ValidatorRpc(shell, _world.Desired.Spec.Policies, _world.Time).AskStatusAsync(Cancel);
@@ -312,9 +312,9 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
 
     private async Task StartPodsAsync(string ready = "")
     {
-        foreach (var set in await ValidatorFacts.StatefulSetsAsync(_world, Cancel))
+        foreach (var set in await _world.ValidatorsAsync(Cancel))
         {
-            var pod = await _world.ApplyAsync(new(DeployedValidator.PodOf(set), set.Content["spec"]!["template"]!.AsObject()), Cancel);
+            var pod = await _world.ApplyAsync(new(set.PodId, set.Template.Json.AsObject()), Cancel);
             pod["status"] = JsonNode.Parse($$"""{"conditions":[{"type":"Ready","status":"{{set.Id.Name == ready}}"}]}""");
         }
     }

@@ -3,6 +3,7 @@ using Slipway.Core.Failover;
 using Slipway.Core.Failover.Effects;
 using Slipway.Core.Policies;
 using Slipway.Core.Timing;
+using Slipway.Core.Validators;
 
 namespace Slipway.Tests.Validators;
 
@@ -72,6 +73,6 @@ public sealed class VoteNewsTests
         _time.Advance(TimeSpan.FromMinutes(1));
         _tally.Add(pulses);
         var (_, asked) = await _time.AskAsync(() => Task.FromResult(sets));
-        _news.NoteLook("main", _tally, sets, _news.IsVoteOverdue(asked));
+        _news.NoteLook("main", _tally, sets?.ConvertAll(set => new SetView(set)), _news.IsVoteOverdue(asked));
     }
 }

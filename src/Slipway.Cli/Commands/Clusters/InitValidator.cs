@@ -80,10 +80,10 @@ internal sealed class InitValidator
         var image = CheckedText.Image(_image.Name, context.Get(_image)!);
         if (
             new ValidatorRequest { Image = image }.IsJito
-            && !arguments.Any(word => word.Contains(JitoOptions.Commission, StringComparison.Ordinal))
+            && !arguments.Any(word => word.Contains(JitoTips.Commission, StringComparison.Ordinal))
         )
         {
-            throw TextFiles.Bad(_image.Name, "Jito needs your share of the tips", null, $"for 8 %, add '-- {JitoOptions.Commission} 800'");
+            throw TextFiles.Bad(_image.Name, "Jito needs your share of the tips", null, $"for 8 %, add '-- {JitoTips.Commission} 800'");
         }
 
         return new(image, cluster, context.Get(_voteAccount)!, arguments);

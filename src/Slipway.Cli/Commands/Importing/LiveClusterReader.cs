@@ -152,7 +152,7 @@ internal sealed class LiveClusterReader(CommandContext context, TalosconfigNodes
                 ApiReady = true,
                 Nodes = await kubernetes.NodesAsync(cancellationToken),
                 OwnedPolicies = owned,
-                StatefulSets = await ValidatorFacts.StatefulSetsAsync(kubernetes, cancellationToken),
+                StatefulSets = await kubernetes.StatefulSetsAsync(cancellationToken),
                 Release = release,
                 ReleaseDrift = await ReleaseComparison.FindDriftAsync(kubernetes, release, cancellationToken),
                 OtherNetworking = OtherNetworking.Find(daemonSets),

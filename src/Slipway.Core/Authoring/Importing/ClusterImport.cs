@@ -200,9 +200,9 @@ public static class ClusterImport
     /// </summary>
     private static void ReportValidators(ClusterObservation cluster, ImportOutput output)
     {
-        foreach (var sets in cluster.StatefulSets.Where(set => DeployedValidator.NodeOf(set) is not null).GroupBy(DeployedValidator.PairOf))
+        foreach (var sets in cluster.Validators.GroupBy(set => set.Pair))
         {
-            var places = string.Join(", ", sets.Select(set => $"{DeployedValidator.NodeOf(set)} ({set.Id})"));
+            var places = string.Join(", ", sets.Select(set => $"{set.Node} ({set.Id})"));
             if (sets.Key is null)
             {
                 output.Note($"validators from 'slipway validator manifest' stay as they are, outside the spec: {places}");

@@ -33,18 +33,16 @@ internal sealed record CpuPlacement(CpuSet Allowed, int Requested, CpuSet Exclus
     public static CpuSet? ReadAllowed(string output) => CpuSet.TryParse(output.Trim().Replace('\n', ','), out var cpus) ? cpus : null;
 
     /// <summary>Reads the request, for which Kubernetes takes the limit when there is none.</summary>
-    public static int ReadRequested(JsonObject pod)
+    public static int ReadRequested(PodView pod)
     {
-        var resources = SpecValidators.FindContainer(pod["spec"])?["resources"];
+        var resources = PodJson.FindContainer(pod.Spec)?["resources"];
         var quantity = resources?["requests"]?["cpu"] ?? resources?["limits"]?["cpu"];
         return int.TryParse($"{quantity}", CultureInfo.InvariantCulture, out var count) ? count : 0;
     }
 
     /// <summary>Reads the validator's entry in <see cref="KubeletState"/>: empty when it has none, null for a damaged file.</summary>
-    public static CpuSet? ReadExclusive(string state, JsonObject pod) =>
+    public static CpuSet? ReadExclusive(string state, PodView pod) =>
         JsonAnswer.Read(state, all =>
-            CpuSet.TryParse(all["entries"][$"{pod["metadata"]?["uid"]}"][SpecValidators.Container].Text ?? "", out var cpus)
-                ? cpus
-                : CpuSet.Empty
+            CpuSet.TryParse(all["entries"][pod.Uid][ValidatorObjects.Container].Text ?? "", out var cpus) ? cpus : CpuSet.Empty
         );
 }

@@ -14,24 +14,24 @@ internal static class TaintRefusals
 {
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
         from node in desired.Spec.Nodes
-        from set in DeployedValidator.FindWanted(node, observed.Cluster.StatefulSets)
+        from set in observed.Cluster.Validators.WantedOn(node)
         from refusal in Find(node, set, TaintPlanner.FindWanted(desired, node), observed.Cluster.NodeFor(node))
         select refusal;
 
     /// <param name="seen">Null for a Node that is yet to register, and so has no pod.</param>
-    private static IEnumerable<ChangeRefusal> Find(NodeSpec node, Manifest set, IReadOnlyList<NodeTaint> wanted, KubernetesNode? seen)
+    private static IEnumerable<ChangeRefusal> Find(NodeSpec node, SetView set, IReadOnlyList<NodeTaint> wanted, KubernetesNode? seen)
     {
         foreach (var taint in wanted.Except(seen?.Taints ?? []).Where(taint => taint.IsBinding))
         {
-            var (isTolerated, evicts) = (DeployedValidator.Tolerates(set, taint), taint.Evicts && seen is not null);
-            if (isTolerated && !(evicts && DeployedValidator.HasOnlyOlderPod(set)))
+            var (isTolerated, evicts) = (set.Tolerates(taint), taint.Evicts && seen is not null);
+            if (isTolerated && !(evicts && set.HasOnlyOlderPod))
             {
                 continue;
             }
 
             // The manifest tolerates only the taints of the spec.
             var isInSpec = node.Taints.Any(named => NodeTaint.Parse(named.Key, named.Value) == taint);
-            var isOwn = DeployedValidator.PairOf(set) is not null;
+            var isOwn = set.Pair is not null;
             if (isOwn && isInSpec && !evicts)
             {
                 // The run gives the StatefulSet the toleration first.

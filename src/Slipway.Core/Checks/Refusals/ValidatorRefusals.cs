@@ -12,12 +12,12 @@ internal static class ValidatorRefusals
             .. ValidatorPlanner.Sets(desired, observed).Select(set => Check(set, observed.Cluster)).OfType<ChangeRefusal>(),
             .. from one in ValidatorPlanner.Pairs(desired, observed)
             where one.Validator.VoteAccount is not null
-            from set in observed.Cluster.StatefulSets
-            where DeployedValidator.NodeOf(set) is not null && DeployedValidator.VoteAccountOf(set) == one.Validator.VoteAccount
+            from set in observed.Cluster.Validators
+            where set.VoteAccount == one.Validator.VoteAccount
             where one.Pair.Members.All(member => member.Set.Id != set.Id)
-            where !DeployedValidator.IsScaledToZero(set) || DeployedValidator.IsStoppedOnPurpose(set)
+            where !set.IsScaledToZero || set.IsStoppedOnPurpose
             select new ChangeRefusal(
-                [DeployedValidator.NodeOf(set)!],
+                [set.Node],
                 $"{set.Id} has the vote account of {one.Validator.Name}, and could start with its identity at any time",
                 "one validator for a vote account",
                 $"{set.Id}",
@@ -25,7 +25,7 @@ internal static class ValidatorRefusals
             ),
             .. from one in ValidatorPlanner.Pairs(desired, observed)
             from member in one.Pair.Members
-            where !one.Validator.Nodes.Contains(member.Node) && !ValidatorPlanner.IsHeldWithout(member, one.Pair)
+            where !one.Validator.Nodes.Contains(member.Node) && !Handover.IsHeldWithout(member, one.Pair)
             select new ChangeRefusal(
                 [member.Node],
                 $"it may be the holder of {one.Validator.Name}, and the spec does not name it for that validator",
@@ -90,7 +90,7 @@ internal static class ValidatorRefusals
 
         // A validator that was only renamed is taken over by its new name.
         var members = (observed.Cluster.Pairs ?? []).SelectMany(pair => pair.Members).Select(member => member.Set.Id).ToHashSet();
-        var names = observed.Cluster.StatefulSets.Where(set => !members.Contains(set.Id)).Select(DeployedValidator.PairOf).OfType<string>();
+        var names = observed.Cluster.Validators.Where(set => !members.Contains(set.Id)).Select(set => set.Pair).OfType<string>();
         foreach (var name in names.Except(desired.Spec.Validators.Select(validator => validator.Name)))
         {
             yield return $"the validator {name} is not in the spec, and keeps running. To manage it, add it under 'validators'. "
@@ -100,7 +100,7 @@ internal static class ValidatorRefusals
 
     private static IEnumerable<ChangeRefusal> FindSecondHolders(IReadOnlyList<WantedSet> sets, ClusterObservation cluster) =>
         from set in sets
-        let obstacle = SecondHolders.Find(set.Wanted, sets.Select(other => other.Wanted).Concat(cluster.StatefulSets))
+        let obstacle = SecondHolders.Find(set.Wanted, sets.Select(other => other.Wanted).Concat(cluster.Validators))
         where obstacle is not null
         select new ChangeRefusal(
             [set.Node.Name],
@@ -117,14 +117,11 @@ internal static class ValidatorRefusals
             return null;
         }
 
-        var (validator, pair) = (set.Validator, DeployedValidator.PairOf(live));
+        var (validator, pair) = (set.Validator, live.Pair);
         var retire = pair is null
             ? $"kubectl delete statefulset -n {live.Id.Namespace} {live.Id.Name}"
             : $"slipway validator remove {pair}";
-        var other = DeployedValidator
-            .FindWanted(set.Node, cluster.StatefulSets)
-            .Append(live)
-            .FirstOrDefault(one => one.Id != set.Wanted.Id);
+        var other = cluster.Validators.WantedOn(set.Node).Append(live).FirstOrDefault(one => one.Id != set.Wanted.Id);
         if (other is not null)
         {
             return Refuse(
@@ -136,9 +133,9 @@ internal static class ValidatorRefusals
         }
 
         if (
-            (DeployedValidator.GenesisOf(live), DeployedValidator.GenesisOf(set.Wanted)) is ({ } genesis, { } wanted)
+            (live.Template.Genesis, set.Wanted.Template.Genesis) is ({ } genesis, { } wanted)
             && genesis != wanted
-            && StopMarks.Read(live) != StopMarks.Emptied
+            && live.StopMark != StopMarks.Emptied
         )
         {
             return Refuse(
@@ -152,7 +149,7 @@ internal static class ValidatorRefusals
 
         // A manifest may name its vote account by a file.
         if (
-            DeployedValidator.VoteAccountOf(live) is { } account
+            live.VoteAccount is { } account
             && account != validator.VoteAccount
             && (ValidatorAnswers.IsKey(account) || validator.VoteAccount is null)
         )
@@ -165,7 +162,7 @@ internal static class ValidatorRefusals
             );
         }
 
-        var (ledger, next) = (DeployedValidator.LedgerOf(live), DeployedValidator.LedgerOf(set.Wanted));
+        var (ledger, next) = (live.Template.Ledger, set.Wanted.Template.Ledger);
 
         // The record of a stopped holder cannot be read, so only the term tells of it.
         var mayHaveHolder = (set.Pair.Voter ?? set.Pair.Recorded) is not null || (set.Live.IsStopped && set.Pair.Term > 0);
@@ -180,11 +177,11 @@ internal static class ValidatorRefusals
         }
 
         // A pod that is taken over is not restarted, so nothing else looks at its successor.
-        var mounted = DeployedValidator.SecretsOf(live).FirstOrDefault()?.Name;
+        var mounted = live.Secrets.FirstOrDefault()?.Name;
         return
             ValidatorPlanner.IsTakenOver(set)
             && !set.Pair.HasSecret
-            && set.Live.Pod?["status"]?["phase"]?.ToString() == "Running"
+            && set.Live.Pod?.Phase == PodPhase.Running
             && mounted != validator.Secret
             ? Refuse(
                 $"its validator could not start again: there is no Secret {validator.Secret}",

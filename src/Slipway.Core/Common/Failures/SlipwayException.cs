@@ -27,6 +27,9 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
     /// <summary>Another run is changing the cluster. Nothing is wrong with this one.</summary>
     internal bool IsBusy { get; init; }
 
+    /// <summary>The case of the failure, for a part that reacts to its own failures. Each such part has an enum for it.</summary>
+    internal Enum? Kind { get; init; }
+
     /// <summary>No answer came in time, to a call or to the attempt to connect. The peer may only be slow: its state is unknown.</summary>
     public bool IsLate
     {

@@ -74,8 +74,8 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     public static long TermOf(PairMember member) => member.Record?.Term ?? 0;
 }
 
-/// <param name="Pod">Null while there is none.</param>
-internal sealed record PairMember(string Node, Manifest Set, JsonObject? Pod)
+/// <param name="PodObject">Null while there is none.</param>
+internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? PodObject)
 {
     /// <summary>'validator stop' has stopped it. Its disk may still record it as the holder.</summary>
     public bool IsStopped { get; init; }

@@ -16,7 +16,7 @@ internal sealed class IdentityLock(Func<string, ILeases> leases, Func<string> me
     /// <summary>A run that was killed in the middle of a switch holds up other computers for this long.</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(12);
 
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_lockTimeout = TimeSpan.FromMinutes(5);
 
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(500);
 
@@ -37,7 +37,7 @@ internal sealed class IdentityLock(Func<string, ILeases> leases, Func<string> me
                 return _held[validator] = held;
             }
 
-            if (asked.IsAfter(started, s_patience))
+            if (asked.IsAfter(started, s_lockTimeout))
             {
                 throw Busy(validator, $"another run is still switching {validator}: {seen.Holder}");
             }

@@ -57,7 +57,7 @@ internal static class ReinstallPlanner
 
         var isChanged = record.FindApplied(node.Name) is { } applied && applied != SpecChecksum.ForNode(desired, node);
         var doubt = FindDoubt(desired.Spec.Daemon, node, seen, registered, plan)
-            ?? (DeployedValidator.IsWanted(node, observed.Cluster.StatefulSets) ? "its validator would start again" : null)
+            ?? (observed.Cluster.Validators.WantedOn(node).Any() ? "its validator would start again" : null)
             ?? (isChanged ? "it would get a new spec, which was not applied to it before" : null);
         var request = new ReinstallRequest
         {

@@ -40,8 +40,8 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
             { IsIrreversible: true } or { Phase: PhaseIds.Secrets } => "no rollback could undo it",
             { Phase: PhaseIds.ValidatorSettings or PhaseIds.Validators or PhaseIds.ValidatorRestart or PhaseIds.Identities } =>
                 "it starts or changes a validator",
-            { Phase: PhaseIds.Registration, Node: { } name }
-                when DeployedValidator.IsWanted(FindNode(name), observed.Cluster.StatefulSets) => "the node's validator would start again",
+            { Phase: PhaseIds.Registration, Node: { } name } when observed.Cluster.Validators.WantedOn(FindNode(name)).Any() =>
+                "the node's validator would start again",
             { Trial.Refusal: not null } => "its network change cannot be tested first",
             _ when FindSetting(action, Risks.Data) is { } path => $"{path} can lose data or the node",
             { Phase: PhaseIds.Cilium or PhaseIds.Policies } when observed.Cluster.SwitchedToAudit.Count > 0 =>
@@ -79,7 +79,7 @@ internal sealed class RepairRules(DesiredState desired, ObservedState observed, 
     /// <summary>Also by the config that the node has: an older spec does not know the validator.</summary>
     private bool HasValidator(NodeSpec node) =>
         ValidatorNodes.Contains(node)
-        || DeployedValidator.MayRunOn(node, observed.Cluster, observed.Cluster.StatefulSets)
+        || DeployedValidator.MayRunOn(node, observed.Cluster, observed.Cluster.Validators)
         || (
             observed.Nodes[node.Name].Config is { } live
             && NodeIntentReader.Read(live.Reveal()).Labels.GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue

@@ -115,7 +115,7 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
     private bool HasRpcAt(string node, IPEndPoint target) =>
         All(BuiltInResources.Pods)
             .Where(pod => pod.Text("spec", "nodeName") == node && pod.Text("status", "phase") == "Running")
-            .Select(pod => SpecValidators.ReadOptions(pod["spec"]).ToLookup(option => option.Name, option => option.Value))
+            .Select(pod => PodJson.ReadOptions(pod["spec"]).ToLookup(option => option.Name, option => option.Value))
             .Where(options => options["--rpc-port"].Contains($"{target.Port}"))
             .Select(options => options["--rpc-bind-address"].FirstOrDefault(options.Contains("--private-rpc") ? "127.0.0.1" : "0.0.0.0"))
             .Any(address => address == "0.0.0.0" || address == $"{target.Address}") && validators.IsListening(node);

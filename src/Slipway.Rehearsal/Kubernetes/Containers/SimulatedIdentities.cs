@@ -373,9 +373,9 @@ internal sealed record VotingContainer(string Node, string Run, string VoteAccou
         var maps = (pod["spec"]!["volumes"] as JsonArray ?? []).Select(volume => (string?)volume!["configMap"]?["name"]).OfType<string>();
         var term = maps.Max(name => HolderRecord.TryTerm((string?)findMap(name)?["data"]?[HolderScripts.TermKey])) ?? 0;
         return
-            SpecValidators.ReadOptions(pod["spec"]).FirstOrDefault(option => option.Name == "--vote-account")?.Value is { } account
+            PodJson.ReadOptions(pod["spec"]).FirstOrDefault(option => option.Name == "--vote-account")?.Value is { } account
             && ValidatorAnswers.IsKey(account)
-            ? new(node, run, account, SpecValidators.ObeysRecord(pod["spec"]), term)
+            ? new(node, run, account, PodJson.ObeysRecord(pod["spec"]), term)
             : null;
     }
 }

@@ -25,7 +25,7 @@ internal static class SimulatedWork
         container switch
         {
             WorkPod.Container when FindCommand(pod) is { } command => Answer(command).Output,
-            SpecValidators.Container => $"a rehearsal only pretends to run {ValidatorSettings.FindImage(pod)}\n",
+            ValidatorObjects.Container => $"a rehearsal only pretends to run {ValidatorSettings.FindImage(pod)}\n",
             _ => "",
         };
 }

@@ -123,7 +123,7 @@ internal sealed class ValidatorContainers
         _store
             .List(BuiltInResources.Pods)
             .Items.Select(pod => pod.Json)
-            .Where(pod => pod.Text("status", "phase") == "Running" && SpecValidators.FindContainer(pod["spec"]) is not null)
+            .Where(pod => pod.Text("status", "phase") == "Running" && PodJson.FindContainer(pod["spec"]) is not null)
             .Where(pod => _boots(pod.Text("spec", "nodeName") ?? "") is not null);
 
     private JsonObject? FindPod(string node) => Pods.FirstOrDefault(pod => pod.Text("spec", "nodeName") == node);
@@ -146,8 +146,7 @@ internal sealed class ValidatorContainers
     private bool WaitsForSupermajority(string node, JsonObject pod) =>
         HasOption(pod, "--wait-for-supermajority") && Rpc.StartedDuringHalt(node) && !Rpc.IsStarting(node);
 
-    private static bool HasOption(JsonObject pod, string name) =>
-        SpecValidators.ReadOptions(pod["spec"]).Any(option => option.Name == name);
+    private static bool HasOption(JsonObject pod, string name) => PodJson.ReadOptions(pod["spec"]).Any(option => option.Name == name);
 
     /// <summary>Its staked identity follows from the file in its Secret, and its vote account belongs to that identity.</summary>
     private SimulatedKeys? ReadKeys(string node)

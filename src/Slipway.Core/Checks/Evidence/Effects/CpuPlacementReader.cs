@@ -23,7 +23,7 @@ internal sealed class CpuPlacementReader(ICluster kubernetes, ITalosFleet fleet)
         CancellationToken cancellationToken
     )
     {
-        var sets = new Lazy<Task<IReadOnlyList<Manifest>>>(() => ValidatorFacts.StatefulSetsAsync(kubernetes, cancellationToken));
+        var sets = new Lazy<Task<IReadOnlyList<SetView>>>(() => kubernetes.ValidatorsAsync(cancellationToken));
         var answers = await InParallel.SelectAsync(
             nodes,
             async (node, token) => (node.Name, node.Layout?.Cpus is null ? null : await ReadNodeAsync(node, sets.Value, token)),
@@ -34,17 +34,17 @@ internal sealed class CpuPlacementReader(ICluster kubernetes, ITalosFleet fleet)
 
     private async Task<Answer<CpuPlacement>?> ReadNodeAsync(
         NodeSpec node,
-        Task<IReadOnlyList<Manifest>> sets,
+        Task<IReadOnlyList<SetView>> sets,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            foreach (var id in DeployedValidator.FindWanted(node, await sets).Select(DeployedValidator.PodOf))
+            foreach (var set in (await sets).WantedOn(node))
             {
-                if (await kubernetes.GetAsync(id, cancellationToken) is { } pod && IsRunning(pod))
+                if (await kubernetes.FindPodAsync(set.PodId, cancellationToken) is { Client.IsRunning: true } pod)
                 {
-                    return await ReadPodAsync(node, id, pod, cancellationToken);
+                    return await ReadPodAsync(node, set, pod, cancellationToken);
                 }
             }
 
@@ -56,11 +56,11 @@ internal sealed class CpuPlacementReader(ICluster kubernetes, ITalosFleet fleet)
         }
     }
 
-    private async Task<Answer<CpuPlacement>> ReadPodAsync(NodeSpec node, ManifestId id, JsonObject pod, CancellationToken cancellationToken)
+    private async Task<Answer<CpuPlacement>> ReadPodAsync(NodeSpec node, SetView set, PodView pod, CancellationToken cancellationToken)
     {
-        var target = new ClusterPod(id.Namespace!, id.Name, node.Name, "", Ready: false);
+        var target = $"{set.Id.Namespace}/{set.PodId.Name}";
         string[] command = ["sh", "-c", CpuPlacement.Script];
-        var result = await kubernetes.ExecAsync(target, SpecValidators.Container, command, default, s_deadline, cancellationToken);
+        var result = await kubernetes.ExecInClientAsync(set, command, s_deadline, cancellationToken);
         if (result.ExitCode != 0)
         {
             return new(Command, null, $"cannot list the processes of {target}: {result.Error.Trim()}");
@@ -76,9 +76,4 @@ internal sealed class CpuPlacementReader(ICluster kubernetes, ITalosFleet fleet)
             ? new(Command, new(allowed, CpuPlacement.ReadRequested(pod), exclusive))
             : new(Command, null, state.Problem ?? $"{CpuPlacement.KubeletState} is missing or damaged");
     }
-
-    private static bool IsRunning(JsonObject pod) =>
-        (pod["status"]?["containerStatuses"] as JsonArray ?? []).Any(container =>
-            $"{container?["name"]}" == SpecValidators.Container && container?["state"]?["running"] is not null
-        );
 }

@@ -47,14 +47,12 @@ internal static class VersionFacts
                 Add(table.Cilium, Parse(chart.Split('-', 2)[^1]), $"of the chart {chart}: its name has no version");
             }
 
-            var sets = await ValidatorFacts.StatefulSetsAsync(run.Kubernetes, cancellationToken);
-            var validators = spec.Nodes.SelectMany(node => DeployedValidator.Find(node, sets)).Select(own => own.StatefulSet).ToHashSet();
+            var sets = await run.Kubernetes.ValidatorsAsync(cancellationToken);
             // An image may have any tag, so one without a version is no gap.
             seen.AddRange(
                 from set in sets
-                where validators.Contains(set.Id)
-                let containers = set.Content["spec"]?["template"]?["spec"]?["containers"] as JsonArray
-                let version = Images.VersionOf(containers?.FirstOrDefault()?["image"]?.ToString())
+                where spec.Nodes.Any(node => node.Name == set.Node)
+                let version = Images.VersionOf(set.Template.Image)
                 where version is not null
                 select (table.Agave, version)
             );

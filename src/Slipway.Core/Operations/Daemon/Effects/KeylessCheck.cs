@@ -89,11 +89,9 @@ internal static class KeylessCheck
     /// <summary>A validator's pod is ready only while the validator keeps up with its cluster.</summary>
     private static async Task<Verdict> JudgeValidatorsAsync(RunContext run, CancellationToken cancellationToken)
     {
-        var sets = await ValidatorFacts.StatefulSetsAsync(run.Kubernetes, cancellationToken);
+        var sets = await run.Kubernetes.ValidatorsAsync(cancellationToken);
         var behind = run
-            .Wanted.Spec.Nodes.Where(node =>
-                DeployedValidator.FindWanted(node, sets).Any(set => (int?)set.Content["status"]?["readyReplicas"] is null or 0)
-            )
+            .Wanted.Spec.Nodes.Where(node => sets.WantedOn(node).Any(set => !set.HasReadyPod))
             .Select(node => node.Name)
             .ToList();
         return behind.Count == 0 ? Verdict.Met : Verdict.Waiting($"not ready on {string.Join(", ", behind)}", behind[0]);

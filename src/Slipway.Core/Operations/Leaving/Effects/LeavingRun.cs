@@ -153,10 +153,10 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     )
     {
         var node = departure.Node;
-        var sets = await ValidatorFacts.StatefulSetsAsync(readOnly.Kubernetes, cancellationToken);
+        var sets = await readOnly.Kubernetes.ValidatorsAsync(cancellationToken);
         if (
             !departure.IsDead
-            && DeployedValidator.FindWanted(node, sets).FirstOrDefault() is { } set
+            && sets.WantedOn(node).FirstOrDefault() is { } set
             && await HolderFacts.For(readOnly).FindUnnamedHolderAsync(set, isWiped: true, cancellationToken) is { } holder
         )
         {

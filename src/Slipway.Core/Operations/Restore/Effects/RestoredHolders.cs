@@ -96,7 +96,7 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
     private static PlannedAction Plan(RestoredTerm one) =>
         PlannedAction
             .Update(
-                SpecValidators.TargetOf(one.Validator.Name),
+                ValidatorObjects.TargetOf(one.Validator.Name),
                 "revoke its former holders again, and stop a pod of theirs that ignores that"
             )
             .On(TargetKind.KubernetesObject);
@@ -113,7 +113,7 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
                 async Task WriteAsync(CancellationToken token)
                 {
                     await StopOlderPodsAsync(validator, holder, token);
-                    var map = SpecValidators.Term(validator.Name, validator.Namespace, term);
+                    var map = ValidatorObjects.Term(validator.Name, validator.Namespace, term);
                     if (
                         !(
                             HolderRecord.TryTerm((await kubernetes.GetAsync(map.Id, token))?["data"]?[HolderScripts.TermKey]?.ToString())
@@ -121,7 +121,7 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
                         )
                     )
                     {
-                        await kubernetes.ApplyAsync(SpecValidators.Namespace(validator.Namespace), token);
+                        await kubernetes.ApplyAsync(ValidatorManifest.Namespace(validator.Namespace), token);
                         await kubernetes.ApplyAsync(map, token);
                     }
                 }
@@ -131,17 +131,16 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
         /// <summary>A snapshot from before the take-over has the pod of 'validator manifest', which starts with the staked key.</summary>
         private async Task StopOlderPodsAsync(ValidatorSpec validator, string? holder, CancellationToken cancellationToken)
         {
-            var sets = await ValidatorFacts.StatefulSetsAsync(kubernetes, cancellationToken);
+            var sets = await kubernetes.ValidatorsAsync(cancellationToken);
             var others =
                 from set in sets
-                let node = DeployedValidator.NodeOf(set)
-                where node is not null && node != holder
-                where validator.Nodes.Contains(node) || DeployedValidator.VoteAccountOf(set) == validator.VoteAccount
+                where set.Node != holder
+                where validator.Nodes.Contains(set.Node) || set.VoteAccount == validator.VoteAccount
                 select set;
             foreach (var set in others)
             {
-                var (pod, obeys) = (DeployedValidator.PodOf(set), SpecValidators.ObeysRecord(ValidatorPlanner.Template(set)?["spec"]));
-                if (!obeys || (await kubernetes.GetAsync(pod, cancellationToken) is { } live && !SpecValidators.ObeysRecord(live["spec"])))
+                var (pod, obeys) = (set.PodId, set.Template.ObeysRecord);
+                if (!obeys || await kubernetes.FindPodAsync(pod, cancellationToken) is { ObeysRecord: false })
                 {
                     await kubernetes.DeleteAsync(obeys ? pod : set.Id, cancellationToken);
                 }

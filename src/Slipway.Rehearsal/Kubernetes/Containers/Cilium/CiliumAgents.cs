@@ -44,7 +44,7 @@ internal sealed class CiliumAgents(
         CheckedCommands.FindRefusal(command.Arguments)
         ?? command.Container switch
         {
-            SpecValidators.Container => await validators.RunAsync(pod, command, cancellationToken),
+            ValidatorObjects.Container => await validators.RunAsync(pod, command, cancellationToken),
             Agent => Run(View(pod), [.. command.Arguments]),
             SimulatedProbes.Container => new SimulatedProbes(_connections).Run(pod, command),
             _ => null,

@@ -1,0 +1,197 @@
+using System.ComponentModel;
+using Slipway.Core.Failures;
+using Slipway.Core.Filter;
+using Slipway.Core.Filter.Effects;
+using Slipway.Core.Journal;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Policies;
+using Slipway.Core.Policies.Effects;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Validators.Effects;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Operating;
+
+/// <summary>'slipway policy audit', the way out of policies that drop too much. It needs only the Kubernetes API.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class AuditSwitch
+{
+    /// <summary>Switches all nodes, whatever that opens.</summary>
+    public static Task<StoppedEnforcement> RunAsync(OperationRunner runner, CancellationToken cancellationToken) =>
+        RunAsync(runner, [], cancellationToken);
+
+    /// <param name="unguarded">Nodes without Talos' firewall. Those whose validator's RPC listens on all addresses are left out.</param>
+    public static Task<StoppedEnforcement> RunAsync(
+        OperationRunner runner,
+        IReadOnlyList<NodeSpec> unguarded,
+        CancellationToken cancellationToken
+    ) =>
+        runner.RunUnlockedAsync(
+            new Proposal(EnforcementStop.Plan, new RunPhases { Work = new("policy audit") }),
+            async run => await EnforcementStop.RunAsync(run, await FindOpenRpcAsync(run, unguarded, cancellationToken), cancellationToken),
+            cancellationToken
+        );
+
+    /// <summary>A failure to read the validators must not block the way out.</summary>
+    private static async Task<IReadOnlyList<string>> FindOpenRpcAsync(
+        RunContext run,
+        IReadOnlyList<NodeSpec> nodes,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var sets = nodes.Count == 0 ? [] : await run.Kubernetes.ValidatorsAsync(cancellationToken);
+            var ports = await ValidatorFacts.ReadPortsAsync(run.Kubernetes, nodes, sets, cancellationToken);
+            return [.. ports.Where(one => one.OpenRpc is not null).Select(one => one.Node).Distinct()];
+        }
+        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        {
+            run.Log.Notice($"could not check where the validators' RPC listens: {error.Message}", warning: true);
+            return [];
+        }
+    }
+}
+
+/// <summary>
+/// 'slipway xdp mode observe' and 'off', the ways out of a filter that drops too much. They need only the Talos API: each node gets its
+/// own config back, in which only the filter's settings are new.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ObserveSwitch
+{
+    private readonly OperationRunner _runner;
+    private readonly SpecSource _source;
+    private readonly FilterSettingsChange _change;
+    private readonly FilterMode _mode;
+    private readonly IFacts _seen;
+
+    private ObserveSwitch(OperationRunner runner, SpecSource source, FilterSettingsChange change, FilterMode mode, IFacts seen) =>
+        (_runner, _source, _change, _mode, _seen) = (runner, source, change, mode, seen);
+
+    internal string ModeName => _mode.ToString().ToLowerInvariant();
+
+    /// <summary>False when every node answered, and none has a filter.</summary>
+    public bool MayHaveFilters => _change.MayHaveFilters;
+
+    public Proposal Proposal =>
+        new(_change.Plan, new RunPhases { Work = MayHaveFilters ? new($"xdp mode {ModeName}") : null })
+        {
+            Unchanged = MayHaveFilters
+                ? "No changes to the filter's settings; other settings were not checked."
+                : "No node has a filter that is on.",
+        };
+
+    /// <summary>Looks at the validators; at all nodes when the spec has errors, and so does not tell which they are.</summary>
+    public static async Task<ObserveSwitch> PrepareAsync(OperationRunner runner, SpecSource source, CancellationToken cancellationToken)
+    {
+        var validators = SpecReader
+            .Read(source.File, source.Text)
+            .Spec?.Nodes.Where(ValidatorNodes.Contains)
+            .Select(node => node.Name)
+            .ToHashSet();
+        var nodes = runner.Desired.Spec.Nodes.Where(node => validators?.Contains(node.Name) != false).ToList();
+        var readOnly = runner.ReadOnlyContext();
+        var change = await FilterSettingsChange.PrepareAsync(
+            readOnly,
+            nodes,
+            // An agent that drops although its settings were removed has none that could observe.
+            (node, seen) =>
+                FilterSettings.Observing(seen.Config!)
+                ?? (seen.FilterAgent is { MayDrop: true } ? FilterSettings.SwitchOff(seen.Config!, node) : null),
+            cancellationToken
+        );
+        return new ObserveSwitch(runner, source, change, FilterMode.Observe, readOnly.Facts);
+    }
+
+    /// <summary>Looks at all nodes, since an agent runs wherever the image has the extension.</summary>
+    internal static async Task<ObserveSwitch> PrepareOffAsync(
+        OperationRunner runner,
+        SpecSource source,
+        CancellationToken cancellationToken
+    )
+    {
+        var readOnly = runner.ReadOnlyContext();
+        var change = await FilterSettingsChange.PrepareAsync(
+            readOnly,
+            runner.Desired.Spec.Nodes,
+            (node, seen) =>
+                seen.HasFilterExtension || FilterSettings.AreIn(seen.Config!) ? FilterSettings.SwitchOff(seen.Config!, node) : null,
+            cancellationToken
+        );
+        return new ObserveSwitch(runner, source, change, FilterMode.Off, readOnly.Facts);
+    }
+
+    /// <summary>Asks for approval and changes the nodes. Afterwards it writes the mode to the spec, if it can.</summary>
+    public async Task<ObservingFilters> RunAsync(CancellationToken cancellationToken) => (await SwitchAsync(cancellationToken)).Filters;
+
+    /// <inheritdoc cref="RunAsync"/>
+    internal async Task<(ObservingFilters Filters, RunReport Report)> SwitchAsync(CancellationToken cancellationToken)
+    {
+        var (problems, report) = await _runner.RunUnlockedAsync(Proposal, run => SendAsync(run, cancellationToken), cancellationToken);
+        var off = _seen.Nodes.Values.Where(_change.LeavesOff).Select(node => node.Name).Order(StringComparer.Ordinal).ToList();
+        if (_mode == FilterMode.Observe && off.Count > 0)
+        {
+            _runner.Warn($"the filter is off on {string.Join(", ", off)}, and does not observe: 'slipway up' switches it on");
+        }
+
+        if (RunLock.IsHeld(_runner.Folder))
+        {
+            _runner.Warn("another run is active and may restore the old mode; run this command again when that run has ended");
+        }
+
+        var filters = new ObservingFilters(
+            [.. _change.Plan.Actions.Select(action => action.Target).Where(node => !problems.ContainsKey(node))],
+            [.. _change.Plan.Unknown.Select(part => part.ToString()), .. problems.Select(problem => $"{problem.Key}: {problem.Value}")]
+        );
+        return (filters, report);
+    }
+
+    private async Task<(IReadOnlyDictionary<string, string>, RunReport)> SendAsync(RunContext run, CancellationToken cancellationToken)
+    {
+        var (date, started) = (run.Clock.Time.GetUtcNow(), run.Clock.Now);
+        IReadOnlyDictionary<string, string> problems;
+        try
+        {
+            problems = await _change.SendAsync(run, cancellationToken);
+        }
+        finally
+        {
+            // Also when the wait for an agent is interrupted, or the next run would bring the drops back.
+            if (MayHaveFilters)
+            {
+                WriteSpec();
+            }
+        }
+
+        var report = new PhaseRunner(run, Proposal.Phases).Report(date, started.Age);
+        return (
+            problems,
+            report with
+            {
+                Nodes = [.. run.Wanted.Spec.Nodes.Select(node => PhaseRunner.Row(node, _seen.Nodes.GetValueOrDefault(node.Name)))],
+            }
+        );
+    }
+
+    private void WriteSpec()
+    {
+        try
+        {
+            FilterModeOperation.Edit(_source, _mode).Write();
+        }
+        catch (Exception error) when (error is SlipwayException or BadInputException)
+        {
+            _runner.Warn(
+                $"the spec still has the old mode, which the next 'slipway up' would restore; write 'mode: {ModeName}' there: "
+                    + error.Message
+            );
+        }
+    }
+}
+
+/// <param name="Nodes">Nodes that got the new mode, and whose agents report it.</param>
+/// <param name="Problems">Errors of the other nodes.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record ObservingFilters(IReadOnlyList<string> Nodes, IReadOnlyList<string> Problems);

@@ -1,0 +1,107 @@
+using Slipway.Core.Observing;
+using Slipway.Core.Spec;
+using Slipway.Core.Validators;
+
+namespace Slipway.Core.Failover;
+
+/// <summary>An outage says that a validator does not work, as the node that could take over sees it.</summary>
+/// <param name="From">The node that has the identity, may have it, or had it last; null when nothing tells.</param>
+/// <param name="Since">The slot of the last vote, or the one at which the holder stands.</param>
+internal sealed record Outage(OutageKind Kind, string? From, string Target, long Since)
+{
+    public string Reason =>
+        Kind switch
+        {
+            OutageKind.NoVotes => $"{Target} saw no vote of {From} for {VoteTally.Limit} slots",
+            OutageKind.Stands => $"the replay of {From} stood still for {VoteTally.Limit} slots",
+            _ => "the identity was left without a holder",
+        };
+}
+
+internal enum OutageKind
+{
+    NoVotes,
+
+    /// <summary>The holder makes no blocks, although it may still vote to skip.</summary>
+    Stands,
+
+    NoHolder,
+}
+
+/// <summary>Decides when the daemon may start a switch. How the identity then moves is up to <see cref="Handover"/>.</summary>
+internal static class FailoverRule
+{
+    /// <summary>A vote account shows a vote up to this many slots late.</summary>
+    private const int LateVoteSlots = 8;
+
+    /// <summary>Under TowerBFT a slot is final after 32 more.</summary>
+    private const int MostUnfinalSlots = 64;
+
+    /// <returns>Null when the holder works, no spare sees it fail, or the validator is not meant to vote now.</returns>
+    public static Outage? FindOutage(ValidatorSpec validator, PairObservation pair, VoteTally tally, SwitchEntry? last)
+    {
+        var target = ChooseTarget(pair, validator.Nodes, last);
+        if (!IsMeantToVote(pair) || pair.On(target) is not { Identity: not null } spare || pair.IsStaked(spare))
+        {
+            return null;
+        }
+
+        var (source, unseen) = Handover.Find(pair);
+        var holder = pair.Voter?.Node ?? (unseen is [var silent, ..] ? silent.Node : null);
+        return (holder, tally.MissesVotes(target)) switch
+        {
+            (null, _) when IsBeingStarted(pair, last) => null,
+            (null, true) => new(OutageKind.NoHolder, source?.Node ?? FindLeaver(last), target, tally.Pulses[target].LastVote),
+            (_, true) => new(OutageKind.NoVotes, holder, target, tally.Pulses[target].LastVote),
+            ({ } node, _) when pair.Voter is not null && tally.Stands(node) => new(
+                OutageKind.Stands,
+                node,
+                target,
+                tally.Pulses[node].Slot
+            ),
+            _ => null,
+        };
+    }
+
+    /// <summary>Among equal spares, an open switch goes on to its own target: the holder that has failed may be a spare by now.</summary>
+    public static string ChooseTarget(PairObservation pair, IReadOnlyList<string> nodes, SwitchEntry? last)
+    {
+        var wanted = last is { Result: not SwitchResult.Failed } && last.IsOpen() ? last.To : null;
+        return Handover.ChooseTarget(pair, [.. nodes.OrderByDescending(node => node == wanted)]);
+    }
+
+    /// <summary>The first holder is an operator's choice, since the identity may still run elsewhere. So is the end of a stop.</summary>
+    public static bool IsMeantToVote(PairObservation pair) => pair.Term > 0 && !pair.Members.Any(member => member.Set.IsScaledToZero);
+
+    /// <summary>Tells whether the target sees the chain finalize slots without the holder's work.</summary>
+    /// <param name="holderSlot">The slot that a standing holder tells now.</param>
+    public static bool Lasts(Outage outage, VoteProgress votes, long? holderSlot) =>
+        votes.HasStake
+        && votes.Final > outage.Since + LateVoteSlots
+        && votes.Slot - votes.Final <= MostUnfinalSlots
+        && (outage.Kind == OutageKind.Stands ? holderSlot == outage.Since : votes.LastVote <= outage.Since);
+
+    /// <returns>Why a person must decide; null when the daemon may.</returns>
+    public static string? FindObjection(ValidatorSpec validator, PairObservation pair, Outage outage, SwitchEntry? last) =>
+        last switch
+        {
+            _ when !pair.Members.All(member => Handover.IsAsInSpec(member, validator)) => "it does not run as the daemon's spec says",
+            { Result: SwitchResult.VotedElsewhere } => "the identity has voted on another machine, which must be stopped for good first",
+            { IsFailover: true } when last.IsOpen() && (last.Result == SwitchResult.Failed || WouldGoBack(outage, last)) =>
+                $"the failover to {last.To} did not help, and is not repeated",
+            _ when outage.From is null => "no switch left it so, and the identity may be meant to run elsewhere",
+            _ => null,
+        };
+
+    /// <summary>Tells whether the holder that a failover has made misses its own votes. That takes no spare to see.</summary>
+    public static bool WasInVain(SwitchEntry last, PairObservation pair, VoteTally tally) =>
+        last.IsOpenFailoverTo(pair.Voter?.Node) && tally.MissesVotes(last.To);
+
+    /// <summary>'validator start' gives the identity back to a holder that was emptied, once that has caught up.</summary>
+    private static bool IsBeingStarted(PairObservation pair, SwitchEntry? last) =>
+        last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false } || pair.EmptiedHolder is not null;
+
+    private static bool WouldGoBack(Outage outage, SwitchEntry last) => outage.Kind != OutageKind.NoHolder && outage.From == last.To;
+
+    private static string? FindLeaver(SwitchEntry? last) => last?.IsOpen() == true ? last.From : null;
+}

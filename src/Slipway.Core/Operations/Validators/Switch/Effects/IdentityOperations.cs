@@ -1,0 +1,349 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Files;
+using Slipway.Core.Journal;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Validators;
+using Slipway.Core.Validators.Effects;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Operating;
+
+/// <summary>'slipway validator switch' and 'slipway validator remove'.</summary>
+internal static class IdentityOperations
+{
+    /// <summary>In the folder of a switch: the validator and the node that it was for.</summary>
+    private const string TargetFile = "switch-target";
+
+    /// <summary>A machine that an operator calls switched off gets this long to prove otherwise.</summary>
+    private static readonly TimeSpan s_lastChance = TimeSpan.FromSeconds(10);
+
+    /// <param name="to">Null for the spare, or the node of a switch that was not finished.</param>
+    /// <param name="switchedOff">An operator has confirmed that the machines which do not answer are switched off.</param>
+    public static Operation Switch(ValidatorSpec validator, string? to, bool switchedOff) =>
+        async (readOnly, cancellationToken) =>
+        {
+            await KubernetesFacts.For(readOnly).RequireAsync(cancellationToken);
+            var pairs = PairAccess.For(readOnly);
+            var pair = await pairs.ObserveAsync(validator, cancellationToken);
+            var target = to ?? await ChooseTargetAsync(readOnly, validator, pair, cancellationToken);
+
+            // A holder that is stuck does not wait for a spare that is down.
+            var mayStay = pair.Voter is not null && (pair.Voter.Node == target || (to is null && pair.On(target)?.Identity is null));
+            var mustRetake = mayStay && await MustRetakeAsync(pairs, pair, cancellationToken);
+            target = mustRetake ? pair.Voter!.Node : target;
+            List<string> silent =
+            [
+                .. pair
+                    .Members.Where(member => Handover.StateOf(pair, member) == MemberState.Silent && (pair.Voter is null || mustRetake))
+                    .Select(member => member.Node),
+            ];
+            var (off, refusal) = (new List<string>(), FindRefusal(validator, pair, target, readOnly.Facts.Cluster));
+            foreach (var node in silent)
+            {
+                if (switchedOff && node != target && !await AnswersAsync(readOnly, node, s_lastChance, cancellationToken))
+                {
+                    off.Add(node);
+                }
+                else if (!readOnly.Facts.Cluster.Nodes!.Any(known => known.Name == node && known.Ready))
+                {
+                    refusal ??= switchedOff ? Answers(node) : SwitchFailures.NotSwitchedOff(pair, node);
+                }
+            }
+
+            refusal ??= switchedOff && pair.Voter is { } voter && voter.Node != target ? Answers(voter.Node) : null;
+            var request = new SwitchRequest(validator, target)
+            {
+                FencesSilent = true,
+                Silent = silent,
+                SwitchedOff = off,
+                IsTargetStuck = mustRetake,
+            };
+            var phases = Phases(
+                "Switch the identity",
+                IsSettled(pair, target) && !mustRetake ? [] : [PlanSwitch(pair, request, readOnly.Options.Drain.RestartWindow)],
+                (run, token) => IdentitySwitch.For(run).MoveAsync(request, token),
+                effects => effects.Keep(TargetFile, $"{validator.Name} {target}")
+            );
+            return new Proposal(new Plan(phases.Plan(readOnly.Wanted, readOnly.Facts.Snapshot()), []), phases)
+            {
+                Unchanged = $"{target} is the holder of {validator.Name} already.",
+                Refusal = refusal,
+            };
+        };
+
+    /// <summary>Retires a validator that the spec does not have any more. No restore of etcd brings its identity back.</summary>
+    public static Operation Remove(string validatorOrNode) =>
+        async (readOnly, cancellationToken) =>
+        {
+            await KubernetesFacts.For(readOnly).RequireAsync(cancellationToken);
+            var all = await readOnly.Kubernetes.ValidatorsAsync(cancellationToken);
+            var name = FindName(all, validatorOrNode);
+            if (readOnly.Desired.Spec.Validators.Any(validator => validator.Name == name))
+            {
+                throw new SlipwayException(FailureReason.BadInput, $"{validatorOrNode} runs {name}, which is still in the spec")
+                {
+                    Hint =
+                        $"take {name} out of the spec first. To stop it only on {validatorOrNode}, take that node out of its nodes "
+                        + "and run 'slipway up'",
+                };
+            }
+
+            if (all.Where(set => set.Pair == name).ToList() is not [var first, ..] sets)
+            {
+                throw new SlipwayException(FailureReason.NotFound, $"no validator {name} runs in this cluster")
+                {
+                    Hint = DidYouMean.Hint(name, [.. all.Select(set => set.Pair).OfType<string>()])
+                        ?? "one that 'slipway validator manifest' made is deleted with kubectl",
+                };
+            }
+
+            var (account, ns) = (first.VoteAccount, first.Id.Namespace);
+            var validator = new ValidatorSpec
+            {
+                Name = name,
+                Image = "",
+                Nodes = [],
+                Namespace = ns,
+                VoteAccount = account,
+            };
+            var unseen = (await PairAccess.For(readOnly).ObserveAsync(validator, all, cancellationToken)).Members.Where(member =>
+                account is not null && member.Identity is null
+            );
+            var service = RpcService.IdOf(validator);
+            var hasService = RpcService.IsOwn(await readOnly.Kubernetes.GetAsync(service, cancellationToken));
+            var action = PlannedAction.For(
+                ActionKind.Delete,
+                ValidatorObjects.TargetOf(name),
+                $"stop it at once on {string.Join(" and ", sets.Select(set => set.Node))}, and delete its StatefulSets"
+                    + (hasService ? " and its Service" : "")
+            ) with
+            {
+                TargetKind = TargetKind.KubernetesObject,
+                Consequences =
+                [
+                    "its Secret and its disks stay; the last vote history is in the holder's ledger folder, with the ending .released",
+                    .. unseen.Select(member =>
+                        $"{member.Node} cannot be asked, and keeps its record: restoring an older etcd may start it again"
+                    ),
+                ],
+            };
+            var phases = Phases("Retire the validator", [action], RetireAsync, null);
+            return new Proposal(new Plan(phases.Plan(readOnly.Wanted, readOnly.Facts.Snapshot()), []), phases);
+
+            async Task RetireAsync(RunContext run, CancellationToken token)
+            {
+                if (account is not null)
+                {
+                    await IdentitySwitch.For(run).RetireAsync(validator, token);
+                }
+
+                // The StatefulSets go last, since a repeated command finds the validator by them.
+                if (hasService)
+                {
+                    await run.Effects.StepAsync($"{service}", "delete", () => run.Kubernetes.DeleteAsync(service, token));
+                }
+
+                foreach (var set in sets)
+                {
+                    await run.Effects.StepAsync($"{set.Id}", "delete", () => run.Kubernetes.DeleteAsync(set.Id, token));
+                }
+            }
+        };
+
+    private static string FindName(IReadOnlyList<SetView> sets, string validatorOrNode) =>
+        sets.Where(set => set.Pair == validatorOrNode)
+            .Concat(sets.Where(set => set.Node == validatorOrNode))
+            .Select(set => set.Pair)
+            .FirstOrDefault()
+        ?? validatorOrNode;
+
+    /// <summary>
+    /// A holder must let go and take the identity again when its Secret has a new one, when its replay stands, or when its starts keep
+    /// failing: a client answers as the holder through its whole replay, and only then finds that its vote history is damaged.
+    /// </summary>
+    private static async Task<bool> MustRetakeAsync(PairAccess pairs, PairObservation pair, CancellationToken cancellationToken)
+    {
+        var holder = pair.Voter!;
+        if (pair.IdentityFor(holder) != pair.Identity)
+        {
+            return true;
+        }
+
+        var status = await pairs.AskStatusAsync(holder.Node, cancellationToken);
+        return status.IsStuck || (status.IsStarting && PodTrouble.HasFailedRepeatedly(holder.Pod));
+    }
+
+    private static bool IsSettled(PairObservation pair, string target) =>
+        pair.Voter?.Node == target
+        && pair.Voter == pair.Recorded
+        && PairObservation.TermOf(pair.Voter) == pair.Term
+        && pair.Members.All(member => Handover.StateOf(pair, member) != MemberState.Taking);
+
+    private static PlannedAction PlanSwitch(PairObservation pair, SwitchRequest request, RestartWindowOptions window)
+    {
+        var (target, source) = (request.Target, Handover.Find(pair).Source);
+        var summary = pair.Voter?.Node switch
+        {
+            null => $"give the staked identity, which no node is seen to have, to {target}",
+            var holder when holder != target => $"move the staked identity from {holder} to {target}",
+            _ when request.IsTargetStuck => $"let {target} catch up without the staked identity, and take it again",
+            _ => $"record {target} as the holder of the staked identity",
+        };
+        var margin = pair.Voter is null || request.IsTargetStuck || window.Skip ? LeaderMargin.Least : LeaderMargin.Full;
+        List<string> fences = [.. pair.Members.Select(DescribeFence).OfType<string>()];
+        var hasHistory = source is not null && fences.Count == 0 && pair.Members.Count > 1;
+        string?[] consequences =
+        [
+            $"it waits until {target} has caught up, and the next leader slot is {margin.Before} slots away",
+            .. fences,
+            hasHistory ? $"{target} votes with the vote history of {source!.Node}" : ValidatorPlanner.NoHistory,
+            source is not null && source.Node != target && !Handover.ObeysRecord(source)
+                ? $"the validator of {source.Node} restarts, since 'validator manifest' made its pod; then take a new snapshot of etcd"
+                : null,
+            "a validator that does not let go or take over within seconds is ended, and starts again as a spare",
+        ];
+        return PlannedAction.Execute(ValidatorObjects.TargetOf(pair.Name), summary) with
+        {
+            TargetKind = TargetKind.KubernetesObject,
+            Consequences = pair.Voter?.Node == target && !request.IsTargetStuck ? fences : [.. consequences.OfType<string>()],
+        };
+
+        string? DescribeFence(PairMember member)
+        {
+            const string Ending = "its pod is deleted, and starts again as a spare";
+            var node = member.Node;
+            return Handover.StateOf(pair, member) switch
+            {
+                MemberState.Silent when request.SwitchedOff.Contains(node) =>
+                    $"{node} must be switched off. It boots again as a spare; take a new snapshot of etcd, which knows that",
+                MemberState.Silent when member.IsStopped && request.Silent.Contains(node) =>
+                    $"{node} stays stopped, and will start as a spare",
+                MemberState.Silent when request.Silent.Contains(node) => $"the validator of {node} does not answer: {Ending}",
+                MemberState.Releasing when node != target => $"the validator of {node} has not let go: {Ending}",
+                MemberState.Taking => $"the validator of {node} may still take the identity late: {Ending}",
+                _ => null,
+            };
+        }
+    }
+
+    private static SlipwayException? FindRefusal(ValidatorSpec validator, PairObservation pair, string target, ClusterObservation cluster)
+    {
+        if (pair.On(target) is not { } taker || pair.Members.Any(member => !Handover.IsAsInSpec(member, validator)))
+        {
+            return SwitchFailures.NotAsInSpec(validator.Name);
+        }
+
+        if (taker.IsStopped)
+        {
+            return SwitchFailures.Stopped(validator.Name, target);
+        }
+
+        return taker.Identity is null && cluster.Nodes!.All(node => node.Name != target || !node.Ready)
+            ? new(FailureReason.Unsafe, $"{target} cannot take the identity of {validator.Name}: the node is not ready")
+            {
+                Node = target,
+                Hint = "'slipway validator status' shows the validators, and --to names another node",
+            }
+            : null;
+    }
+
+    /// <summary>A switch that was killed keeps its target, unless a failover has made that node a holder that does not vote.</summary>
+    private static async Task<string> ChooseTargetAsync(
+        RunContext run,
+        ValidatorSpec validator,
+        PairObservation pair,
+        CancellationToken cancellationToken
+    )
+    {
+        var (unfinished, usual) = (FindUnfinished(run, validator), Handover.ChooseTarget(pair, validator.Nodes));
+        if (
+            unfinished is null
+            || pair.Voter?.Node != unfinished
+            || await new SwitchHistory(run.Kubernetes).FindLastAsync(validator, cancellationToken) is not { } last
+            || !last.IsOpenFailoverTo(unfinished)
+        )
+        {
+            return unfinished ?? usual;
+        }
+
+        try
+        {
+            // The failover may still be running, and its first vote takes a few seconds.
+            await SwitchWaits.For(run).AwaitVotesAsync(pair, unfinished, canGoBack: true, cancellationToken);
+            return unfinished;
+        }
+        catch (SlipwayException error) when (error.Kind is SwitchFault.CannotVote)
+        {
+            return usual;
+        }
+    }
+
+    /// <summary>A switch that was killed after its last step must not be taken for one that moves the identity back.</summary>
+    private static string? FindUnfinished(RunContext run, ValidatorSpec validator) =>
+        JournalReader.Runs(run.Folder, run.Ports.Time.GetUtcNow()).LastOrDefault(other => !JournalReader.IsFailover(other)) is { } last
+        && Path.Combine(last, TargetFile) is var file
+        && File.Exists(file)
+        && !JournalReader.Read(last).Finished
+        && RegularFile.ReadText(file).Split(' ') is [var name, var node]
+        && name == validator.Name
+        && validator.Nodes.Contains(node)
+            ? node
+            : null;
+
+    /// <summary>Asks a machine by the Talos API. One without power says nothing, and nobody votes while that is waited for.</summary>
+    public static async Task<bool> AnswersAsync(RunContext run, string name, TimeSpan patience, CancellationToken cancellationToken)
+    {
+        using var deadline = new CancellationTokenSource(patience, run.Ports.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        try
+        {
+            return run.Desired.Spec.Nodes.FirstOrDefault(node => node.Name == name) is { } node
+                && await run.Ports.Fleet.Node(node).ObserveAsync(ObservationDepth.Stage, linked.Token) is { Mode: NodeMode.Configured };
+        }
+        catch (Exception error) when (error is SlipwayException or OperationCanceledException && deadline.IsCancellationRequested)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+
+    private static SlipwayException Answers(string node) =>
+        new(FailureReason.Unsafe, $"{node} is not switched off: it answers")
+        {
+            Node = node,
+            Hint = "run the same command without --switched-off, or switch the machine off",
+        };
+
+    private static RunPhases Phases(
+        string title,
+        IReadOnlyList<PlannedAction> actions,
+        Func<RunContext, CancellationToken, Task> act,
+        Action<EffectRecorder>? begin
+    ) =>
+        new(
+            new PhaseDefinition(
+                PhaseIds.Identities,
+                title,
+                (_, _) => actions,
+                run => new OnePhase(KubernetesFacts.For(run), run.Effects, token => act(run, token))
+            )
+        )
+        {
+            Begin = begin,
+        };
+
+    private sealed class OnePhase(KubernetesFacts api, EffectRecorder effects, Func<CancellationToken, Task> act) : Phase
+    {
+        public override Task ObserveAsync(CancellationToken cancellationToken) =>
+            api.AwaitAsync(_ => Task.CompletedTask, cancellationToken);
+
+        public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) =>
+            actions is [var action] ? effects.EffectAsync(action, () => act(cancellationToken)) : Task.CompletedTask;
+    }
+}

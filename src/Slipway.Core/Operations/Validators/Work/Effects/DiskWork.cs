@@ -1,0 +1,146 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Validators;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Operating;
+
+/// <summary>This class plans work on the disks of a stopped validator: an operator's program, or the script that empties them.</summary>
+internal sealed class DiskWork(ClusterSpec spec, ICluster kubernetes, WorkPods pods, EffectRecorder effects, RunLog log)
+{
+    private const string Supermajority = "--wait-for-supermajority";
+
+    public static DiskWork For(RunContext run) => new(run.Desired.Spec, run.Kubernetes, WorkPods.For(run), run.Effects, run.Log);
+
+    public WorkStep PlanRun(WorkTarget target, IReadOnlyList<string> command, Action<string> print)
+    {
+        ThrowIfInUse(target, command);
+
+        // The plan goes into the journal, and a URL may hold a key.
+        var line = string.Join(
+            ' ',
+            command.Select(word => word.Contains("://", StringComparison.Ordinal) ? Sensitive.Mask : ShellText.Quote(word))
+        );
+        var verb = WorkPod.CanResume(target.Work, target.Set, command)
+            ? "follow the program that an earlier run began"
+            : "run on its disks";
+        var action = PlannedAction.Execute(target.Name, $"{verb}: {PlainText.Escape(line)}") with
+        {
+            Consequences =
+            [
+                $"it runs in {target.Set.Template.Image}, without the validator's Secrets",
+                $"it goes on when this command is interrupted; 'slipway validator stop {target.Name}' ends it",
+            ],
+        };
+        return new(action, token => pods.RunAsync(target, command, print, token));
+    }
+
+    public WorkStep PlanEmpty(WorkTarget target)
+    {
+        var account = target.Set.VoteAccount;
+        if (account is not null && !target.Set.Template.ObeysRecord)
+        {
+            throw target.Refuse(
+                "it always starts with the staked identity, and could then stand still at one of its own blocks",
+                "first list it under validators in the spec, and run 'slipway up'"
+            );
+        }
+
+        var folders = DataFolders.Find(target.Set)
+            ?? throw target.Refuse(
+                $"its arguments do not name all its folders by plain paths in {ValidatorVolumes.Folder}",
+                "write these paths without variables and '..', and run 'slipway up'"
+            );
+        var keepsRole =
+            account is not null
+            && spec.ValidatorOn(target.Name) is { } validator
+            && KeepsRole(target, new(ValidatorObjects.StatefulSet(spec, validator, target.Node, memory: "0")));
+        var command = folders.CreateCommand(
+            account is null || keepsRole ? HolderScripts.NoRecord : HolderScripts.KeyOf(target.Name, account)
+        );
+        ThrowIfInUse(target, command);
+
+        List<string> consequences = [$"this cannot be undone; {DescribeNextStart(target.Set)}"];
+        consequences.AddRange(folders.Kept.Select(path => $"{path} stays, because an argument names it"));
+        if (account is not null)
+        {
+            consequences.Add("the holder's record, the unstaked key and the vote history stay");
+            consequences.Add(
+                keepsRole
+                    ? $"with {Supermajority} a holder starts with the staked identity; if the restart is over, first remove that argument"
+                    : "if it is the holder, it catches up without the staked identity, and 'slipway validator start' gives that back"
+            );
+        }
+
+        var data = $"the data in {string.Join(", ", folders.Emptied)}";
+        var action = PlannedAction.Execute(target.Name, $"delete {data}") with { Loss = $"its validator's ledger: {data}" };
+        return new(action with { Consequences = consequences }, async token =>
+        {
+            await MarkAsync(target, StopMarks.Emptying, token);
+            await pods.RunAsync(target, command, line => log.Remark($"{target.Name}: {PlainText.Escape(line)}"), token);
+
+            // A holder that keeps its role must not take its vote history to another Solana cluster.
+            await MarkAsync(target, keepsRole ? StopMarks.Stopped : StopMarks.Emptied, token);
+        });
+    }
+
+    /// <summary>Says where an emptied client gets its data. Some operators fetch that themselves, so no argument is refused.</summary>
+    public static string DescribeNextStart(SetView set) =>
+        EmptyDisks.FindObstacle(set.Template.Options) ?? "at its next start it downloads a snapshot";
+
+    /// <summary>
+    /// Tells whether a holder stays one when it is emptied. A client that waits for its cluster's restart cannot take the identity later.
+    /// It lacks no block either: its snapshot is of the newest slot.
+    /// </summary>
+    /// <param name="wanted">Its StatefulSet as the spec has it.</param>
+    /// <exception cref="SlipwayException">Only the spec knows of the restart.</exception>
+    public static bool KeepsRole(WorkTarget target, SetView wanted)
+    {
+        var changesCluster = (target.Set.Template.Genesis, wanted.Template.Genesis) is ({ } now, { } next) && now != next;
+        if (changesCluster || !AwaitsSupermajority(wanted))
+        {
+            return false;
+        }
+
+        if (!AwaitsSupermajority(target.Set))
+        {
+            throw target.Refuse(
+                $"only the spec has {Supermajority}, so a holder would join the restart without its stake",
+                "first run 'slipway up'"
+            );
+        }
+
+        return true;
+    }
+
+    private static bool AwaitsSupermajority(SetView set) => set.Template.Options.Any(option => option.Name == Supermajority);
+
+    private Task MarkAsync(WorkTarget target, string mark, CancellationToken cancellationToken) =>
+        effects.StepAsync(target.Name, $"mark it as {mark}", () =>
+            kubernetes.PatchAsync(target.Set.Id, StopMarks.CreatePatch(mark), dryRun: false, cancellationToken)
+        );
+
+    private static void ThrowIfInUse(WorkTarget target, IReadOnlyList<string> command)
+    {
+        if (target.Seen is not { Ready: true })
+        {
+            throw target.Refuse("its node is not ready", $"run: slipway doctor --node {target.Name} --brief");
+        }
+
+        if (!target.IsStopped || target.Pod is not null)
+        {
+            throw target.Refuse("it is not stopped", $"first run 'slipway validator stop {target.Name}'");
+        }
+
+        if (!WorkPod.CanResume(target.Work, target.Set, command))
+        {
+            target.ThrowIfWorkedOn();
+        }
+    }
+}

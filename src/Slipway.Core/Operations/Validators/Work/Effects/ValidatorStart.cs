@@ -1,0 +1,192 @@
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Validators;
+using Slipway.Core.Validators.Effects;
+
+namespace Slipway.Core.Operating;
+
+/// <summary>This class starts stopped validators. Each pod takes its role from its record; an emptied holder needs a switch too.</summary>
+internal sealed class ValidatorStart(
+    ICluster kubernetes,
+    PairAccess pairs,
+    IdentitySwitch identities,
+    SuccessorFacts successors,
+    SuccessorCheck check,
+    ValidatorGate gate,
+    TroubleWatch troubles,
+    WorkPods pods,
+    RunLog log,
+    RunClock clock
+)
+{
+    public static ValidatorStart For(RunContext run) =>
+        new(
+            run.Kubernetes,
+            PairAccess.For(run),
+            IdentitySwitch.For(run),
+            SuccessorFacts.For(run),
+            SuccessorCheck.For(run),
+            ValidatorGate.For(run),
+            TroubleWatch.For(run),
+            WorkPods.For(run),
+            run.Log,
+            run.Clock
+        );
+
+    private RestartWindowOptions Options => clock.Options.Drain.RestartWindow;
+
+    public async Task<IReadOnlyList<WorkStep>> PlanAsync(IReadOnlyList<WorkTarget> targets, CancellationToken cancellationToken)
+    {
+        List<WorkStep> steps = [];
+        foreach (var target in targets.Where(target => target.Set.IsScaledToZero))
+        {
+            await ThrowIfCannotStartAsync(target, targets, cancellationToken);
+            steps.Add(
+                new(Describe(target), token => StartAsync(target, token))
+                {
+                    AwaitResult = token => Options.SkipCatchUp ? Task.CompletedTask : gate.AwaitUpAsync(target.Node, token),
+                }
+            );
+        }
+
+        // This also concerns nodes that run, so that the same command finishes a start that was interrupted.
+        foreach (var own in targets.GroupBy(target => target.Set.Pair))
+        {
+            if (
+                own.First().Set.Voter is { } validator
+                && await pairs.ObserveAsync(validator, cancellationToken) is { Voter: null, Recorded: null }
+            )
+            {
+                steps.Add(new(DescribeIdentity(validator), token => RestoreHolderAsync(validator, [.. own], token)));
+            }
+        }
+
+        return steps;
+    }
+
+    private static PlannedAction Describe(WorkTarget target)
+    {
+        var template = target.Set.Template;
+        return PlannedAction.Execute(target.Name, $"start its validator with {template.Image}") with
+        {
+            Consequences =
+            [
+                "it starts from its StatefulSet as that is now; a changed spec needs 'slipway up' first",
+                template.ObeysRecord
+                    ? "it starts with the staked identity only if it is still the holder, and was not emptied"
+                    : "it runs with the identity in its Secret, which must run nowhere else",
+            ],
+        };
+    }
+
+    private static PlannedAction DescribeIdentity(ValidatorSpec validator) =>
+        PlannedAction.Execute(
+            ValidatorObjects.TargetOf(validator.Name),
+            "find the holder; one that was emptied gets the staked identity back when it has caught up"
+        ) with
+        {
+            TargetKind = TargetKind.KubernetesObject,
+            Consequences = ["the identity must run nowhere else"],
+        };
+
+    private async Task ThrowIfCannotStartAsync(WorkTarget target, IReadOnlyList<WorkTarget> all, CancellationToken cancellationToken)
+    {
+        target.ThrowIfWorkedOn();
+        if (target.Set.StopMark == StopMarks.Emptying)
+        {
+            throw target.Refuse("its disks may be only half emptied", $"first run 'slipway validator empty {target.Name}' again");
+        }
+
+        // Either of two StatefulSets may be the one that asks no record.
+        var sets = await kubernetes.ValidatorsAsync(cancellationToken);
+        var started = StopMarks.Scale(target.Set, 1);
+        var running = sets.Select(set => all.Any(named => named.Set.Id == set.Id) ? StopMarks.Scale(set, 1) : set)
+            .Where(set => !set.IsScaledToZero);
+        foreach (var (set, rival) in running.SelectMany(other => new[] { (started, other), (other, started) }))
+        {
+            if (SecondHolders.Find(set, [rival]) is { } twice)
+            {
+                throw target.Refuse($"{set.Id} {twice.Found}", twice.Hint);
+            }
+        }
+
+        if ((await successors.GatherAsync(target.Node, target.Set, StartMoment.Now, cancellationToken)).FindObstacle() is { } obstacle)
+        {
+            throw target.Refuse(obstacle.Found, obstacle.Hint);
+        }
+    }
+
+    private async Task StartAsync(WorkTarget target, CancellationToken cancellationToken)
+    {
+        await pods.RemoveAsync(target, cancellationToken);
+        await check.PrepareStartAsync(target.Set, cancellationToken);
+        await kubernetes.PatchAsync(target.Set.Id, StopMarks.CreatePatch(null), dryRun: false, cancellationToken);
+    }
+
+    private async Task RestoreHolderAsync(ValidatorSpec validator, List<WorkTarget> started, CancellationToken cancellationToken)
+    {
+        var pair = await AwaitRecordsAsync(validator, started, cancellationToken);
+        if ((pair.Voter ?? pair.Recorded) is { } holder)
+        {
+            log.Notice($"{holder.Node} is the holder of {pair.Name}");
+        }
+        else if (Handover.ChooseAfterStart(pair) is { } node)
+        {
+            List<string> stopped = [.. pair.Members.Where(member => member.IsStopped).Select(member => member.Node)];
+            await identities.MoveAsync(
+                new(validator, node)
+                {
+                    Reason = "the validator was started",
+                    AcceptsAnyHolder = true,
+                    Silent = stopped,
+                },
+                cancellationToken
+            );
+        }
+        else
+        {
+            var command = $"slipway validator switch {pair.Name} --to {started[0].Name}";
+            log.Notice($"no node is seen to vote for {pair.Name}; start its holder, or run '{command}'", warning: true);
+        }
+    }
+
+    /// <summary>Waits until a holder is seen, or all pods that were started have told their records.</summary>
+    private async Task<PairObservation> AwaitRecordsAsync(
+        ValidatorSpec validator,
+        List<WorkTarget> started,
+        CancellationToken cancellationToken
+    )
+    {
+        var (pair, node) = ((PairObservation?)null, started[0].Node);
+        await clock.RetryUntilAsync(
+            Options.Timeout,
+            FindReasonAsync,
+            found => GateTexts.StaysBehind(node, Options.Timeout, found),
+            cancellationToken
+        );
+        return pair!;
+
+        async Task<string?> FindReasonAsync(CancellationToken token)
+        {
+            var seen = pair = await pairs.ObserveAsync(validator, token);
+            if ((seen.Voter ?? seen.Recorded) is not null || started.Find(one => seen.On(one.Name)?.Problem is not null) is not { } silent)
+            {
+                return null;
+            }
+
+            node = silent.Node;
+            var (trouble, asked) = await clock.AskAsync(() => troubles.FindAsync(node.Name, token));
+            if (trouble is not null && troubles.Lasts(node.Name, trouble, asked))
+            {
+                throw GateTexts.StaysDown(node, trouble);
+            }
+
+            log.ReportWait(node, "waiting until its pod runs", Options.Timeout);
+            return seen.On(node.Name)!.Problem;
+        }
+    }
+}

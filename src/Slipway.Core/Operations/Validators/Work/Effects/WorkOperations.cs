@@ -1,0 +1,161 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Validators;
+using Slipway.Core.Validators.Effects;
+
+namespace Slipway.Core.Operating;
+
+/// <summary>These are the operations 'slipway validator stop', 'start', 'run' and 'empty'.</summary>
+internal static class WorkOperations
+{
+    /// <exception cref="SlipwayException">The work is refused.</exception>
+    private delegate Task<IReadOnlyList<WorkStep>> StepPlanner(RunContext run, IReadOnlyList<WorkTarget> targets, CancellationToken token);
+
+    public static Operation Stop(IReadOnlyList<NodeSpec> nodes) =>
+        Create(PhaseIds.ValidatorStop, "Stop validators", nodes, (run, targets, token) => ValidatorStop.For(run).PlanAsync(targets, token));
+
+    public static Operation Start(IReadOnlyList<NodeSpec> nodes) =>
+        Create(PhaseIds.ValidatorStart, "Start validators", nodes, (run, targets, token) =>
+            ValidatorStart.For(run).PlanAsync(targets, token)
+        );
+
+    /// <param name="print">Gets each line that the program writes.</param>
+    public static Operation Run(NodeSpec node, IReadOnlyList<string> command, Action<string> print) =>
+        Create(PhaseIds.ValidatorRun, "Run the program", [node], (run, targets, _) =>
+            Task.FromResult<IReadOnlyList<WorkStep>>([DiskWork.For(run).PlanRun(targets[0], command, print)])
+        );
+
+    public static Operation Empty(IReadOnlyList<NodeSpec> nodes) =>
+        Create(PhaseIds.ValidatorEmpty, "Empty the disks", nodes, (run, targets, _) =>
+            Task.FromResult<IReadOnlyList<WorkStep>>([.. targets.Select(DiskWork.For(run).PlanEmpty)])
+        );
+
+    /// <summary>Finds the validator of each node. If these are all nodes of the spec, those without one are passed over.</summary>
+    public static async Task<IReadOnlyList<WorkTarget>> FindTargetsAsync(
+        RunContext run,
+        IReadOnlyList<NodeSpec> nodes,
+        CancellationToken cancellationToken
+    )
+    {
+        await KubernetesFacts.For(run).RequireAsync(cancellationToken);
+        var sets = (await run.Kubernetes.ValidatorsAsync(cancellationToken)).ToLookup(set => set.Node);
+        var isAll = nodes.Count == run.Desired.Spec.Nodes.Count && nodes.Any(node => sets.Contains(node.Name));
+        List<WorkTarget> targets = [];
+        foreach (var node in nodes.Where(node => !isAll || sets.Contains(node.Name)))
+        {
+            var set = ChooseSet(node, [.. sets[node.Name]]);
+            var pod = await run.Kubernetes.FindPodAsync(set.PodId, cancellationToken);
+            var work = await run.Kubernetes.FindPodAsync(WorkPod.IdOf(set), cancellationToken);
+            targets.Add(new(node, run.Facts.Cluster.NodeFor(node), set, pod, work));
+        }
+
+        return targets;
+    }
+
+    private static SetView ChooseSet(NodeSpec node, List<SetView> own) =>
+        own is [var only]
+            ? only
+            : throw new SlipwayException(FailureReason.BadInput, $"cannot find the validator of {node.Name}")
+            {
+                Node = node.Name,
+                Expected = "one StatefulSet of a validator",
+                Found = own.Count == 0 ? "none" : string.Join(", ", own.Select(set => set.Id)),
+                Hint = own.Count == 0 ? "'slipway up' creates the validators of the spec" : "delete the one that you do not need",
+            };
+
+    private static Operation Create(string phase, string title, IReadOnlyList<NodeSpec> nodes, StepPlanner planner)
+    {
+        return async (readOnly, cancellationToken) =>
+        {
+            List<PlannedAction> actions = [.. (await PlanAsync(readOnly, cancellationToken)).Select(step => step.Action)];
+            var phases = new RunPhases(
+                new PhaseDefinition(
+                    phase,
+                    title,
+                    (_, _) => actions,
+                    run => new StepsPhase(KubernetesFacts.For(run), run.Effects, token => PlanAsync(run, token))
+                )
+            );
+            return new Proposal(new Plan(phases.Plan(readOnly.Wanted, readOnly.Facts.Snapshot()), []), phases)
+            {
+                Unchanged = $"Nothing to do: already {(phase == PhaseIds.ValidatorStop ? "stopped" : "started")}.",
+            };
+        };
+
+        async Task<IReadOnlyList<WorkStep>> PlanAsync(RunContext run, CancellationToken token) =>
+            await planner(run, await FindTargetsAsync(run, nodes, token), token);
+    }
+
+    private sealed class StepsPhase(
+        KubernetesFacts api,
+        EffectRecorder effects,
+        Func<CancellationToken, Task<IReadOnlyList<WorkStep>>> plan
+    ) : Phase
+    {
+        public override Task ObserveAsync(CancellationToken cancellationToken) =>
+            api.AwaitAsync(_ => Task.CompletedTask, cancellationToken);
+
+        public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+        {
+            // Only now does the run have the cluster's lease. A colleague may have started the validator while the plan was on the screen.
+            var steps = await plan(cancellationToken);
+            if (
+                !steps
+                    .Select(step => (step.Action.Target, step.Action.Summary))
+                    .SequenceEqual(actions.Select(one => (one.Target, one.Summary)))
+            )
+            {
+                throw new SlipwayException(FailureReason.NotApproved, "the validators have changed since the plan was made")
+                {
+                    Hint = "run the same command again to see the new plan",
+                };
+            }
+
+            foreach (var (action, step) in actions.Zip(steps))
+            {
+                await effects.EffectAsync(action, () => step.Act(cancellationToken));
+            }
+
+            foreach (var step in steps)
+            {
+                await step.AwaitResult(cancellationToken);
+            }
+        }
+    }
+}
+
+/// <summary>A step is one line of a plan with the code that carries it out.</summary>
+internal sealed record WorkStep(PlannedAction Action, Func<CancellationToken, Task> Act)
+{
+    /// <summary>This wait follows after all steps, so that the nodes of a pair stop or start side by side.</summary>
+    public Func<CancellationToken, Task> AwaitResult { get; init; } = _ => Task.CompletedTask;
+}
+
+/// <summary>A target is a node's validator as Kubernetes has it. A part that is not there is null.</summary>
+/// <param name="Work">Its <see cref="WorkPod"/>.</param>
+internal sealed record WorkTarget(NodeSpec Node, KubernetesNode? Seen, SetView Set, PodView? Pod, PodView? Work)
+{
+    public string Name => Node.Name;
+
+    public bool IsStopped => Set.IsStoppedOnPurpose;
+
+    public SlipwayException Refuse(string reason, string hint) =>
+        new(FailureReason.Unsafe, $"the validator of {Name} was left as it is: {reason}") { Node = Name, Hint = hint };
+
+    public void ThrowIfWorkedOn()
+    {
+        if (WorkPod.IsActive(Work))
+        {
+            throw Refuse(
+                "a program still works on its disks",
+                $"wait for its end with 'slipway validator logs {Name} --follow', or end it with 'slipway validator stop {Name}'"
+            );
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Slipway.Core.Failures;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>This phase creates the Secrets that <see cref="IdentitySecrets"/> plans. No other code sends an identity's key.</summary>
+/// <param name="throwIfRefused">Repeats the refusals of the preflight, during which Kubernetes may not have answered.</param>
+internal sealed class IdentitySecretsPhase(
+    ValidatorFacts facts,
+    ICluster kubernetes,
+    DesiredState desired,
+    EffectRecorder effects,
+    Action throwIfRefused
+) : Phase
+{
+    public static IdentitySecretsPhase For(RunContext run, Action throwIfRefused) =>
+        new(ValidatorFacts.For(run), run.Kubernetes, run.Wanted, run.Effects, throwIfRefused);
+
+    public override async Task ObserveAsync(CancellationToken cancellationToken)
+    {
+        if (desired.Keypairs.Count > 0)
+        {
+            await facts.AwaitAsync(cancellationToken);
+            throwIfRefused();
+        }
+    }
+
+    public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        foreach (var action in actions)
+        {
+            var validator = desired.Spec.Validators.First(one => $"{ValidatorObjects.SecretOf(one)}" == action.Target);
+            await effects.EffectAsync(action, () => CreateAsync(validator, cancellationToken));
+        }
+    }
+
+    private async Task CreateAsync(ValidatorSpec validator, CancellationToken cancellationToken)
+    {
+        var (id, key) = (ValidatorObjects.SecretOf(validator), Encoding.UTF8.GetBytes(desired.Keypairs[validator.Name].Json.Reveal()));
+
+        // It lacks Slipway's label, so no apply is ever forced on it, and no list of Slipway's own Secrets fetches the key.
+        var secret = new JsonObject
+        {
+            ["apiVersion"] = id.ApiVersion,
+            ["kind"] = id.Kind,
+            ["metadata"] = new JsonObject { ["name"] = id.Name, ["namespace"] = id.Namespace },
+            ["data"] = new JsonObject { [IdentitySecrets.FileName] = Convert.ToBase64String(key) },
+        };
+        await kubernetes.ApplyAsync(ValidatorManifest.Namespace(id.Namespace), cancellationToken);
+        try
+        {
+            await kubernetes.ApplyAsync(new Manifest(id, secret), cancellationToken);
+        }
+        catch (SlipwayException error)
+            when (error.Reason is not (FailureReason.Interrupted or FailureReason.Unreachable or FailureReason.TimedOut))
+        {
+            throw new SlipwayException(error.Reason, $"Kubernetes refused {id}; its answer is not shown, because it may quote the key")
+            {
+                Hint = $"run the same command again. To see the answer, run '{IdentitySecrets.KubectlCommand(validator)}'",
+            };
+        }
+    }
+}

@@ -1,0 +1,268 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>
+/// A restart, a reboot and a new StatefulSet pass this check. The next pod must never be a second holder (law 5). If a validator runs,
+/// the next pod must also be able to start (law 6); a validator that is down has nothing to lose, so its rescue is not held up.
+/// </summary>
+internal sealed class SuccessorCheck(
+    ClusterSpec spec,
+    SuccessorFacts successors,
+    HolderFacts holders,
+    ICluster kubernetes,
+    ITalosFleet fleet,
+    IdentitySwitch identities,
+    RunLog log,
+    RunClock clock
+)
+{
+    public static SuccessorCheck For(RunContext run) =>
+        new(
+            run.Desired.Spec,
+            SuccessorFacts.For(run),
+            HolderFacts.For(run),
+            run.Kubernetes,
+            run.Ports.Fleet,
+            IdentitySwitch.For(run),
+            run.Log,
+            run.Clock
+        );
+
+    private StartMoment? AfterReboot => clock.Options.Drain.Skip ? null : StartMoment.AfterDrain;
+
+    /// <summary>Finds out for a plan whether a node's validator may be stopped and started again. It changes nothing.</summary>
+    /// <param name="moment">Null when the pod is kept, as in a reboot without a drain.</param>
+    /// <returns>Null when nothing speaks against it.</returns>
+    public async Task<SlipwayException?> FindRefusalAsync(NodeSpec node, StartMoment? moment, CancellationToken cancellationToken) =>
+        (await JudgeAsync(node, moment, cancellationToken)).Refusal;
+
+    /// <summary>Does the same for the plan of a reboot.</summary>
+    /// <returns>Null also while Kubernetes does not answer: a reboot may be what mends that, and the run asks again.</returns>
+    public async Task<SlipwayException?> FindRebootRefusalAsync(IEnumerable<NodeSpec> nodes, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var workers = nodes.Where(node => node.Role == NodeRole.Worker).ToList();
+            var all = await InParallel.SelectAsync(workers, (node, token) => FindRefusalAsync(node, AfterReboot, token), cancellationToken);
+            return all.FirstOrDefault(refusal => refusal is not null);
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Checks as a plan does, then gets the images onto the node and revokes a former holder's record.</summary>
+    /// <exception cref="SlipwayException">Unsafe.</exception>
+    public async Task PrepareStopAsync(NodeSpec node, StartMoment? moment, CancellationToken cancellationToken)
+    {
+        var (refusal, set, successor) = await JudgeAsync(node, moment, cancellationToken);
+        if (refusal is not null)
+        {
+            throw refusal;
+        }
+
+        await (successor is null ? Task.CompletedTask : PullAsync(successor, cancellationToken));
+        await (set is null ? Task.CompletedTask : PrepareStartAsync(set, cancellationToken));
+    }
+
+    /// <summary>Prepares the stop for a reboot. Where Kubernetes does not answer, the drain itself says so.</summary>
+    /// <exception cref="SlipwayException">Unsafe.</exception>
+    public async Task CheckRebootAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await PrepareStopAsync(node, AfterReboot, cancellationToken);
+        }
+        catch (SlipwayException error) when (TransientFailures.IsTransient(error.Reason))
+        {
+            log.Notice($"{node.Name}: it is unknown whether its validator could start again: {error.Message}", warning: true);
+        }
+    }
+
+    /// <summary>Checks all restarts of a plan before any StatefulSet changes: from then on, any eviction brings the new pod.</summary>
+    /// <exception cref="SlipwayException">Unsafe.</exception>
+    public async Task PrepareChangesAsync(DesiredState desired, ObservedState observed, CancellationToken cancellationToken)
+    {
+        foreach (var successor in await CheckChangesAsync(desired, observed, cancellationToken))
+        {
+            await PullAsync(successor, cancellationToken);
+        }
+    }
+
+    /// <summary>Does the part of <see cref="PrepareChangesAsync"/> that changes nothing.</summary>
+    /// <exception cref="SlipwayException">Unsafe.</exception>
+    public async Task<IReadOnlyList<Successor>> CheckChangesAsync(
+        DesiredState desired,
+        ObservedState observed,
+        CancellationToken cancellationToken
+    )
+    {
+        var all = await successors.GatherPlannedAsync(desired, observed, cancellationToken);
+        foreach (var successor in all)
+        {
+            if (successor.FindObstacle() is { } obstacle)
+            {
+                throw CannotStart(successor.Node, obstacle);
+            }
+        }
+
+        return all;
+    }
+
+    /// <summary>Reads the records on the disks, and writes the ConfigMap again if it no longer revokes this pod's record.</summary>
+    /// <exception cref="SlipwayException">Unsafe: nothing tells whether that record was revoked.</exception>
+    public async Task PrepareStartAsync(SetView set, CancellationToken cancellationToken)
+    {
+        if (set.Voter is not { Nodes: [var node], VoteAccount: { } account } validator)
+        {
+            return;
+        }
+
+        var ledger = set.Template.Ledger ?? AgaveArguments.DefaultLedger;
+        var term = await holders.ReadTermAsync(validator, cancellationToken);
+        var sets = await kubernetes.ValidatorsAsync(cancellationToken);
+        HashSet<string> nodes =
+        [
+            node,
+            .. sets.Where(other => other.VoteAccount == account).Select(other => other.Node),
+            .. spec.Validators.Where(other => other.VoteAccount == account).SelectMany(other => other.Nodes),
+        ];
+        var records = await holders.ReadRecordsAsync(nodes, _ => ledger, account, cancellationToken);
+        if (SecondHolders.FindRevokingTerm(node, records, term) is { } newer)
+        {
+            await identities.RevokeAsync(validator, newer, cancellationToken);
+        }
+        else if (
+            term == 0
+            && records.GetValueOrDefault(node) is { State: HolderRecord.Holder } own
+            && nodes.Except(records.Keys).FirstOrDefault() is { } unread
+            && !await kubernetes.ExistsAsync(set.PodId, cancellationToken)
+        )
+        {
+            var map = ValidatorObjects.Term(validator.Name, validator.Namespace, 0).Id;
+            throw new SlipwayException(FailureReason.Unsafe, $"the validator of {node} was not started: it could be a second holder")
+            {
+                Node = node,
+                Found = $"its disk records it as the holder, {map} is missing, and the disk of {unread} cannot be read",
+                Hint =
+                    $"bring {unread} back, or let {node} start as a spare: kubectl create configmap -n {map.Namespace} {map.Name} "
+                    + $"--from-literal={HolderScripts.TermKey}={own.Term + 1}; then run the same command again",
+            };
+        }
+    }
+
+    /// <summary>Ends a run that would wait for a pod which cannot start.</summary>
+    /// <exception cref="SlipwayException">Preflight.</exception>
+    public async Task ThrowIfStuckAsync(NodeSpec node, SetView set, CancellationToken cancellationToken)
+    {
+        var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
+
+        // Neither a cordon nor other pods hold up one that has its node already.
+        var moment = pod?.Node is null ? StartMoment.Now : StartMoment.AfterDrain;
+        if (
+            pod is not { IsUp: true }
+            && (await successors.GatherAsync(node, set, moment, cancellationToken)).FindObstacle() is { } obstacle
+        )
+        {
+            throw new SlipwayException(FailureReason.Preflight, $"the validator of {node.Name} cannot start: {obstacle.Found}")
+            {
+                Node = node.Name,
+                Hint = obstacle.Hint,
+            };
+        }
+    }
+
+    private async Task<(SlipwayException? Refusal, SetView? Set, Successor? Successor)> JudgeAsync(
+        NodeSpec node,
+        StartMoment? moment,
+        CancellationToken cancellationToken
+    )
+    {
+        var sets = await kubernetes.ValidatorsAsync(cancellationToken);
+        if (sets.WantedOn(node).FirstOrDefault() is not { } set)
+        {
+            return default;
+        }
+
+        if (SecondHolders.Find(set, sets) is { } twice)
+        {
+            return (Refuse(node, "it could become a second holder", $"its next pod {twice.Found}", twice.Hint), set, null);
+        }
+
+        if (await holders.FindUnnamedHolderAsync(set, isWiped: false, cancellationToken) is { } unnamed)
+        {
+            return (Refuse(node, unnamed.Message, unnamed.Found, unnamed.Hint), set, null);
+        }
+
+        var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
+        if (moment is null || (pod is not { IsUp: true } && !await HasLastCopyAsync(set, pod, cancellationToken)))
+        {
+            return (null, set, null);
+        }
+
+        var successor = await successors.GatherAsync(node, set, moment.Value, cancellationToken);
+        return (successor.FindObstacle() is { } obstacle ? CannotStart(node, obstacle) : null, set, successor);
+    }
+
+    /// <summary>Even a pod whose validator keeps crashing has the files of a Secret that was deleted.</summary>
+    private async Task<bool> HasLastCopyAsync(SetView set, PodView? pod, CancellationToken cancellationToken)
+    {
+        var key = pod?.Phase == PodPhase.Running ? PodReference.FindIdentity(pod.Spec, set.Id.Namespace) : null;
+        return key is not null && !await kubernetes.ExistsAsync(key.Id, cancellationToken);
+    }
+
+    private async Task PullAsync(Successor successor, CancellationToken cancellationToken)
+    {
+        var node = successor.Node;
+        foreach (var image in successor.NewImages)
+        {
+            // Talos would retry for 20 minutes without the credentials.
+            if (successor.Pod.FieldItems("imagePullSecrets").Any())
+            {
+                log.Notice($"{node.Name}: only kubelet can use the pod's imagePullSecrets, so {image} stays unchecked", warning: true);
+                continue;
+            }
+
+            try
+            {
+                log.Report(node, "pulling images", image);
+                await fleet.Node(node).PrefetchAsync(image, ImageStore.Kubernetes, cancellationToken);
+            }
+            catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+            {
+                var hint =
+                    $"check the image's name and tag. If the spec has new registry settings, first run: slipway up --node {node.Name}";
+                throw CannotStart(node, new($"{node.Name} cannot pull {image}: {error.Found ?? error.Message}", hint));
+            }
+        }
+
+        if (PodJson.ListContainers(successor.Pod).Any(container => container.FieldText("imagePullPolicy") == "Always"))
+        {
+            log.Notice(
+                $"{node.Name}: its validator starts only if the registry answers then; use a fixed tag, not 'latest'",
+                warning: true
+            );
+        }
+    }
+
+    private static SlipwayException CannotStart(NodeSpec node, StartObstacle obstacle) =>
+        Refuse(node, "it could not start again", obstacle.Found, obstacle.Hint);
+
+    private static SlipwayException Refuse(NodeSpec node, string reason, string found, string hint) =>
+        new(FailureReason.Unsafe, $"the validator of {node.Name} was not stopped: {reason}")
+        {
+            Node = node.Name,
+            Found = found,
+            Hint = hint,
+        };
+}

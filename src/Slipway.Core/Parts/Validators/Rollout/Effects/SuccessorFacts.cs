@@ -1,0 +1,156 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Yaml;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>This gatherer asks Kubernetes for all that a <see cref="Successor"/> depends on. It changes nothing.</summary>
+internal sealed class SuccessorFacts(ICluster kubernetes, PairAccess pairs)
+{
+    private static readonly TimeSpan s_keygenTimeout = TimeSpan.FromSeconds(10);
+
+    public static SuccessorFacts For(RunContext run) => new(run.Kubernetes, PairAccess.For(run));
+
+    /// <summary>Gathers the successor of each running validator that a plan restarts.</summary>
+    public async Task<IReadOnlyList<Successor>> GatherPlannedAsync(
+        DesiredState desired,
+        ObservedState observed,
+        CancellationToken cancellationToken
+    )
+    {
+        var restarted = ValidatorPlanner.Restart(desired, observed).Select(action => action.Target).ToHashSet();
+
+        // A rollback restarts validators before it changes any node.
+        var moment = desired.FormerValidators is null ? StartMoment.AfterUp : StartMoment.Now;
+        var running = ValidatorPlanner
+            .Sets(desired, observed)
+            .Where(set => restarted.Contains(set.Node.Name) && set.Live?.Set.Id == set.Wanted.Id)
+            .Where(set => set.Live!.Pod is { IsUp: true } && observed.Cluster.NodeFor(set.Node) is { Ready: true });
+        return await InParallel.SelectAsync(
+            running.ToList(),
+            (set, token) => GatherAsync(set.Node, set.Wanted, moment, token),
+            cancellationToken
+        );
+    }
+
+    public async Task<Successor> GatherAsync(NodeSpec node, SetView set, StartMoment moment, CancellationToken cancellationToken)
+    {
+        var id = set.PodId;
+        var seen = new ClusterObservation { Nodes = await kubernetes.NodesAsync(cancellationToken) }.NodeFor(node);
+        var name = seen?.Name ?? node.Name;
+        var pods = await kubernetes.ObjectsAsync("v1", "Pod", cancellationToken);
+        var quotas = await kubernetes.ObjectsAsync("v1", "ResourceQuota", cancellationToken);
+        var present = PodView.From(pods.FirstOrDefault(pod => pod.Id == id)?.Content);
+        var (admitted, rejection) = await TryAdmissionAsync(set, cancellationToken);
+        var missing = await FindMissingAsync(set, cancellationToken);
+        return new(node, set, moment)
+        {
+            Present = present,
+            Pod = admitted,
+            Rejection = rejection,
+            Seen = seen,
+            NodeStatus = (await kubernetes.GetAsync(new("v1", "Node", "", name), cancellationToken))?["status"],
+            Neighbors = [.. pods.Where(pod => pod.Id != id && new PodView(pod.Content).Node == name)],
+            Quotas = [.. quotas.Where(quota => quota.Id.Namespace == id.Namespace)],
+            Missing = missing,
+            MissingIdentity = missing.Contains(set.KeyFile) ? await kubernetes.FindMissingIdentityAsync(set, cancellationToken) : null,
+            Key = present is { IsUp: true } ? await ReadKeyAsync(set, present, cancellationToken) : null,
+        };
+    }
+
+    private async Task<(JsonNode? Pod, string? Rejection)> TryAdmissionAsync(SetView set, CancellationToken cancellationToken)
+    {
+        var pod = set.Template.Json.DeepClone().AsObject();
+        var metadata = pod["metadata"] ??= new JsonObject();
+        (pod["apiVersion"], pod["kind"]) = ("v1", "Pod");
+        (metadata["name"], metadata["namespace"]) = ($"{set.Id.Name}-next", set.Id.Namespace);
+        foreach (var claim in set.Claims)
+        {
+            (pod.Field("spec", "volumes") as JsonArray)?.Add((JsonNode)new JsonObject { ["name"] = claim });
+        }
+
+        try
+        {
+            return ((await kubernetes.CreateInDryRunAsync(Manifest.Read(pod), cancellationToken))["spec"], null);
+        }
+        catch (SlipwayException error) when (error is { Reason: FailureReason.Rejected, Found: { } found })
+        {
+            return (null, found.Contains("exceeded quota", StringComparison.Ordinal) ? null : Excerpt.Clean(found, 500));
+        }
+    }
+
+    private async Task<IReadOnlyList<PodReference>> FindMissingAsync(SetView set, CancellationToken cancellationToken)
+    {
+        List<PodReference> missing = [];
+        foreach (var same in PodReference.List(set.Template.Spec, set.Id.Namespace).GroupBy(one => one.Id))
+        {
+            if (!await kubernetes.ExistsAsync(same.Key, cancellationToken))
+            {
+                missing.Add(new(same.Key));
+            }
+            else if (same.Where(one => one.Key is not null).ToList() is [_, ..] keys)
+            {
+                var live = await kubernetes.GetAsync(same.Key, cancellationToken);
+                missing.AddRange(keys.ExceptBy(live.FieldKeys("data").Concat(live.FieldKeys("binaryData")), one => one.Key));
+            }
+        }
+
+        return missing;
+    }
+
+    /// <summary>Only the public key leaves this method.</summary>
+    private async Task<IdentityKey?> ReadKeyAsync(SetView set, PodView present, CancellationToken cancellationToken)
+    {
+        if (
+            set.Voter is not { } validator
+            || set.KeyFile is not { } file
+            || await pairs.ObserveAsync(validator, cancellationToken) is not { Identity: { } identity } pair
+            || (pair.Voter ?? pair.Recorded)?.Identity is not { } voting
+        )
+        {
+            return null;
+        }
+
+        // A spare may get the next identity early. A holder that started with it would stop voting.
+        var isSpare = (pair.Voter ?? pair.Recorded)!.Node != set.Node;
+        var next = isSpare ? pair.AccountIdentity ?? identity : identity;
+        var content = await ReadAsync(file);
+        var key = new IdentityKey(file, IdentityFile.ReadPublicKey(content), [identity, voting, next]);
+        if (key.Found is not null || PodReference.FindIdentity(present.Spec, set.Id.Namespace) is not { } mounted)
+        {
+            return key;
+        }
+
+        // The client may read a form that Slipway does not know. Its own tool can judge the file that the pod has.
+        return mounted == file || await ReadAsync(mounted) == content ? await AskKeygenAsync(set, key, cancellationToken) : key;
+
+        async Task<string> ReadAsync(PodReference one) =>
+            (await kubernetes.GetAsync(one.Id, cancellationToken)).FieldText("data", one.Key!);
+    }
+
+    /// <returns>Null when the image has no such tool.</returns>
+    private async Task<IdentityKey?> AskKeygenAsync(SetView set, IdentityKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var answer = await kubernetes.ExecInClientAsync(
+                set,
+                ["solana-keygen", "pubkey", HolderScripts.StakedKey],
+                s_keygenTimeout,
+                cancellationToken
+            );
+            var found = answer.Output.Trim();
+            return key with { Found = ValidatorAnswers.IsKey(found) ? found : null };
+        }
+        catch (SlipwayException error) when (error.Message.Contains("executable file not found", StringComparison.Ordinal))
+        {
+            return null;
+        }
+    }
+}

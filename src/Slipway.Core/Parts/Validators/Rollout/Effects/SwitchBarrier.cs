@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>A switch may run while another run waits. This barrier keeps that run from stopping the new holder.</summary>
+internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, IdentityLock identities, IFacts latest)
+{
+    /// <summary>This map has the last role that was seen of each node.</summary>
+    private readonly ConcurrentDictionary<string, PairRole> _roles = [];
+
+    public static SwitchBarrier For(RunContext run) => new(run.Desired.Spec, PairAccess.For(run), run.Identities, run.Facts);
+
+    /// <exception cref="SlipwayException">Unsafe: the node was a spare earlier in this run, and is the holder now.</exception>
+    public async Task<PairRole> CheckRoleAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        if (FindPair(node) is not { } validator)
+        {
+            return PairRole.Unknown;
+        }
+
+        var role = FindRole(await pairs.ObserveAsync(validator, cancellationToken), node.Name);
+        if (role == PairRole.Holder && _roles.GetValueOrDefault(node.Name) == PairRole.Spare)
+        {
+            throw BecameHolder(node, validator);
+        }
+
+        return role == PairRole.Unknown ? role : _roles[node.Name] = role;
+    }
+
+    /// <inheritdoc cref="Rollouts.IValidatorGate.BlockSwitchesAsync"/>
+    public async Task<IAsyncDisposable?> BlockAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        if (FindPair(node) is not { } validator)
+        {
+            return null;
+        }
+
+        var wasHolder = _roles.GetValueOrDefault(node.Name) == PairRole.Holder;
+        var held = await identities.AcquireAsync(validator.Name, cancellationToken);
+        try
+        {
+            return wasHolder || await CheckRoleAsync(node, cancellationToken) != PairRole.Holder
+                ? held
+                : throw BecameHolder(node, validator);
+        }
+        catch (Exception)
+        {
+            await held.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static PairRole FindRole(PairObservation pair, string node)
+    {
+        if (pair.On(node) is not { } member)
+        {
+            return PairRole.Unknown;
+        }
+
+        var holder = pair.Voter ?? pair.Recorded;
+        if (member == holder || pair.IsStaked(member))
+        {
+            return PairRole.Holder;
+        }
+
+        if (holder is null && member.Record?.State == HolderRecord.Released)
+        {
+            return PairRole.Unknown;
+        }
+
+        var isSpare = member.Problem is null && (holder is not null || Handover.ObeysRecord(member));
+        return isSpare ? PairRole.Spare : PairRole.Unknown;
+    }
+
+    private ValidatorSpec? FindPair(NodeSpec node) =>
+        latest.Cluster.ApiReady && spec.ValidatorOn(node.Name) is { Nodes.Count: 2 } validator ? validator : null;
+
+    private static SlipwayException BecameHolder(NodeSpec node, ValidatorSpec validator) =>
+        new(FailureReason.Unsafe, $"{node.Name} was not taken down: it became the holder of {validator.Name} while this run waited")
+        {
+            Node = node.Name,
+            Hint = "run the same command again when 'slipway validator status' shows a spare that has caught up",
+            IsBusy = true,
+        };
+}
+
+internal enum PairRole
+{
+    /// <summary>The node's pod cannot be asked, a switch away from it is unfinished, or its validator has no second node.</summary>
+    Unknown,
+    Spare,
+    Holder,
+}

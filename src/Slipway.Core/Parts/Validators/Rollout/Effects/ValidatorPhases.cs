@@ -1,0 +1,225 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Rollbacks.Effects;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>Carries out what <see cref="ValidatorPlanner"/> finds about StatefulSets, Services and identities.</summary>
+internal sealed class ValidatorsPhase(
+    ValidatorStage stage,
+    ValidatorFacts facts,
+    IdentitySwitch identities,
+    SuccessorCheck successors,
+    ICluster kubernetes,
+    DesiredState desired,
+    IFacts latest,
+    EffectRecorder effects,
+    RunClock clock
+) : Phase
+{
+    public static ValidatorsPhase For(RunContext run, ValidatorStage stage) =>
+        new(
+            stage,
+            ValidatorFacts.For(run),
+            IdentitySwitch.For(run),
+            SuccessorCheck.For(run),
+            run.Kubernetes,
+            run.Wanted,
+            run.Facts,
+            run.Effects,
+            run.Clock
+        );
+
+    public override async Task ObserveAsync(CancellationToken cancellationToken)
+    {
+        if (desired.Spec.Validators.Count == 0 || desired.Scope is not null)
+        {
+            return;
+        }
+
+        await (stage == ValidatorStage.BeforeNodes ? facts.TryObserveAsync(cancellationToken) : facts.AwaitAsync(cancellationToken));
+        if (stage == ValidatorStage.Identities && latest.Cluster.Pairs!.Any(IsUndecided))
+        {
+            await clock.RetryUntilAsync(
+                clock.Options.ReadyTimeout,
+                async token =>
+                {
+                    await facts.AwaitAsync(token);
+                    var unseen = latest
+                        .Cluster.Pairs!.Where(IsUndecided)
+                        .SelectMany(pair => pair.Members)
+                        .FirstOrDefault(member => member.Problem is not null);
+                    return unseen is null ? null : $"{unseen.Node}: {unseen.Problem}";
+                },
+                found => new SlipwayException(
+                    FailureReason.TimedOut,
+                    "no node is seen to have a staked identity, and a pod cannot be asked"
+                )
+                {
+                    Found = found,
+                    Hint = "'slipway validator status' shows the pods; 'slipway validator switch' gives the identity to a node that runs",
+                },
+                cancellationToken
+            );
+        }
+
+        // A pod on a node that the run has skipped will not answer.
+        bool IsUndecided(PairObservation pair) =>
+            pair is { HasSecret: true, MissingIdentity: null, Term: > 0, Voter: null, Recorded: null }
+            && pair.Members.Any(member => member.Problem is not null)
+            && !pair.Members.Any(member => member.IsStopped)
+            && !pair.Members.Any(member => member.Problem is not null && desired.LeftOut.Any(node => node.Name == member.Node));
+    }
+
+    public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        await ChangeAsync(actions, cancellationToken);
+
+        // Last of all, so that one validator's Secret holds up no other work. The daemon's single repairs do not depend on it.
+        if (
+            stage == ValidatorStage.Identities
+            && desired is { Steps: null, FormerValidators: null }
+            && ValidatorPlanner.Pairs(desired, latest.Snapshot()).FirstOrDefault(one => one.Pair.MissingIdentity is not null).Pair
+                is { MissingIdentity: { } missing } pair
+        )
+        {
+            throw new SlipwayException(FailureReason.Preflight, $"{pair.Name} has no identity: {missing.Found}") { Hint = missing.Hint };
+        }
+    }
+
+    private async Task ChangeAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        if (actions.Count == 0)
+        {
+            return;
+        }
+
+        var observed = latest.Snapshot();
+        var sets = ValidatorPlanner.Sets(desired, observed).ToDictionary(set => $"{set.Wanted.Id}");
+        var pairs = ValidatorPlanner.Pairs(desired, observed).ToDictionary(one => ValidatorObjects.TargetOf(one.Validator.Name));
+        var services = pairs.Values.ToDictionary(one => $"{RpcService.IdOf(one.Validator)}");
+        var members = pairs.Values.SelectMany(one => one.Pair.Members).ToList();
+        if (actions.Any(action => sets.ContainsKey(action.Target)))
+        {
+            await successors.PrepareChangesAsync(desired, observed, cancellationToken);
+        }
+
+        if (actions.Any(action => sets.GetValueOrDefault(action.Target)?.Live is { } live && live.Set.Pair is not null))
+        {
+            // Never back to a StatefulSet of 'validator manifest', whose pod would not ask its record.
+            FormerFiles.KeepValidators(
+                effects,
+                members.Select(member => member.Set).Where(set => set.Pair is not null).Select(set => set.Manifest)
+            );
+        }
+
+        foreach (var action in actions)
+        {
+            await effects.EffectAsync(action, () => CarryOutAsync(action));
+        }
+
+        Task CarryOutAsync(PlannedAction action)
+        {
+            if (sets.TryGetValue(action.Target, out var set))
+            {
+                return WriteAsync(set, cancellationToken);
+            }
+
+            if (services.TryGetValue(action.Target, out var served))
+            {
+                return WriteServiceAsync(served.Validator, served.Pair.Service, cancellationToken);
+            }
+
+            if (pairs.TryGetValue(action.Target, out var one))
+            {
+                return action.Kind == ActionKind.Update
+                    ? identities.RecordAsync(one.Pair, cancellationToken)
+                    : GiveAsync(one.Validator, one.Pair, cancellationToken);
+            }
+
+            return kubernetes.DeleteAsync(members.First(member => $"{member.Set.Id}" == action.Target).Set.Id, cancellationToken);
+        }
+    }
+
+    private async Task GiveAsync(ValidatorSpec validator, PairObservation pair, CancellationToken cancellationToken)
+    {
+        var target = Handover.ChooseTarget(pair, validator.Nodes);
+        if (pair.On(target) is { Set: var set } && desired.Spec.Nodes.FirstOrDefault(node => node.Name == target) is { } taker)
+        {
+            await successors.ThrowIfStuckAsync(taker, set, cancellationToken);
+        }
+
+        await identities.GiveAsync(validator, target, cancellationToken);
+    }
+
+    private Task WriteServiceAsync(ValidatorSpec validator, JsonObject? live, CancellationToken cancellationToken)
+    {
+        var wanted = RpcService.Create(validator, desired.Spec.Policies);
+        return (validator.HasRpcService, live) switch
+        {
+            (false, _) => kubernetes.DeleteAsync(wanted.Id, cancellationToken),
+            (true, null) => kubernetes.ApplyAsync(wanted, cancellationToken),
+            (true, { } service) => kubernetes.PatchAsync(
+                wanted.Id,
+                RpcService.CreatePatch(wanted, service),
+                dryRun: false,
+                cancellationToken
+            ),
+        };
+    }
+
+    private async Task WriteAsync(WantedSet set, CancellationToken cancellationToken)
+    {
+        if (set.Live is not { Set: var live })
+        {
+            await kubernetes.ApplyAsync(ValidatorManifest.Namespace(set.Wanted.Id.Namespace), cancellationToken);
+            await successors.PrepareStartAsync(set.Wanted, cancellationToken);
+            await kubernetes.ApplyAsync(set.Wanted.Manifest, cancellationToken);
+            return;
+        }
+
+        await successors.PrepareStartAsync(set.Wanted, cancellationToken);
+        var template = set.Wanted.Template.Json.AsObject();
+        if (set.Live.Pod is not null && live.Pair != set.Validator.Name)
+        {
+            var marks = new JsonObject { ["labels"] = new JsonObject { [ValidatorManifest.PairLabel] = set.Validator.Name } };
+            if (ValidatorPlanner.IsTakenOver(set))
+            {
+                marks["annotations"] = new JsonObject { [ValidatorObjects.Checksum] = set.Wanted.Template.Checksum };
+            }
+
+            await kubernetes.PatchAsync(live.PodId, new() { ["metadata"] = marks }, dryRun: false, cancellationToken);
+        }
+
+        // A patch, since kubectl may own the fields. It also removes what somebody has added to the pod.
+        var patch = new JsonObject
+        {
+            ["metadata"] = new JsonObject { ["labels"] = new JsonObject { [ValidatorManifest.PairLabel] = set.Validator.Name } },
+            ["spec"] = new JsonObject
+            {
+                ["replicas"] = set.Wanted.Replicas,
+                ["updateStrategy"] = new JsonObject { ["type"] = "OnDelete", ["rollingUpdate"] = null },
+                ["template"] = ManifestPatch.Create(template, live.Template.Json.AsObject()),
+            },
+        };
+        await kubernetes.PatchAsync(live.Id, patch, dryRun: false, cancellationToken);
+    }
+}
+
+internal enum ValidatorStage
+{
+    /// <summary>Kubernetes may not be there yet, and is not waited for.</summary>
+    BeforeNodes,
+
+    Objects,
+
+    /// <summary>Also waits for pods that have just been made to tell their records.</summary>
+    Identities,
+}

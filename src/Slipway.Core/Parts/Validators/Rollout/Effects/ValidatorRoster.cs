@@ -1,0 +1,282 @@
+using System.Collections.Concurrent;
+using Slipway.Core.Cilium.Effects;
+using Slipway.Core.Etcd;
+using Slipway.Core.Failures;
+using Slipway.Core.Journal;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>Tells the gate which validators run, which are down, and which of them a run has stopped.</summary>
+/// <param name="spec">With the nodes that the run leaves out: their validators count too.</param>
+internal sealed class ValidatorRoster(
+    ClusterSpec spec,
+    ValidatorClients clients,
+    TroubleWatch troubles,
+    CiliumFacts facts,
+    ICluster kubernetes,
+    StateFolder folder,
+    IFacts latest,
+    RunLog log,
+    RunClock clock
+)
+{
+    /// <summary>For so long a validator that Slipway stopped, and knows by nothing else, is expected back.</summary>
+    private static readonly TimeSpan Remembered = TimeSpan.FromDays(1);
+
+    /// <summary>The identities that voted when their nodes were let through. One that was set by hand is lost in a restart.</summary>
+    private readonly ConcurrentDictionary<string, string> _voters = [];
+
+    /// <summary>These nodes have their turn. A validator that answers there may not have stopped yet.</summary>
+    private readonly HashSet<string> _stopping = [];
+
+    private readonly HashSet<string> _warned = [];
+
+    private readonly Lock _lock = new();
+
+    public static ValidatorRoster For(RunContext run, ValidatorClients clients, TroubleWatch troubles) =>
+        new(run.Desired.Spec, clients, troubles, CiliumFacts.For(run), run.Kubernetes, run.Folder, run.Facts, run.Log, run.Clock);
+
+    /// <summary>False where no validator can run: on a machine that this run installed, and before there is Cilium.</summary>
+    public async Task<bool> MayRunAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        if (
+            latest.Blank.Contains(node.Name)
+            || EtcdBootstrap.HasHappened(spec, latest.Snapshot()) == false
+            || await FindValidatorsAsync([node], cancellationToken) is []
+        )
+        {
+            return false;
+        }
+
+        if (!latest.Cluster.ApiReady || latest.Cluster.Release is not null)
+        {
+            return true;
+        }
+
+        try
+        {
+            await facts.ObserveReleaseAsync(cancellationToken);
+            return latest.Cluster.Release is not null;
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            return true;
+        }
+    }
+
+    public async Task<ValidatorStatus> AskAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        // No pod runs on a machine that has not joined, and nobody could tell.
+        var status =
+            latest.Cluster.Nodes is not null && latest.Cluster.NodeFor(node) is null
+                ? ValidatorStatus.Absent
+                : await (await clients.FindAsync(node, cancellationToken)).AskStatusAsync(cancellationToken);
+        if (status is { State: ValidatorState.CaughtUp, SlotsBehind: null })
+        {
+            WarnOnce($"{node.Name}: its validator {status.Reason}");
+        }
+
+        // A failover tool may have moved the identity to a spare meanwhile.
+        if (
+            status.State == ValidatorState.CaughtUp
+            && _voters.TryGetValue(node.Name, out var voter)
+            && status is { IsDelinquent: null, Identity: var identity }
+            && identity != voter
+            && !await (await clients.FindAsync(node, cancellationToken)).VotesAsync(voter, cancellationToken)
+        )
+        {
+            status = new(ValidatorState.Behind, $"runs as {identity}, and its former identity {voter} votes nowhere");
+        }
+
+        bool isDeployed;
+        try
+        {
+            var set = (await kubernetes.ValidatorsAsync(cancellationToken)).WantedOn(node).FirstOrDefault();
+            isDeployed = set is not null;
+            if (
+                status.State == ValidatorState.Absent
+                && set is not null
+                && (await kubernetes.FindPodAsync(set.PodId, cancellationToken))?.Containers.Any(one => one.IsReady) == true
+            )
+            {
+                status = ValidatorStatus.OnOtherPorts;
+            }
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            return status.State == ValidatorState.Absent ? new(ValidatorState.Silent, $"cannot be looked up: {error.Message}") : status;
+        }
+
+        lock (_lock)
+        {
+            var wasStopped = IsRemembered(folder.ValidatorRecord, node);
+            if (status.State == ValidatorState.CaughtUp && !_stopping.Contains(node.Name))
+            {
+                Forget(folder.ValidatorRecord, node);
+                Forget(folder.RestartRecord, node);
+            }
+
+            return status.State == ValidatorState.Absent && (isDeployed || wasStopped)
+                ? ValidatorStatus.Stopped
+                : status with
+                {
+                    IsDeployed = isDeployed,
+                };
+        }
+    }
+
+    /// <param name="late">The nodes whose validators were down before this run stopped them.</param>
+    /// <returns>The other validators that are down and hold this one back.</returns>
+    public async Task<List<DownValidator>> FindDownAsync(NodeSpec node, ICollection<string> late, CancellationToken cancellationToken)
+    {
+        List<DownValidator> down = [];
+        NodeSpec[] named = [.. spec.Nodes, node];
+
+        // A spec may be older than the cluster. Its name is all that it takes to ask a node.
+        var unnamed = (latest.Cluster.Nodes ?? [])
+            .Where(seen => !named.Any(known => known.Name == seen.Name || seen.InternalAddresses.Contains(known.Address)))
+            .Select(seen => node with { Name = seen.Name, Address = "", Profile = null, Layout = null });
+        foreach (
+            var other in await FindValidatorsAsync(spec.Workers.Where(other => other.Name != node.Name).Concat(unnamed), cancellationToken)
+        )
+        {
+            if (await AskAsync(other, cancellationToken) is not { IsDown: true } status)
+            {
+                continue;
+            }
+
+            if (!await HoldsBackAsync(other, node, late.Contains(other.Name), cancellationToken))
+            {
+                WarnOnce($"the validator of {other.Name} is down or behind; {node.Name} does not depend on it, and goes on");
+                continue;
+            }
+
+            var trouble = await FindTroubleAsync(other, status, cancellationToken);
+            down.Add(new(other, status.Reason + (trouble is null && HasForeignCordon(other) ? ", and the node is cordoned" : ""), trouble));
+        }
+
+        return down;
+    }
+
+    public async Task<PodTrouble?> FindTroubleAsync(NodeSpec node, ValidatorStatus status, CancellationToken cancellationToken) =>
+        status.LacksOwnBlock ? GateTexts.Stands(spec.ValidatorOn(node.Name)) : await troubles.FindAsync(node.Name, cancellationToken);
+
+    public bool HasForeignCordon(NodeSpec node) => latest.Cluster.NodeFor(node) is { HasForeignCordon: true };
+
+    public void NoteStop(NodeSpec node, ValidatorStatus own)
+    {
+        if (own is { IsDelinquent: false, Identity: { } voter })
+        {
+            _voters[node.Name] = voter;
+        }
+
+        lock (_lock)
+        {
+            _stopping.Add(node.Name);
+            if (spec.ValidatorOn(node.Name) is not null && !own.IsDown)
+            {
+                Remember(folder.RestartRecord, node);
+            }
+
+            if (own is { IsDeployed: false, State: ValidatorState.CaughtUp or ValidatorState.Behind })
+            {
+                // No StatefulSet tells that it is missing while it is down, neither this run nor the next.
+                Remember(folder.ValidatorRecord, node);
+            }
+        }
+    }
+
+    public void NoteCaughtUp(NodeSpec node)
+    {
+        lock (_lock)
+        {
+            Forget(folder.RestartRecord, node);
+        }
+    }
+
+    public void NoteReturn(NodeSpec node, bool wasAwaited)
+    {
+        lock (_lock)
+        {
+            _stopping.Remove(node.Name);
+            if (wasAwaited)
+            {
+                Forget(folder.ValidatorRecord, node);
+            }
+        }
+    }
+
+    /// <summary>A validator that is down holds back those it stands in for, and those that the same change may break.</summary>
+    private async Task<bool> HoldsBackAsync(NodeSpec down, NodeSpec node, bool isLate, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var sets = await kubernetes.ValidatorsAsync(cancellationToken);
+            return sets.WantedOn(down).FirstOrDefault() is not { } other
+                || sets.WantedOn(node).FirstOrDefault() is not { } own
+                || ValidatorTies.MayStandIn(other, own)
+                || (ValidatorTies.MayShareCluster(other, own) && IsRemembered(folder.RestartRecord, down))
+                || (
+                    !isLate
+                    && ValidatorTies.WarnsOfImage(
+                        other,
+                        await kubernetes.FindPodAsync(other.PodId, cancellationToken),
+                        own,
+                        await kubernetes.FindPodAsync(own.PodId, cancellationToken)
+                    )
+                );
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            return true;
+        }
+    }
+
+    private async Task<List<NodeSpec>> FindValidatorsAsync(IEnumerable<NodeSpec> nodes, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<SetView> sets = [];
+        try
+        {
+            sets = latest.Cluster.ApiReady ? await kubernetes.ValidatorsAsync(cancellationToken) : [];
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            WarnOnce($"validators are known by the spec and by the labels of nodes alone: {error.Message}");
+        }
+
+        return [.. nodes.Where(node => DeployedValidator.MayRunOn(node, latest.Cluster, sets))];
+    }
+
+    private void WarnOnce(string warning)
+    {
+        lock (_lock)
+        {
+            if (_warned.Add(warning))
+            {
+                log.Notice(warning, warning: true);
+            }
+        }
+    }
+
+    private void Remember(string record, NodeSpec node) =>
+        NodeRecords.Change(record, StateJson.Default.Times, stopped => stopped[node.Name] = clock.Time.GetUtcNow());
+
+    private bool IsRemembered(string record, NodeSpec node) =>
+        NodeRecords.Read(record, StateJson.Default.Times).TryGetValue(node.Name, out var at) && clock.Time.GetUtcNow() - at < Remembered;
+
+    private void Forget(string record, NodeSpec node)
+    {
+        if (IsRemembered(record, node))
+        {
+            NodeRecords.Change(record, StateJson.Default.Times, stopped => stopped.Remove(node.Name));
+        }
+    }
+}
+
+internal sealed record DownValidator(NodeSpec Node, string Reason, PodTrouble? Trouble = null);

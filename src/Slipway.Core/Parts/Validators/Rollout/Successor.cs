@@ -1,0 +1,274 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Observing;
+using Slipway.Core.Policies;
+using Slipway.Core.Spec;
+using static Slipway.Core.Validators.PodResources;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>
+/// A successor is the next pod of a validator, with all that decides whether it can start. Law 6 rests on it: nothing that votes is stopped
+/// while <see cref="FindObstacle"/> finds something.
+/// </summary>
+/// <param name="Set">The StatefulSet that will make the pod.</param>
+internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
+{
+    /// <summary>The pod that it replaces; null when there is none.</summary>
+    public PodView? Present { get; init; }
+
+    /// <summary>The spec of the pod, as Kubernetes' admission has completed it.</summary>
+    public JsonNode? Pod
+    {
+        get => field ?? Set.Template.Spec;
+        init;
+    }
+
+    /// <summary>Why Kubernetes refused the pod in a dry run; null when it did not.</summary>
+    public string? Rejection { get; init; }
+
+    /// <summary>Null when Kubernetes has no such Node.</summary>
+    public KubernetesNode? Seen { get; init; }
+
+    /// <summary>The status of the Node, with its capacity and the part of it that pods can have.</summary>
+    public JsonNode? NodeStatus { get; init; }
+
+    /// <summary>The other pods on the node.</summary>
+    public IReadOnlyList<Manifest> Neighbors { get; init; } = [];
+
+    /// <summary>The ResourceQuotas of its namespace.</summary>
+    public IReadOnlyList<Manifest> Quotas { get; init; } = [];
+
+    public IReadOnlyList<PodReference> Missing { get; init; } = [];
+
+    /// <summary>Set when the identity's file is among <see cref="Missing"/>, and its Secret exists.</summary>
+    public StartObstacle? MissingIdentity { get; init; }
+
+    /// <summary>Null when no staked identity depends on its key.</summary>
+    public IdentityKey? Key { get; init; }
+
+    /// <summary>The images that the present pod does not prove to be on the node.</summary>
+    public IEnumerable<string> NewImages => ListImages(Pod).Except(ListImages(Present?.Spec));
+
+    /// <returns>Null when nothing speaks against its start.</returns>
+    public StartObstacle? FindObstacle() =>
+        MissingIdentity
+        ?? CheckReferences()
+        ?? CheckKey()
+        ?? CheckPeers()
+        ?? CheckAdmission()
+        ?? CheckNode()
+        ?? CheckTaints()
+        ?? CheckLabels()
+        ?? CheckRoom()
+        ?? CheckCores()
+        ?? CheckQuotas();
+
+    private string Apply => Set.Pair is null ? "apply a new manifest" : "run 'slipway up'";
+
+    private static IEnumerable<string> ListImages(JsonNode? pod) => PodJson.ListContainers(pod).Select(one => one.FieldText("image"));
+
+    private StartObstacle? CheckReferences() =>
+        Missing switch
+        {
+            [] => null,
+            [{ Key: { } key, Id: var id }, ..] => new($"{id} has no key {key}", $"first add {key} to it"),
+            // A running pod keeps the files of a Secret that was deleted.
+            [{ Id: { Kind: "Secret" } id }, ..] => new(
+                $"{id} is missing",
+                "create it first; a pod that runs may hold the only copy of its keys"
+            ),
+            [{ Id: var id }, ..] => new($"{id} is missing", "create it first"),
+        };
+
+    private StartObstacle? CheckKey() =>
+        Key is { File: var file, Staked: var staked } && !staked.Contains(Key.Found)
+            ? new(
+                $"{file.Key} in {file.Id} is {Key.Found ?? "no keypair"}, and the staked identity is {staked[0]}",
+                $"first put the keypair of {staked[0]} there, or name the Secret that has it"
+            )
+            : null;
+
+    /// <summary>Finds the identity among its own peers. A spare starts with that, and a holder ends (Agave: validators_set).</summary>
+    private StartObstacle? CheckPeers() =>
+        Key?.Found is { } own
+        && PodJson.ReadOptions(Pod).FirstOrDefault(option => option.NamesPeers && option.Values.Contains(own)) is { } peers
+            ? new($"{peers.Written} names its own identity {own}, and Agave refuses that", $"take it out of that list, and {Apply}")
+            : null;
+
+    private StartObstacle? CheckAdmission() =>
+        Rejection is null ? null : new($"Kubernetes would refuse its pod: {Rejection}", $"correct that, and {Apply}");
+
+    private StartObstacle? CheckNode() =>
+        (Moment, Seen) switch
+        {
+            (StartMoment.Now, null) => new($"{Node.Name} is not in Kubernetes", "'slipway status' shows the node"),
+            (StartMoment.Now, { IsCordoned: true }) or (StartMoment.AfterUp, { HasForeignCordon: true }) => new(
+                $"{Node.Name} is cordoned",
+                $"first run: kubectl uncordon {Seen!.Name}"
+            ),
+            (StartMoment.Now, { Ready: false }) => new($"{Node.Name} is not ready", $"run: slipway doctor --node {Node.Name} --brief"),
+            _ => null,
+        };
+
+    private StartObstacle? CheckTaints()
+    {
+        return Seen?.Taints.FirstOrDefault(taint => taint.IsBinding && Lasts(taint) && !Set.Tolerates(taint)) switch
+        {
+            null => null,
+            { IsTransient: true } taint => new($"{Node.Name} has the taint {taint}", $"run: slipway doctor --node {Node.Name} --brief"),
+            var taint => new(
+                $"its manifest does not tolerate the taint {taint} of {Node.Name}",
+                $"first remove the taint, or name it under the taints of {Node.Name} in the spec and {Apply}"
+            ),
+        };
+
+        // 'up' sets the taints of the machine config anew, and has a refusal of its own for those.
+        bool Lasts(NodeTaint taint) =>
+            taint.IsTransient
+                ? Moment == StartMoment.Now && taint.Key.EndsWith("-pressure", StringComparison.Ordinal)
+                : Moment != StartMoment.AfterUp || !Seen.TaintKeysOfTalos.Contains(taint.Key);
+    }
+
+    private StartObstacle? CheckLabels()
+    {
+        if (Seen is not { Labels.Count: > 0 })
+        {
+            return null;
+        }
+
+        var terms = Pod.FieldItems("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms")
+            .ToList();
+        var isSelected = Pod.FieldKeys("nodeSelector").All(key => FindLabel(key) == Pod.FieldText("nodeSelector", key));
+        return isSelected && (terms.Count == 0 || terms.Exists(term => term.FieldItems("matchExpressions").All(Matches)))
+            ? null
+            : new(
+                $"{Node.Name} does not match the nodeSelector or the affinity of its pod",
+                $"label the node, or change the pod and {Apply}"
+            );
+
+        string? FindLabel(string key) =>
+            (Moment == StartMoment.Now ? null : Node.Labels.GetValueOrDefault(key)) ?? Seen.Labels.GetValueOrDefault(key);
+
+        bool Matches(JsonNode expression)
+        {
+            var label = FindLabel(expression.FieldText("key"));
+            var values = expression.FieldItems("values").ToList();
+            return expression.FieldText("operator") switch
+            {
+                "In" => values.Exists(value => $"{value}" == label),
+                "NotIn" => !values.Exists(value => $"{value}" == label),
+                "Exists" => label is not null,
+                "DoesNotExist" => label is null,
+                "Gt" => label is not null && values.Exists(value => Parse(label) > Parse(value)),
+                "Lt" => label is not null && values.Exists(value => Parse(label) < Parse(value)),
+                _ => false,
+            };
+        }
+    }
+
+    private StartObstacle? CheckRoom() =>
+        (
+            from resource in ListNames(Pod)
+            where NodeStatus.Field("allocatable") is not null
+            let needed = Sum(Pod, resource)
+            let taken = Neighbors.Where(KeepsItsRoom).Sum(other => Sum(other.Content["spec"], resource))
+            let free = FindAllocatable(resource) - taken
+            where needed > Math.Max(free, 0)
+            let remedy = resource switch
+            {
+                Cpu => "ask for fewer CPUs, or raise cpus.forOtherPods in the node's profile, which takes them from the validator",
+                Memory => "give the validator or its sidecars less memory",
+                _ => $"ask for less of {resource}",
+            }
+            select new StartObstacle(
+                $"its pod needs {Format(needed)} of {resource}, and {Node.Name} has {Format(free)} for it",
+                $"{remedy}; then {Apply}. 'kubectl describe nodes' shows what other pods take"
+            )
+        ).FirstOrDefault();
+
+    /// <summary>The scheduler evicts pods of a lower priority, and a drain evicts all that can run elsewhere.</summary>
+    private bool KeepsItsRoom(Manifest other) =>
+        new PodView(other.Content) is { HasFinished: false, IsEnding: false }
+        && ((int?)other.Content.Field("spec", "priority") ?? 0) >= Parse(Pod.Field("priority"))
+        && (
+            Moment != StartMoment.AfterDrain
+            || other.Content.FieldItems("metadata", "ownerReferences").Any(owner => owner.FieldText("kind") is "DaemonSet" or "Node")
+        );
+
+    private decimal FindAllocatable(string resource)
+    {
+        var (huge, gigantic) = (2 * Mib * (Node.Layout?.HugePages.Huge ?? 0), Gib * (Node.Layout?.HugePages.Gigantic ?? 0));
+        var planned = resource switch
+        {
+            Cpu when Node.Layout?.Cpus is { } cpus => Math.Max(
+                cpus.Workload.Count,
+                Parse(NodeStatus.Field("capacity", Cpu)) - cpus.Housekeeping.Union(cpus.Network).Count
+            ),
+            Memory => Now(Memory) + Now("hugepages-2Mi") + Now("hugepages-1Gi") - huge - gigantic,
+            "hugepages-2Mi" when huge > 0 => huge,
+            "hugepages-1Gi" when gigantic > 0 => gigantic,
+            _ => Now(resource),
+        };
+        return Moment switch
+        {
+            StartMoment.Now => Now(resource),
+            StartMoment.AfterUp => planned,
+            // The reboot may be the one that brings the spec's layout.
+            _ => Math.Max(Now(resource), planned),
+        };
+
+        decimal Now(string name) => Parse(NodeStatus.Field("allocatable", name));
+    }
+
+    /// <summary>Kubelet refuses half a core (SMTAlignmentError). A running pod with an odd number shows that a core has one CPU.</summary>
+    private StartObstacle? CheckCores() =>
+        Node.Layout?.Cpus is { WholeCores: true }
+        && FindHalfCore(Pod) is { } container
+        && (Present is not { IsUp: true } || FindHalfCore(Present?.Spec) is null)
+            ? new(
+                $"its container {container} asks for an odd number of CPUs, and {Node.Name} gives out whole cores only",
+                $"ask for an even number, or for a fraction such as 900m; then {Apply}"
+            )
+            : null;
+
+    /// <summary>A dry run cannot tell this, because it counts the present pod too.</summary>
+    private StartObstacle? CheckQuotas() =>
+        (
+            from quota in Quotas
+            where (quota.Content.Field("spec", "scopes") ?? quota.Content.Field("spec", "scopeSelector")) is null
+            from name in quota.Content.FieldKeys("spec", "hard")
+            let needed = Charge(Pod, name)
+            let used = Math.Max(0, Parse(quota.Content.Field("status", "used", name)) - Charge(Present?.Spec, name))
+            let free = Parse(quota.Content.Field("spec", "hard", name)) - used
+            where needed > Math.Max(free, 0)
+            select new StartObstacle(
+                $"its pod needs {Format(needed)} of {name}, and {quota.Id} leaves {Format(free)}",
+                "first raise that quota"
+            )
+        ).FirstOrDefault();
+
+    private static decimal Charge(JsonNode? pod, string name) =>
+        name.Split('.', 2) switch
+        {
+            ["pods" or "count/pods"] => pod is null ? 0 : 1,
+            [("requests" or "limits") and var kind, var resource] => Sum(pod, resource, kind),
+            _ => Sum(pod, name),
+        };
+}
+
+/// <summary>This says when a successor starts, and so which state of its node counts.</summary>
+internal enum StartMoment
+{
+    Now,
+
+    /// <summary>The node will have been drained, rebooted and uncordoned.</summary>
+    AfterDrain,
+
+    /// <summary>The node will be as the spec wants it.</summary>
+    AfterUp,
+}
+
+/// <summary>This is the key that a successor would vote with.</summary>
+/// <param name="Found">Its public key; null when the file is no keypair.</param>
+/// <param name="Staked">The keys that are right. They differ only during a change of identity.</param>
+internal sealed record IdentityKey(PodReference File, string? Found, IReadOnlyList<string> Staked);

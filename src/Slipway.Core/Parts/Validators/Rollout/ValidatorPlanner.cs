@@ -1,0 +1,209 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>
+/// Plans the validators of the spec. StatefulSets change before any node does, so that a reboot brings the new pod along; new ones, the
+/// restarts that are left and the first holder follow at the end. A run for some nodes changes no validator.
+/// </summary>
+internal static class ValidatorPlanner
+{
+    /// <summary>Settles who is holder, which takes seconds, and then changes the StatefulSets that are there. Restarts nothing.</summary>
+    public static IReadOnlyList<PlannedAction> Update(DesiredState desired, ObservedState observed) =>
+        [
+            .. Pairs(desired, observed).Select(one => Settle(one.Validator, one.Pair)).OfType<PlannedAction>(),
+            .. Sets(desired, observed).Select(Update).OfType<PlannedAction>(),
+            .. Services(desired, observed).Where(action => action.Kind == ActionKind.Update),
+        ];
+
+    /// <summary>Also what <see cref="Update(DesiredState, ObservedState)"/> has left, because Kubernetes did not answer then.</summary>
+    public static IReadOnlyList<PlannedAction> Create(DesiredState desired, ObservedState observed) =>
+        [
+            .. Update(desired, observed),
+            .. Sets(desired, observed).Where(set => set.Live is null).Select(set => Create(desired.Spec, set)),
+            .. Services(desired, observed).Where(action => action.Kind != ActionKind.Update),
+            .. from one in Pairs(desired, observed)
+            from member in one.Pair.Members
+            where !one.Validator.Nodes.Contains(member.Node) && Handover.IsHeldWithout(member, one.Pair)
+            select PlannedAction
+                .For(
+                    ActionKind.Delete,
+                    $"{member.Set.Id}",
+                    $"stop {one.Validator.Name} on {member.Node}, which the spec does not name for it"
+                )
+                .On(TargetKind.KubernetesObject),
+        ];
+
+    public static IReadOnlyList<PlannedAction> Restart(DesiredState desired, ObservedState observed) =>
+        [
+            .. from set in Sets(desired, observed)
+            where set.Live is { IsStopped: false, Pod: { IsEnding: false } pod } && IsOutdated(set, set.Live, pod)
+            select PlannedAction.Execute(
+                set.Node.Name,
+                $"restart {set.Validator.Name} with its new settings, unless a reboot has done so"
+            ) with
+            {
+                Consequences = ["it waits until it can stop without missing leader slots, and the run until it has caught up"],
+            },
+        ];
+
+    /// <summary>For a validator that is new, or whose holder has lost its ledger disk.</summary>
+    public static IReadOnlyList<PlannedAction> GiveIdentity(DesiredState desired, ObservedState observed) =>
+        [
+            .. from one in Pairs(desired, observed)
+            where LacksHolder(one.Validator, one.Pair) && Settle(one.Validator, one.Pair) is null
+            select PlannedAction.Execute(
+                ValidatorObjects.TargetOf(one.Validator.Name),
+                $"give the staked identity to {Handover.ChooseTarget(one.Pair, one.Validator.Nodes)} when it has caught up"
+            ) with
+            {
+                TargetKind = TargetKind.KubernetesObject,
+                Consequences = ["the identity must run nowhere else; the run ends if it sees its votes", NoHistory],
+            },
+        ];
+
+    public const string NoHistory =
+        "there is no current vote history, so it votes only after every slot that a former holder could have voted on is final";
+
+    /// <summary>Empty while it is unknown what runs.</summary>
+    public static IEnumerable<(ValidatorSpec Validator, PairObservation Pair)> Pairs(DesiredState desired, ObservedState observed)
+    {
+        if (desired.Scope is not null || desired.Spec.Validators.Count == 0)
+        {
+            return [];
+        }
+
+        var isNew =
+            observed.Cluster.Pairs is null
+            && (
+                UnknownParts.Gaps(desired, observed).Kubernetes is null
+                    ? !observed.Cluster.ApiReady
+                    : UnknownParts.IsApiToCome(desired, observed)
+            );
+        return from validator in desired.Spec.Validators
+            let pair = isNew
+                ? new(validator.Name, validator.Namespace, validator.VoteAccount, [])
+                : observed.Cluster.Pairs?.FirstOrDefault(seen => seen.Name == validator.Name)
+            where pair is not null
+            select (validator, pair);
+    }
+
+    /// <summary>The StatefulSet that each node is to have. A rollback wants those that a run has kept, and makes no new one.</summary>
+    public static IEnumerable<WantedSet> Sets(DesiredState desired, ObservedState observed) =>
+        from one in Pairs(desired, observed)
+        from node in desired.Spec.Nodes
+        where one.Validator.Nodes.Contains(node.Name)
+        let live = one.Pair.On(node.Name)
+        let set = desired.FormerValidators is { } former
+            ? RestoredValidators.Find(SetView.Pick(former), one.Validator, live?.Set)
+            : ValidatorObjects.StatefulSet(
+                desired.Spec,
+                one.Validator,
+                node,
+                one.Validator.Memory
+                    ?? ValidatorMemory.Follow(
+                        node,
+                        observed.Cluster.NodeFor(node)?.MemoryMib,
+                        ValidatorSettings.FindMemory(live?.Set.Template.Json)
+                    ),
+                live
+            )
+        where set is not null
+        select new WantedSet(one.Validator, one.Pair, node, StopMarks.Keep(new(set), live?.Set), live);
+
+    /// <summary>True for a pod of 'validator manifest' that can run on as it is.</summary>
+    public static bool IsTakenOver(WantedSet set) =>
+        set.Live is { Pod: { } pod } live && live.Set.Pair is null && pod.Image == set.Wanted.Template.Image;
+
+    /// <summary>A rollback leaves Services as they are, because a run keeps no copy of them.</summary>
+    private static IEnumerable<PlannedAction> Services(DesiredState desired, ObservedState observed) =>
+        Pairs(desired, observed)
+            .Where(_ => desired.FormerValidators is null)
+            .Select(one => RpcService.Plan(one.Validator, desired.Spec.Policies, one.Pair.Service))
+            .OfType<PlannedAction>();
+
+    private static PlannedAction? Settle(ValidatorSpec validator, PairObservation pair)
+    {
+        var target = ValidatorObjects.TargetOf(validator.Name);
+        if (pair.Voter is null && Handover.Find(pair).Source is not null && LacksHolder(validator, pair))
+        {
+            var node = Handover.ChooseTarget(pair, validator.Nodes);
+
+            // Otherwise the switch is finished at the end of the run, which has restored the StatefulSets by then.
+            return pair.On(node)?.Identity is null || !pair.Members.All(Handover.RestartsByRecord)
+                ? null
+                : PlannedAction.Execute(target, $"finish the switch of the staked identity to {node}").On(TargetKind.KubernetesObject);
+        }
+
+        return (pair.Voter ?? pair.Recorded) is { } holder && (holder != pair.Recorded || PairObservation.TermOf(holder) > pair.Term)
+            ? PlannedAction.Update(target, $"record {holder.Node} as the holder of the staked identity").On(TargetKind.KubernetesObject)
+            : null;
+    }
+
+    /// <summary>A member that cannot be asked may be the holder, unless there never was one.</summary>
+    private static bool LacksHolder(ValidatorSpec validator, PairObservation pair) =>
+        validator.VoteAccount is not null
+        && pair is { HasSecret: true, MissingIdentity: null }
+        && !pair.Members.Any(member => member.IsStopped || pair.IsStaked(member))
+        && (pair.Recorded is null || (pair.Recorded.Identity is not null && pair.Identity is not null))
+        && (
+            pair.Term == 0 || (validator.Nodes.All(node => pair.On(node) is not null) && pair.Members.All(member => member.Problem is null))
+        );
+
+    private static PlannedAction Create(ClusterSpec spec, WantedSet set) =>
+        PlannedAction.Create($"{set.Wanted.Id}", $"start {set.Validator.Name} on {set.Node.Name} with {set.Validator.Image}") with
+        {
+            TargetKind = TargetKind.KubernetesObject,
+            Consequences =
+            [
+                set.Validator.VoteAccount is null
+                    ? $"it runs with the identity in the Secret {set.Validator.Secret}, which must run nowhere else"
+                    : "it starts without the staked identity, unless its ledger disk records it as the holder",
+                .. AddressFindings.CheckPublicAddress(FinalPod.Build(spec, set.Node, set.Validator)) is { } doubt
+                    ? [doubt.Message]
+                    : (string[])[],
+            ],
+        };
+
+    private static PlannedAction? Update(WantedSet set)
+    {
+        if (set.Live is not { Set: var live })
+        {
+            return null;
+        }
+
+        var changes = ValidatorSettings.Compare(live.Template.Json, set.Wanted.Template.Json);
+        var isScaled = live.Replicas != set.Wanted.Replicas;
+        var isOwn = live.Pair == set.Validator.Name;
+        if (changes.Count == 0 && !isScaled && isOwn && live.Template.Checksum == set.Wanted.Template.Checksum)
+        {
+            return null;
+        }
+
+        var runsOn = IsTakenOver(set) || (changes.Count > 0 && set.Live.Pod is { } pod && !IsOutdated(set, set.Live, pod));
+        var name = $"{set.Validator.Name} on {set.Node.Name}";
+        return PlannedAction.Update($"{live.Id}", isOwn ? $"change {name}" : $"take over the validator that is there as {name}") with
+        {
+            TargetKind = TargetKind.KubernetesObject,
+            Changes = changes,
+            Consequences =
+            [
+                .. runsOn ? ["its pod runs on, and gets these changes at its next start"] : (string[])[],
+                .. set.Live.IsStopped ? ["it stays stopped, and gets these changes at its next start"] : (string[])[],
+                .. isScaled ? ["the validator was scaled by hand, and runs again"] : (string[])[],
+            ],
+        };
+    }
+
+    private static bool IsOutdated(WantedSet set, PairMember live, PodView pod) =>
+        (!IsTakenOver(set) && pod.Checksum != set.Wanted.Template.Checksum)
+        // Its next crash would start it with the key of its old Secret, beside the holder.
+        || (set.Pair.Voter is { } voter && voter != live && !pod.ObeysRecord);
+}
+
+/// <param name="Live">Null while the node has no StatefulSet.</param>
+internal sealed record WantedSet(ValidatorSpec Validator, PairObservation Pair, NodeSpec Node, SetView Wanted, PairMember? Live);

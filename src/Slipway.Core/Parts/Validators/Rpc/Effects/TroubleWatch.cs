@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using Slipway.Core.Failures;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+using Slipway.Core.Timing;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>This watch tells a gate or a switch when a validator that is down will not come back by itself.</summary>
+internal sealed class TroubleWatch(ICluster kubernetes)
+{
+    /// <summary>Kubelet repeats a failed pull or start after 10 seconds, and a pod's status may be older than its node's boot.</summary>
+    private static readonly TimeSpan s_secondLook = TimeSpan.FromSeconds(15);
+
+    private readonly ConcurrentDictionary<(string Node, string Hint), Streak> _troubles = [];
+
+    private readonly ConcurrentDictionary<string, Streak> _halts = [];
+
+    public static TroubleWatch For(RunContext run) => new(run.Kubernetes);
+
+    /// <summary>A trouble lasts when it is seen again some seconds later. It may be absent in between, as in a crash loop.</summary>
+    public bool Lasts(string node, PodTrouble trouble, Asked asked) =>
+        trouble.Cause == StopMarks.Reason || _troubles.GetOrAdd((node, trouble.Hint), _ => new(s_secondLook)).HasHeld(asked);
+
+    /// <summary>Tells when a wait for slots must end. A client that has just started may look halted until its first shreds come.</summary>
+    public bool HaltLasts(string node, ValidatorStatus status, Asked asked) =>
+        status.Halt == HaltSign.Supermajority
+        || _halts.GetOrAdd(node, _ => new(ChainHalt.LeastDuration)).HasHeld(asked, status.Halt is not null);
+
+    /// <returns>Null when none is seen, also while Kubernetes does not answer.</returns>
+    public async Task<PodTrouble?> FindAsync(string node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var sets = await kubernetes.ValidatorsAsync(cancellationToken);
+            if (sets.FirstOrDefault(one => one.Node == node) is not { } set)
+            {
+                return null;
+            }
+
+            if (set.IsStoppedOnPurpose)
+            {
+                return new(StopMarks.Reason, StopMarks.StartHint(node));
+            }
+
+            var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
+            var shown = PodTrouble.Find(pod);
+            if (shown is not null || pod?.Phase != PodPhase.Pending)
+            {
+                return shown;
+            }
+
+            if (await kubernetes.FindMissingSecretAsync(set, cancellationToken) is { } secret)
+            {
+                return new($"its Secret {secret.Name} does not exist", $"create that Secret in the namespace {secret.Namespace}");
+            }
+
+            var seen = (await kubernetes.NodesAsync(cancellationToken)).FirstOrDefault(known => known.Name == node);
+            return pod.Node is null && seen is not null ? PodTrouble.FindOnNode(set, seen) : null;
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            return null;
+        }
+    }
+}

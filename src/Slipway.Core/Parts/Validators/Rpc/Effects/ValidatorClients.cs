@@ -1,0 +1,68 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Evidence.Effects;
+using Slipway.Core.Failures;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>
+/// Finds the RPC of a node's validator, with the other node of its pair as the witness of its status. A failure of Kubernetes shows in the
+/// answers, and is never thrown.
+/// </summary>
+internal sealed class ValidatorClients(ClusterSpec spec, ICluster kubernetes, AgentPods agents, TimeProvider time)
+{
+    public static ValidatorClients For(RunContext run) => new(run.Desired.Spec, run.Kubernetes, AgentPods.For(run), run.Ports.Time);
+
+    /// <param name="node">The spec need not have it: its name is all that it takes.</param>
+    public Task<ValidatorRpc> FindAsync(string node, CancellationToken cancellationToken) => FindAsync(Named(node), cancellationToken);
+
+    public Task<ValidatorRpc> FindAsync(string node, IReadOnlyList<SetView> sets, CancellationToken cancellationToken) =>
+        FindAsync(Named(node), sets, cancellationToken);
+
+    public async Task<ValidatorRpc> FindAsync(NodeSpec node, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<SetView> sets;
+        try
+        {
+            sets = await kubernetes.ValidatorsAsync(cancellationToken);
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            sets = [];
+        }
+
+        return await FindAsync(node, sets, cancellationToken);
+    }
+
+    /// <param name="sets">All validators of the cluster.</param>
+    public async Task<ValidatorRpc> FindAsync(NodeSpec node, IReadOnlyList<SetView> sets, CancellationToken cancellationToken)
+    {
+        var set = sets.WantedOn(node).FirstOrDefault();
+        var shell = new ClientShell(kubernetes, set, async token => (await agents.FindAsync([node], token))[0].Agent);
+        await shell.ReadPodAsync(cancellationToken);
+        return new(shell, spec.Policies, time, FindWitnessAsync);
+
+        async Task<ValidatorRpc?> FindWitnessAsync(CancellationToken token)
+        {
+            foreach (var other in sets.Where(other => set?.Pair is { } pair && other.Pair == pair && other.Id != set.Id))
+            {
+                var witness = ClientShell.ForWitness(kubernetes, other);
+                await witness.ReadPodAsync(token);
+
+                // While a pair moves to another Solana cluster, the slots of its two nodes cannot be compared.
+                if (!witness.IsStopped && witness.Pod?.Genesis == shell.Pod?.Genesis)
+                {
+                    return new(witness, spec.Policies, time);
+                }
+            }
+
+            return null;
+        }
+    }
+
+    private NodeSpec Named(string node) =>
+        spec.Nodes.FirstOrDefault(other => other.Name == node) ?? spec.Nodes[0] with { Name = node, Address = "" };
+}

@@ -1,0 +1,359 @@
+using System.Globalization;
+using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Spec;
+using Slipway.Core.Timing;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>Asks the RPC of one validator. <see cref="ValidatorClients"/> finds it.</summary>
+internal sealed class ValidatorRpc(
+    ClientShell shell,
+    PolicySpec policies,
+    TimeProvider time,
+    Func<CancellationToken, Task<ValidatorRpc?>>? findWitness = null
+)
+{
+    /// <summary>Some 2 MB list all vote accounts of the main cluster.</summary>
+    private const int MostBytes = 16 * 1024 * 1024;
+
+    /// <summary>A stall makes slots look long, and so a leader slot look far. Of two measurements the shorter one counts.</summary>
+    private static readonly TimeSpan[] s_gateSamples = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(10)];
+
+    /// <summary>Somebody waits for a report, and its time is only shown.</summary>
+    private static readonly TimeSpan[] s_reportSamples = [TimeSpan.FromSeconds(4)];
+
+    /// <summary>The images of a validator and of Cilium have bash, and no program for HTTP.</summary>
+    internal const string Script =
+        """exec 3<>"/dev/tcp/127.0.0.1/$1" && printf 'POST / HTTP/1.0\r\nHost: 127.0.0.1:%s\r\nContent-Type: application/json\r\n"""
+        + """Content-Length: %s\r\n\r\n%s' "$1" "${#2}" "$2" >&3 && head -c "$3" <&3""";
+
+    public bool HasBamUrl => shell.Pod?.FindOption("--bam-url") is not null;
+
+    private int Port => shell.Pod?.RpcPort ?? policies.Rpc.First;
+
+    /// <returns>The identity of a validator that answers, and nothing else of it; else whether one runs at all.</returns>
+    public async Task<ValidatorStatus> IdentifyAsync(CancellationToken cancellationToken)
+    {
+        var identity = await AskAsync("getIdentity", "[]", ValidatorAnswers.Identity, cancellationToken);
+        if (identity.Value is { } key)
+        {
+            return new(ValidatorState.Silent, "was asked only for its identity") { Identity = key };
+        }
+
+        // This is the exit code of 'timeout'.
+        if (identity.Problem?.StartsWith("exit code 124:", StringComparison.Ordinal) == true)
+        {
+            return ValidatorStatus.NoAnswer($"it hangs, and left a question open for {shell.Seconds} s");
+        }
+
+        // A validator that starts has its sockets, and no RPC. Where nobody can tell, one may run.
+        var sockets = (await shell.RunAsync(["cat", "/proc/net/udp", "/proc/net/udp6"], text => text, cancellationToken)).Value;
+        var mayRun = sockets is null ? !shell.IsStopped : ValidatorAnswers.HasSocket(sockets, policies.Gossip.First, policies.Gossip.Last);
+        var isRefused = sockets is not null && identity.Problem?.EndsWith("Connection refused", StringComparison.Ordinal) == true;
+        return (mayRun, isRefused) switch
+        {
+            (false, _) => ValidatorStatus.Absent,
+            (_, false) => ValidatorStatus.NoAnswer(identity.Problem),
+            _ when shell.Pod is null => ValidatorStatus.NoAnswer($"it is starting, or has no RPC on port {Port}"),
+            _ => ValidatorStatus.Loading,
+        };
+    }
+
+    /// <summary>
+    /// Judges the validator. It has caught up when it is healthy, passes <see cref="CatchUp"/>, and its votes, if its identity has a vote
+    /// account, are as new as those of the others. That takes half a second, and 10 to 30 seconds if it stands or has just started.
+    /// </summary>
+    public async Task<ValidatorStatus> AskStatusAsync(CancellationToken cancellationToken)
+    {
+        var identified = await IdentifyAsync(cancellationToken);
+        if (identified.Identity is not { } key)
+        {
+            return await WithProgressAsync(identified, cancellationToken);
+        }
+
+        var health = await AskAsync("getHealth", "[]", ValidatorAnswers.Health, cancellationToken);
+        var status = health.Value is null
+            ? ValidatorStatus.NoAnswer(health.Problem)
+            : await new ClientWatch(this, key, time).JudgeAsync(health.Value, cancellationToken);
+        status = await WithProgressAsync(status with { Identity = key }, cancellationToken);
+        return await new HaltWatch(this, time).JudgeAsync(status, cancellationToken);
+    }
+
+    /// <returns>Its own entry in gossip; null when the validator does not tell.</returns>
+    public async Task<GossipNode?> FindInGossipAsync(string identity, CancellationToken cancellationToken) =>
+        (await FindGossipAsync(cancellationToken))?.FirstOrDefault(node => node.Identity == identity);
+
+    /// <returns>Null when the validator does not tell.</returns>
+    public async Task<int?> CountUnstakedPeersAsync(CancellationToken cancellationToken) =>
+        await FindGossipAsync(cancellationToken) is { } nodes
+        && (await AskAsync("getVoteAccounts", "[]", ValidatorAnswers.Voters, cancellationToken)).Value is { } voters
+            ? nodes.Count(node => !voters.Contains(node.Identity))
+            : null;
+
+    public async Task<Answer<SlotReading>> ReadSlotsAsync(CancellationToken cancellationToken)
+    {
+        // Asked first, or a slow connection would look like a lag.
+        var received = await AskAsync("getMaxShredInsertSlot", "[]", ValidatorAnswers.OptionalSlot, cancellationToken);
+        if (received.Value is null)
+        {
+            return new(received.Command, null, received.Problem);
+        }
+
+        var epoch = await AskEpochAsync(cancellationToken);
+        return new(epoch.Command, epoch.Value is null ? null : new(epoch.Value.AbsoluteSlot, received.Value.Slots), epoch.Problem);
+    }
+
+    /// <returns>The age of the newest block that it has replayed; null when the validator does not tell.</returns>
+    public async Task<TimeSpan?> FindBlockAgeAsync(CancellationToken cancellationToken)
+    {
+        const string Clock = """["SysvarC1ock11111111111111111111111111111111",{"commitment":"processed","encoding":"jsonParsed"}]""";
+        var answer = await shell.RunAsync(Command(Port, "getAccountInfo", Clock), ValidatorAnswers.BlockTime, cancellationToken);
+        return answer.Value is { } block ? (block.Answered ?? time.GetUtcNow()) - block.Made : null;
+    }
+
+    /// <inheritdoc cref="PodView.HasSettled"/>
+    public async Task<bool> HasSettledAsync(CancellationToken cancellationToken)
+    {
+        var askedAt = time.GetUtcNow();
+        await shell.ReadPodAsync(cancellationToken);
+        return shell.Pod?.HasSettled(askedAt) == true;
+    }
+
+    /// <summary>Saves the wait for a witness that is known not to answer.</summary>
+    public ValidatorRpc WithoutWitness() => new(shell, policies, time);
+
+    /// <returns>The other node of its pair; null when none runs.</returns>
+    public async Task<ValidatorRpc?> FindWitnessAsync(CancellationToken cancellationToken) =>
+        findWitness is null ? null : await findWitness(cancellationToken);
+
+    public Task<Answer<VoteRecord>> AskVoteRecordAsync(string identity, CancellationToken cancellationToken) =>
+        AskAsync("getVoteAccounts", "[]", body => ValidatorAnswers.Votes(body, identity), cancellationToken);
+
+    /// <param name="address">Null looks for the account that <paramref name="identity"/> votes with.</param>
+    /// <returns>Null when the validator does not tell.</returns>
+    public async Task<VoteAccount?> FindVoteAccountAsync(string? address, string identity, CancellationToken cancellationToken) =>
+        (
+            await AskAsync(
+                "getVoteAccounts",
+                // Agave leaves out an account that neither has stake nor votes, as a new one does.
+                address is null
+                    ? """[{"keepUnstakedDelinquents":true}]"""
+                    : $$"""[{"commitment":"processed","keepUnstakedDelinquents":true,"votePubkey":"{{address}}"}]""",
+                body => ValidatorAnswers.Account(body, address, identity),
+                cancellationToken
+            )
+        ).Value;
+
+    /// <returns>Null when the validator does not tell.</returns>
+    public async Task<VoteProgress?> FindVotesAsync(string address, CancellationToken cancellationToken)
+    {
+        var first = await AskReceivedAsync(cancellationToken);
+        if (first.HasTimedOut)
+        {
+            // Each further question to a dead client would take its whole deadline too, while the caller holds the identity's lock.
+            return null;
+        }
+
+        // The slot is asked before the final one, or slow answers would look like a chain that does not finalize.
+        var (received, slot) = (first.Value?.Slots, await AskSlotAsync(cancellationToken));
+        var final = await AskAsync("getSlot", """[{"commitment":"finalized"}]""", ValidatorAnswers.Slot, cancellationToken);
+        var account = await AskAsync(
+            "getVoteAccounts",
+            $$"""[{"commitment":"processed","keepUnstakedDelinquents":true,"votePubkey":"{{address}}"}]""",
+            body => ValidatorAnswers.Account(body, address, ""),
+            cancellationToken
+        );
+        return (final.Value?.Slots, slot, account.Value) is ({ } finalized, { } replayed, { LastVote: { } vote } found)
+            ? new(replayed, received - replayed <= CatchUp.HealthyBehind ? received!.Value : replayed, finalized, vote, found.HasStake)
+            : null;
+    }
+
+    /// <returns>In lamports; null when the validator does not tell.</returns>
+    public async Task<long?> FindBalanceAsync(string address, CancellationToken cancellationToken) =>
+        (await AskAsync("getBalance", $"[\"{address}\"]", ValidatorAnswers.Balance, cancellationToken)).Value?.Lamports;
+
+    /// <returns>For the present epoch; null when the validator does not tell.</returns>
+    public async Task<BlockProduction?> FindProductionAsync(string identity, CancellationToken cancellationToken) =>
+        (
+            await AskAsync(
+                "getBlockProduction",
+                $$"""[{"identity":"{{identity}}"}]""",
+                body => ValidatorAnswers.Production(body, identity),
+                cancellationToken
+            )
+        ).Value;
+
+    /// <summary>Whether the votes of an identity land, on whichever machine it runs.</summary>
+    public async Task<bool> VotesAsync(string identity, CancellationToken cancellationToken) =>
+        (await AskVoteRecordAsync(identity, cancellationToken)).Value?.Lag <= CatchUp.MostSlotsBehind;
+
+    /// <returns>Why a validator that runs should not restart now; null when it may.</returns>
+    public async Task<RestartObstacle?> FindObstacleAsync(RestartWindowOptions options, CancellationToken cancellationToken)
+    {
+        var identity = await AskAsync("getIdentity", "[]", ValidatorAnswers.Identity, cancellationToken);
+        if (identity.Value is not { } key)
+        {
+            return Silent(identity);
+        }
+
+        var health = await AskAsync("getHealth", "[]", ValidatorAnswers.Health, cancellationToken);
+        if (health.Value is not { IsOk: true })
+        {
+            return health.Value is null ? Silent(health) : new($"it is not healthy: {health.Value.Text}");
+        }
+
+        var outlook = await AskOutlookAsync(
+            key,
+            (slot, schedule) => RestartWindow.Problem(slot, schedule, RestartWindow.ShortestSlot, options.MinIdleTime) is not null,
+            s_gateSamples,
+            cancellationToken
+        );
+        if (outlook.Value is not { } now)
+        {
+            return Silent(outlook);
+        }
+
+        if (RestartWindow.Problem(now.Slot, now.Schedule, now.SlotTime ?? RestartWindow.ShortestSlot, options.MinIdleTime) is { } busy)
+        {
+            return new(now.SlotTime is null ? $"its slot stays at {now.Slot}, so the time until it is leader is unknown" : busy);
+        }
+
+        var stake = await AskAsync("getVoteAccounts", "[]", ValidatorAnswers.Stake, cancellationToken);
+        return stake.Value is null ? Silent(stake)
+            : RestartWindow.Problem(stake.Value, options.MaxDelinquentStake) is { } delinquent ? new(delinquent)
+            : null;
+
+        static RestartObstacle Silent<T>(Answer<T> answer)
+            where T : class => new($"its RPC does not answer: {answer.Problem}", IsSilence: true);
+    }
+
+    /// <param name="measures">False for a validator that catches up: its slots pass faster than the cluster's.</param>
+    /// <returns>Null when the validator does not tell.</returns>
+    public async Task<LeaderOutlook?> FindOutlookAsync(string identity, bool measures, CancellationToken cancellationToken) =>
+        (
+            await AskOutlookAsync(
+                identity,
+                (slot, schedule) => measures && schedule.Next(slot) is not null,
+                s_reportSamples,
+                cancellationToken
+            )
+        ).Value;
+
+    private async Task<ValidatorStatus> WithProgressAsync(ValidatorStatus status, CancellationToken cancellationToken) =>
+        status.IsStarting
+        && shell.Pod?.Ledger is { } ledger
+        && (await shell.RunAsync(StartProgress.Command(ledger), StartProgress.Parse, cancellationToken)).Value is { } progress
+            ? status with
+            {
+                Reason = $"is starting: it {progress.Text}",
+                StartStage = progress.Stage,
+            }
+            : status;
+
+    private async Task<IReadOnlyList<GossipNode>?> FindGossipAsync(CancellationToken cancellationToken) =>
+        (await AskAsync("getClusterNodes", "[]", ValidatorAnswers.Gossip, cancellationToken)).Value;
+
+    /// <summary>Slots take 200 to 400 ms, by cluster and epoch, and no method tells which: two readings of the slot do.</summary>
+    /// <param name="needsSlotTime">Whether more readings are worth their wait.</param>
+    private async Task<Answer<LeaderOutlook>> AskOutlookAsync(
+        string identity,
+        Func<long, LeaderSchedule, bool> needsSlotTime,
+        TimeSpan[] samples,
+        CancellationToken cancellationToken
+    )
+    {
+        var first = await AskEpochAsync(cancellationToken);
+        var started = new Moment(time);
+        if (first.Value is not { } epoch)
+        {
+            return new(first.Command, null, first.Problem);
+        }
+
+        var own = await AskLeaderSlotsAsync(identity, epoch.First, cancellationToken);
+        if (own.Value is null)
+        {
+            return new(own.Command, null, own.Problem);
+        }
+
+        var schedule = new LeaderSchedule([], epoch.First).WithEpoch(own.Value, epoch.Slots);
+        if (
+            schedule.Next(epoch.AbsoluteSlot) is null
+            && (await AskLeaderSlotsAsync(identity, schedule.End, cancellationToken)).Value is { } next
+        )
+        {
+            schedule = schedule.WithEpoch(next, epoch.Slots);
+        }
+
+        if (!needsSlotTime(epoch.AbsoluteSlot, schedule))
+        {
+            return new(own.Command, new(epoch.AbsoluteSlot, schedule, null));
+        }
+
+        var (slot, slotTime) = (epoch.AbsoluteSlot, RestartWindow.LongestSlot);
+        foreach (var sample in samples)
+        {
+            await Task.Delay(sample, time, cancellationToken);
+            var again = await AskEpochAsync(cancellationToken);
+            if (again.Value?.AbsoluteSlot is not { } later)
+            {
+                return new(again.Command, null, again.Problem);
+            }
+
+            if (later <= slot)
+            {
+                return new(again.Command, new(later, schedule, null));
+            }
+
+            slotTime = new(Math.Min(slotTime.Ticks, started.Age.Ticks / (later - slot)));
+            (slot, started) = (later, new Moment(time));
+        }
+
+        return new(own.Command, new(slot, schedule, slotTime));
+    }
+
+    /// <summary>The newest slot of which it has a shred. Only a validator with --full-rpc-api tells.</summary>
+    private Task<Answer<SlotCount>> AskReceivedAsync(CancellationToken cancellationToken) =>
+        AskAsync("getMaxShredInsertSlot", "[]", ValidatorAnswers.Slot, cancellationToken);
+
+    public async Task<long?> AskSlotAsync(CancellationToken cancellationToken) =>
+        (await AskEpochAsync(cancellationToken)).Value?.AbsoluteSlot;
+
+    /// <summary>Without a slot it would answer for the last final one, which lies in the former epoch for some seconds.</summary>
+    private Task<Answer<IReadOnlyList<long>>> AskLeaderSlotsAsync(string identity, long slot, CancellationToken cancellationToken) =>
+        AskAsync(
+            "getLeaderSchedule",
+            string.Create(CultureInfo.InvariantCulture, $$"""[{{slot}},{"identity":"{{identity}}"}]"""),
+            body => ValidatorAnswers.LeaderSlots(body, identity),
+            cancellationToken
+        );
+
+    private Task<Answer<EpochPosition>> AskEpochAsync(CancellationToken cancellationToken) =>
+        AskAsync("getEpochInfo", """[{"commitment":"processed"}]""", ValidatorAnswers.Epoch, cancellationToken);
+
+    /// <param name="parameters">As JSON.</param>
+    private Task<Answer<T>> AskAsync<T>(string method, string parameters, Func<string, T?> read, CancellationToken cancellationToken)
+        where T : class =>
+        shell.RunAsync(
+            Command(Port, method, parameters, shell.Seconds),
+            response => ValidatorAnswers.Body(response) is { } body ? read(body) : null,
+            cancellationToken
+        );
+
+    internal static IReadOnlyList<string> Command(int port, string method, string parameters, int seconds = ClientShell.UsualSeconds) =>
+        [
+            "timeout",
+            seconds.ToString(CultureInfo.InvariantCulture),
+            "bash",
+            "-c",
+            Script,
+            "slipway",
+            port.ToString(CultureInfo.InvariantCulture),
+            $$"""{"jsonrpc":"2.0","id":1,"method":"{{method}}","params":{{parameters}}}""",
+            MostBytes.ToString(CultureInfo.InvariantCulture),
+        ];
+}
+
+/// <param name="SlotTime">Null when it was not measured, or no slot passed.</param>
+internal sealed record LeaderOutlook(long Slot, LeaderSchedule Schedule, TimeSpan? SlotTime);
+
+internal sealed record RestartObstacle(string Reason, bool IsSilence = false);

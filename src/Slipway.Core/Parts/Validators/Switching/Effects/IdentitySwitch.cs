@@ -1,0 +1,175 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>Every change of who holds a staked identity starts here, and is made under that validator's lock.</summary>
+internal sealed class IdentitySwitch(
+    PairAccess pairs,
+    SwitchSteps steps,
+    SwitchWaits waits,
+    IdentityLock locks,
+    SwitchHistory history,
+    RunLog log,
+    RunClock clock
+)
+{
+    public static IdentitySwitch For(RunContext run)
+    {
+        var (pairs, waits) = (PairAccess.For(run), SwitchWaits.For(run));
+        return new(
+            pairs,
+            new(pairs, waits, run.Kubernetes, run.Effects, run.Log, run.Clock.Time),
+            waits,
+            run.Identities,
+            new(run.Kubernetes),
+            run.Log,
+            run.Clock
+        );
+    }
+
+    /// <returns>False when it has found the identity at its place.</returns>
+    public async Task<bool> MoveAsync(SwitchRequest request, CancellationToken cancellationToken)
+    {
+        // A look at a dead machine takes its whole deadline. An operator's word that it is off is still checked, but briefly.
+        var looks = pairs.WithDeadline(request.SwitchedOff, request.Failover is null ? PairAccess.ShortLook : TimeSpan.Zero);
+        var notes = new SwitchNotes(request, history, log, clock.Time);
+        await using var loop = new SwitchLoop(request, looks, steps, waits, locks, notes, log, clock);
+        try
+        {
+            await loop.RunAsync(cancellationToken);
+        }
+        catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested && !error.IsBusy)
+        {
+            var result = loop.HasTaken ? SwitchResult.Failed : SwitchResult.Abandoned;
+            await notes.EndAsync(
+                error.Kind is SwitchFault.VotesElsewhere ? SwitchResult.VotedElsewhere : result,
+                loop.Holder,
+                cancellationToken
+            );
+            throw;
+        }
+
+        await notes.EndAsync(SwitchResult.Done, loop.Holder, cancellationToken);
+        return loop.HasTaken;
+    }
+
+    /// <summary>Gives an identity without a holder to a node. It waits for every member, and leaves a holder that shows up alone.</summary>
+    public Task GiveAsync(ValidatorSpec validator, string target, CancellationToken cancellationToken) =>
+        MoveAsync(new(validator, target) { AcceptsAnyHolder = true, Reason = "the identity had no holder" }, cancellationToken);
+
+    /// <summary>Before a node goes down: moves the identity to its spare, if the node has it or has begun to hand it over.</summary>
+    public async Task MoveAwayAsync(ValidatorSpec validator, string node, CancellationToken cancellationToken)
+    {
+        var pair = await pairs.ObserveAsync(validator, cancellationToken);
+        var spare = pair.On(validator.Nodes.First(other => other != node));
+        if (Handover.Find(pair).Source?.Node != node || spare is null || (spare.Pod is not null && !Handover.ObeysRecord(spare)))
+        {
+            return;
+        }
+
+        if (
+            !clock.Options.Drain.RestartWindow.SkipCatchUp
+            || await pairs.AskStatusAsync(spare.Node, cancellationToken) is { State: ValidatorState.CaughtUp }
+        )
+        {
+            await MoveAsync(new(validator, spare.Node) { Reason = $"{node} was about to go down" }, cancellationToken);
+        }
+    }
+
+    public async Task<bool> IsHolderAsync(ValidatorSpec validator, string node, CancellationToken cancellationToken) =>
+        (await pairs.ObserveAsync(validator, cancellationToken)).Voter?.Node == node;
+
+    /// <summary>Makes the records say who has the identity. A validator that 'validator manifest' made has none yet.</summary>
+    public async Task RecordAsync(PairObservation pair, CancellationToken cancellationToken)
+    {
+        await using var held = await locks.AcquireAsync(pair.Name, cancellationToken);
+        await steps.RecordAsync(await pairs.ObserveAgainAsync(pair, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>
+    /// Closes the entry of a switch that did not end well, now that the validator works. Its holder may still lack a record.
+    /// </summary>
+    /// <exception cref="SlipwayException">The holder is not seen to work.</exception>
+    public async Task NoteRecoveryAsync(ValidatorSpec validator, CancellationToken cancellationToken)
+    {
+        await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
+        if (await history.FindLastAsync(validator, cancellationToken) is not { } last || !last.IsOpen())
+        {
+            return;
+        }
+
+        var pair = await pairs.ObserveAsync(validator, cancellationToken);
+        if (pair.IsSeenVacant && await waits.SeesVotesAsync(pair, Handover.ChooseTarget(pair, validator.Nodes), cancellationToken))
+        {
+            await history.UpdateAsync(validator, last with { Result = SwitchResult.VotedElsewhere }, cancellationToken);
+        }
+        else if (pair.Voter?.Node is { } holder)
+        {
+            await steps.RecordAsync(pair, cancellationToken);
+
+            // The vote that the caller has seen may have been the last one of the former holder.
+            await waits.AwaitVotesAsync(pair, holder, canGoBack: true, cancellationToken);
+            await history.UpdateAsync(validator, last with { HasRecovered = true }, cancellationToken);
+        }
+    }
+
+    /// <summary>Revokes the records of all terms before this one, unless a switch has done so meanwhile.</summary>
+    public async Task RevokeAsync(ValidatorSpec validator, long term, CancellationToken cancellationToken)
+    {
+        await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
+        await steps.RaiseTermAsync(await pairs.ObserveAsync(validator, cancellationToken), term, cancellationToken);
+    }
+
+    /// <summary>Takes the identity from all members for good. Those that cannot be asked are only revoked.</summary>
+    public async Task RetireAsync(ValidatorSpec validator, CancellationToken cancellationToken)
+    {
+        await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
+        await steps.RetireAsync(await pairs.ObserveAsync(validator, cancellationToken), cancellationToken);
+    }
+}
+
+/// <summary>A request says where an identity is to go, and what the switch may do to get it there.</summary>
+/// <param name="Target">The name of a node of the validator.</param>
+internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
+{
+    /// <summary>The status page shows this.</summary>
+    public string Reason { get; init; } = "an operator asked for it";
+
+    /// <summary>This is null unless the daemon has started the switch by itself.</summary>
+    public IFailoverGuard? Failover { get; init; }
+
+    /// <summary>A holder that shows up by itself keeps the identity.</summary>
+    public bool AcceptsAnyHolder { get; init; }
+
+    /// <summary>A member that is silent is fenced off. Otherwise it is waited for, unless this switch has made a holder let go.</summary>
+    public bool FencesSilent { get; init; }
+
+    /// <summary>The plan has found these members silent, so they get no more time to answer.</summary>
+    public IReadOnlyList<string> Silent { get; init; } = [];
+
+    /// <summary>An operator has confirmed that these machines are switched off, or <see cref="Failover"/> can cut their power.</summary>
+    public IReadOnlyList<string> SwitchedOff { get; init; } = [];
+
+    /// <summary>The plan has found that the target is <see cref="MemberState.Stuck"/>.</summary>
+    public bool IsTargetStuck { get; init; }
+}
+
+/// <summary>
+/// A failover does for a switch what an operator would: it judges that the holder does not work, and switches machines off.
+/// </summary>
+internal interface IFailoverGuard
+{
+    /// <summary>The node that the identity leaves; null when it is not known.</summary>
+    string? From { get; }
+
+    /// <summary>This check is the last thing before a member that may be the holder is ended or told to let go.</summary>
+    /// <exception cref="SlipwayException">The member is not seen to fail at this moment.</exception>
+    Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken);
+
+    /// <exception cref="SlipwayException">The machine may still run.</exception>
+    Task CutPowerAsync(PairObservation pair, string node, CancellationToken cancellationToken);
+}

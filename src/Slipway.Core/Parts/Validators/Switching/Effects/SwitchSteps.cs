@@ -1,0 +1,215 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Timing;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>Makes the changes of a switch, and writes each into the journal. The caller holds the validator's lock.</summary>
+internal sealed class SwitchSteps(
+    PairAccess pairs,
+    SwitchWaits waits,
+    ICluster kubernetes,
+    EffectRecorder effects,
+    RunLog log,
+    TimeProvider time
+)
+{
+    public long NextTerm(PairObservation pair) => Handover.NextTerm(pair, time.GetUtcNow());
+
+    /// <summary>Tries all that a take needs, while a failure still costs nothing: the key, the disk and the admin socket.</summary>
+    /// <returns>The target with its new record.</returns>
+    public async Task<PairMember> PrepareAsync(PairObservation pair, PairMember target, long term, CancellationToken cancellationToken)
+    {
+        if (pair.Identity != pair.AccountIdentity && pair.Identity != pair.LastIdentity)
+        {
+            // Once the holder has let go, nothing else would tell the former identity of the vote account.
+            await WriteTermAsync(pair, pair.Term, "note the identity that votes", cancellationToken);
+        }
+
+        var step = new HolderStep("prepare", target, pair.IdentityFor(target), NewRecord(HolderRecord.Spare, term));
+        await RunAsync(pair, step, "record it as a spare", cancellationToken);
+        return target with { Record = step.Next };
+    }
+
+    /// <summary>A new record also stops a take that is still on its way to that member.</summary>
+    public async Task MarkSparesAsync(PairObservation pair, IEnumerable<PairMember> members, long term, CancellationToken cancellationToken)
+    {
+        foreach (var member in members)
+        {
+            await RunAsync(
+                pair,
+                new("spare", member, pair.Identity, NewRecord(HolderRecord.Spare, term)),
+                "record it as a spare",
+                cancellationToken
+            );
+        }
+    }
+
+    /// <summary>Makes a member let go. One that has done so only tells its vote history again.</summary>
+    public async Task<(PairMember Member, IReadOnlyList<string> History)> ReleaseAsync(
+        PairObservation pair,
+        PairMember member,
+        string target,
+        long term,
+        SlotWindow? window,
+        CancellationToken cancellationToken
+    )
+    {
+        if (member.Node != target)
+        {
+            ThrowIfRestartsStaked(pair, member);
+        }
+
+        var step = new HolderStep("release", member, pair.Identity, NewRecord(HolderRecord.Released, term), window);
+        var history = await RunAsync(pair, step, "let go of the staked identity", cancellationToken);
+        if (member.Node != target && !Handover.ObeysRecord(member))
+        {
+            await effects.StepAsync(member.Node, "delete its pod, which a crash would start with the staked identity", () =>
+                kubernetes.DeleteAsync(member.Set.PodId, cancellationToken)
+            );
+        }
+
+        return (member with { Record = step.Next }, history);
+    }
+
+    /// <summary>Opens the connection for a take. Nothing changes before <see cref="TakeAsync"/>.</summary>
+    public Task<StartedStep> StartTakeAsync(
+        PairObservation pair,
+        PairMember target,
+        long term,
+        SlotWindow? window,
+        CancellationToken cancellationToken
+    ) =>
+        pairs.StartAsync(
+            pair,
+            new("take", target, pair.IdentityFor(target), NewRecord(HolderRecord.Holder, term), window),
+            cancellationToken
+        );
+
+    /// <param name="letGoAt">When the holder was told to let go; null if this run has not seen one.</param>
+    public async Task TakeAsync(PairObservation pair, StartedStep take, IReadOnlyList<string> history, Moment? letGoAt)
+    {
+        await effects.StepAsync(take.Node, "take the staked identity", () => take.FinishAsync(history));
+        var gap = letGoAt is { } since
+            ? string.Create(CultureInfo.InvariantCulture, $", after at most {since.Age.TotalSeconds:0.00} s without one")
+            : "";
+        log.Notice($"{take.Node} is the holder of {pair.Name}{gap}");
+    }
+
+    /// <summary>Afterwards the pod that may have had the identity is gone, and any pod that starts on its node is a spare.</summary>
+    public async Task FenceAsync(
+        PairObservation pair,
+        PairMember member,
+        long term,
+        bool isSwitchedOff,
+        CancellationToken cancellationToken
+    )
+    {
+        ThrowIfRestartsStaked(pair, member);
+        if (!isSwitchedOff)
+        {
+            await waits.ThrowIfLostAsync(pair, member.Node, cancellationToken);
+        }
+
+        await RaiseTermAsync(pair, term, cancellationToken);
+
+        // A pod that has started since the last look has still read the old term.
+        var id = member.Set.PodId;
+        member = member with { PodObject = await kubernetes.GetAsync(id, cancellationToken) };
+
+        // Also on a machine that is off: at its next boot a pod of 'validator manifest' would start with the staked key.
+        await effects.StepAsync(member.Node, "delete the pod of its validator", () =>
+            IUrgentPods.For(kubernetes).EndAsync(id, cancellationToken)
+        );
+        if (!isSwitchedOff)
+        {
+            await pairs.TryKillAsync(pair, member, cancellationToken);
+            await waits.AwaitEndAsync(pair, member, cancellationToken);
+        }
+    }
+
+    public async Task RecordAsync(PairObservation pair, CancellationToken cancellationToken)
+    {
+        if ((pair.Voter ?? pair.Recorded) is not { } holder)
+        {
+            return;
+        }
+
+        var term = holder == pair.Recorded ? PairObservation.TermOf(holder) : NextTerm(pair);
+        if (holder != pair.Recorded)
+        {
+            await RecordInTermAsync(pair, holder, term, cancellationToken);
+        }
+
+        await RaiseTermAsync(pair, term, cancellationToken);
+    }
+
+    public Task RecordInTermAsync(PairObservation pair, PairMember holder, long term, CancellationToken cancellationToken) =>
+        RunAsync(
+            pair,
+            new("record", holder, pair.Identity, NewRecord(HolderRecord.Holder, term)),
+            "record it as the holder",
+            cancellationToken
+        );
+
+    public async Task RetireAsync(PairObservation pair, CancellationToken cancellationToken)
+    {
+        var term = NextTerm(pair);
+        await RaiseTermAsync(pair, term, cancellationToken);
+        foreach (var member in pair.Members.Where(member => member.Identity is not null))
+        {
+            try
+            {
+                // The identity may run elsewhere from now on, so no term vouches for this vote history.
+                var (released, _) = await ReleaseAsync(pair, member, member.Node, 0, null, cancellationToken);
+                await MarkSparesAsync(pair, [released], term, cancellationToken);
+            }
+            catch (SlipwayException error) when (error.Kind is SwitchFault.Refused)
+            {
+                await FenceAsync(pair with { Term = term }, member, term, isSwitchedOff: false, cancellationToken);
+            }
+        }
+    }
+
+    public Task RaiseTermAsync(PairObservation pair, long term, CancellationToken cancellationToken) =>
+        term <= pair.Term ? Task.CompletedTask : WriteTermAsync(pair, term, "revoke the records of former holders", cancellationToken);
+
+    private Task WriteTermAsync(PairObservation pair, long term, string summary, CancellationToken cancellationToken)
+    {
+        var map = ValidatorObjects.Term(pair.Name, pair.Namespace, term);
+        if ((pair.Voter?.Identity ?? pair.LastIdentity) is { } identity)
+        {
+            map.Content["data"]![HolderScripts.IdentityKeyOf(pair.VoteAccount)] = identity;
+        }
+
+        return effects.StepAsync(ValidatorObjects.TargetOf(pair.Name), summary, () => kubernetes.ApplyAsync(map, cancellationToken));
+    }
+
+    private async Task<IReadOnlyList<string>> RunAsync(
+        PairObservation pair,
+        HolderStep step,
+        string summary,
+        CancellationToken cancellationToken
+    )
+    {
+        IReadOnlyList<string> history = [];
+        await effects.StepAsync(step.Member.Node, summary, async () => history = await pairs.RunAsync(pair, step, cancellationToken));
+        return history;
+    }
+
+    private static void ThrowIfRestartsStaked(PairObservation pair, PairMember member)
+    {
+        if (!Handover.RestartsByRecord(member))
+        {
+            throw SwitchFailures.NotAsInSpec(pair.Name);
+        }
+    }
+
+    private static HolderRecord NewRecord(string state, long term) =>
+        HolderRecord.Create(state, term, RandomNumberGenerator.GetHexString(8, lowercase: true));
+}

@@ -1,0 +1,45 @@
+using Slipway.Core.Observing;
+using Slipway.Core.Policies;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>These rules keep law 5 when a pod starts: it must not come up with an identity that another node may hold.</summary>
+internal static class SecondHolders
+{
+    /// <summary>Finds out whether a StatefulSet's pod would start with another one's staked key, without asking its record.</summary>
+    /// <param name="sets">All validators of the cluster.</param>
+    /// <returns>An obstacle whose text follows "its validator" in a sentence; null when there is none.</returns>
+    public static StartObstacle? Find(SetView set, IEnumerable<SetView> sets)
+    {
+        if (set.Template.ObeysRecord || sets.FirstOrDefault(IsRival) is not { } rival)
+        {
+            return null;
+        }
+
+        return new(
+            $"would start with the staked key, also while {rival.Node} is the holder",
+            set.Pair is not null && set.VoteAccount is not null
+                ? $"run 'slipway up', which restores {set.Id}, and do not apply its old manifest again"
+                : "give it a Secret with a key of its own, or name both nodes under one validator with its voteAccount and run 'slipway up'"
+        );
+
+        // Two validators outside the spec may share a vote account: their operator's own tool moves the identity.
+        bool IsRival(SetView other) =>
+            other.Id != set.Id
+            && !other.IsScaledToZero
+            && other.VoteAccount is { } account
+            && ((other.Pair is not null && account == set.VoteAccount) || (set.KeyFile is { } key && key == other.KeyFile));
+    }
+
+    /// <summary>Finds the term that the ConfigMap must have before a pod starts, so that a former holder starts as a spare.</summary>
+    /// <param name="records">The record on each disk that could be read.</param>
+    /// <param name="term">The term in the ConfigMap; 0 when that is missing.</param>
+    /// <returns>Null when the ConfigMap can stay as it is.</returns>
+    public static long? FindRevokingTerm(string node, IReadOnlyDictionary<string, HolderRecord?> records, long term)
+    {
+        // A spare's newer term revokes nobody: a switch writes it before the holder lets go.
+        var newest = records.Values.Where(record => record?.State != HolderRecord.Spare).Max(record => record?.Term);
+        var mayBeFormer = !records.TryGetValue(node, out var own) || (own?.State == HolderRecord.Holder && own.Term < newest);
+        return mayBeFormer && newest > term ? newest : null;
+    }
+}

@@ -1,0 +1,238 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>The kind of a failure, which decides how a switch goes on.</summary>
+internal enum SwitchFault
+{
+    /// <summary>No further move would help.</summary>
+    Final,
+
+    /// <summary>A step has changed neither record nor identity, and may succeed after another look.</summary>
+    Postponed,
+
+    /// <summary>A step ran in the node's pod, and failed there.</summary>
+    Refused,
+
+    /// <summary>A call or its answer was lost. The next look shows whether it was carried out.</summary>
+    CallLost,
+
+    /// <summary>The node cannot take the identity, or does not vote with it.</summary>
+    CannotVote,
+
+    /// <summary>The node may still run with the identity.</summary>
+    NotEnded,
+
+    /// <summary>The identity votes, and no member is seen to have it.</summary>
+    VotesElsewhere,
+
+    /// <summary>The reason for a failover is not seen any more.</summary>
+    CalledOff,
+}
+
+/// <summary>Words the failures of a switch, and tells their kinds apart. A failure names a node when that node is its cause.</summary>
+internal static class SwitchFailures
+{
+    public static SwitchFault KindOf(SlipwayException error) =>
+        error switch
+        {
+            { Kind: SwitchFault kind } => kind,
+            { IsBusy: true } => SwitchFault.Final,
+            { Reason: FailureReason.Unreachable or FailureReason.TimedOut or FailureReason.Kubernetes } => SwitchFault.CallLost,
+            { Reason: FailureReason.NotFound or FailureReason.NotYet } => SwitchFault.CallLost,
+            _ => SwitchFault.Final,
+        };
+
+    public static SlipwayException StepFailed(string node, string step, int exitCode, string found) =>
+        new(
+            exitCode == HolderScripts.Postponed ? FailureReason.NotYet : FailureReason.Kubernetes,
+            $"{node}: the step '{step}' failed in the pod of its validator"
+        )
+        {
+            Kind = exitCode == HolderScripts.Postponed ? SwitchFault.Postponed : SwitchFault.Refused,
+            Node = node,
+            Found = found,
+        };
+
+    /// <summary>Adds where the identity is now.</summary>
+    public static SlipwayException WithOutcome(SlipwayException error, string validator, string? holder) =>
+        new(error.Reason, error.Message, error)
+        {
+            Kind = error.Kind,
+            Node = error.Node,
+            Expected = error.Expected,
+            Found = error.Found,
+            Hint =
+                (holder is null ? $"no node is seen to have the identity of {validator}" : $"{holder} has the identity")
+                + $"; {error.Hint ?? "mend the cause, and run the same command again"}",
+        };
+
+    public static SlipwayException ClusterHalted(string validator, string node, string reason) =>
+        new(FailureReason.Unsafe, $"{node} cannot take the identity of {validator} while the Solana cluster stands still")
+        {
+            Kind = SwitchFault.CannotVote,
+            Node = node,
+            Found = $"its validator {reason}",
+            Hint = "run the same command again when the cluster goes on; docs/cluster-restart.md says what works meanwhile",
+        };
+
+    public static void ThrowIfWrongKey(PairObservation pair, PairMember target)
+    {
+        if (target.SecretKey is { } key && pair.IdentityFor(target) is { } wanted && key != wanted)
+        {
+            throw new SlipwayException(
+                FailureReason.Unsafe,
+                $"{target.Node} cannot take the identity of {pair.Name}: its pod has another key"
+            )
+            {
+                Kind = SwitchFault.CannotVote,
+                Node = target.Node,
+                Expected = $"{wanted} as identity.json in its Secret",
+                Found = key,
+                Hint = "put the right key into the Secret; a pod sees it within 2 minutes; then run the same command again",
+            };
+        }
+    }
+
+    /// <summary>A ready pod in which no command can run may well vote, and its successor could not be given the identity.</summary>
+    public static void ThrowIfOnlyUnreachable(PairMember member)
+    {
+        if (member is { Problem: { } problem, Pod: { IsReady: true, IsUp: true } })
+        {
+            throw new SlipwayException(
+                FailureReason.Unsafe,
+                $"the validator of {member.Node} was not ended: it is ready, but cannot be asked"
+            )
+            {
+                Found = problem,
+                Hint = "check that 'kubectl exec' reaches its pod, which needs the node's port 10250; then run the same command again",
+            };
+        }
+    }
+
+    public static PodTrouble LostSpare(string validator, string node) =>
+        new(
+            $"Kubernetes does not hear from {node}",
+            $"start {node}, and run the same command again; if it is gone for good, take it out of the nodes of {validator} in the spec"
+        );
+
+    public static SlipwayException NotAsInSpec(string validator) =>
+        new(FailureReason.Unsafe, $"{validator} does not run as the spec says") { Hint = "first run 'slipway up'" };
+
+    public static SlipwayException NotReady(string validator, string target, string reason) =>
+        new(FailureReason.TimedOut, $"the identity of {validator} was not given to {target}")
+        {
+            Kind = SwitchFault.CannotVote,
+            Node = target,
+            Expected = "a validator that has caught up, and a moment between leader slots",
+            Found = reason,
+            Hint = "'slipway validator status' shows the validators; the same command tries again",
+        };
+
+    public static SlipwayException Stopped(string name, string node) =>
+        new(FailureReason.Unsafe, $"{node} cannot take the identity of {name}: {StopMarks.Reason}")
+        {
+            Kind = SwitchFault.CannotVote,
+            Node = node,
+            Hint = $"first {StopMarks.StartHint(node)}",
+        };
+
+    public static SlipwayException DoesNotStart(string validator, string node, string cause, string hint) =>
+        new(FailureReason.Unsafe, $"the identity of {validator} was not moved: the validator of {node} does not start")
+        {
+            Kind = SwitchFault.CannotVote,
+            Node = node,
+            Found = cause,
+            Hint = hint,
+        };
+
+    public static SlipwayException KeepsFailing(string validator, string node) =>
+        new(FailureReason.Unsafe, $"the validator of {node} keeps failing, and {validator} may have no holder")
+        {
+            Hint = $"'slipway validator status' shows why; mend that, and run 'slipway validator switch {validator}'",
+        };
+
+    public static SlipwayException NotSwitchedOff(PairObservation pair, string node, string? found = null) =>
+        new(FailureReason.Unsafe, $"{node} may still run with the identity of {pair.Name}, and cannot be made to let go")
+        {
+            Kind = SwitchFault.NotEnded,
+            Node = node,
+            Expected = "a holder that answers, or one that is switched off",
+            Found = found ?? $"Kubernetes does not hear from {node}",
+            Hint = pair.Members.FirstOrDefault(member => member.Node != node) is { } other
+                ? "switch its machine off, at the console or at the hoster; "
+                    + $"then run: slipway validator switch {pair.Name} --switched-off --to {other.Node}"
+                : $"restart its machine, at the console or at the hoster; then run: slipway validator switch {pair.Name}",
+        };
+
+    public static SlipwayException NoVoteAccount(PairObservation pair) =>
+        new(FailureReason.BadInput, $"the Solana cluster of {pair.Name} has no vote account {pair.VoteAccount}")
+        {
+            Hint = "check voteAccount and cluster in the spec; 'solana create-vote-account' makes a new one",
+        };
+
+    public static SlipwayException IgnoresRecord(string target) =>
+        new(FailureReason.Unsafe, $"the validator of {target} still runs as 'validator manifest' made it")
+        {
+            Hint = $"first run: slipway validator restart {target}",
+        };
+
+    public static SlipwayException OldIdentityVotes(PairObservation pair) =>
+        new(
+            FailureReason.Unsafe,
+            $"the new identity of {pair.Name} cannot vote yet: the old one votes until the epoch after the change ends"
+        )
+        {
+            Found = $"{pair.Identity} votes, and the Secret has {pair.AccountIdentity}",
+            Hint = "run the same command when the votes have stopped; to move the old identity now, put its key back into the Secret",
+        };
+
+    public static SlipwayException NoGap(string validator, string target, LeaderMargin margin) =>
+        new(FailureReason.Unsafe, $"the leader slots of {validator} leave no gap for a switch")
+        {
+            Expected = $"{margin.Before + margin.After} slots in a row in which it is not leader",
+            Hint =
+                margin == LeaderMargin.Full
+                    ? $"a shorter gap may cost blocks; to use one: slipway validator switch {validator} --to {target} --skip-restart-window"
+                    : "a shorter gap can crash the client; 'solana leader-schedule' shows when to run the same command again",
+        };
+
+    public static SlipwayException NothingFinal(string validator, string target, string found) =>
+        new(FailureReason.TimedOut, $"the identity of {validator} was not given to {target}, and has no holder")
+        {
+            Kind = SwitchFault.CannotVote,
+            Node = target,
+            Expected = "a Solana cluster that finalizes slots without this validator",
+            Found = found,
+            Hint = $"run 'slipway validator switch {validator} --to {target}' when the cluster finalizes slots",
+        };
+
+    public static SlipwayException VotesElsewhere(PairObservation pair, long slot) =>
+        new(FailureReason.Unsafe, $"the identity of {pair.Name} votes somewhere else")
+        {
+            Kind = SwitchFault.VotesElsewhere,
+            Expected = $"no new votes in the vote account {pair.VoteAccount}",
+            Found = $"a vote for slot {slot}",
+            Hint = "stop that validator, make sure that it does not start again with this identity, and run the same command again",
+        };
+
+    public static SlipwayException SilentButVoting(string validator, string silent, string spare, string? found) =>
+        new(FailureReason.Unsafe, $"the validator of {silent} was not ended: it does not answer, but the identity of {validator} votes")
+        {
+            Found = found,
+            Hint = $"to end it and vote on the spare, run: slipway validator switch {validator} --to {spare}",
+        };
+
+    public static SlipwayException NoVotes(PairObservation pair, string holder, string found, bool stands) =>
+        new(FailureReason.TimedOut, $"{holder} took the identity of {pair.Name}, but was not seen to vote")
+        {
+            Kind = SwitchFault.CannotVote,
+            Node = holder,
+            Expected = $"new votes in the vote account {pair.VoteAccount}",
+            Found = found,
+            Hint = stands
+                ? $"to let {holder} catch up and try again, run: slipway validator switch {pair.Name} --to {holder}"
+                : $"read the log of {holder}, and check the authorized voter and the balance of the vote account",
+        };
+}

@@ -1,0 +1,205 @@
+using System.Text.Json.Nodes;
+using Slipway.MachineConfig.Diagnostics;
+using static Slipway.Core.Validators.PodFinding;
+using static Slipway.Core.Validators.PodResources;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>Checks a validator's patch: first its form, and then the pod that it makes.</summary>
+internal static class PatchFindings
+{
+    private static readonly string[] s_ownOfContainer = ["command", "args", "image"];
+
+    private static readonly string[] s_ownOfPod = ["nodeSelector", "nodeName", "hostNetwork"];
+
+    /// <summary>The usual ones, to find typos by. Kubernetes judges all others.</summary>
+    private static readonly string[] s_ofPod =
+    [
+        "containers",
+        "initContainers",
+        "volumes",
+        "tolerations",
+        "securityContext",
+        "imagePullSecrets",
+        "priorityClassName",
+        "runtimeClassName",
+        "serviceAccountName",
+        "serviceAccount",
+    ];
+
+    private static readonly string[] s_containerLists = ["containers", "initContainers"];
+
+    /// <summary>Finds the errors with which a patch is not applied at all.</summary>
+    public static IEnumerable<PodFinding> CheckForm(JsonObject patch)
+    {
+        foreach (var (key, value) in patch.Where(field => field.Key is not ("metadata" or "spec") || field.Value is not JsonObject))
+        {
+            yield return Error(
+                $"patch.{key}",
+                $"'{key}' is no part of a pod, or no mapping",
+                "metadata or spec, as in spec: {containers: […]}"
+            );
+        }
+
+        foreach (var (key, value) in patch["metadata"] as JsonObject ?? [])
+        {
+            if (key is not ("labels" or "annotations") || value is not JsonObject)
+            {
+                yield return Error(
+                    $"patch.metadata.{key}",
+                    $"metadata.{key} cannot be patched so",
+                    "labels or annotations, each a mapping"
+                );
+            }
+        }
+
+        var pod = patch["spec"] as JsonObject ?? [];
+        foreach (var key in pod.Select(field => field.Key).Except(s_ofPod))
+        {
+            if (DidYouMean.Hint(key, s_ofPod) is { } hint)
+            {
+                yield return Error($"patch.spec.{key}", $"a pod has no field spec.{key}", "a field of a pod's spec", hint);
+            }
+        }
+
+        foreach (var key in s_ownOfPod.Where(pod.ContainsKey))
+        {
+            yield return Error($"patch.spec.{key}", $"spec.{key} cannot be patched", "a pod on the validator's own node, in its network");
+        }
+
+        foreach (var key in s_containerLists.Append("volumes").Where(pod.ContainsKey))
+        {
+            if (pod[key] is not JsonArray items || items.Any(item => (item as JsonObject)?["name"] is not JsonValue))
+            {
+                yield return Error($"patch.spec.{key}", $"spec.{key} is no list of items with a name", "such as [{name: exporter, …}]");
+            }
+        }
+
+        foreach (var (path, container) in ListContainers(pod))
+        {
+            var name = $"{container["name"]}";
+            if (name == ValidatorObjects.Container && s_ownOfContainer.FirstOrDefault(container.ContainsKey) is { } key)
+            {
+                yield return Error($"{path}.{key}", $"the validator's {key} cannot be patched", "the keys image and arguments");
+            }
+
+            var isAdded = name is not (ValidatorObjects.Container or ValidatorPod.DiskCheck);
+            if (isAdded && !container.ContainsKey("image"))
+            {
+                yield return Error(path, $"the container {name} has no image", $"an image, or the name {ValidatorObjects.Container}");
+            }
+
+            var limits = (container["resources"] as JsonObject)?["limits"] as JsonObject;
+            if (isAdded && container.ContainsKey("image") && (limits?["cpu"] is null || limits["memory"] is null))
+            {
+                yield return Error(
+                    path,
+                    $"the container {name} has no limits, and Kubernetes would then give the validator no CPUs of its own",
+                    "resources: {limits: {cpu: 200m, memory: 256Mi}}"
+                );
+            }
+        }
+    }
+
+    public static IEnumerable<PodFinding> CheckPod(FinalPod pod, JsonObject patch) =>
+        [.. CheckVolumes(pod), .. pod.OwnCpus > 0 && patch.Count > 0 ? CheckOverruled(pod, patch["spec"]).Concat(CheckRoom(pod)) : []];
+
+    private static IEnumerable<(string Path, JsonObject Container)> ListContainers(JsonNode? pod) =>
+        from list in s_containerLists
+        from container in pod.FieldItems(list).OfType<JsonObject>()
+        select ($"patch.spec.{list}.{container["name"]}", container);
+
+    private static IEnumerable<PodFinding> CheckVolumes(FinalPod pod)
+    {
+        var volumes = pod.Content.FieldItems("volumes").Select(volume => volume.FieldText("name")).ToList();
+        foreach (var (path, container) in ListContainers(pod.Content))
+        {
+            foreach (var name in container.FieldItems("volumeMounts").Select(mount => mount.FieldText("name")).Except(volumes))
+            {
+                yield return Warning(
+                    $"{path}.volumeMounts.{name}",
+                    $"the pod has no volume '{name}', so Kubernetes refuses it",
+                    $"one of {string.Join(", ", volumes)}"
+                );
+            }
+        }
+
+        if (pod.FindMount(AgaveArguments.DefaultLedger) is not null && !pod.IsOnDataDisk(AgaveArguments.DefaultLedger))
+        {
+            yield return Warning(
+                "patch.spec.volumes",
+                "the patch takes the ledger off its data disk, and with it the vote history",
+                "the volume ledger as it is"
+            );
+        }
+    }
+
+    /// <summary>Says where <see cref="ExclusiveCpus"/> has overruled the patch, or could not.</summary>
+    private static IEnumerable<PodFinding> CheckOverruled(FinalPod pod, JsonNode? patch)
+    {
+        const string Expected = "limits for cpu and memory, no other requests, and whole CPUs for the validator";
+        if (patch.FieldKeys("resources").Any())
+        {
+            yield return Warning(
+                "patch.spec.resources",
+                "these would cost the validator its own CPUs, and are left out",
+                "resources for each container"
+            );
+        }
+
+        foreach (var (path, written) in ListContainers(patch).Where(one => one.Container.ContainsKey("resources")))
+        {
+            var final = ListContainers(pod.Content).First(one => one.Path == path).Container;
+            var asWritten = final.DeepClone().AsObject();
+            PodPatch.Apply(asWritten, written);
+            if (ExclusiveCpus.FindLimit(final, Cpu) is null || ExclusiveCpus.FindLimit(final, Memory) is null)
+            {
+                yield return Warning(
+                    $"{path}.resources",
+                    "a limit is no amount above 0, so the validator gets no CPUs of its own",
+                    Expected
+                );
+            }
+            else if (!JsonNode.DeepEquals(asWritten["resources"], final["resources"]))
+            {
+                yield return Warning(
+                    $"{path}.resources",
+                    $"these would cost the validator its own CPUs, so {final["name"]} requests its full limits, "
+                        + $"with cpu: {ExclusiveCpus.FindLimit(final, Cpu)}",
+                    Expected
+                );
+            }
+        }
+    }
+
+    /// <summary>Warns of CPUs that the node cannot give. A plan also knows what its other pods take.</summary>
+    private static IEnumerable<PodFinding> CheckRoom(FinalPod pod)
+    {
+        var (cpus, needed) = (pod.Node.Layout!.Cpus!, Sum(pod.Content, Cpu));
+        if (needed >= cpus.Workload.Count)
+        {
+            yield return Warning(
+                "patch",
+                $"the pod needs {Format(needed)} CPUs, and does not fit on its node",
+                $"fewer than {cpus.Workload.Count} CPUs",
+                "raise cpus.forOtherPods in the node's profile, which takes the sidecars' CPUs from the validator"
+            );
+        }
+
+        foreach (var (path, container) in ListContainers(pod.Content).Where(_ => cpus.WholeCores))
+        {
+            // Kubelet counts an init container's whole CPUs as taken when it comes to the validator.
+            var count = Parse(ExclusiveCpus.FindLimit(container, Cpu));
+            var crowdsOut =
+                pod.Content.FieldItems("initContainers").Contains(container) && count % 1 == 0 && count + pod.OwnCpus > cpus.Workload.Count;
+            if (count % 2 == 1 || crowdsOut)
+            {
+                yield return Warning(
+                    $"{path}.resources",
+                    $"kubelet gives out whole cores only, and may refuse the pod for cpu: {Format(count)} (SMTAlignmentError)",
+                    container == pod.Container ? "an even number" : "a fraction, such as 1900m"
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,184 @@
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
+using static Slipway.Core.Validators.PodFinding;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>Judges the final pods of the spec's validators, and reports each finding once, at the line that causes it.</summary>
+internal static class SpecValidatorFindings
+{
+    /// <param name="file">The name of cluster.yaml in findings.</param>
+    public static IEnumerable<Diagnostic> Check(ClusterSpec spec, string file) =>
+        spec.Validators.SelectMany(validator => Check(spec, validator, file)).Distinct();
+
+    /// <inheritdoc cref="Check(ClusterSpec, string)"/>
+    public static IEnumerable<Diagnostic> Check(ClusterSpec spec, ValidatorSpec validator, string file)
+    {
+        var ofForm = PatchFindings.CheckForm(ValidatorObjects.ReadPatch(validator)).ToList();
+        var usable = ofForm.Count == 0 ? validator : validator with { Patch = null };
+        var pods = spec
+            .Nodes.Where(node => validator.Nodes.Contains(node.Name))
+            .Select(node => FinalPod.Build(spec, node, usable))
+            .ToList();
+        return from pod in pods
+            from finding in ofForm.Concat(CheckPod(pod, usable, pods.Find(other => other.Node.Name != pod.Node.Name)))
+            let located = Locate(pod, finding, file)
+            group (Node: pod.Node.Name, Finding: located) by (located.Line, located.Column, located.Path, located.Message) into same
+            let first = same.First()
+            let needsName = same.DistinctBy(one => one.Node).Count() < pods.Count && !same.Key.Path.Split('.').Contains(first.Node)
+            orderby same.Key.Line
+            select first.Finding with
+            {
+                Nodes = needsName ? first.Node : null,
+            };
+    }
+
+    /// <summary>Lists the findings of one pod. An option gets only its worst.</summary>
+    private static IEnumerable<PodFinding> CheckPod(FinalPod pod, ValidatorSpec validator, FinalPod? other)
+    {
+        var options = pod.Arguments.Given;
+        PodFinding?[] all =
+        [
+            .. options.Select(option => CheckOwner(option, validator) ?? CheckCluster(option, validator.Cluster)),
+            .. CheckVariables(pod),
+            .. options.Select(option => other is null ? null : AddressFindings.CheckShared(pod, option, other)),
+            .. ValidatorFindings.Check(pod),
+            .. CheckKeys(pod, validator),
+            AddressFindings.CheckPublicAddress(pod),
+            .. PatchFindings.CheckPod(pod, ValidatorObjects.ReadPatch(validator)),
+        ];
+        return all.OfType<PodFinding>().OrderBy(finding => finding.Severity).DistinctBy(finding => (object?)finding.Option ?? finding);
+    }
+
+    private static Diagnostic Locate(FinalPod pod, PodFinding finding, string file)
+    {
+        var origin = finding.Option is { } option ? pod.Origins[option.Position] : null;
+        var path = finding.IsOfCluster ? finding.Key : $"validators.{pod.Validator!.Name}.{origin?.Key ?? finding.Key}";
+        var (line, column) = origin?.Word?.Place ?? FindNearest(path);
+        var message = finding.Option is null ? finding.Message : $"{finding.Option.Written} {finding.Message}";
+        return finding.ToDiagnostic(file) with { Line = line, Column = column, Path = path, Message = message };
+
+        (int, int) FindNearest(string key) =>
+            pod.Spec.Places.TryGetValue(key, out var place) || !key.Contains('.', StringComparison.Ordinal)
+                ? place
+                : FindNearest(key[..key.LastIndexOf('.')]);
+    }
+
+    private static IEnumerable<PodFinding> CheckKeys(FinalPod pod, ValidatorSpec validator)
+    {
+        if (!pod.Has("--entrypoint"))
+        {
+            yield return Warning("cluster", "without an entrypoint the validator finds no peers", "mainnet, testnet or devnet");
+        }
+
+        var cluster = pod.Cluster;
+        if (cluster is not null && !pod.Has(AgaveOption.KnownValidator) && !pod.Has("--no-snapshot-fetch"))
+        {
+            yield return Warning(
+                "knownValidators",
+                "without known validators it takes a snapshot from anybody, even a forged one",
+                "identities that you trust",
+                $"for Anza's list, add knownValidators: [{string.Join(", ", cluster.KnownValidators)}]"
+            ) with
+            {
+                IsAdvice = true,
+            };
+        }
+
+        if (validator is { Failover: not FailoverMode.Off, Nodes.Count: < 2 })
+        {
+            yield return Warning("failover", "without a spare no node can take over", "a voteAccount and two nodes, or failover: off");
+        }
+
+        if (validator.HasRpcService && pod.Arguments.IsRpcOnLoopback)
+        {
+            yield return Warning(
+                "rpcService",
+                "the RPC listens on 127.0.0.1 alone, so connections to its Service are refused",
+                "policies.audit: false and Talos' firewall, behind which the RPC listens on all addresses"
+            );
+        }
+
+        // A validator without CPUs of its own has another warning.
+        if (cluster?.Name is "mainnet" or "testnet" && pod.OwnCpus is > 0 and < ValidatorHardware.LeastThreads)
+        {
+            var expected = $"{ValidatorHardware.LeastThreads} CPUs or more";
+            yield return pod.OwnCpus == ValidatorPod.OwnCpus(pod.Node)
+                ? Warning(
+                    $"nodes.{pod.Node.Name}",
+                    $"the validator gets only {pod.OwnCpus} of the CPUs of {pod.Node.Name}, and may fall behind",
+                    expected,
+                    ValidatorHardware.SuggestMoreThreads(pod.Node)
+                )
+                : Warning(
+                    "patch.spec.containers.validator.resources",
+                    $"the validator gets only {pod.OwnCpus} CPUs, and may fall behind",
+                    expected
+                );
+        }
+    }
+
+    private static IEnumerable<PodFinding> CheckVariables(FinalPod pod)
+    {
+        foreach (var (index, argument) in pod.Origins.Index().Where(one => one.Item.UnsetVariable is not null))
+        {
+            var option = pod.Arguments.Given.Last(option => option.Position <= index);
+            var message = $"uses the variable {argument.UnsetVariable}, which nothing sets";
+            const string Expected = "its value under variables, or in a Secret of variablesFrom";
+            if (argument.UnsetVariable is "HOME" or "PWD" && PathFindings.Check(pod, option) is { Severity: Severity.Error } ofPath)
+            {
+                // The folder is one of another machine, so its value would only lead to this finding.
+                yield return ofPath;
+                continue;
+            }
+
+            yield return argument.Word!.IsOfScript
+                ? Error(option, message, Expected, "single quotes keep a dollar sign as it is")
+                : Warning(option, $"{message}, so the client gets the text as it is", Expected);
+        }
+
+        if (pod.Container.FieldItems("envFrom").Count() > 1 && PodVariables.ListNeededKeys(pod.Container).ToList() is [_, ..] keys)
+        {
+            yield return Warning(
+                "variablesFrom",
+                $"with several Secrets, 'up' does not check that one of them sets {string.Join(", ", keys)}",
+                "one Secret"
+            ) with
+            {
+                IsAdvice = true,
+            };
+        }
+    }
+
+    private static PodFinding? CheckCluster(AgaveOption option, PublicCluster? cluster)
+    {
+        foreach (var other in PublicCluster.All.Where(other => cluster is not null && other != cluster))
+        {
+            if (AgaveVersions.Names(option, other.Name))
+            {
+                return Error(option, $"is of {other.Name}", $"none, or that of {cluster!.Name}");
+            }
+
+            if (JitoOptions.BelongsTo(option, other) || (option.NamesPeers && option.Values.Intersect(other.KnownValidators).Any()))
+            {
+                return Warning(option, $"is of {other.Name}", $"one of {cluster!.Name}");
+            }
+        }
+
+        return null;
+    }
+
+    private static PodFinding? CheckOwner(AgaveOption option, ValidatorSpec validator)
+    {
+        var instead = (option.Name, validator.VoteAccount) switch
+        {
+            ("--vote-account", var account) when option.Value != account => "its address under voteAccount",
+            ("--identity", not null) => "the key in the Secret, by 'slipway up --identity FILE': only the holder starts with it",
+            ("--tower", not null) => "the tower in the ledger's folder, from where a switch copies it",
+            ("--require-tower" or "--check-vote-account", not null) => "a command line without it: a spare would not start",
+            ("--no-voting", not null) => "either voteAccount or this option",
+            _ => null,
+        };
+        return instead is null ? null : Error(option, "cannot be given here", instead, "leave the option out");
+    }
+}

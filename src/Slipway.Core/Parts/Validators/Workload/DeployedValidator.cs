@@ -1,0 +1,124 @@
+using System.ComponentModel;
+using System.Text.Json.Nodes;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Policies;
+using Slipway.Core.Spec;
+using Slipway.Core.Spec.Formats;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>The objects of a <see cref="ValidatorManifest"/> that an operator has applied.</summary>
+/// <param name="Secret">
+/// The Secret with its identity, which may not exist. Null when it is not this validator's alone: it has another name
+/// than the manifest gives it, or another workload names it too.
+/// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record DeployedValidator(ManifestId StatefulSet, ManifestId? Secret)
+{
+    /// <summary>True for a voting validator of the spec, which starts with its staked identity only as the recorded holder.</summary>
+    internal bool ObeysRecord { get; init; }
+
+    internal bool Votes { get; init; }
+
+    internal bool IsStopped { get; init; }
+
+    /// <summary>Finds those of a node.</summary>
+    /// <param name="workloads">All StatefulSets of the cluster, and whatever else may use a Secret.</param>
+    internal static IReadOnlyList<DeployedValidator> Find(NodeSpec node, IReadOnlyList<Manifest> workloads)
+    {
+        var keys = ValidatorManifest.KeysOf(node);
+        var own = SetView.Pick(workloads).Where(set => set.Node == node.Name).ToList();
+        var sharing = workloads
+            .Except(own.Select(set => set.Manifest))
+            .Where(other => Names(other.Content["spec"], keys) && !own.Exists(set => IsPodOf(set, other)))
+            .Select(other => other.Id.Namespace)
+            .ToHashSet();
+        return
+        [
+            .. own.Select(set => new DeployedValidator(
+                set.Id,
+                Names(set.Template.Spec, keys) && !sharing.Contains(set.Id.Namespace)
+                    ? new ManifestId("v1", "Secret", set.Id.Namespace, keys)
+                    : null
+            )
+            {
+                ObeysRecord = set.Template.ObeysRecord,
+                Votes = set.VoteAccount is not null,
+                IsStopped = set.IsStoppedOnPurpose,
+            }),
+        ];
+    }
+
+    /// <summary>Whether the node has a validator by the spec, by its label in Kubernetes or by a StatefulSet.</summary>
+    internal static bool MayRunOn(NodeSpec node, ClusterObservation cluster, IEnumerable<SetView> sets) =>
+        node.Client != ValidatorClient.None
+        || cluster.NodeFor(node)?.Labels.GetValueOrDefault(ValidatorNodes.LabelKey) == ValidatorNodes.LabelValue
+        || sets.WantedOn(node).Any();
+
+    internal static ValidatorPorts ReadPorts(string node, PodView? pod)
+    {
+        var options = (pod?.Options ?? []).ToLookup(option => option.Name, option => option.Value);
+        var isOpen =
+            options[AgaveOption.RpcAddress].Any(address => address is not (AgaveArguments.Loopback or "localhost"))
+            && !options.Contains(AgaveOption.PublicRpc);
+        return new(
+            node,
+            [.. Ports("--dynamic-port-range"), .. Ports("--gossip-port")],
+            isOpen ? Ports("--rpc-port").FirstOrDefault()?.First : null
+        );
+
+        IEnumerable<PortRange> Ports(string name) =>
+            options[name].Select(text => MiscFormats.TryPorts(text, out var ports) ? ports : null).OfType<PortRange>();
+    }
+
+    /// <summary>
+    /// For nodes whose validator a run starts again: a blank machine, a Node that was deleted, and one that is uncordoned.
+    /// </summary>
+    internal static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
+        from node in desired.NodesInScope
+        let mode = observed.Nodes.GetValueOrDefault(node.Name)?.Mode
+        where
+            mode == NodeMode.Maintenance
+            || (
+                mode == NodeMode.Configured
+                && observed.Cluster.NodeFor(node) is null or { IsCordonedByUs: true }
+                && observed.Cluster.Validators.WantedOn(node).Any()
+            )
+        from validator in Find(node, observed.Cluster.StatefulSets)
+        select validator.WarnOfStart(node, isInstalled: mode == NodeMode.Maintenance);
+
+    /// <param name="isInstalled">True when the machine is installed, and so may have a new ledger disk.</param>
+    internal string WarnOfStart(NodeSpec node, bool isInstalled = true) =>
+        $"the validator of {node.Name} is kept, and starts "
+        + (IsStopped ? $"when you {StopMarks.StartHint(node.Name)}" : "as soon as the node is back")
+        + (
+            ObeysRecord
+                ? ", with the staked identity only if its ledger disk records it as the holder"
+                : "; if its identity votes elsewhere by then, first run: "
+                    + $"kubectl delete statefulset -n {StatefulSet.Namespace} {StatefulSet.Name}"
+        )
+        + (
+            !isInstalled || !Votes ? ""
+            : ObeysRecord
+                ? ". A new ledger disk has neither that record nor a vote history: the validator is a spare then, and 'slipway up' "
+                    + "gives an identity without a holder to it"
+            : ". A new ledger disk has no vote history, and under Alpenglow a validator that has voted does not start without one: "
+                + "under validators in the spec, 'slipway up' gives it the identity safely"
+        );
+
+    private static bool IsPodOf(SetView set, Manifest other) =>
+        other.Id.Namespace == set.Id.Namespace
+        && (other.Content["metadata"]?["ownerReferences"] as JsonArray ?? []).Any(owner =>
+            (string?)owner?["kind"] == set.Id.Kind && (string?)owner?["name"] == set.Id.Name
+        );
+
+    /// <summary>In any field: volumes, projections and variables each have their own, and a needless match only keeps a Secret.</summary>
+    private static bool Names(JsonNode? node, string secret) =>
+        node switch
+        {
+            JsonObject map => map.Any(field => Names(field.Value, secret)),
+            JsonArray list => list.Any(item => Names(item, secret)),
+            _ => node?.ToString() == secret,
+        };
+}

@@ -1,0 +1,56 @@
+using Slipway.Core.Observing;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>Asks Kubernetes for the objects of validators.</summary>
+internal static class LiveValidators
+{
+    extension(ICluster kubernetes)
+    {
+        public Task<IReadOnlyList<Manifest>> StatefulSetsAsync(CancellationToken cancellationToken) =>
+            kubernetes.ObjectsAsync("apps/v1", "StatefulSet", cancellationToken);
+
+        public async Task<IReadOnlyList<SetView>> ValidatorsAsync(CancellationToken cancellationToken) =>
+            SetView.Pick(await kubernetes.StatefulSetsAsync(cancellationToken));
+
+        public async Task<PodView?> FindPodAsync(ManifestId pod, CancellationToken cancellationToken) =>
+            PodView.From(await kubernetes.GetAsync(pod, cancellationToken));
+
+        /// <summary>Kubelet tells of it only in an event. The pod's status says no more than that its containers are being made.</summary>
+        public async Task<ManifestId?> FindMissingSecretAsync(SetView set, CancellationToken cancellationToken)
+        {
+            foreach (var secret in set.Secrets)
+            {
+                if (!await kubernetes.ExistsAsync(secret, cancellationToken))
+                {
+                    return secret;
+                }
+            }
+
+            return null;
+        }
+
+        public async Task<StartObstacle?> FindMissingIdentityAsync(SetView set, CancellationToken cancellationToken) =>
+            set.KeyFile is { Id.Kind: "Secret" } file
+                ? MissingIdentity.Find(file, await kubernetes.GetAsync(file.Id, cancellationToken))
+                : null;
+
+        public Task<CommandResult> ExecInClientAsync(
+            SetView set,
+            IReadOnlyList<string> command,
+            TimeSpan deadline,
+            CancellationToken cancellationToken
+        ) => kubernetes.ExecAsync(ToClusterPod(set), ValidatorObjects.Container, command, default, deadline, cancellationToken);
+
+        public Task<IStartedCommand> StartInClientAsync(
+            SetView set,
+            IReadOnlyList<string> command,
+            TimeSpan deadline,
+            CancellationToken cancellationToken
+        ) => IUrgentPods.For(kubernetes).StartAsync(ToClusterPod(set), ValidatorObjects.Container, command, deadline, cancellationToken);
+    }
+
+    private static ClusterPod ToClusterPod(SetView set) => new(set.Id.Namespace, set.PodId.Name, set.Node, "", Ready: false);
+}

@@ -1,0 +1,57 @@
+using System.Runtime.CompilerServices;
+using Slipway.Core.Failures;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>This reader follows a log on one node. After a lost connection or a restart it goes on behind the last line.</summary>
+internal sealed class PodLog(ICluster kubernetes, LogQuery query)
+{
+    private string? _lastTime;
+
+    /// <summary>Reads the log of the validator, of an init container that holds it up, or of the program that works on its disks.</summary>
+    public async IAsyncEnumerable<string> ReadValidatorAsync(SetView set, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
+        if (pod is null && !await kubernetes.ExistsAsync(WorkPod.IdOf(set), cancellationToken))
+        {
+            throw new SlipwayException(
+                FailureReason.NotYet,
+                "its validator has no pod, and so no log; 'slipway validator status' says why"
+            );
+        }
+
+        var unfinished = pod?.InitContainers.FirstOrDefault(one => !one.IsReady && pod.Phase == PodPhase.Pending);
+        var lines = pod is null
+            ? ReadAsync(WorkPod.IdOf(set), WorkPod.Container, cancellationToken)
+            : ReadAsync(set.PodId, unfinished?.Name ?? ValidatorObjects.Container, cancellationToken);
+        await foreach (var line in lines)
+        {
+            yield return line;
+        }
+    }
+
+    public async IAsyncEnumerable<string> ReadAsync(
+        ManifestId pod,
+        string container,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var known = _lastTime;
+        var part = known is null ? query : query with { Tail = null };
+        await foreach (var line in ((IPodLogs)kubernetes).StreamLogAsync(pod, container, part, cancellationToken))
+        {
+            if (line.Split(' ', 2) is not [[>= '0' and <= '9', ..] time, var text])
+            {
+                // Kubelet writes its own errors into the stream, without a time.
+                yield return line;
+            }
+            else if (string.CompareOrdinal(time, known) > 0)
+            {
+                _lastTime = string.CompareOrdinal(time, _lastTime) > 0 ? time : _lastTime;
+                yield return text;
+            }
+        }
+    }
+}

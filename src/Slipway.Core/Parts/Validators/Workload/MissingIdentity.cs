@@ -1,0 +1,42 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Observing;
+using Slipway.Core.Policies;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>Finds a Secret without the identity's file. 'kubectl create secret --from-file' keeps the name that the file had.</summary>
+internal static class MissingIdentity
+{
+    /// <returns>Null when the Secret has the file, or does not exist. Only names of files leave this method.</returns>
+    public static StartObstacle? Find(PodReference file, JsonObject? secret)
+    {
+        var (id, names) = (file.Id, secret.FieldKeys("data").ToList());
+        if (secret is null || names.Contains(file.Key!))
+        {
+            return null;
+        }
+
+        // A vote account's or a withdrawer's keypair may lie there too, so the operator must confirm the choice.
+        var likely = names
+            .OrderByDescending(name => IdentityFile.ReadPublicKey(secret.FieldText("data", name)) is not null)
+            .ThenByDescending(name => name.Contains("identity", StringComparison.OrdinalIgnoreCase))
+            .ThenByDescending(name => name.Contains("validator", StringComparison.OrdinalIgnoreCase))
+            .FirstOrDefault();
+        if (likely is null)
+        {
+            return new(
+                $"{id} has no key {file.Key}: it is empty",
+                $"with the identity's keypair as FILE, run: kubectl delete secret {id.Name} -n {id.Namespace} && "
+                    + $"kubectl create secret generic {id.Name} -n {id.Namespace} --from-file={file.Key}=FILE && slipway up"
+            );
+        }
+
+        var copy = $$"""[{"op":"copy","from":"/data/{{likely}}","path":"/data/{{file.Key}}"}]""";
+        return new(
+            $"{id} has no key {file.Key}, only {ShortList.Names(names, 5)}",
+            $"if {likely} is the identity's keypair, run: kubectl patch secret {id.Name} -n {id.Namespace} --type json "
+                + $"-p {ShellText.Quote(copy)} && slipway up"
+        );
+    }
+}

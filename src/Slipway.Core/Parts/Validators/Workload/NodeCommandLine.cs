@@ -1,0 +1,154 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>
+/// This is what the spec puts on one node's command line: the validator's arguments, the node's own, and those that other keys imply.
+/// Variables are filled in where the spec has their values. Kubelet fills in the others, so no value of a Secret passes through Slipway.
+/// </summary>
+internal sealed class NodeCommandLine
+{
+    /// <summary>The value is null where only kubelet knows it.</summary>
+    private readonly Dictionary<string, string?> _values = [];
+    private readonly HashSet<string> _late = [];
+    private readonly bool _hasUnlistedVariables;
+
+    public NodeCommandLine(ValidatorSpec validator, string node)
+    {
+        var own = validator.NodeArguments.GetValueOrDefault(node) ?? new();
+        var environment = new Dictionary<string, string>();
+        foreach (var (name, value) in validator.Variables.Concat(validator.Arguments.Exports).Concat(own.Exports))
+        {
+            _values[name] = environment[name] = value;
+        }
+
+        var patched = PodJson.FindContainer(ValidatorObjects.ReadPatch(validator)["spec"] as JsonObject);
+        foreach (var variable in patched.FieldItems("env"))
+        {
+            var value = variable.FieldText("value");
+            var isLate = variable.Field("valueFrom") is not null || value.Contains('$', StringComparison.Ordinal);
+            _values[variable.FieldText("name")] = isLate ? null : value;
+        }
+
+        _hasUnlistedVariables = validator.VariablesFrom.Count > 0 || patched.FieldItems("envFrom").Any();
+        List<Argument> shared = [.. validator.Arguments.Words.SelectMany(word => Expand(word, "arguments"))];
+        List<Argument> ofNode = [.. own.Words.SelectMany(word => Expand(word, $"nodeArguments.{node}"))];
+        List<Argument> given = [.. DropReplaced(shared, ofNode), .. ofNode];
+        Arguments = [.. given, .. DropReplaced([.. ListImplied(validator, given)], given), .. ListKnownValidators(validator, given)];
+        Request = new()
+        {
+            Image = validator.Image,
+            Namespace = validator.Namespace,
+            Arguments = [.. Arguments.Select(argument => argument.Text)],
+            Environment = environment,
+            EnvironmentSecrets = validator.VariablesFrom,
+            LateVariables = _late,
+        };
+    }
+
+    /// <summary>These are the arguments of <see cref="Request"/>, each with its origin.</summary>
+    public IReadOnlyList<Argument> Arguments { get; }
+
+    public ValidatorRequest Request { get; }
+
+    private static IReadOnlyList<AgaveOption> Parse(List<Argument> arguments) => AgaveOption.Parse(arguments.Select(one => one.Text));
+
+    private static IEnumerable<Argument> DropReplaced(List<Argument> arguments, List<Argument> replacements)
+    {
+        var (options, replaced) = (Parse(arguments), Parse(replacements).Select(option => option.Name).ToHashSet());
+        return arguments.Where((_, index) => !replaced.Contains(options.Last(option => option.Position <= index).Name));
+    }
+
+    private static IEnumerable<Argument> ListImplied(ValidatorSpec validator, List<Argument> given)
+    {
+        if (validator.Cluster is { } cluster)
+        {
+            foreach (var entrypoint in cluster.Entrypoints)
+            {
+                yield return new($"--entrypoint={entrypoint}", "cluster");
+            }
+
+            yield return new($"--expected-genesis-hash={cluster.GenesisHash}", "cluster");
+        }
+
+        if (validator.VoteAccount is not { } account)
+        {
+            yield break;
+        }
+
+        yield return new($"--vote-account={account}", "voteAccount");
+        // A spare has the staked key as its voter from the start, so a switch changes the identity alone.
+        yield return new($"--authorized-voter={HolderScripts.StakedKey}", "voteAccount");
+
+        // Jito's build cannot vote without a commission, and Agave refuses one. That tells them apart better than an image's name.
+        if (Parse(given).Any(option => option.Name == JitoTips.Commission))
+        {
+            foreach (var (name, key) in JitoTips.ListKeys(validator.Cluster))
+            {
+                yield return new($"{name}={key}", "cluster");
+            }
+        }
+    }
+
+    private static IEnumerable<Argument> ListKnownValidators(ValidatorSpec validator, List<Argument> given) =>
+        validator
+            .KnownValidators.Except(Parse(given).Where(option => option.Name == AgaveOption.KnownValidator).SelectMany(one => one.Values))
+            .Select(identity => new Argument($"{AgaveOption.KnownValidator}={identity}", $"knownValidators.{identity}"));
+
+    private IEnumerable<Argument> Expand(ArgumentWord word, string key)
+    {
+        // Null is a word that has not begun: an empty variable outside quotes makes no argument.
+        List<string?> texts = [null];
+        string? unset = null;
+        foreach (var part in word.Parts)
+        {
+            var value = Resolve(part);
+            unset ??= value is null ? part.Variable : null;
+            value ??= part.Text;
+            foreach (var (index, piece) in (part.Splits ? value.Split() : [value]).Index())
+            {
+                if (index > 0)
+                {
+                    texts.Add(null);
+                }
+
+                if (piece.Length > 0 || !part.Splits)
+                {
+                    texts[^1] += piece;
+                }
+            }
+        }
+
+        return texts.OfType<string>().Select(text => new Argument(text, key, word, unset));
+    }
+
+    /// <returns>Null for a variable that nothing sets.</returns>
+    private string? Resolve(WordPart part)
+    {
+        if (part.Variable is not { } name)
+        {
+            return part.Text;
+        }
+
+        if (_values.GetValueOrDefault(name) is { } value)
+        {
+            return value;
+        }
+
+        // The spec does not list a Secret's keys, and 'pa$word' is more likely a text than one of them.
+        var isClearlyVariable = part.Text[1] is '{' or '(' || !name.Any(char.IsLower);
+        if (_values.ContainsKey(name) || (_hasUnlistedVariables && isClearlyVariable))
+        {
+            _late.Add(name);
+            return PodVariables.Refer(name);
+        }
+
+        return null;
+    }
+
+    /// <param name="Key">The validator's key that it comes from.</param>
+    /// <param name="Word">Null when that key only implies it.</param>
+    /// <param name="UnsetVariable">A variable in it that nothing sets.</param>
+    internal sealed record Argument(string Text, string Key, ArgumentWord? Word = null, string? UnsetVariable = null);
+}

@@ -1,0 +1,86 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Observing;
+using Slipway.Core.Policies;
+using Slipway.MachineConfig.Yaml;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>A trouble keeps a validator from working, and does not pass by waiting.</summary>
+/// <param name="Hint">The operator's next step.</param>
+internal sealed record PodTrouble(string Cause, string Hint)
+{
+    /// <summary>A client may fail once or twice while its machine's network comes up.</summary>
+    private const int LeastRestarts = 2;
+
+    private const int LongestMessage = 300;
+
+    /// <returns>Null when the pod's status names no such trouble. A sidecar that fails does not stop the validator.</returns>
+    public static PodTrouble? Find(PodView? pod)
+    {
+        if (pod is null or { IsEnding: true })
+        {
+            return null;
+        }
+
+        var name = $"-n {pod.Namespace} {pod.Name}";
+        if (pod.SchedulerMessage is { } message && LacksRoom(message))
+        {
+            return new(
+                $"its pod does not fit its node: {Clean(message)}",
+                $"make room on the node, or let the pod ask for less; 'kubectl describe pod {name}' shows its requests"
+            );
+        }
+
+        var containers = (pod.Phase == PodPhase.Running ? [] : pod.InitContainers).Append(pod.Client).OfType<ContainerView>();
+        return containers.Select(container => FindInContainer(container, name)).FirstOrDefault(trouble => trouble is not null);
+    }
+
+    /// <returns>Why the scheduler keeps the pod of a StatefulSet off its node; null when that may pass.</returns>
+    public static PodTrouble? FindOnNode(SetView set, KubernetesNode node)
+    {
+        if (node.HasForeignCordon)
+        {
+            return new("its node is cordoned", $"run 'kubectl uncordon {node.Name}'");
+        }
+
+        var taint = node.Taints.FirstOrDefault(one => one is { IsBinding: true, IsTransient: false } && !set.Tolerates(one));
+        return taint is null
+            ? null
+            : new($"its pod does not tolerate the taint {taint}", $"run 'kubectl taint node {node.Name} {taint.Key}-'");
+    }
+
+    /// <summary>Tells whether the validator's container has restarted several times, last after a failure. It may run just now.</summary>
+    public static bool HasFailedRepeatedly(PodView? pod) => pod?.Client is { Restarts: >= LeastRestarts, LastExitCode: not (null or 0) };
+
+    /// <summary>The scheduler's other reasons, cordons and taints, are ordinary for some time after a reboot.</summary>
+    private static bool LacksRoom(string message) =>
+        message.Contains("Insufficient", StringComparison.Ordinal) || message.Contains("free ports", StringComparison.Ordinal);
+
+    private static PodTrouble? FindInContainer(ContainerView container, string pod)
+    {
+        var name = Clean(container.Name);
+        var subject = name == ValidatorObjects.Container ? "its container" : $"its init container {name}";
+
+        // Between two starts kubelet reports either the backoff or the last exit.
+        var reason = container.ExitCode is null or 0 ? container.WaitReason : "CrashLoopBackOff";
+        var exit = container.ExitCode ?? container.LastExitCode;
+        return reason switch
+        {
+            "CrashLoopBackOff" when container.Restarts >= LeastRestarts => new(
+                $"{subject} fails again and again" + (exit is null ? "" : $", last with exit code {exit}"),
+                $"read the cause with 'kubectl logs {pod} -c {name} --previous', and mend it"
+            ),
+            "ImagePullBackOff" or "ErrImagePull" or "ErrImageNeverPull" or "InvalidImageName" => new(
+                $"the image {Clean(container.Image)} cannot be pulled: {Clean(container.Message)}",
+                "push the image or correct its name, and check that the node reaches the registry"
+            ),
+            "CreateContainerConfigError" => new(
+                $"{subject} cannot be created: {Clean(container.Message)}",
+                $"create the Secret or ConfigMap that 'kubectl describe pod {pod}' names"
+            ),
+            _ => null,
+        };
+    }
+
+    private static string Clean(string text) => Excerpt.Clean(text, LongestMessage);
+}

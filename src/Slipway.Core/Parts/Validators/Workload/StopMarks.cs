@@ -1,0 +1,49 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Policies;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>These are the values of <see cref="Annotation"/>. They tell the state of a stopped validator's disks.</summary>
+internal static class StopMarks
+{
+    /// <summary>'validator stop' puts this annotation on a StatefulSet.</summary>
+    public const string Annotation = "slipway.dev/stopped";
+
+    public const string Stopped = "stopped";
+
+    /// <summary>'validator empty' was not seen to end, so half a ledger may be left.</summary>
+    public const string Emptying = "emptying";
+
+    public const string Emptied = "emptied";
+
+    public const string Reason = "it was stopped on purpose";
+
+    public static string StartHint(string node) => $"run 'slipway validator start {node}'";
+
+    /// <summary>Creates the patch that scales a StatefulSet and marks it in one write.</summary>
+    /// <param name="mark">Null starts the validator.</param>
+    public static JsonObject CreatePatch(string? mark) =>
+        new()
+        {
+            ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [Annotation] = mark } },
+            ["spec"] = new JsonObject { ["replicas"] = mark is null ? 1 : 0 },
+        };
+
+    /// <summary>Makes a wanted StatefulSet leave a stop as it is now. A rollback's copy may be from the time of an earlier stop.</summary>
+    public static SetView Keep(SetView wanted, SetView? live)
+    {
+        if (live is not null && live.IsStoppedOnPurpose)
+        {
+            return Scale(wanted, 0);
+        }
+
+        return wanted.IsStoppedOnPurpose ? Scale(wanted, 1) : wanted;
+    }
+
+    public static SetView Scale(SetView set, int replicas)
+    {
+        var copy = set.Manifest.Content.DeepClone().AsObject();
+        copy["spec"]!["replicas"] = replicas;
+        return new(new(set.Id, copy));
+    }
+}

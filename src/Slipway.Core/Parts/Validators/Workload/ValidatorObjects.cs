@@ -1,0 +1,149 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Slipway.Core.Cilium;
+using Slipway.Core.Daemon;
+using Slipway.Core.Observing;
+using Slipway.Core.Policies;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>
+/// The Kubernetes objects of the spec's validators: for each node the StatefulSet that 'validator manifest' would print, with a pod that
+/// asks its record whether it is the holder.
+/// </summary>
+internal static class ValidatorObjects
+{
+    public const string Container = "validator";
+
+    /// <summary>
+    /// This annotation changes when the settings of a template do, and never with its scripts alone. A pod that has another value than its
+    /// template is due for a restart.
+    /// </summary>
+    public const string Checksum = "slipway.dev/checksum";
+
+    /// <summary>This annotation is the hash of the template without its scripts. Templates of format 4 lack it.</summary>
+    private const string SettingsChecksum = "slipway.dev/settings";
+
+    /// <summary>Of <see cref="ValidatorSettings.Rest"/>.</summary>
+    public const string RestChecksum = "slipway.dev/rest";
+
+    public static bool IsChecksum(string annotation) => annotation is Checksum or SettingsChecksum or RestChecksum;
+
+    /// <summary>In plans. With a slash, which no node's name has.</summary>
+    public static string TargetOf(string validator) => $"validator/{validator}";
+
+    public static ManifestId SecretOf(ValidatorSpec validator) => new("v1", "Secret", validator.Namespace, validator.Secret);
+
+    /// <summary>The ConfigMap that revokes the records of earlier terms. A pod reads it before its record.</summary>
+    public static Manifest Term(string validator, string ns, long term) =>
+        PolicyJson.Object(
+            "v1",
+            "ConfigMap",
+            ns,
+            $"{validator}-holder",
+            "data",
+            new JsonObject { [HolderScripts.TermKey] = term.ToString(CultureInfo.InvariantCulture) }
+        );
+
+    /// <summary>Creates the StatefulSet that a node is to have.</summary>
+    /// <param name="live">What is there, or null. Its selector cannot change, and its checksum stays while the settings do.</param>
+    public static Manifest StatefulSet(ClusterSpec spec, ValidatorSpec validator, NodeSpec node, string memory, PairMember? live = null)
+    {
+        var selector = live?.SetObject.Content["spec"]?["selector"]?["matchLabels"] as JsonObject;
+        var set = Create(spec, validator, node, memory, selector);
+        var template = set.Content["spec"]!["template"]!.AsObject();
+        var settings = HashWithScriptsOf(null);
+        var same = Array.Find([live?.PodObject, live?.Set.Template.Json], HasSameSettings);
+
+        Patch(template);
+        var checksums = new JsonObject
+        {
+            [Checksum] = FindAnnotation(same, Checksum) ?? settings,
+            [SettingsChecksum] = settings,
+            [RestChecksum] = Hash(ValidatorSettings.Rest(template)),
+        };
+        PodPatch.Apply(template["metadata"]!.AsObject(), new JsonObject { ["annotations"] = checksums });
+        return set;
+
+        // The checksum of format 4 is the hash of the whole template, with the scripts of that release.
+        bool HasSameSettings(JsonNode? other) =>
+            other is not null
+            && (FindAnnotation(other, SettingsChecksum) == settings || FindAnnotation(other, Checksum) == HashWithScriptsOf(other));
+
+        // The user's patch comes last, so a probe of their own counts as a setting.
+        string HashWithScriptsOf(JsonNode? other)
+        {
+            var copy = template.DeepClone().AsObject();
+            CopyScripts(other?["spec"], copy["spec"]!);
+            Patch(copy);
+            return Hash(copy);
+        }
+
+        void Patch(JsonObject pod)
+        {
+            var labels = pod["metadata"]!["labels"]!.AsObject();
+            var unpatched = pod["spec"]!.DeepClone();
+            PodPatch.Apply(pod, ReadPatch(validator));
+            ExclusiveCpus.Keep(pod["spec"]!.AsObject(), unpatched);
+            PodPatch.Apply(labels, set.Content["spec"]!["selector"]!["matchLabels"]!.AsObject());
+            labels[ValidatorManifest.PairLabel] = validator.Name;
+        }
+
+        static string Hash(JsonNode part) => SpecChecksum.Hash([part.ToJsonString()]);
+    }
+
+    public static JsonObject ReadPatch(ValidatorSpec validator) =>
+        validator.Patch?.Inline is { } text && YamlValues.ReadAll("patch", text, []) is [var patch] ? patch : [];
+
+    /// <param name="pod">A whole pod, or a template.</param>
+    public static string? FindAnnotation(JsonNode? pod, string key) => (string?)pod?["metadata"]?["annotations"]?[key];
+
+    private static Manifest Create(ClusterSpec spec, ValidatorSpec validator, NodeSpec node, string memory, JsonObject? selector)
+    {
+        var request = new NodeCommandLine(validator, node.Name).Request with { Memory = memory };
+        var votes = validator.VoteAccount is not null;
+        var set = ValidatorManifest.Create(
+            spec,
+            node,
+            votes ? request with { Arguments = [.. request.Arguments, HolderScripts.Identity] } : request
+        )[^1];
+        var pod = set.Content["spec"]!["template"]!["spec"]!;
+        pod["volumes"]![0]!["secret"]!["secretName"] = validator.Secret;
+        if (votes)
+        {
+            ObeyRecord(pod, validator, node);
+        }
+
+        if (selector is not null)
+        {
+            set.Content["spec"]!["selector"]!["matchLabels"] = selector.DeepClone();
+        }
+
+        set.Content["metadata"]!["labels"]![ValidatorManifest.PairLabel] = validator.Name;
+        return set;
+    }
+
+    /// <summary>
+    /// Gives a pod the scripts of another one, or none. The start script's arguments stay, since no other field names the CPUs to avoid.
+    /// </summary>
+    private static void CopyScripts(JsonNode? from, JsonNode to)
+    {
+        var (source, target) = (PodJson.FindContainer(from), PodJson.FindContainer(to)!);
+        var diskCheck = (from?["initContainers"] as JsonArray)?.FirstOrDefault(other => $"{other?["name"]}" == ValidatorPod.DiskCheck);
+        target["command"]![2] = (source?["command"] as JsonArray)?.ElementAtOrDefault(2)?.DeepClone();
+        target["readinessProbe"]!["exec"]!["command"] = source?["readinessProbe"]?["exec"]?["command"]?.DeepClone();
+        to["initContainers"]![0]!["command"] = diskCheck?["command"]?.DeepClone();
+    }
+
+    private static void ObeyRecord(JsonNode pod, ValidatorSpec validator, NodeSpec node)
+    {
+        const string Volume = "holder";
+        var container = PodJson.FindContainer(pod)!;
+        container["command"]![2] =
+            $"key={HolderScripts.KeyOf(node.Name, validator.VoteAccount!)}\n" + HolderScripts.Choose + ValidatorScripts.Start;
+        container["volumeMounts"]!.AsArray().Add((JsonNode)new JsonObject { ["name"] = Volume, ["mountPath"] = HolderScripts.TermFolder });
+        var map = new JsonObject { ["name"] = Term(validator.Name, validator.Namespace, 0).Id.Name, ["optional"] = true };
+        pod["volumes"]!.AsArray().Add((JsonNode)new JsonObject { ["name"] = Volume, ["configMap"] = map });
+    }
+}

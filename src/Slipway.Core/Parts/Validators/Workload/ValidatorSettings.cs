@@ -1,0 +1,131 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Yaml;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>Compares the pod templates of a validator in the words of the spec: image, arguments, variables, memory and Secret.</summary>
+internal static class ValidatorSettings
+{
+    public static IReadOnlyList<ConfigChange> Compare(JsonNode? live, JsonNode wanted)
+    {
+        var (before, after) = (Read(live), Read(wanted));
+        return
+        [
+            .. from path in after.Keys.Union(before.Keys)
+            let old = before.GetValueOrDefault(path)
+            let next = after.GetValueOrDefault(path)
+            where old != next
+            select Change(path, Show(path, old, before), Show(path, next, after)),
+            // The checksum decides whether the rest differs, because a live template also has the API server's defaults.
+            .. HashOfRest(live) == HashOfRest(wanted) ? [] : PodDifferences.Find(live, wanted),
+        ];
+
+        static string? HashOfRest(JsonNode? template) => ValidatorObjects.FindAnnotation(template, ValidatorObjects.RestChecksum);
+    }
+
+    public static ConfigChange Change(string path, string? before, string? after) =>
+        new()
+        {
+            Kind =
+                before is null ? ChangeKind.Added
+                : after is null ? ChangeKind.Removed
+                : ChangeKind.Changed,
+            Document = "validator",
+            Path = Excerpt.Clean(path, 200),
+            Before = before,
+            After = after,
+        };
+
+    /// <summary>Whether it has a value that a plan does not show.</summary>
+    public static bool MayHoldSecrets(ValidatorSpec validator) =>
+        validator.Patch is not null
+        || validator.Variables.Any(variable => MayBeSecret($"variables.{variable.Key}", variable.Value))
+        || validator
+            .NodeArguments.Values.Append(validator.Arguments)
+            .Any(arguments => arguments.HasScript || arguments.Texts.Any(text => MayBeSecret("arguments", text)));
+
+    /// <summary>The template without the settings that have a word in the spec.</summary>
+    public static JsonNode Rest(JsonNode template)
+    {
+        var rest = template.DeepClone();
+        var container = PodJson.FindContainer(rest["spec"]);
+        var image = container?["image"]?.ToString();
+        foreach (
+            var same in Items(rest["spec"]?["initContainers"])
+                .Where(other => $"{other["name"]}" == ValidatorPod.DiskCheck && $"{other["image"]}" == image)
+        )
+        {
+            same.Remove("image");
+        }
+
+        container?.Remove("image");
+        container?.Remove("args");
+        container?.Remove("envFrom");
+        (container?["env"] as JsonArray)?.RemoveAll(variable => (variable as JsonObject)?["value"] is not null);
+        if (container?["env"] is JsonArray { Count: 0 })
+        {
+            container.Remove("env");
+        }
+
+        Limits(container)?.Remove("memory");
+        return rest;
+    }
+
+    /// <param name="template">Or a whole pod.</param>
+    public static string? FindImage(JsonNode? template) => PodJson.FindContainer(template?["spec"])?["image"]?.ToString();
+
+    public static string? FindMemory(JsonNode? template) => Limits(PodJson.FindContainer(template?["spec"]))?["memory"]?.ToString();
+
+    private static JsonObject? Limits(JsonObject? container) => (container?["resources"] as JsonObject)?["limits"] as JsonObject;
+
+    private static Dictionary<string, string?> Read(JsonNode? template)
+    {
+        var container = PodJson.FindContainer(template?["spec"]);
+        var settings = new Dictionary<string, string?> { ["image"] = FindImage(template) };
+        foreach (var same in PodJson.ReadOptions(template?["spec"]).GroupBy(option => option.Name))
+        {
+            settings[$"arguments.{same.Key}"] = same.SelectMany(option => option.Values).ToList() is [_, ..] values
+                ? string.Join(' ', values)
+                : "given";
+        }
+
+        foreach (var variable in Items(container?["env"]).Where(variable => variable["valueFrom"] is null))
+        {
+            settings[$"variables.{variable["name"]}"] = $"{variable["value"]}";
+        }
+
+        settings["variablesFrom"] = SecretNames(container?["envFrom"], "secretRef", "name");
+        settings["secret"] = SecretNames(template?["spec"]?["volumes"], "secret", "secretName");
+        settings["memory"] = FindMemory(template) is { } memory ? ValidatorMemory.Canonical(memory) : null;
+        return settings;
+    }
+
+    private static IEnumerable<JsonObject> Items(JsonNode? list) => (list as JsonArray ?? []).OfType<JsonObject>();
+
+    private static string? SecretNames(JsonNode? list, string source, string key) =>
+        Items(list).Select(item => (item[source] as JsonObject)?[key]).OfType<JsonNode>().ToList() is [_, ..] names
+            ? string.Join(", ", names)
+            : null;
+
+    private static string? Show(string path, string? value, Dictionary<string, string?> settings) =>
+        value switch
+        {
+            null => null,
+            _ when MayBeSecret(path, value)
+                    || (path.StartsWith("arguments.", StringComparison.Ordinal) && RepeatsSecret(value, settings)) => Sensitive.Mask,
+            _ => Excerpt.Clean(value, 300),
+        };
+
+    /// <summary>An argument may be made of a variable. A very short value is no password, and would match by chance.</summary>
+    private static bool RepeatsSecret(string argument, Dictionary<string, string?> settings) =>
+        settings.Any(other =>
+            other.Value is { Length: > 5 } value && MayBeSecret(other.Key, value) && argument.Contains(value, StringComparison.Ordinal)
+        );
+
+    /// <summary>A variable may hold a password, and a URL a key.</summary>
+    private static bool MayBeSecret(string path, string value) =>
+        (path.StartsWith("variables.", StringComparison.Ordinal) && path != "variables.RUST_LOG")
+        || value.Contains("://", StringComparison.Ordinal);
+}
