@@ -56,20 +56,25 @@ internal sealed partial class PairGame
         ("a holder that is lost while a killed switch is closed", game => game.LoseHolderAfterKillAsync()),
     ];
 
-    public static IEnumerable<string> Nights => s_nights.Select(night => $"night: {night.Name}");
+    public static IEnumerable<string> Nights => s_nights.Concat(s_lastNights).Select(night => $"night: {night.Name}");
 
     private Watchers Daemons => field ??= new(_desk, _site, _story);
 
     private Action<Machine>[] Failures => [StartSlowly, FillDisk, Freeze, Stand, Mute, Stall, LosePower, Isolate];
 
-    /// <summary>The seed chooses the first night, so that a row of seeds plays them all. The dice choose the others.</summary>
+    /// <summary>The seed chooses the first night and the last, so that a row of seeds plays them all. The dice choose the others.</summary>
     public async Task<Story> PlayNightsAsync(int seed)
     {
         _spec = _spec with { Failover = "on" };
         await SetUpAsync();
-        for (var night = 0; night < NightsPerSeed && _story.Faults.Count == 0; night++)
+        for (var night = 0; night <= NightsPerSeed && _story.Faults.Count == 0; night++)
         {
-            var (name, play) = night == 0 ? s_nights[Math.Abs(seed % s_nights.Length)] : _random.Pick(s_nights);
+            var (name, play) = night switch
+            {
+                0 => s_nights[Math.Abs(seed % s_nights.Length)],
+                NightsPerSeed => s_lastNights[Math.Abs(seed % s_lastNights.Length)],
+                _ => _random.Pick(s_nights),
+            };
             _story.Step($"night: {name}");
             await WatchAsync(_spec, Fence.Works);
             await play(this);
@@ -114,8 +119,7 @@ internal sealed partial class PairGame
     private Task LoseKubeletAsync()
     {
         CutOff(Holder, Reach.TalosOnly);
-        Mute(Holder);
-        return NeedPersonAsync(NewsKind.NeedsPerson, Holder);
+        return FailOverAsync(Mute);
     }
 
     private Task LoseSightAsync()

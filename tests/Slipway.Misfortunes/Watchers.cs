@@ -66,7 +66,11 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
         }
     }
 
-    public void KillAll() => _processes.ToList().ForEach(Kill);
+    public void KillAll()
+    {
+        _processes.ToList().ForEach(Kill);
+        _setup = default;
+    }
 
     public async Task<string?> CutPowerAsync(NodeSpec node, CancellationToken cancellationToken)
     {

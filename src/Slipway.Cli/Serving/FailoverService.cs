@@ -15,7 +15,7 @@ internal sealed class FailoverService(WatchedCluster cluster, Func<VoteLoop> cre
     /// <summary>A failover has begun to change the cluster, so the daemon must not give its Lease back.</summary>
     public bool IsActing => _loops.Values.Any(one => one.Loop.IsActing);
 
-    public bool NeedsLeader(ClusterSpec spec) => cluster.HasKeys && spec.Validators.Any(IsWatched);
+    public bool NeedsLeader(ClusterSpec spec) => cluster.HasKeys && ListWatched(spec).Any();
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -31,7 +31,7 @@ internal sealed class FailoverService(WatchedCluster cluster, Func<VoteLoop> cre
     private async Task StartLoopsAsync(CancellationToken cancellationToken)
     {
         await using var lease = cluster.BorrowLastGood();
-        foreach (var validator in lease?.Session.Spec.Validators.Where(IsWatched) ?? [])
+        foreach (var validator in lease is null ? [] : ListWatched(lease.Session.Spec))
         {
             if (!_loops.TryGetValue(validator.Name, out var known) || known.Running.IsCompleted)
             {
@@ -43,10 +43,12 @@ internal sealed class FailoverService(WatchedCluster cluster, Func<VoteLoop> cre
 
     /// <summary>The slots that a loop has counted say nothing about another account or another chain.</summary>
     private ValidatorSpec? FindAgain(ClusterSpec spec, ValidatorSpec first) =>
-        spec.Validators.FirstOrDefault(now =>
-            IsWatched(now) && (now.Name, now.VoteAccount, now.Cluster) == (first.Name, first.VoteAccount, first.Cluster)
-        );
+        ListWatched(spec).FirstOrDefault(now => (now.Name, now.VoteAccount, now.Cluster) == (first.Name, first.VoteAccount, first.Cluster));
 
-    private bool IsWatched(ValidatorSpec validator) =>
-        validator.VoteAccount is not null && (hasWebhook || validator.Failover != FailoverMode.Off);
+    /// <summary>A daemon that repairs also puts back a term that is lost.</summary>
+    private IEnumerable<ValidatorSpec> ListWatched(ClusterSpec spec) =>
+        spec.Validators.Where(validator =>
+            validator.VoteAccount is not null
+            && (hasWebhook || validator.Failover != FailoverMode.Off || spec.Daemon.Policy != DaemonPolicy.Observe)
+        );
 }

@@ -11,16 +11,19 @@ using Slipway.Core.Ports;
 using Slipway.Core.Spec;
 using Slipway.Core.Upgrades.Effects;
 using Slipway.Core.Validators;
+using Slipway.Rehearsal.Kubernetes.Containers;
 using Slipway.Rehearsal.Kubernetes.Patching;
 
 namespace Slipway.Misfortunes.Simulation;
 
 /// <summary>The Kubernetes API and helm. Both answer only while etcd has a quorum.</summary>
 /// <param name="killed">A process that was killed sends nothing.</param>
-internal sealed class KubernetesPort(Site site, Referee referee, CancellationToken killed) : IClusterConnector, ICluster, IHelm
+internal sealed class KubernetesPort(Site site, Referee referee, CancellationToken killed) : IClusterConnector, ICluster, IUrgentPods, IHelm
 {
     /// <summary>The exit code of the program <c>timeout</c>.</summary>
     private const int TimedOut = 124;
+
+    private const int Killed = 137;
 
     private const string AuditedHost = """
         [{"status":{"identity":{"id":1},"state":"ready","policy":{
@@ -164,10 +167,9 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
         AskAsync(
             () =>
             {
-                if (id.Kind == "Pod" && site.Pair is { } pair)
+                if (id.Kind == "Pod" && site.Pair is not null)
                 {
-                    referee.JudgeDisplacement("deletes the pod of", id.Name.Split('-')[0]);
-                    return pair.Delete(id.Name);
+                    return DeletePod(id, null);
                 }
 
                 var before = Data;
@@ -273,14 +275,45 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
             throw new SlipwayException(FailureReason.TimedOut, "Kubernetes: no answer in time");
         }
 
-        var result = await AskAsync(() => Run(pod.Node, container, command, input), cancellationToken, deadline);
+        var result = await AskAsync(RunAll, cancellationToken, deadline);
         if (result.ExitCode == TimedOut)
         {
             await Task.Delay(TimeSpan.FromSeconds(double.Parse(command[1], CultureInfo.InvariantCulture)), site.Clock, cancellationToken);
         }
 
         return result;
+
+        CommandResult RunAll()
+        {
+            site.Pair?.Settle();
+            return CompoundCommands.Run(command, one => Run(pod.Node, container, one, input));
+        }
     }
+
+    /// <summary>The command belongs to the container that runs now, and its deadline counts from here.</summary>
+    public async Task<IStartedCommand> StartAsync(
+        ClusterPod pod,
+        string container,
+        IReadOnlyList<string> command,
+        TimeSpan deadline,
+        CancellationToken cancellationToken
+    )
+    {
+        var (end, started) = (site.Clock.Elapsed + deadline, site.Behind(pod.Node)?.ValidatorStarted);
+        await ExecAsync(pod, container, ["true"], default, deadline / 3, cancellationToken);
+        return new StartedCommand(
+            async (input, token) =>
+                (end - site.Clock.Elapsed) switch
+                {
+                    { Ticks: <= 0 } => throw new SlipwayException(FailureReason.TimedOut, "Kubernetes: no answer in time"),
+                    _ when site.Behind(pod.Node) is { } machine && machine.ValidatorStarted != started => new(Killed, "", ""),
+                    var left => await ExecAsync(pod, container, command, input, left, token),
+                }
+        );
+    }
+
+    public Task EndAsync(ManifestId pod, CancellationToken cancellationToken) =>
+        AskAsync(() => DeletePod(pod, TimeSpan.FromSeconds(1)), cancellationToken);
 
     public Task<string> GetFromPodAsync(ClusterPod pod, int port, string path, CancellationToken cancellationToken) =>
         Task.FromException<string>(new SlipwayException(FailureReason.NotFound, "no such port"));
@@ -323,8 +356,7 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
 
     private CommandResult Run(string node, string container, IReadOnlyList<string> command, ReadOnlyMemory<byte> input)
     {
-        site.Pair?.Settle();
-        var machine = site.Behind(node) ?? throw new SlipwayException(FailureReason.Kubernetes, "the kubelet is away");
+        var machine = site.Behind(node) ?? throw new SlipwayException(FailureReason.Kubernetes, "error dialing backend: no route to host");
         if (command is [_, _, _, _, _, HolderScripts.Name, "release" or "kill", ..])
         {
             referee.JudgeDisplacement($"sends '{command[6]}' to", node);
@@ -349,6 +381,12 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
             _ when command.SequenceEqual(AgentQuestions.Host) => new(0, AuditedHost, ""),
             _ => new(1, "", "Connection refused"),
         };
+    }
+
+    private bool DeletePod(ManifestId pod, TimeSpan? grace)
+    {
+        referee.JudgeDisplacement("deletes the pod of", pod.Name.Split('-')[0]);
+        return site.Pair!.Delete(pod.Name, grace);
     }
 
     private ClientView? FindView(Machine machine)
@@ -378,7 +416,12 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
             : null;
     }
 
-    private bool IsReady(string node) => !Data.Releases.IsEmpty && site.Behind(node) is not null;
+    private bool IsReady(string node) =>
+        !Data.Releases.IsEmpty
+        && (
+            site.Behind(node) is not null
+            || site.Machines.Exists(one => one.Saved?.Hostname == node && site.Clock.Elapsed < one.LooksReadyUntil)
+        );
 
     private IEnumerable<Manifest> OfKind(string kind) => Data.Objects.Where(manifest => manifest.Id.Kind == kind);
 
@@ -409,4 +452,12 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
             cancellationToken,
             timeout
         );
+
+    private sealed class StartedCommand(Func<ReadOnlyMemory<byte>, CancellationToken, Task<CommandResult>> finish) : IStartedCommand
+    {
+        public Task<CommandResult> FinishAsync(ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
+            finish(input, cancellationToken);
+
+        public void Dispose() { }
+    }
 }

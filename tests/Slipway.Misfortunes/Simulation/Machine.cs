@@ -60,6 +60,9 @@ internal sealed class Machine(Site site, int number, string address, string imag
 
     public Reach Reach { get; set; }
 
+    /// <summary>Until this time Kubernetes has not noticed that its kubelet is silent.</summary>
+    public TimeSpan LooksReadyUntil { get; set; }
+
     public int Boots { get; private set; }
 
     public string Fingerprint => Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes($"{Number} {Boots}")));

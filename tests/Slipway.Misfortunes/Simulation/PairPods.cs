@@ -19,6 +19,10 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
     /// <summary>A block takes so many slots to reach the other node.</summary>
     private const int BlockDelay = 2;
 
+    private static readonly TimeSpan s_kubeletSync = TimeSpan.FromSeconds(60);
+
+    private static readonly TimeSpan s_backoff = TimeSpan.FromSeconds(40);
+
     private readonly List<PairClient> _clients = [];
 
     /// <summary>The slot up to which each machine's disk has every block.</summary>
@@ -27,18 +31,30 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
     /// <summary>When the kubelet kills each deleted pod, by its uid.</summary>
     private readonly Dictionary<string, TimeSpan> _deadlines = [];
 
+    /// <summary>The ConfigMap that each pod sees, by its uid. A restart of a container does not refresh it.</summary>
+    private readonly Dictionary<string, (JsonObject? Map, TimeSpan Until)> _mounts = [];
+
+    /// <summary>When the kubelet starts a pod's container again, by its uid.</summary>
+    private readonly Dictionary<string, TimeSpan> _backoffs = [];
+
     private long _lastBlock;
 
     private int _starts;
 
     public SimulatedIdentities Identities =>
-        field ??= new(story.Fault) { SlotsBehind = node => Slot - _clients.Single(client => client.Node == node).Replayed };
+        field ??= new(ReportHarm) { SlotsBehind = node => Slot - _clients.Single(client => client.Node == node).Replayed };
 
     /// <summary>On these machines the client ends at each start.</summary>
     public HashSet<Machine> FullDisks { get; } = [];
 
     /// <summary>Happens once, right after a holder has let go.</summary>
     public Action? InTheGap { get; set; }
+
+    /// <summary>The game has made this machine a second holder. Until Slipway has had its turn, the harm is not Slipway's.</summary>
+    public Machine? Usurper { get; set; }
+
+    /// <summary>A client that starts on this machine has a long download ahead.</summary>
+    public Machine? SlowStarter { get; set; }
 
     public bool IsAdmitted { get; set; } = true;
 
@@ -47,7 +63,8 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
     public IEnumerable<Machine> Holders => _clients.Where(IsHolder).Select(client => client.Machine);
 
     /// <summary>The holder, if it votes and keeps up.</summary>
-    public PairClient? Voter => _clients.Find(client => IsHolder(client) && client.CastsVotes && client.KeepsUp);
+    public PairClient? Voter =>
+        _clients.Find(client => IsHolder(client) && client.CastsVotes && client.KeepsUp && client.Machine != Usurper);
 
     public PairClient? On(Machine machine) => _clients.Find(client => client.Machine == machine);
 
@@ -56,10 +73,13 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
     /// <summary>Call it after each change. Without an API server containers run on, and none starts.</summary>
     public void Settle()
     {
+        EndDuplicate();
         _clients.RemoveAll(client => client.Machine.ValidatorStarted is null);
         _clients.ForEach(Replay);
         if (site.Serving is { } etcd)
         {
+            // A kubelet that boots mounts each volume anew.
+            etcd.Data.Objects.FindAll(IsOnStoppedMachine).ForEach(pod => _mounts.Remove(UidOf(pod)));
             etcd.Data = Reconcile(etcd.Data);
             site.Machines.FindAll(machine => machine is { Runs: true, Reach: Reach.All }).ForEach(machine => RunKubelet(machine, etcd));
         }
@@ -73,7 +93,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
     }
 
     /// <summary>Deletes a pod for Slipway. It stays until its kubelet has ended it.</summary>
-    public bool Delete(string name)
+    public bool Delete(string name, TimeSpan? shortGrace = null)
     {
         Settle();
         if (Find("Pod", name) is not { } pod)
@@ -86,7 +106,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
             referee.JudgeStop(client, FindObstacle(set.Content["spec"]!["template"]!));
         }
 
-        var grace = TimeSpan.FromSeconds((int)pod.Content["spec"]!["terminationGracePeriodSeconds"]!);
+        var grace = shortGrace ?? TimeSpan.FromSeconds((int)pod.Content["spec"]!["terminationGracePeriodSeconds"]!);
         if (_deadlines.TryAdd(UidOf(pod), site.Clock.Elapsed + grace))
         {
             site.Clock.After(grace, Settle);
@@ -99,7 +119,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
 
     /// <returns>Null while its RPC does not answer.</returns>
     public ClientView? FindView(Machine machine) =>
-        On(machine) is { Answers: true } client
+        On(machine) is { Answers: true } client && !Identities.IsWaiting(client.Node)
             ? new(IsHolder(client) ? Staked : $"Unstaked{machine.Number}".PadRight(40, 'x'), client.Replayed, client.Received)
             {
                 LastVoteOfPair = Identities.FindLastVote(VoteAccount) ?? 0,
@@ -177,11 +197,42 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
 
     private bool IsHolder(PairClient client) => Identities.IsHolder(client.Node);
 
+    private void ReportHarm(string harm) => (Usurper is null ? story.Fault : (Action<string>)story.Detail)(harm);
+
+    /// <summary>Of two clients with one identity the older ends when it hears the newer one in gossip.</summary>
+    private void EndDuplicate()
+    {
+        if (_clients.FindAll(IsHolder) is [var older, { IsStarting: false }])
+        {
+            story.Detail($"duplicate running instances: {older.Machine}");
+            (older.Machine.ValidatorStarted, _backoffs[older.Uid]) = (null, site.Clock.Elapsed + s_backoff);
+            site.Clock.After(s_backoff, Settle);
+        }
+    }
+
+    private bool IsOnStoppedMachine(Manifest one) =>
+        one.Id.Kind == "Pod" && site.Machines.Exists(machine => !machine.Runs && one.Id.Name == $"{machine.Saved?.Hostname}-0");
+
+    private JsonObject? ReadMount(Manifest pod)
+    {
+        if (site.Clock.Elapsed >= _mounts.GetValueOrDefault(UidOf(pod)).Until)
+        {
+            _mounts[UidOf(pod)] = (Find("ConfigMap", "main-holder")?.Content, site.Clock.Elapsed + s_kubeletSync);
+        }
+
+        return _mounts[UidOf(pod)].Map;
+    }
+
     private bool LacksBlock(PairClient client) => _blockstores.GetValueOrDefault(client.Machine) < _lastBlock;
 
     /// <summary>A client discards the shreds of its own identity's leader slots, so it never gets such a block from another node.</summary>
     private void Replay(PairClient client)
     {
+        if (Identities.IsWaiting(client.Node))
+        {
+            return;
+        }
+
         var before = client.Replayed;
         client.Replay(IsHolder(client) && LacksBlock(client) ? _lastBlock : null);
         if (client == Voter && Chain.LastLed(Slot) > before)
@@ -243,25 +294,30 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
             return;
         }
 
-        if (On(machine) is null && !FullDisks.Contains(machine) && FindObstacle(pod.Content) is null)
+        var (mount, isInBackoff) = (ReadMount(pod), site.Clock.Elapsed < _backoffs.GetValueOrDefault(UidOf(pod)));
+        // A container that has waited for its term starts its client only now.
+        _clients.RemoveAll(client => client.Machine == machine && mount is not null && Identities.IsWaiting(client.Node));
+        if (On(machine) is null && !FullDisks.Contains(machine) && !isInBackoff && FindObstacle(pod.Content) is null)
         {
-            Start(machine, pod);
+            Start(machine, pod, mount);
         }
 
         // The text stands for the whole status, which is built only when it changes.
         var state = $"{On(machine)?.Started} {On(machine)?.KeepsUp} {FullDisks.Contains(machine)}";
         if (state != (string?)pod.Content["metadata"]!["resourceVersion"])
         {
-            Update(etcd, pod, copy => (copy["metadata"]!["resourceVersion"], copy["status"]) = (state, JsonNode.Parse(Status(machine))));
+            Update(etcd, pod, copy =>
+                (copy["metadata"]!["resourceVersion"], copy["status"]) = (state, JsonNode.Parse(Status(machine, isInBackoff)))
+            );
         }
     }
 
-    private void Start(Machine machine, Manifest pod)
+    private void Start(Machine machine, Manifest pod, JsonObject? mount)
     {
-        var container = VotingContainer.From(pod.Content, machine.Active!.Hostname, $"{++_starts}", name =>
-            Find("ConfigMap", name)?.Content
+        var container = VotingContainer.From(pod.Content, machine.Active!.Hostname, $"{++_starts}", _ => mount);
+        _clients.Add(
+            new(machine, site.Clock, container!, UidOf(pod)) { Trouble = machine == SlowStarter ? Trouble.LongStart : Trouble.None }
         );
-        _clients.Add(new(machine, site.Clock, container!, UidOf(pod)));
         machine.ValidatorStarted = site.Clock.Elapsed;
         foreach (var seconds in PairClient.Stages)
         {
@@ -269,7 +325,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
         }
     }
 
-    private string Status(Machine machine) =>
+    private string Status(Machine machine, bool isInBackoff) =>
         On(machine) switch
         {
             { } client =>
@@ -284,6 +340,9 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
                 {"phase": "Running",
                  "containerStatuses": [{"name": "validator", "restartCount": 5, "state": {"waiting": {"reason": "CrashLoopBackOff"}},
                    "lastState": {"terminated": {"exitCode": 1, "message": "Validator command failed: No space left on device"}}}]}
+                """,
+            null when isInBackoff => """
+                {"phase": "Running", "containerStatuses": [{"name": "validator", "state": {"waiting": {"reason": "CrashLoopBackOff"}}}]}
                 """,
             null => """{"phase": "Pending"}""",
         };

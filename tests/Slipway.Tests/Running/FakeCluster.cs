@@ -275,9 +275,15 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
         : command.SequenceEqual(AgentQuestions.Policies) ? Task.FromResult(new CommandResult(0, ListPolicies(), ""))
         : command.SequenceEqual(AgentQuestions.Host) ? Task.FromResult(new CommandResult(0, EndpointText.Host(Enforcement, 2, 2), ""))
         : command.SequenceEqual(EnforcementSwitch.EndAll) ? Task.FromResult(new CommandResult(0, "", ""))
-        : OnExec?.Invoke(pod.Node, command) is { } answer ? Task.FromResult(new CommandResult(answer.ExitCode, answer.Output, answer.Error))
-        : command is ["cat", "/proc/net/udp", ..] ? Task.FromResult(new CommandResult(0, "no sockets", ""))
-        : Task.FromResult(new CommandResult(127, "", $"agents of this world do not know '{string.Join(' ', command)}'"));
+        : Task.FromResult(CompoundCommands.Run(command, one => RunOne(pod.Node, one)));
+
+    private CommandResult RunOne(string node, IReadOnlyList<string> command) =>
+        OnExec?.Invoke(node, command) switch
+        {
+            { } answer => new(answer.ExitCode, answer.Output, answer.Error),
+            _ when command is ["cat", "/proc/net/udp", ..] => new(0, "no sockets", ""),
+            _ => new(127, "", $"agents of this world do not know '{string.Join(' ', command)}'"),
+        };
 
     public Task<JsonObject?> GetAsync(ManifestId id, CancellationToken cancellationToken)
     {

@@ -89,7 +89,7 @@ public abstract class FourWorkers : IAsyncLifetime
         ).Run;
 
         // Each is seen once in its first boot.
-        Array.ForEach(names, name => World.OnExec(name, Core.Validators.Effects.ValidatorRpc.Command(8899, "getHealth", "[]")));
+        Array.ForEach(names, name => World.OnExec(name, RpcQuestion.Command(8899, 10, new RpcQuestion("getHealth", "[]"))));
 
         bool Runs(string node) =>
             Work.PodsOn(node).Any(pod => pod.Name == $"{node}-0")

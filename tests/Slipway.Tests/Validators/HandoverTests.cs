@@ -80,6 +80,42 @@ public sealed class HandoverTests
     }
 
     [Theory]
+    [InlineData("staked holder 7", "own released 7", 7, null, "w1", 7)]
+    [InlineData("staked holder 5", "own spare 7", 5, null, "w1", 5)]
+    [InlineData("staked holder 7", "own released 7", 0, "LostTerm", "w1", 7)]
+    [InlineData("staked holder 7", "unread", 5, "LostTerm", "w1", 7)]
+    [InlineData("- holder 7", "disk released 7", 0, "LostTerm", "w1", 7)]
+    [InlineData("- holder 5", "own released 7", 0, "LostTerm", null, 7)]
+    [InlineData("- holder 5", "unread", 0, "UnknownTerm", null, 5)]
+    [InlineData("staked holder 5", "own spare 7", 7, "RevokedVoter", null, 7)]
+    [InlineData("staked holder 5", "staked holder 7", 7, "TwoHolders", "w2", 7)]
+    [InlineData("staked holder 5", "disk holder 7", 0, "TwoHolders", "w2", 7)]
+    [InlineData("disk holder 5", "staked holder 7", 5, "TwoHolders", "w2", 7)]
+    [InlineData("disk holder 5", "staked holder 7", 7, null, "w2", 7)]
+    public void The_newest_term_on_any_disk_tells_the_holder(
+        string first,
+        string second,
+        long term,
+        string? fault,
+        string? holder,
+        long newest
+    )
+    {
+        var pair = Pair(first, second) with { Term = term, Identity = "staked" };
+
+        Assert.Equal((fault, holder, newest), (RecordFault.Find(pair)?.Kind.ToString(), pair.Recorded?.Node, pair.NewestTerm));
+    }
+
+    [Theory]
+    [InlineData("- holder 5", "unread", "w1")]
+    [InlineData("staked holder 5", "unread", "w2")]
+    [InlineData("level released 5", "own spare 5", "w1")]
+    [InlineData("- released 5 emptied", "level released 5", "w2")]
+    [InlineData("staked holder 7", "disk holder 5", "w1")]
+    public void A_rescue_chooses_the_node_that_can_vote_first(string first, string second, string target) =>
+        Assert.Equal(target, Handover.ChooseTarget(Pair(first, second) with { Term = 5, Identity = "staked" }, ["w1", "w2"]));
+
+    [Theory]
     [InlineData("old holder 5", "old", null, "old")]
     [InlineData("old holder 5", "new", null, "old")]
     [InlineData("- holder 5", "old", "old", "old")]
@@ -111,7 +147,15 @@ public sealed class HandoverTests
     /// <summary>A member is its identity, '-' while it does not answer, and its record.</summary>
     private static PairObservation Pair(string first, string second, string? secret = null)
     {
-        return new("main", "validators", "account", [Member(0, first), Member(1, second)]);
+        return new("main", "validators", "account", [Resolve(Member(0, first)), Resolve(Member(1, second))]);
+
+        static PairMember Resolve(PairMember member) =>
+            member.Identity switch
+            {
+                "disk" => member with { Identity = null, Problem = "crashed", Record = null, DiskRecord = member.Record },
+                "unread" => member with { Identity = null, Problem = "dead", IsNodeLost = true },
+                _ => member with { IsLevel = member.Identity == "level" },
+            };
 
         PairMember Member(int index, string text) =>
             new($"w{index + 1}", PairBench.Sets[index], new SetView(PairBench.Sets[index]).Template.Json.AsObject())

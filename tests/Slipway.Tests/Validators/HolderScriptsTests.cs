@@ -53,7 +53,8 @@ public sealed partial class HolderScriptsTests : IDisposable
     public static TheoryData<string, string, string, string, string> Cases { get; } =
         new()
         {
-            { "show", "own", "None", "0 old own", "old\nown\nstaked\nown" },
+            { "show", "own", "None", "0 old own", "old\nstaked\nown" },
+            { "show", "own", "Locked", "75 old own", "could not lock ." },
             { "record", "staked", "None", "0 new staked", "" },
             { "record", "own", "None", "75 old own", "it does not run as staked" },
             { "record", "staked", "Locked", "75 old staked", "could not lock ." },
@@ -147,19 +148,30 @@ public sealed partial class HolderScriptsTests : IDisposable
     }
 
     [Fact]
-    public async Task Kill_ends_the_client_of_its_own_ledger_and_no_other()
+    public async Task Kill_proves_nothing_where_no_client_has_started() =>
+        Assert.Equal(
+            ("", null),
+            ((await RunAsync("None", ["kill", _folder.FullName, "w1-account", "new"])).Output, Read("slipway-holder-w1-account"))
+        );
+
+    [Theory]
+    [InlineData("None", HolderScripts.Revoked, "new")]
+    [InlineData("DiskFull", "", null)]
+    [InlineData("Locked", "", null)]
+    public async Task Kill_ends_the_client_of_its_own_ledger_and_no_other(string fault, string proof, string? record)
     {
         using var own = Start("trap '' TERM; echo; read -r", [$"--ledger={_folder.FullName}"]);
         using var other = Start("echo; read -r", [$"--ledger={_folder.FullName}2"]);
         await own.StandardOutput.ReadLineAsync(Cancel);
         await other.StandardOutput.ReadLineAsync(Cancel);
 
-        await RunAsync("None", ["kill", _folder.FullName, "w1-account", "0"]);
+        var result = await RunAsync(fault, ["kill", _folder.FullName, "w1-account", "new"]);
 
         own.StandardInput.Close();
         other.StandardInput.Close();
         await Task.WhenAll(own.WaitForExitAsync(Cancel), other.WaitForExitAsync(Cancel));
         Assert.Equal((137, 1), (own.ExitCode, other.ExitCode));
+        Assert.Equal((proof, record), (result.Output, Read("slipway-holder-w1-account")));
     }
 
     [GeneratedRegex("(?:fail|postpone) \"([^\"$]+)")]
@@ -188,7 +200,12 @@ public sealed partial class HolderScriptsTests : IDisposable
         await File.WriteAllTextAsync(At("input"), Input(fault), Cancel);
 
         // A busy machine must not look like a client that hangs.
-        var script = HolderScripts.Step.Replace("-t \"$patience\" ", "", StringComparison.Ordinal);
+        var script = words[0] switch
+        {
+            "show" => HolderScripts.Show,
+            "kill" => HolderScripts.Kill,
+            _ => HolderScripts.Step.Replace("-t 5 ", "", StringComparison.Ordinal),
+        };
         using var shell = Start($"exec <input; fault={fault}\n{Programs}{script}", words);
         var (output, error) = (await shell.StandardOutput.ReadToEndAsync(Cancel), await shell.StandardError.ReadToEndAsync(Cancel));
         await shell.WaitForExitAsync(Cancel);

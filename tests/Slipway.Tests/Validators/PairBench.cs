@@ -61,6 +61,8 @@ internal sealed class PairBench : IDisposable
         Clients.SlotsBehind = node => Slot - Replayed(node);
     }
 
+    internal interface IUrgentCluster : ICluster, IUrgentPods;
+
     public static ValidatorSpec Validator => s_spec.Validators[0];
 
     public static IReadOnlyList<Manifest> Sets { get; } =
@@ -84,8 +86,18 @@ internal sealed class PairBench : IDisposable
 
     public string? DeadNode { get; init; }
 
-    /// <summary>Until this slot, a pod that starts reads no term. It cannot be asked for some seconds, and does not vote yet.</summary>
+    /// <summary>
+    /// Until this slot, a pod that starts reads the first term. It cannot be asked for some seconds, and does not vote yet.
+    /// </summary>
     public long TermLagsUntil { get; init; }
+
+    /// <summary>The kubelet of w1 renews no Lease and ends no pod, and its Node is still Ready.</summary>
+    public bool KubeletHangs { get; init; }
+
+    public List<string> Deleted { get; } = [];
+
+    /// <summary>The number of commands that were run in pods.</summary>
+    public int Commands { get; private set; }
 
     public bool VotesElsewhere { get; set; }
 
@@ -119,8 +131,14 @@ internal sealed class PairBench : IDisposable
     /// <summary>Fails the test when the switch does harm, also by a call that is carried out after its end.</summary>
     public async Task<SlipwayException?> SwitchAsync(string target = "w2", bool hurries = false, bool isStuck = false)
     {
-        var cluster = Stub.Create<ICluster>(
-            (method, args) => method.Name == nameof(ICluster.ExecAsync) ? ExecAsync(args) : Locked(() => Call(method.Name, args))
+        var cluster = Stub.Create<IUrgentCluster>(
+            (method, args) =>
+                method.Name switch
+                {
+                    nameof(ICluster.ExecAsync) => ExecAsync(args),
+                    nameof(IUrgentPods.StartAsync) => Locked(() => Task.FromResult(Start(args))),
+                    _ => Locked(() => Call(method.Name, args)),
+                }
         );
         var log = new RunLog(new RecordingReporter { OnEvent = told => RunAfter((told as NodeProgress)?.State ?? "") }, _time);
         var clock = new RunClock(
@@ -134,10 +152,20 @@ internal sealed class PairBench : IDisposable
             }
         );
         var agents = new AgentPods(cluster, Stub.Create<IFacts>(() => new ClusterObservation()));
-        var pairs = new PairAccess(s_spec, cluster, new(s_spec, cluster, agents, _time));
+        var pairs = new PairAccess(s_spec, cluster, new(s_spec, cluster, agents, _time), new(s_spec with { Nodes = [] }, null!), _time);
         var waits = new SwitchWaits(pairs, cluster, log, clock);
-        var steps = new SwitchSteps(pairs, waits, cluster, new(Stub.Create<IJournal>((_, _) => default(EffectId)), log, _time), log, _time);
-        var identities = new IdentitySwitch(pairs, steps, waits, new(_ => Lease, () => "test", log, _time), new(cluster), log, clock);
+        var effects = new EffectRecorder(Stub.Create<IJournal>((_, _) => default(EffectId)), log, _time);
+        var steps = new SwitchSteps(new(s_spec.Policies, cluster), cluster, effects, log, _time);
+        var identities = new IdentitySwitch(
+            pairs,
+            steps,
+            waits,
+            new(steps, cluster, effects, log, _time),
+            new(_ => Lease, () => "test", log, _time),
+            new(cluster),
+            log,
+            clock
+        );
         var request = new SwitchRequest(Validator, target) { FencesSilent = true, IsTargetStuck = isStuck };
 
         var error = await Record.ExceptionAsync(() => identities.MoveAsync(request, TestContext.Current.CancellationToken));
@@ -148,6 +176,11 @@ internal sealed class PairBench : IDisposable
             ? (SlipwayException?)error
             : throw new InvalidOperationException("the switch crashed", error);
     }
+
+    private IStartedCommand Start(object?[] args) =>
+        Stub.Create<IStartedCommand>(
+            (method, finish) => method.Name == nameof(IDisposable.Dispose) ? null : ExecAsync([.. args[..3], finish[0], args[3]])
+        );
 
     private T Locked<T>(Func<T> call)
     {
@@ -172,7 +205,7 @@ internal sealed class PairBench : IDisposable
         var term = HolderRecord.TryTerm((string?)_maps.GetValueOrDefault("main-holder")?["data"]?[HolderScripts.TermKey]) ?? 0;
         Clients.Advance(
             Slot,
-            _pods.Select(pod => new VotingContainer(pod.Key, $"{pod.Value}", Account, ObeysRecord: true, Slot < TermLagsUntil ? 0 : term))
+            _pods.Select(pod => new VotingContainer(pod.Key, $"{pod.Value}", Account, ObeysRecord: true, Slot < TermLagsUntil ? 1 : term))
         );
         foreach (var loading in _pods.Where(pod => pod.Value > 0 && pod.Value < TermLagsUntil))
         {
@@ -183,6 +216,16 @@ internal sealed class PairBench : IDisposable
     private Task Call(string method, object?[] args) =>
         (method, args[0]) switch
         {
+            (nameof(ICluster.ObjectsAsync), "coordination.k8s.io/v1") => Task.FromResult<IReadOnlyList<Manifest>>([
+                PolicyJson.Object(
+                    "v1",
+                    "Lease",
+                    "kube-node-lease",
+                    "w1",
+                    "spec",
+                    new() { ["renewTime"] = $"{(KubeletHangs ? 0 : Slot / 40)}" }
+                ),
+            ]),
             (nameof(ICluster.ObjectsAsync), _) => Task.FromResult<IReadOnlyList<Manifest>>([.. Sets.Select(AsApplied).Take(_pods.Count)]),
             (nameof(ICluster.NodesAsync), _) => Task.FromResult<IReadOnlyList<KubernetesNode>>([
                 .. _pods.Keys.Select(node => new KubernetesNode(node, node != DeadNode, null, "v1.34.1", [])),
@@ -191,10 +234,17 @@ internal sealed class PairBench : IDisposable
                 id.Kind == "Pod" ? Pod(id.Name[..2]) : _maps.GetValueOrDefault(id.Name)
             ),
             (nameof(ICluster.ApplyAsync), Manifest map) => Task.FromResult(_maps[map.Id.Name] = map.Content),
-            (nameof(ICluster.DeleteAsync), ManifestId id) => Task.FromResult((_pods[id.Name[..2]] = Slot) > 0),
+            (nameof(IUrgentPods.EndAsync), ManifestId id) => EndAsync(id.Name[..2]),
             (nameof(ICluster.ExistsAsync), _) => Task.FromResult(true),
             _ => Task.FromResult<IReadOnlyList<ClusterPod>>([]),
         };
+
+    private Task EndAsync(string node)
+    {
+        Deleted.Add(node);
+        _pods[node] = KubeletHangs ? _pods[node] : Slot;
+        return Task.CompletedTask;
+    }
 
     private JsonObject Pod(string node)
     {
@@ -221,7 +271,12 @@ internal sealed class PairBench : IDisposable
             TakeDelay = TimeSpan.Zero;
         }
 
-        return Locked(() => Run(node, words, Encoding.UTF8.GetString(((ReadOnlyMemory<byte>)args[3]!).Span)));
+        var input = Encoding.UTF8.GetString(((ReadOnlyMemory<byte>)args[3]!).Span);
+        return Locked(() =>
+        {
+            Commands++;
+            return CompoundCommands.Run(words, one => Run(node, one, input));
+        });
     }
 
     private CommandResult Run(string node, IReadOnlyList<string> words, string input)

@@ -181,7 +181,7 @@ public sealed class RecordedRpcTests : IDisposable
         var validators = new SimulatedValidators(_world.Time, (fault, _) => fault == Misconfiguration.ValidatorLeads, _ => boots);
         var request = _recorded[name]!["request"]!;
         var parameters = epoch is null ? request["params"]!.ToJsonString() : $"[{epoch * 432_000}]";
-        var command = ValidatorRpc.Command(8899, (string)request["method"]!, parameters);
+        var command = RpcQuestion.Command(8899, 10, new RpcQuestion((string)request["method"]!, parameters));
         validators.Run("w1", command);
         boots = name == "health-behind" ? 1 : 0;
         validators.Run("w1", command);

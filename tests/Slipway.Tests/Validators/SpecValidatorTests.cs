@@ -63,7 +63,10 @@ public sealed class SpecValidatorTests
     [InlineData("w1", "holder 5 x", "5", true)]
     [InlineData("w1", "holder 5 x", "6", false)]
     [InlineData("w1", "released 5 x", "5", false)]
-    [InlineData("w1", "holder", "0", false)]
+    [InlineData("w1", "holder", "1", false)]
+    [InlineData("w1", "holder 5 x", "", false)]
+    [InlineData("w1", "holder 5 x", "0", false)]
+    [InlineData("w1", "holder 7 x", "junk", true)]
     [InlineData("w2", "holder 5 x", "5", false)]
     public async Task A_pod_starts_with_the_staked_key_only_by_a_record_of_its_own_that_is_not_revoked(
         string writer,
@@ -81,6 +84,8 @@ public sealed class SpecValidatorTests
         await File.WriteAllTextAsync(Path.Combine(folder.Path, "term"), term, TestContext.Current.CancellationToken);
         var script = $"{PodJson.FindContainer(Template(Spec)["spec"])!["command"]![2]}"
             .Replace(ValidatorScripts.Start, """echo "$3" """, StringComparison.Ordinal)
+            // The term arrives while the pod waits for one.
+            .Replace("sleep 1", "echo 7 >term", StringComparison.Ordinal)
             .Replace("/holder/", "", StringComparison.Ordinal)
             .Replace("solana-keygen", """echo key >"$unstaked.new" && true""", StringComparison.Ordinal);
         var start = new ProcessStartInfo("sh", ["-c", script, "start", ".", "", HolderScripts.Identity])

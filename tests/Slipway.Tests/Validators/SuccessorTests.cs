@@ -104,25 +104,6 @@ public sealed class SuccessorTests
             IdentityFile.ReadPublicKey(Convert.ToBase64String(Encoding.UTF8.GetBytes($"[{string.Join(", ", bytes)}]\n")));
     }
 
-    /// <summary>A record is null where the disk cannot be read.</summary>
-    [Theory]
-    [InlineData("holder 5", "holder 7", 0, 7)]
-    [InlineData("holder 5", "released 7", 5, 7)]
-    [InlineData(null, "holder 7", 0, 7)]
-    [InlineData("holder 5", "holder 7", 7, null)]
-    [InlineData("holder 7", "holder 5", 0, null)]
-    [InlineData("holder 5", "spare 7", 5, null)]
-    public void A_former_holder_is_revoked_before_its_pod_starts(string? own, string other, long term, int? expected)
-    {
-        var records = new Dictionary<string, HolderRecord?> { ["w2"] = HolderRecord.Parse(other) };
-        if (own is not null)
-        {
-            records["w1"] = HolderRecord.Parse(own);
-        }
-
-        Assert.Equal(expected, SecondHolders.FindRevokingTerm("w1", records, term));
-    }
-
     [Theory]
     [InlineData(Account, "main-keys", false)]
     [InlineData(null, "main-keys", true)]

@@ -66,9 +66,35 @@ public sealed class SwitchLoopTests
     public async Task A_fenced_holder_that_starts_with_the_old_term_is_fenced_off_again()
     {
         using var bench = new PairBench { TermLagsUntil = 1050 };
-        bench.Clients.Inflict("w1", ClientFaults.Frozen);
+        bench.Clients.Inflict("w1", ClientFaults.Frozen | ClientFaults.DiskFull);
 
         Assert.Equal((null, "w2"), ((await bench.SwitchAsync())?.Message, bench.Holders));
+    }
+
+    [Theory]
+    [InlineData("Frozen", 0, null, "w2", true)]
+    [InlineData("Frozen, DiskFull", 0, "its pod has not ended", "", true)]
+    [InlineData("Frozen", 99, "Kubernetes does not hear from w1", "w1", false)]
+    public async Task Beside_a_kubelet_that_hangs_only_a_kill_with_its_record_ends_a_holder(
+        string faults,
+        int hangingLooks,
+        string? failure,
+        string holder,
+        bool isDeleted
+    )
+    {
+        using var bench = new PairBench { KubeletHangs = true, HangingLooks = hangingLooks };
+        bench.Clients.Inflict("w1", Enum.Parse<ClientFaults>(faults));
+
+        Assert.Equal((failure, holder, isDeleted), ((await bench.SwitchAsync())?.Found, bench.Holders, bench.Deleted.Count > 0));
+    }
+
+    [Fact]
+    public async Task A_look_costs_one_command_in_each_pod()
+    {
+        using var bench = new PairBench();
+
+        Assert.Equal((null, 2), (await bench.SwitchAsync("w1"), bench.Commands));
     }
 
     [Fact]

@@ -101,7 +101,7 @@ public sealed class ValidatorAnswersTests
 
     private static async Task<(int ExitCode, string Output)> RunAsync(int port)
     {
-        var command = ValidatorRpc.Command(port, "getIdentity", "[]");
+        var command = RpcQuestion.Command(port, 10, new RpcQuestion("getIdentity", "[]"));
         using var process = Process.Start(
             new ProcessStartInfo(command[0], command.Skip(1)) { RedirectStandardOutput = true, RedirectStandardError = true }
         )!;

@@ -73,6 +73,6 @@ public sealed class VoteNewsTests
         _time.Advance(TimeSpan.FromMinutes(1));
         _tally.Add(pulses);
         var (_, asked) = await _time.AskAsync(() => Task.FromResult(sets));
-        _news.NoteLook("main", _tally, sets?.ConvertAll(set => new SetView(set)), _news.IsVoteOverdue(asked));
+        _news.NoteLook("main", _tally, sets?.ConvertAll(set => new SetView(set)), asked);
     }
 }

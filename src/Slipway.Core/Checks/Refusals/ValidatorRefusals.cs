@@ -79,7 +79,7 @@ internal static class ValidatorRefusals
                 yield return $"{validator.Name} has no identity: {missing.Found}; {missing.Hint}";
             }
             else if (
-                pair is { Term: > 0, Voter: null, Recorded: null }
+                pair is { HasHadHolder: true, Voter: null, Recorded: null }
                 && pair.Members.FirstOrDefault(member => member is { Problem: not null, IsStopped: false }) is { } unseen
             )
             {
@@ -165,7 +165,7 @@ internal static class ValidatorRefusals
         var (ledger, next) = (live.Template.Ledger, set.Wanted.Template.Ledger);
 
         // The record of a stopped holder cannot be read, so only the term tells of it.
-        var mayHaveHolder = (set.Pair.Voter ?? set.Pair.Recorded) is not null || (set.Live.IsStopped && set.Pair.Term > 0);
+        var mayHaveHolder = (set.Pair.Voter ?? set.Pair.Recorded) is not null || (set.Live.IsStopped && set.Pair.HasHadHolder);
         if (validator.VoteAccount is not null && ledger != next && mayHaveHolder)
         {
             return Refuse(

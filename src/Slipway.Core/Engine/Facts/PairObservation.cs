@@ -9,7 +9,9 @@ namespace Slipway.Core.Observing;
 /// <param name="Members">Also those on nodes that the spec does not name any more.</param>
 internal sealed record PairObservation(string Name, string Namespace, string? VoteAccount, IReadOnlyList<PairMember> Members)
 {
-    /// <summary>From the validator's ConfigMap: records of earlier terms are revoked. 0 while nobody has been holder.</summary>
+    /// <summary>
+    /// From the validator's ConfigMap: records of earlier terms are revoked. 0 when it has none: see <see cref="HasHadHolder"/>.
+    /// </summary>
     public long Term { get; init; }
 
     /// <summary>The identity that is to have a holder, as <see cref="FindIdentity"/> tells it; null when no member told it.</summary>
@@ -29,12 +31,38 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     /// <summary>The Service that has the name of its RPC's, or null. It is read only for a plan: a switch does not need it.</summary>
     public JsonObject? Service { get; init; }
 
-    /// <summary>The member that runs with the staked identity now, whatever its record says.</summary>
-    public PairMember? Voter => Members.Where(IsStaked).ToList() is [var only] ? only : null;
+    /// <summary>
+    /// The ConfigMap may be lost or restored, so the records count too. A spare's does not: it is written before a switch.
+    /// </summary>
+    public long NewestTerm => Math.Max(Term, HolderRecord.FindNewestTerm(Members.Select(member => member.Record ?? member.DiskRecord)));
 
-    /// <summary>The member that would start with the staked identity.</summary>
+    public bool HasHadHolder => NewestTerm > 0;
+
+    /// <summary>There is no term, and the disk that could not be read may have a newer one than the others.</summary>
+    public bool IsTermUnknown => Term == 0 && Members.Any(member => member is { Problem: not null, DiskRecord: null });
+
+    /// <summary>The members that have started with the identity, or would. The newest term comes first.</summary>
+    public IReadOnlyList<PairMember> Claimants =>
+        [
+            .. Members
+                .Where(member =>
+                    member.Record?.State == HolderRecord.Holder
+                    || (member.DiskRecord?.State == HolderRecord.Holder && TermOf(member) >= Term)
+                )
+                .OrderByDescending(TermOf),
+        ];
+
+    /// <summary>Of two holders, the one with the older term. They end each other in turns, so mostly only the records show both.</summary>
+    public PairMember? Rival => Claimants is [_, .., var oldest] ? oldest : null;
+
+    /// <summary>
+    /// The member that runs with the staked identity now, whatever its record says, unless it is the <see cref="Rival"/>.
+    /// </summary>
+    public PairMember? Voter => Members.Where(member => IsStaked(member) && member != Rival).ToList() is [var only] ? only : null;
+
+    /// <summary>The member that would start with the staked identity, once the ConfigMap has its term.</summary>
     public PairMember? Recorded =>
-        Members.Where(member => member.Record is { State: HolderRecord.Holder } record && record.Term >= Term).MaxBy(TermOf);
+        Claimants is [var newest, ..] && TermOf(newest) >= NewestTerm && (!IsTermUnknown || IsStaked(newest)) ? newest : null;
 
     /// <summary>Every member answers, and none runs with the staked identity.</summary>
     public bool IsSeenVacant => Identity is not null && Members.All(member => member.Identity is not null && !IsStaked(member));
@@ -71,7 +99,7 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
 
     public PairMember? On(string node) => Members.FirstOrDefault(member => member.Node == node);
 
-    public static long TermOf(PairMember member) => member.Record?.Term ?? 0;
+    public static long TermOf(PairMember member) => (member.Record ?? member.DiskRecord)?.Term ?? 0;
 }
 
 /// <param name="PodObject">Null while there is none.</param>
@@ -86,6 +114,20 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
     /// <summary>The question to its container ran into its deadline.</summary>
     public bool HasTimedOut { get; init; }
 
+    /// <summary>Nothing shows that the question has reached its kubelet.</summary>
+    public bool IsUnreachable { get; init; }
+
+    /// <summary>Its client does not answer, and Kubernetes does not hear from its node.</summary>
+    public bool IsNodeLost { get; init; }
+
+    /// <summary>Its pod cannot be counted on to start or to end.</summary>
+    public bool IsOutOfReach => IsUnreachable || IsNodeLost;
+
+    /// <summary>
+    /// Its record as Talos has read it. That is tried when its container does not run and another member claims the identity.
+    /// </summary>
+    public HolderRecord? DiskRecord { get; init; }
+
     /// <summary>Null when its disk has none, and when the container could not be asked.</summary>
     public HolderRecord? Record { get; init; }
 
@@ -97,7 +139,21 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
 
     /// <summary>The public key that it has made for itself; null when it is not known.</summary>
     public string? UnstakedKey { get; init; }
+
+    /// <summary>The identity that the vote account names, as its client sees it.</summary>
+    public string? AccountIdentity { get; init; }
+
+    public VoteProgress? Votes { get; init; }
+
+    /// <summary>At this look its client was healthy, and at the cluster's newest block.</summary>
+    public bool IsLevel { get; init; }
 }
+
+/// <summary>How far the cluster and one vote account are, as a validator sees them.</summary>
+/// <param name="Slot">The newest that it has replayed.</param>
+/// <param name="Newest">The newest of which it has a shred.</param>
+/// <param name="Final">The newest that is final.</param>
+internal sealed record VoteProgress(long Slot, long Newest, long Final, long LastVote, bool HasStake);
 
 /// <summary>
 /// One line in a file of the ledger folder, which decides whether the pod starts with the staked identity. It lies beside the vote history
@@ -130,6 +186,10 @@ internal sealed record HolderRecord(string State, long Term, string Text)
         text.Length == 0 ? null
         : text.Split(' ') is [var state, var digits, ..] && TryTerm(digits) is { } term ? new(state, term, text)
         : new(Spare, 0, text);
+
+    /// <returns>0 when none of them has had the identity.</returns>
+    public static long FindNewestTerm(IEnumerable<HolderRecord?> records) =>
+        records.Where(record => record?.State != Spare).Max(record => record?.Term) ?? 0;
 
     /// <summary>At most 15 digits, so that every shell can compare it and the next one.</summary>
     public static long? TryTerm(string? text) =>

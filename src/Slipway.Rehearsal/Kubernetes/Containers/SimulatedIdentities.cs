@@ -48,10 +48,15 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         }
 
         var all = containers.ToList();
-        var starting = all.FindAll(container => _running.GetValueOrDefault(container.Node)?.Container.Run != container.Run);
+        var starting = all.FindAll(container =>
+            _running.GetValueOrDefault(container.Node) is not { IsWaiting: false } client || client.Container.Run != container.Run
+        );
         _running = all.Except(starting).ToDictionary(container => container.Node, container => _running[container.Node]);
         starting.ForEach(Start);
     }
+
+    /// <summary>Tells whether the node's container waits for a term, and has started no client.</summary>
+    public bool IsWaiting(string node) => _running.GetValueOrDefault(node)?.IsWaiting == true;
 
     public bool IsHolder(string node) => _running.GetValueOrDefault(node)?.IsStaked == true;
 
@@ -115,12 +120,19 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         return (words[0], _running.GetValueOrDefault(node)) switch
         {
             (not "kill", _) when Has(node, ClientFaults.Locked) => Postpone($"could not lock {words[1]}"),
-            ("show", _) => new(0, $"{ReadRecord(words[2])}\n{identity}\n{secretKey}\n{unstakedKey}\n", ""),
-            // The pod has been deleted, and the simulated kubelet ends it.
-            ("kill", _) => new(0, "", ""),
+            ("show", _) => new(0, $"{ReadRecord(words[2])}\n{secretKey}\n{unstakedKey}\n", ""),
+            ("kill", var client) => new(0, client is { IsWaiting: false } && Kill(client, words[3]) ? HolderScripts.Revoked : "", ""),
             (_, null) => Postpone("its RPC does not answer"),
             (_, var client) => Change(client, words, input, identity, secretKey) ?? new(0, "", ""),
         };
+    }
+
+    /// <returns>Whether it has written the record.</returns>
+    private static bool Kill(Client client, string record)
+    {
+        var canWrite = !client.Has(ClientFaults.DiskFull | ClientFaults.Locked);
+        (client.IsStaked, client.LateCall, client.Ledger.Record) = (false, null, canWrite ? record : client.Ledger.Record);
+        return canWrite;
     }
 
     /// <summary>Each part returns null to go on, or the result that ends the step.</summary>
@@ -262,7 +274,11 @@ internal sealed class SimulatedIdentities(Action<string> harm)
         var key = HolderScripts.KeyOf(container.Node, container.VoteAccount);
         var client = _running[container.Node] = new(container, _ledgers.GetValueOrDefault(key) ?? (_ledgers[key] = new()));
         var record = HolderRecord.Parse(client.Ledger.Record ?? "");
-        if (!container.ObeysRecord || (record?.State == HolderRecord.Holder && record.Term >= container.Term))
+        if (container is { ObeysRecord: true, Term: 0 } && record?.State == HolderRecord.Holder)
+        {
+            client.IsWaiting = true;
+        }
+        else if (!container.ObeysRecord || (record?.State == HolderRecord.Holder && record.Term >= container.Term))
         {
             Take(client);
         }
@@ -310,6 +326,8 @@ internal sealed class SimulatedIdentities(Action<string> harm)
     {
         public bool IsStaked { get; set; }
 
+        public bool IsWaiting { get; set; }
+
         public ClientFaults Faults { get; set; }
 
         public long StandsAt { get; set; }
@@ -319,47 +337,6 @@ internal sealed class SimulatedIdentities(Action<string> harm)
 
         public bool Has(ClientFaults faults) => (Faults & faults) != ClientFaults.None;
     }
-}
-
-/// <summary>A real client fails in these ways.</summary>
-[Flags]
-internal enum ClientFaults
-{
-    None = 0,
-
-    /// <summary>It replays its ledger: its RPC answers, but it casts no votes and refuses set-identity.</summary>
-    Starting = 1,
-
-    /// <summary>It neither answers nor votes.</summary>
-    Frozen = 2,
-
-    /// <summary>Each set-identity hangs.</summary>
-    SlowAdmin = 4,
-
-    /// <summary>A set-identity with the staked key hangs.</summary>
-    LateTake = 8,
-
-    /// <summary>It casts no votes.</summary>
-    Mute = 16,
-
-    /// <summary>Its replay stands until it lets go of the identity. It goes on voting.</summary>
-    LacksOwnBlock = 32,
-
-    WrongKey = 64,
-
-    DiskFull = 128,
-
-    /// <summary>Its set-identity reports success, and changes nothing.</summary>
-    IgnoresCalls = 256,
-
-    /// <summary>Its vote history still changes after it has let go.</summary>
-    KeepsVoting = 512,
-
-    /// <summary>It has no unstaked key, and cannot make one.</summary>
-    NoKeygen = 1024,
-
-    /// <summary>An earlier step hangs with the lock of the ledger's folder.</summary>
-    Locked = 2048,
 }
 
 /// <param name="Run">Changes whenever the container starts again.</param>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using Slipway.Core.Ports;
 using Slipway.Core.Validators;
 using Slipway.Rehearsal.Kubernetes.Json;
 
@@ -79,7 +80,7 @@ internal sealed class SimulatedValidators(
     public CommandAnswer? Run(string node, IReadOnlyList<string> words) =>
         words switch
         {
-            ["timeout", _, "bash", "-c", _, "slipway", _, var request, _] => Ask(node, request),
+            ["timeout", _, "bash", "-c", _, "slipway", ..] => AskAll(node, words),
             ["bash", "-c", _, StartProgress.ScriptName, ..] => has(Misconfiguration.ValidatorLeads, node)
                 ? new(0, Progress(node))
                 : new(1, ""),
@@ -117,19 +118,25 @@ internal sealed class SimulatedValidators(
         }
     }
 
-    /// <param name="request">JSON-RPC.</param>
-    private CommandAnswer Ask(string node, string request)
+    private CommandAnswer AskAll(string node, IReadOnlyList<string> words)
     {
         LetTimePass();
+        var result = CompoundCommands.Run(words, one => Ask(node, one[^2]));
+        return new(result.ExitCode, result.Output, result.Error);
+    }
+
+    /// <param name="request">JSON-RPC.</param>
+    public CommandResult Ask(string node, string request)
+    {
         NoteHalt(node);
         var own = keys?.Invoke(node) ?? SimulatedKeys.From(node);
-        if (!IsListening(node))
+        if (!IsListening(node) || own.WaitsForTerm)
         {
             return new(1, "", "slipway: connect: Connection refused\n");
         }
 
         var head = $"HTTP/1.0 200 OK\r\ncontent-type: application/json\r\ndate: {time.GetUtcNow():R}\r\n\r\n";
-        return own.IsFrozen ? new(124, "") : new(0, $"{head}{Answer(JsonNode.Parse(request)!, own, ReadLedger(node, own))}\n");
+        return own.IsFrozen ? new(124, "", "") : new(0, $"{head}{Answer(JsonNode.Parse(request)!, own, ReadLedger(node, own))}\n", "");
     }
 
     /// <summary>/proc/net/udp, with the gossip port 8001 where a validator runs.</summary>
@@ -337,6 +344,8 @@ internal sealed record SimulatedKeys(string Identity, string Staked, string Vote
     public long? StandsAt { get; init; }
 
     public bool IsFrozen { get; init; }
+
+    public bool WaitsForTerm { get; init; }
 
     /// <summary>It has heard no other node since this slot.</summary>
     public long? CutOffAt { get; init; }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Evidence;
+using Slipway.Core.Ports;
 using Slipway.Core.Validators;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Resources;
@@ -69,7 +70,7 @@ internal sealed class ValidatorContainers
         var node = pod.Text("spec", "nodeName")!;
         if (_boots(node) is null)
         {
-            return new(1, "", "the machine is off\n");
+            return new(1, "", "error dialing backend: the machine is off\n");
         }
 
         if (command.Arguments is ["sh", "-c", CpuPlacement.Script])
@@ -96,10 +97,17 @@ internal sealed class ValidatorContainers
 
         var keys = ReadKeys(node);
         var identity = Answers(node) && Rpc.HasRpc(node) ? keys?.Identity : null;
-        lock (_identities)
+        var result = CompoundCommands.Run(command.Arguments, words =>
+            words[5] == HolderScripts.Name ? RunStep(words) : Rpc.Ask(node, words[^2])
+        );
+        return new(result.ExitCode, result.Output, result.Error);
+
+        CommandResult RunStep(IReadOnlyList<string> words)
         {
-            var result = _identities.Step(node, [.. command.Arguments.Skip(6)], input, identity, keys?.Staked);
-            return new(result.ExitCode, result.Output, result.Error);
+            lock (_identities)
+            {
+                return _identities.Step(node, [.. words.Skip(6)], input, identity, keys?.Staked);
+            }
         }
     }
 
@@ -183,6 +191,7 @@ internal sealed class ValidatorContainers
                 {
                     LastVote = _identities.FindLastVote(account) ?? 0,
                     StandsAt = _identities.FindStandingSlot(node),
+                    WaitsForTerm = _identities.IsWaiting(node),
                     IsFrozen = _identities.Has(node, ClientFaults.Frozen),
                 };
         }

@@ -32,15 +32,15 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
 
         foreach (var validator in spec.Validators.Where(validator => validator.VoteAccount is not null))
         {
-            var records = await HolderFacts
+            var records = await DiskRecords
                 .For(run)
-                .ReadRecordsAsync(
+                .ReadAsync(
                     [.. validator.Nodes.Where(node => run.Facts.Nodes.GetValueOrDefault(node)?.Mode == NodeMode.Configured)],
                     node => new AgaveArguments(spec, node, new NodeCommandLine(validator, node.Name).Request).Ledger,
                     validator.VoteAccount!,
                     cancellationToken
                 );
-            var holders = records.Where(one => one.Value?.State == HolderRecord.Holder).OrderBy(one => one.Value!.Term).ToList();
+            var holders = records.Where(one => one.Value.State == HolderRecord.Holder).OrderBy(one => one.Value.Term).ToList();
             if (holders is [var former, var present])
             {
                 throw new SlipwayException(
@@ -54,9 +54,9 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
                 };
             }
 
-            if (records.Values.Where(record => record is { State: not HolderRecord.Spare }).Max(record => record?.Term) is { } term)
+            if (HolderRecord.FindNewestTerm(records.Values) is > 0 and var term)
             {
-                terms.Add(holders is [var holder] ? new(validator, holder.Value!.Term, holder.Key) : new(validator, term, null));
+                terms.Add(holders is [var holder] ? new(validator, holder.Value.Term, holder.Key) : new(validator, term, null));
             }
 
             warnings.AddRange(
@@ -114,12 +114,7 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
                 {
                     await StopOlderPodsAsync(validator, holder, token);
                     var map = ValidatorObjects.Term(validator.Name, validator.Namespace, term);
-                    if (
-                        !(
-                            HolderRecord.TryTerm((await kubernetes.GetAsync(map.Id, token))?["data"]?[HolderScripts.TermKey]?.ToString())
-                            >= term
-                        )
-                    )
+                    if ((await kubernetes.ReadTermAsync(validator, token)).Term < term)
                     {
                         await kubernetes.ApplyAsync(ValidatorManifest.Namespace(validator.Namespace), token);
                         await kubernetes.ApplyAsync(map, token);

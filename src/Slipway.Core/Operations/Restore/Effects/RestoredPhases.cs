@@ -25,7 +25,7 @@ internal sealed class HeartbeatsPhase(KubernetesFacts api, ICluster kubernetes, 
 
     /// <summary>A renewal is known by a change, not by its time, so no two clocks are compared.</summary>
     public override Task ObserveAsync(CancellationToken cancellationToken) =>
-        api.AwaitAsync(async token => _restored = await ReadRenewalsAsync(token), cancellationToken);
+        api.AwaitAsync(async token => _restored = await kubernetes.ReadHeartbeatsAsync(token), cancellationToken);
 
     public override Verification Verify() =>
         new([new Condition($"all {desired.Spec.Nodes.Count} kubelets have sent a new heartbeat", null, CheckAsync)], options.ReadyTimeout);
@@ -33,7 +33,7 @@ internal sealed class HeartbeatsPhase(KubernetesFacts api, ICluster kubernetes, 
     private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
     {
         await api.ObserveAsync(cancellationToken);
-        var renewals = await ReadRenewalsAsync(cancellationToken);
+        var renewals = await kubernetes.ReadHeartbeatsAsync(cancellationToken);
         List<string> silent = [.. desired.Spec.Nodes.Where(node => !HasRenewed(node)).Select(node => node.Name)];
         return silent.Count == 0
             ? Verdict.Met
@@ -47,11 +47,6 @@ internal sealed class HeartbeatsPhase(KubernetesFacts api, ICluster kubernetes, 
             && renewals.GetValueOrDefault(name) is { } renewed
             && renewed != _restored.GetValueOrDefault(name);
     }
-
-    private async Task<Dictionary<string, string?>> ReadRenewalsAsync(CancellationToken cancellationToken) =>
-        (await kubernetes.ObjectsAsync("coordination.k8s.io/v1", "Lease", cancellationToken))
-            .Where(lease => lease.Id.Namespace == "kube-node-lease")
-            .ToDictionary(lease => lease.Id.Name, lease => (string?)lease.Content["spec"]?["renewTime"]);
 }
 
 /// <summary>

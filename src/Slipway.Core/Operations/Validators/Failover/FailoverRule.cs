@@ -41,7 +41,12 @@ internal static class FailoverRule
     public static Outage? FindOutage(ValidatorSpec validator, PairObservation pair, VoteTally tally, SwitchEntry? last)
     {
         var target = ChooseTarget(pair, validator.Nodes, last);
-        if (!IsMeantToVote(pair) || pair.On(target) is not { Identity: not null } spare || pair.IsStaked(spare))
+        if (
+            !IsMeantToVote(pair, last)
+            || pair.Rival is not null
+            || pair.On(target) is not { Identity: not null } spare
+            || pair.IsStaked(spare)
+        )
         {
             return null;
         }
@@ -50,8 +55,13 @@ internal static class FailoverRule
         var holder = pair.Voter?.Node ?? (unseen is [var silent, ..] ? silent.Node : null);
         return (holder, tally.MissesVotes(target)) switch
         {
-            (null, _) when IsBeingStarted(pair, last) => null,
-            (null, true) => new(OutageKind.NoHolder, source?.Node ?? FindLeaver(last), target, tally.Pulses[target].LastVote),
+            (null, _) when IsBeingStarted(last) => null,
+            (null, true) => new(
+                OutageKind.NoHolder,
+                (source ?? pair.EmptiedHolder)?.Node ?? FindLeaver(last),
+                target,
+                tally.Pulses[target].LastVote
+            ),
             (_, true) => new(OutageKind.NoVotes, holder, target, tally.Pulses[target].LastVote),
             ({ } node, _) when pair.Voter is not null && tally.Stands(node) => new(
                 OutageKind.Stands,
@@ -71,12 +81,15 @@ internal static class FailoverRule
     }
 
     /// <summary>The first holder is an operator's choice, since the identity may still run elsewhere. So is the end of a stop.</summary>
-    public static bool IsMeantToVote(PairObservation pair) => pair.Term > 0 && !pair.Members.Any(member => member.Set.IsScaledToZero);
+    public static bool IsMeantToVote(PairObservation pair, SwitchEntry? last) =>
+        (pair.HasHadHolder || last is { Result: SwitchResult.Done }) && !IsStopped(pair);
+
+    public static bool IsStopped(PairObservation pair) => pair.Members.Any(member => member.Set.IsScaledToZero);
 
     /// <summary>Tells whether the target sees the chain finalize slots without the holder's work.</summary>
     /// <param name="holderSlot">The slot that a standing holder tells now.</param>
-    public static bool Lasts(Outage outage, VoteProgress votes, long? holderSlot) =>
-        votes.HasStake
+    public static bool Lasts(Outage outage, VoteProgress? votes, long? holderSlot) =>
+        votes is { HasStake: true }
         && votes.Final > outage.Since + LateVoteSlots
         && votes.Slot - votes.Final <= MostUnfinalSlots
         && (outage.Kind == OutageKind.Stands ? holderSlot == outage.Since : votes.LastVote <= outage.Since);
@@ -97,9 +110,8 @@ internal static class FailoverRule
     public static bool WasInVain(SwitchEntry last, PairObservation pair, VoteTally tally) =>
         last.IsOpenFailoverTo(pair.Voter?.Node) && tally.MissesVotes(last.To);
 
-    /// <summary>'validator start' gives the identity back to a holder that was emptied, once that has caught up.</summary>
-    private static bool IsBeingStarted(PairObservation pair, SwitchEntry? last) =>
-        last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false } || pair.EmptiedHolder is not null;
+    /// <summary>'up' or 'validator start' is giving the identity to a node.</summary>
+    private static bool IsBeingStarted(SwitchEntry? last) => last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };
 
     private static bool WouldGoBack(Outage outage, SwitchEntry last) => outage.Kind != OutageKind.NoHolder && outage.From == last.To;
 

@@ -5,7 +5,7 @@ namespace Slipway.Core.Failover;
 /// <summary>A pulse is what one client tells of the chain: the newest slot that it has replayed, and the validator's last vote.</summary>
 internal sealed record Pulse(long Slot, long LastVote, bool HasStake)
 {
-    /// <summary>It runs with the staked identity. Only a node that <see cref="VoteTally.Lags"/> is asked.</summary>
+    /// <summary>It runs with the staked identity.</summary>
     public bool IsHolder { get; init; }
 }
 

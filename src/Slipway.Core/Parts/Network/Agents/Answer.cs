@@ -8,10 +8,7 @@ namespace Slipway.Core.Evidence.Answers;
 /// <param name="Problem">Why not.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Answer<T>(string Command, T? Value, string? Problem = null)
-    where T : class
-{
-    internal bool HasTimedOut { get; init; }
-}
+    where T : class;
 
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Answer

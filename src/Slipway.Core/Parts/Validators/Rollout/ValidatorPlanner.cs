@@ -59,6 +59,7 @@ internal static class ValidatorPlanner
             select PlannedAction.Execute(
                 ValidatorObjects.TargetOf(one.Validator.Name),
                 $"give the staked identity to {Handover.ChooseTarget(one.Pair, one.Validator.Nodes)} when it has caught up"
+                    + (one.Pair is { HasHadHolder: true, Members.Count: > 1 } ? ", or to the other node if that is first" : "")
             ) with
             {
                 TargetKind = TargetKind.KubernetesObject,
@@ -129,7 +130,7 @@ internal static class ValidatorPlanner
     private static PlannedAction? Settle(ValidatorSpec validator, PairObservation pair)
     {
         var target = ValidatorObjects.TargetOf(validator.Name);
-        if (pair.Voter is null && Handover.Find(pair).Source is not null && LacksHolder(validator, pair))
+        if (pair is { Voter: null, Rival: null } && Handover.Find(pair).Source is not null && LacksHolder(validator, pair))
         {
             var node = Handover.ChooseTarget(pair, validator.Nodes);
 
@@ -139,9 +140,14 @@ internal static class ValidatorPlanner
                 : PlannedAction.Execute(target, $"finish the switch of the staked identity to {node}").On(TargetKind.KubernetesObject);
         }
 
-        return (pair.Voter ?? pair.Recorded) is { } holder && (holder != pair.Recorded || PairObservation.TermOf(holder) > pair.Term)
-            ? PlannedAction.Update(target, $"record {holder.Node} as the holder of the staked identity").On(TargetKind.KubernetesObject)
-            : null;
+        var summary = (RecordFault.Find(pair), pair.Voter ?? pair.Recorded) switch
+        {
+            ({ Kind: RecordFaultKind.TwoHolders } fault, _) => $"restart {pair.Rival!.Node} as a spare: {fault.Found}",
+            ({ Kind: RecordFaultKind.LostTerm } fault, _) => $"put the term back: {fault.Found}",
+            (_, { } holder) when holder != pair.Recorded => $"record {holder.Node} as the holder of the staked identity",
+            _ => null,
+        };
+        return summary is null ? null : PlannedAction.Update(target, summary).On(TargetKind.KubernetesObject);
     }
 
     /// <summary>A member that cannot be asked may be the holder, unless there never was one.</summary>
@@ -151,7 +157,8 @@ internal static class ValidatorPlanner
         && !pair.Members.Any(member => member.IsStopped || pair.IsStaked(member))
         && (pair.Recorded is null || (pair.Recorded.Identity is not null && pair.Identity is not null))
         && (
-            pair.Term == 0 || (validator.Nodes.All(node => pair.On(node) is not null) && pair.Members.All(member => member.Problem is null))
+            !pair.HasHadHolder
+            || (validator.Nodes.All(node => pair.On(node) is not null) && pair.Members.All(member => member.Problem is null))
         );
 
     private static PlannedAction Create(ClusterSpec spec, WantedSet set) =>

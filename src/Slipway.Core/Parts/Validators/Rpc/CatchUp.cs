@@ -1,3 +1,5 @@
+using Slipway.Core.Observing;
+
 namespace Slipway.Core.Validators;
 
 /// <summary>
@@ -35,6 +37,10 @@ internal static class CatchUp
             _ when signs.KeptUpFor >= SettleTime => ReplayState.CaughtUp,
             _ => ReplayState.Unconfirmed,
         };
+
+    /// <summary>Tells whether one reading shows a healthy client at the cluster's newest block. Only more show that it goes on.</summary>
+    public static bool IsLevel(VoteProgress? votes, TimeSpan? blockAge) =>
+        votes is { Newest: > 0 } && votes.Newest - votes.Slot <= MostSlotsBehind && blockAge?.Duration() <= s_mostBlockAge;
 
     /// <summary>
     /// Finds the leader slot whose block a standing client waits for in vain. It discards the shreds of its identity's slots, repaired ones

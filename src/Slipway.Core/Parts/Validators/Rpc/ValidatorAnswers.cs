@@ -195,12 +195,6 @@ internal sealed record VoteAccount(string? Address, string? Identity)
     public bool HasStake { get; init; }
 }
 
-/// <summary>How far the cluster and one vote account are, as a validator sees them.</summary>
-/// <param name="Slot">The newest that it has replayed.</param>
-/// <param name="Newest">The newest of which it has a shred.</param>
-/// <param name="Final">The newest that is final.</param>
-internal sealed record VoteProgress(long Slot, long Newest, long Final, long LastVote, bool HasStake);
-
 internal sealed record Balance(long Lamports);
 
 /// <param name="Skipped">Those of the leader slots that have no block.</param>

@@ -76,6 +76,18 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
 
         public ValidatorCondition Decide()
         {
+            if (
+                members.Select(member => member.RecordFault).FirstOrDefault(fault => fault?.Kind == RecordFaultKind.TwoHolders) is { } twice
+            )
+            {
+                return new(name, VotingState.RunningTwice)
+                {
+                    Title = $"{name} runs twice",
+                    Fault = new(twice.Found, $"{twice.Fix}"),
+                    Explained = [.. members.Select(member => member.Node)],
+                };
+            }
+
             if (members.Select(member => ValidatorFault.FindTwins(member, all)).FirstOrDefault(found => found.Count > 1) is { } twins)
             {
                 return new(name, VotingState.RunningTwice)
@@ -234,6 +246,7 @@ internal sealed record ValidatorFault(string Cause, string Fix)
             { Identity: null, Starting: false, StoppedOnPurpose: false }
                 when node is { IsAway: true } && (report.IsNodeLost || report.State == ValidatorState.Silent) => ForNode(node),
             { MissingIdentity: { } missing } => new(missing.Found, missing.Hint),
+            { RecordFault: { } fault, Identity: null, Starting: false } => new(fault.Found, $"{fault.Fix}"),
             { State: ValidatorState.Absent } => new($"no validator is deployed on {report.Node}", "run 'slipway up'"),
             { State: ValidatorState.CaughtUp, Delinquent: true } => new($"the validator of {report.Node} is delinquent", logs),
             { State: ValidatorState.CaughtUp } => new($"the validator of {report.Node} does not tell who votes", logs),
@@ -268,25 +281,4 @@ internal sealed record ValidatorFault(string Cause, string Fix)
     /// <summary>A report's advice ends with its command, without quotes.</summary>
     private static string Quote(string advice) =>
         advice.Split(": slipway ", 2) is [var step, var command] ? $"{step} 'slipway {command}'" : advice;
-}
-
-/// <summary>The step that moves an identity away from a holder that has failed. Every view and message takes it from here.</summary>
-/// <param name="Step">Ends with "run".</param>
-internal sealed record SwitchHint(string Step, string Command)
-{
-    /// <param name="lost">The holder's node, if it cannot be made to let go.</param>
-    public static SwitchHint Create(string validator, string target, string? lost) =>
-        new(
-            lost is null ? $"to vote on {target}, run" : $"make sure that the machine {lost} is switched off, then run",
-            $"slipway validator switch {validator}{(lost is null ? "" : " --switched-off")} --to {target}"
-        );
-
-    /// <summary>Any machine in maintenance mode can claim to be the holder's.</summary>
-    public static SwitchHint AfterWipe(string validator, string wiped, string target) =>
-        Create(validator, target, wiped) with
-        {
-            Step = $"make sure at its console that {wiped} was wiped, then run",
-        };
-
-    public override string ToString() => $"{Step} '{Command}'";
 }

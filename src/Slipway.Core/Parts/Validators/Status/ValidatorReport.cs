@@ -121,6 +121,9 @@ public sealed record ValidatorReport
     [JsonInclude]
     internal long? SkippedSlots { get; init; }
 
+    /// <summary>Set when the records of its pair disagree. <see cref="Advice"/> then has the next step.</summary>
+    internal RecordFault? RecordFault { get; init; }
+
     /// <summary>Why its next pod could be a second holder; null when it could not.</summary>
     internal StartObstacle? SecondHolder { get; init; }
 

@@ -25,6 +25,11 @@ internal static class ValidatorRoles
             return $"has the same identity as that of {nodes}";
         }
 
+        if (report.RecordFault is { Kind: RecordFaultKind.TwoHolders })
+        {
+            return "is one of two holders";
+        }
+
         if (report is not { Role: Spare, Pair: { } pair, AccountIdentity: var staked })
         {
             return null;
@@ -50,6 +55,11 @@ internal static class ValidatorRoles
         if (report.MissingIdentity is { } missing)
         {
             return $"{missing.Found}; {missing.Hint}";
+        }
+
+        if (report.RecordFault is { Fix: var fix } fault)
+        {
+            return $"{fault.Found}; {fix.Step}: {fix.Command}";
         }
 
         if (report.StoppedOnPurpose)
@@ -83,6 +93,8 @@ internal static class ValidatorRoles
                 $"the spare has caught up; to let it vote, run: {command} --to {spare}",
             { Role: Spare, Conflict: not null, SlotsWithoutVote: not null } =>
                 $"nobody votes for {pair}; {takeOver.Step}: {takeOver.Command}",
+            { State: ValidatorState.Silent, Starting: false, IsNodeLost: false } when lost is not null =>
+                $"no node is seen to vote for {pair}; if that lasts, {takeOver.Step}: {takeOver.Command}",
             // Without --switched-off a switch would be refused, and no node is seen to be able to take over.
             _ when report.IsNodeLost || lost is not null => null,
             { State: ValidatorState.Stopped, Pod.State: "not ready", VoteAccount: not null } when mates.Count == 0 =>

@@ -112,6 +112,10 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
         member switch
         {
             null => Gone,
+            _ when member == pair.Rival => Taking,
+
+            // Its container will start again with the ConfigMap that the pod has mounted, which may lag behind.
+            { DiskRecord.State: HolderRecord.Holder, Pod.Phase: PodPhase.Running } when pair.Voter is not null => Taking,
             { Identity: null, Problem: null, Record: null or { State: HolderRecord.Spare } or { IsEmptiedHolder: true } }
                 when ObeysRecord(member) => Starting,
             { Identity: null, Record.State: HolderRecord.Holder } when pair.Voter is not null => Taking,
@@ -150,10 +154,18 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
     /// <param name="nodes">Those of the spec.</param>
     public static string ChooseTarget(PairObservation pair, IReadOnlyList<string> nodes)
     {
+        if (pair is { Rival: not null, Claimants: [var newest, ..] } && nodes.Contains(newest.Node))
+        {
+            return newest.Node;
+        }
+
         // First come those that can vote at once, then those that must start, and last the one that the identity is to leave.
         MemberState[] bestFirst = [Spare, Released, Starting, Taking, Silent, Gone, Releasing, Stuck, Holder];
+        var isRescue = pair is { Voter: null, HasHadHolder: true };
         return nodes
-            .OrderBy(node => Array.IndexOf(bestFirst, pair.On(node) is { } member ? StateOf(pair, member) : Silent))
+            .OrderBy(node => isRescue && pair.On(node) is null or { IsOutOfReach: true })
+            .ThenByDescending(node => isRescue && pair.On(node) is { IsLevel: true } level && StateOf(pair, level) is Spare or Released)
+            .ThenBy(node => Array.IndexOf(bestFirst, pair.On(node) is { } member ? StateOf(pair, member) : Silent))
             .ThenBy(node => pair.On(node)?.IsStopped == true)
             .ThenBy(node => node == pair.Recorded?.Node)
             .First();
@@ -168,7 +180,7 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             return last.Node;
         }
 
-        return pair.Term > 0 && pair.Members.All(member => member.Problem is null)
+        return pair.HasHadHolder && pair.Members.All(member => member.Problem is null)
             ? ChooseTarget(pair, [.. pair.Members.Select(member => member.Node)])
             : null;
     }
@@ -191,5 +203,9 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
     /// <summary>True when the member is certainly not needed for the identity.</summary>
     public static bool IsHeldWithout(PairMember member, PairObservation pair) =>
         pair.VoteAccount is null
-        || ((pair.Voter ?? pair.Recorded) is { } holder ? holder != member : pair.Term == 0 && ObeysRecord(member));
+        || ((pair.Voter ?? pair.Recorded) is { } holder ? holder != member : NeverHeld(pair) && ObeysRecord(member));
+
+    /// <summary>A missing term alone does not show that: a spare's record tells of a switch to the member that cannot be asked.</summary>
+    private static bool NeverHeld(PairObservation pair) =>
+        !pair.HasHadHolder && (!pair.IsTermUnknown || pair.Members.All(member => member.Record is null));
 }

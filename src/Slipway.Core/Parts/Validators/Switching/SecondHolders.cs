@@ -30,16 +30,4 @@ internal static class SecondHolders
             && other.VoteAccount is { } account
             && ((other.Pair is not null && account == set.VoteAccount) || (set.KeyFile is { } key && key == other.KeyFile));
     }
-
-    /// <summary>Finds the term that the ConfigMap must have before a pod starts, so that a former holder starts as a spare.</summary>
-    /// <param name="records">The record on each disk that could be read.</param>
-    /// <param name="term">The term in the ConfigMap; 0 when that is missing.</param>
-    /// <returns>Null when the ConfigMap can stay as it is.</returns>
-    public static long? FindRevokingTerm(string node, IReadOnlyDictionary<string, HolderRecord?> records, long term)
-    {
-        // A spare's newer term revokes nobody: a switch writes it before the holder lets go.
-        var newest = records.Values.Where(record => record?.State != HolderRecord.Spare).Max(record => record?.Term);
-        var mayBeFormer = !records.TryGetValue(node, out var own) || (own?.State == HolderRecord.Holder && own.Term < newest);
-        return mayBeFormer && newest > term ? newest : null;
-    }
 }

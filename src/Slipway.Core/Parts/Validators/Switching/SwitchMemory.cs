@@ -8,8 +8,8 @@ namespace Slipway.Core.Validators;
 /// <param name="stuck">The holder that the plan has found stuck, or null.</param>
 internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stuck)
 {
-    /// <summary>These members were fenced off. That holds until they answer, or until another run raises the term.</summary>
-    private readonly HashSet<string> _fenced = [];
+    /// <summary>How each member was fenced off. That holds until it answers, or until another run raises the term.</summary>
+    private readonly Dictionary<string, HolderEnd> _fenced = [];
 
     /// <summary>These members have refused a step, which a record on a full disk cannot show.</summary>
     private readonly HashSet<string> _refusing = [];
@@ -25,7 +25,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
         Handover.StateOf(pair, member) switch
         {
             MemberState.Gone => MemberState.Gone,
-            _ when IsFenced(member!) && member!.Record?.State != HolderRecord.Holder => MemberState.Gone,
+            _ when FindEnd(member!) is not null && member!.Record?.State != HolderRecord.Holder => MemberState.Gone,
             MemberState.Holder or MemberState.Releasing when member!.Node == _stuck => MemberState.Stuck,
             not MemberState.Taking when member!.Node != target && _refusing.Contains(member.Node) => MemberState.Releasing,
             var state => state,
@@ -41,7 +41,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
             ),
         ];
 
-    public bool IsFenced(PairMember member) => _fenced.Contains(member.Node);
+    public HolderEnd? FindEnd(PairMember member) => _fenced.TryGetValue(member.Node, out var end) ? end : null;
 
     public bool IsSilentSincePlan(PairMember member) => _silentInPlan.Contains(member.Node);
 
@@ -59,18 +59,22 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
     public void NoteLook(PairObservation pair, string target)
     {
         _stuck = pair.Voter?.Node == _stuck ? _stuck : null;
-        _fenced.RemoveWhere(node => pair.Term > _fenceTerm || pair.On(node)?.Identity is not null);
+        foreach (var node in _fenced.Keys.Where(node => pair.Term > _fenceTerm || pair.On(node)?.Identity is not null).ToList())
+        {
+            _fenced.Remove(node);
+        }
+
         foreach (var member in pair.Members.Where(member => StateOf(pair, member, target) != MemberState.Silent))
         {
             ForgetSilence(member);
         }
     }
 
-    public void NoteFence(PairMember member, long term)
+    public void NoteFence(PairMember member, long term, HolderEnd end)
     {
         Fences++;
         _fenceTerm = term;
-        _fenced.Add(member.Node);
+        _fenced[member.Node] = end;
         _refusing.Remove(member.Node);
         ForgetSilence(member);
     }
@@ -80,4 +84,16 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
         _silentInPlan.Remove(member.Node);
         _silences.Remove(member.Node);
     }
+}
+
+/// <summary>How a member was ended. After each of these it neither runs with the identity nor starts with it.</summary>
+internal enum HolderEnd
+{
+    /// <summary>Its client was killed, and its own disk says that it is a spare.</summary>
+    Killed,
+
+    /// <summary>Its kubelet has ended the pod, and the next one reads a newer term.</summary>
+    PodEnded,
+
+    SwitchedOff,
 }

@@ -7,6 +7,7 @@ using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 
@@ -24,9 +25,6 @@ internal sealed class FailoverAttempt(
     Action<ValidatorNews> tell
 )
 {
-    /// <summary>A switch that cannot go on ends after this long, and the daemon judges anew.</summary>
-    private static readonly TimeSpan s_mostWait = TimeSpan.FromMinutes(2);
-
     /// <summary>The votes have been missing for so long that people would expect a failover by now.</summary>
     public bool IsOverdue { get; init; }
 
@@ -35,17 +33,17 @@ internal sealed class FailoverAttempt(
     public async Task<AttemptResult> RunAsync(VoteTally tally, CancellationToken cancellationToken)
     {
         List<string> pulseless = [.. validator.Nodes.Except(tally.Pulses.Keys)];
-        var looking = pairs.WithDeadline(pulseless, PairAccess.ShortLook).ObserveAsync(validator, cancellationToken);
-        var probing = pulseless is [var node] ? AnswersAsync(node, cancellationToken) : Task.FromResult(true);
-        await Task.WhenAll(looking, probing);
-        var (pair, last) = (await looking, await FindLastSwitchAsync(cancellationToken));
+        var looking = pairs.ObserveAsync(validator, new() { Suspects = pulseless }, cancellationToken);
+        var record = new DaemonRecords(kubernetes).FindAsync(cancellationToken);
+        await Task.WhenAll(looking, record);
+        var (pair, seenAt, last) = (await looking, new Moment(runner.Ports.Time), await FindLastSwitchAsync(cancellationToken));
         if (FailoverRule.FindOutage(validator, pair, tally, last) is not { } outage)
         {
             if (last is not null && FailoverRule.WasInVain(last, pair, tally))
             {
                 TellOfFailedTarget($"{Name} needs a person: the failover to {last.To} did not help.", last.To);
             }
-            else if (pair.Voter is not null && tally.IsSilent && FailoverRule.IsMeantToVote(pair))
+            else if (pair is { Voter: not null, Rival: null } && tally.IsSilent && FailoverRule.IsMeantToVote(pair, last))
             {
                 TellOfDelay("no spare follows the chain");
             }
@@ -53,28 +51,24 @@ internal sealed class FailoverAttempt(
             return AttemptResult.Declined;
         }
 
-        var spare = (await pairs.RpcAsync(outage.Target, cancellationToken)).WithoutWitness().AskStatusAsync(cancellationToken);
-        var lasts = FailoverGuard.LastsAsync(outage, pairs, pair, cancellationToken);
-        await Task.WhenAll(spare, lasts);
-        if (!await lasts || (await spare).State != ValidatorState.CaughtUp)
+        if (await FindDoubtAsync(pair, outage, cancellationToken) is { } doubt)
         {
-            var state = await spare is { State: not ValidatorState.CaughtUp } behind ? behind.Reason : "sees no new final slots";
-            TellOfDelay($"{outage.Target} {state}");
+            TellOfDelay($"{outage.Target} {doubt}");
             return AttemptResult.Unproven;
         }
 
-        var isLost =
-            !await probing
-            && pair.On(pulseless[0]) is { Problem: not null } silent
-            && !await HasOnlyCrashedAsync(silent, cancellationToken);
-        var objection = FailoverRule.FindObjection(validator, pair, outage, last) ?? await FindObjectionAsync(isLost, cancellationToken);
+        var holder = outage.Kind == OutageKind.NoVotes ? pair.On(outage.From!) : null;
+        var isLost = holder is { IsOutOfReach: true };
+        var objection = FailoverRule.FindObjection(validator, pair, outage, last)
+            ?? (await record is { Pause: not null } ? "the daemon is paused" : null);
         if (objection is not null)
         {
             TellWithSwitchCommand(NewsKind.NeedsPerson, $"{Name} needs a person: {outage.Reason}, but {objection}.", outage, isLost);
             return AttemptResult.Declined;
         }
 
-        var deed = (isLost ? $"cut the power of {outage.From} and " : "") + $"move the identity of {Name} to {outage.Target}";
+        var deed =
+            (isLost && fence is not null ? $"cut the power of {outage.From} and " : "") + $"move the identity of {Name} to {outage.Target}";
         if (validator.Failover == FailoverMode.Report)
         {
             TellWithSwitchCommand(
@@ -87,7 +81,14 @@ internal sealed class FailoverAttempt(
         }
 
         tell(new(NewsKind.FailingOver, Name, $"Failover: the daemon is about to {deed}, because {outage.Reason}."));
-        return await RunUnlockedAsync(run => SwitchAsync(run, outage, isLost, cancellationToken), cancellationToken);
+        var request = new SwitchRequest(validator, outage.Target)
+        {
+            Reason = outage.Reason,
+            FencesSilent = true,
+            Silent = holder is { Identity: null } ? [holder] : [],
+            PlannedAt = seenAt,
+        };
+        return await runner.RunUnattendedAsync(run => SwitchAsync(run, request, outage, cancellationToken), cancellationToken);
     }
 
     /// <summary>Once the validator works again, a switch that did not end well no longer stands in the way of the next failover.</summary>
@@ -102,13 +103,13 @@ internal sealed class FailoverAttempt(
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
         if (pair.IsSeenVacant)
         {
-            await RunUnlockedAsync(CloseAsync, cancellationToken);
+            await runner.RunUnattendedAsync(CloseAsync, cancellationToken);
         }
 
         // A holder that stands still votes too.
         if (pair.Voter is { } voter && tally.Replays(voter.Node))
         {
-            await RunUnlockedAsync(CloseAsync, cancellationToken);
+            await runner.RunUnattendedAsync(CloseAsync, cancellationToken);
             if (last is { IsFailover: true, Result: SwitchResult.Unfinished })
             {
                 tell(new(NewsKind.ResumedVoting, Name, $"{Name} votes on {voter.Node}, after a failover that was interrupted."));
@@ -124,20 +125,25 @@ internal sealed class FailoverAttempt(
         }
     }
 
-    private async Task<AttemptResult> SwitchAsync(RunContext run, Outage outage, bool isLost, CancellationToken cancellationToken)
+    /// <returns>Why the target does not confirm the outage; null when it does.</returns>
+    private async Task<string?> FindDoubtAsync(PairObservation pair, Outage outage, CancellationToken cancellationToken)
     {
-        var guard = FailoverGuard.For(run, outage, fence, AnswersAsync);
-        var request = new SwitchRequest(validator, outage.Target)
+        var (target, rpc) = (pair.On(outage.Target)!, pairs.FindRpc(pair, outage.Target));
+        if (!target.IsLevel && await rpc.AskStatusAsync(cancellationToken) is { State: not ValidatorState.CaughtUp } behind)
         {
-            Reason = outage.Reason,
-            Failover = guard,
-            FencesSilent = true,
-            Silent = outage.Kind == OutageKind.NoVotes ? [outage.From!] : [],
-            SwitchedOff = isLost ? [outage.From!] : [],
-        };
+            return behind.Reason;
+        }
+
+        var votes = target.IsLevel ? target.Votes : await rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken);
+        return FailoverRule.Lasts(outage, votes, pair.Voter?.Votes?.Slot ?? outage.Since) ? null : "sees no new final slots";
+    }
+
+    private async Task<AttemptResult> SwitchAsync(RunContext run, SwitchRequest request, Outage outage, CancellationToken cancellationToken)
+    {
+        var guard = FailoverGuard.For(run, outage, fence);
         try
         {
-            if (!await IdentitySwitch.For(run).MoveAsync(request, cancellationToken))
+            if (!await IdentitySwitch.For(run).MoveAsync(request with { Failover = guard }, cancellationToken))
             {
                 tell(new(NewsKind.CalledOff, Name, $"The failover of {Name} is called off: {outage.Target} is the holder already."));
                 return AttemptResult.Switched;
@@ -154,57 +160,24 @@ internal sealed class FailoverAttempt(
             var text = $"{Name} needs a person: the failover has failed: {cause}.";
             if (error.Node == outage.Target)
             {
-                var caution = isLost ? $" Pause the daemon and take a snapshot of etcd before you switch {outage.From} on." : "";
+                var caution = guard.HasCutPower ? $" Pause the daemon and take a snapshot of etcd before you switch {outage.From} on." : "";
                 TellOfFailedTarget(text + caution, outage.Target);
                 return AttemptResult.Failed;
             }
 
-            var mayStillRun = isLost || error.Kind is SwitchFault.NotEnded;
-            TellWithSwitchCommand(NewsKind.NeedsPerson, text, outage, mayStillRun);
+            var needsPowerCut = guard.HasCutPower || error.Kind is SwitchFault.NotEnded || request.Silent is [{ IsOutOfReach: true }];
+            var lack = needsPowerCut && fence is null ? " The daemon has no command to cut its power." : "";
+            TellWithSwitchCommand(NewsKind.NeedsPerson, text + lack, outage, needsPowerCut);
             return SwitchFailures.KindOf(error) == SwitchFault.CallLost ? AttemptResult.Declined : AttemptResult.Failed;
         }
 
-        var advice = isLost ? $" Take a new snapshot of etcd before you switch {outage.From} on again." : "";
+        var advice = guard.HasCutPower ? $" Take a new snapshot of etcd before you switch {outage.From} on again." : "";
         tell(new(NewsKind.FailedOver, Name, $"Failover done: {outage.Target} is the holder of {Name}.{advice}"));
         return AttemptResult.Switched;
     }
 
-    /// <summary>
-    /// The key in the spec is the approval. Neither another run nor a full disk under the journal may hold a failover up.
-    /// </summary>
-    private Task<T> RunUnlockedAsync<T>(Func<RunContext, Task<T>> change, CancellationToken cancellationToken)
-    {
-        var options = runner.Options with { Drain = new() { RestartWindow = new() { Timeout = s_mostWait } } };
-        var unattended = runner with { Approver = new YesApprover(), Options = options };
-        return unattended.RunUnlockedAsync(new(new Plan([], []), new RunPhases()), MarkAsync, cancellationToken);
-
-        Task<T> MarkAsync(RunContext run)
-        {
-            run.Effects.Keep(JournalReader.FailoverMark, "");
-            return change(run);
-        }
-    }
-
-    private async Task<string?> FindObjectionAsync(bool isLost, CancellationToken cancellationToken)
-    {
-        if (isLost && fence is null)
-        {
-            return "that machine does not answer, and the daemon has no command to cut its power";
-        }
-
-        return await new DaemonRecords(kubernetes).FindAsync(cancellationToken) is { Pause: not null } ? "the daemon is paused" : null;
-    }
-
-    /// <summary>A kubelet that reports its crashed container can end the pod, also where the Talos API is out of reach.</summary>
-    private async Task<bool> HasOnlyCrashedAsync(PairMember member, CancellationToken cancellationToken) =>
-        member.Pod is null or { IsEnding: false, ClientRuns: false }
-        && (await kubernetes.NodesAsync(cancellationToken)).Any(node => node.Name == member.Node && node.Ready);
-
     private Task<SwitchEntry?> FindLastSwitchAsync(CancellationToken cancellationToken) =>
         new SwitchHistory(kubernetes).FindLastAsync(validator, cancellationToken);
-
-    private Task<bool> AnswersAsync(string node, CancellationToken cancellationToken) =>
-        IdentityOperations.AnswersAsync(runner.ReadOnlyContext(), node, PairAccess.ShortLook, cancellationToken);
 
     private void TellOfDelay(string reason)
     {

@@ -18,36 +18,14 @@ internal sealed class FailoverGuard(
     TimeProvider time
 ) : IFailoverGuard
 {
-    /// <summary>A machine that was found silent longer ago is asked again, because it may have rebooted.</summary>
-    private static readonly TimeSpan s_recent = TimeSpan.FromSeconds(15);
-
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
-
-    private readonly Moment _judgedAt = new(time);
-
-    /// <summary>Asks a machine by the Talos API.</summary>
-    public required Func<string, CancellationToken, Task<bool>> AnswersAsync { get; init; }
 
     public string? From => outage.From;
 
-    public static FailoverGuard For(
-        RunContext run,
-        Outage outage,
-        IPowerFence? fence,
-        Func<string, CancellationToken, Task<bool>> answers
-    ) => new(outage, run.Desired.Spec, PairAccess.For(run), run.Effects, fence, run.Ports.Time) { AnswersAsync = answers };
+    public bool HasCutPower { get; private set; }
 
-    /// <summary>Asks the clients again whether the outage lasts. No answer means no.</summary>
-    public static async Task<bool> LastsAsync(Outage outage, PairAccess pairs, PairObservation pair, CancellationToken cancellationToken)
-    {
-        var target = await pairs.RpcAsync(outage.Target, cancellationToken);
-        var votes = await target.FindVotesAsync(pair.VoteAccount!, cancellationToken);
-        var holderSlot =
-            outage.Kind == OutageKind.Stands
-                ? await (await pairs.RpcAsync(outage.From!, cancellationToken)).AskSlotAsync(cancellationToken)
-                : null;
-        return votes is not null && FailoverRule.Lasts(outage, votes, holderSlot);
-    }
+    public static FailoverGuard For(RunContext run, Outage outage, IPowerFence? fence) =>
+        new(outage, run.Desired.Spec, PairAccess.For(run), run.Effects, fence, run.Ports.Time);
 
     public async Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
     {
@@ -61,32 +39,37 @@ internal sealed class FailoverGuard(
         }
 
         // A holder that has shown up since the outage was found has had no time to vote.
-        if (
-            outage.Kind == OutageKind.NoHolder
-            || !FailoverRule.IsMeantToVote(pair)
-            || !await LastsAsync(outage, pairs, pair, cancellationToken)
-        )
+        if (outage.Kind == OutageKind.NoHolder || FailoverRule.IsStopped(pair) || !await LastsAsync(pair, cancellationToken))
         {
             throw CallOff($"{member.Node} is not seen to fail now, and is left as it is");
         }
     }
 
-    public async Task CutPowerAsync(PairObservation pair, string node, CancellationToken cancellationToken)
+    /// <summary>The target keeps its power, since it may be the last machine that can vote.</summary>
+    public LadderRights FindRights(PairObservation pair, PairMember member)
     {
-        if (!_judgedAt.IsWithin(s_recent) && await AnswersAsync(node, cancellationToken))
-        {
-            throw CallOff($"the machine {node} answers again");
-        }
+        return member.Node == outage.Target
+            ? new()
+            : new() { ConfirmAsync = token => ConfirmAsync(pair, member, token), CutPowerAsync = fence is null ? null : CutPowerAsync };
 
-        await effects.StepAsync(node, "cut the power of its machine", () => RunFenceAsync(pair, node, cancellationToken));
+        Task CutPowerAsync(bool isPodDeleted, CancellationToken token) =>
+            effects.StepAsync(member.Node, "cut the power of its machine", () => RunFenceAsync(pair, member.Node, isPodDeleted, token));
     }
 
+    /// <summary>Asks the clients again whether the outage lasts. No answer means no.</summary>
+    private async Task<bool> LastsAsync(PairObservation pair, CancellationToken cancellationToken) =>
+        FailoverRule.Lasts(
+            outage,
+            await pairs.FindRpc(pair, outage.Target).FindVotesAsync(pair.VoteAccount!, cancellationToken),
+            outage.Kind == OutageKind.Stands ? await pairs.FindRpc(pair, outage.From!).AskSlotAsync(cancellationToken) : null
+        );
+
     /// <summary>An outage of the network may hide both holder and fence. When it ends, the fence must not get through after all.</summary>
-    private async Task RunFenceAsync(PairObservation pair, string node, CancellationToken cancellationToken)
+    private async Task RunFenceAsync(PairObservation pair, string node, bool isPodDeleted, CancellationToken cancellationToken)
     {
         using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var cutting = fence!.CutPowerAsync(spec.Nodes.First(known => known.Name == node), race.Token);
-        var voting = AwaitVoteAsync(pair, race.Token);
+        var voting = isPodDeleted || outage.Kind == OutageKind.Stands ? cutting : AwaitVoteAsync(pair, race.Token);
         await Task.WhenAny(cutting, voting);
 #pragma warning disable CA1849 // The fence must end now, and not when the thread pool gets to it.
         race.Cancel();
@@ -102,6 +85,8 @@ internal sealed class FailoverGuard(
         {
             throw SwitchFailures.NotSwitchedOff(pair, node, problem);
         }
+
+        HasCutPower = true;
     }
 
     private async Task AwaitVoteAsync(PairObservation pair, CancellationToken cancellationToken)
@@ -109,7 +94,7 @@ internal sealed class FailoverGuard(
         while (true)
         {
             await Task.Delay(s_poll, time, cancellationToken);
-            var rpc = await pairs.RpcAsync(outage.Target, cancellationToken);
+            var rpc = pairs.FindRpc(pair, outage.Target);
             if ((await rpc.FindVoteAccountAsync(pair.VoteAccount, "", cancellationToken))?.LastVote > outage.Since)
             {
                 return;

@@ -14,6 +14,9 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
     public static readonly TimeSpan Reminder = TimeSpan.FromMinutes(30);
 
     private readonly HashSet<(NewsKind Kind, string? Command)> _told = [];
+
+    /// <summary>A holder that has just started is behind for a while, and needs nobody.</summary>
+    private readonly Streak _lag = new(TimeSpan.FromMinutes(1));
     private Moment _lastVote = new(time);
     private Moment _lastTold = new(time);
     private bool _hasStopped;
@@ -23,7 +26,7 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
 
     /// <param name="sets">The validator's StatefulSets; null when Kubernetes does not answer.</param>
     /// <returns>True when no outage is going on.</returns>
-    public bool NoteLook(string name, VoteTally tally, List<SetView>? sets, bool wasOverdue)
+    public bool NoteLook(string name, VoteTally tally, List<SetView>? sets, Asked asked)
     {
         _hasExisted |= sets is not [];
         if (!_lastTold.IsWithin(Reminder) && !IsSilenceExpected(tally, sets))
@@ -33,9 +36,10 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
 
         if (!tally.HasNewVote)
         {
-            if (_hasExisted && (tally.IsSilent || wasOverdue))
+            if (_hasExisted && (tally.IsSilent || IsVoteOverdue(asked)))
             {
                 _hasStopped = true;
+                _lag.Break();
                 TellWithStatus(NewsKind.StoppedVoting, name, DescribeSilence(tally, sets));
             }
 
@@ -43,6 +47,7 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
         }
 
         var laggard = tally.Pulses.Keys.FirstOrDefault(node => tally.Pulses[node].IsHolder && tally.Lags(node));
+        var staysBehind = _lag.HasHeld(asked, laggard is not null);
         var isOver = _hasStopped || (laggard is null && tally.Pulses.Keys.Count(tally.Replays) == sets?.Count);
         if (_hasStopped)
         {
@@ -54,7 +59,7 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
         {
             Forget();
         }
-        else if (laggard is not null && _told.All(told => told.Kind != NewsKind.NeedsPerson))
+        else if (staysBehind && _told.All(told => told.Kind != NewsKind.NeedsPerson))
         {
             TellWithStatus(NewsKind.NeedsPerson, name, $"needs a person: its holder {laggard} votes, but is too far behind to make blocks");
         }

@@ -28,6 +28,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
     private readonly VoteTally _tally = new();
 
     private readonly VoteNews _news = new(tell, time);
+    private readonly RecordWatch _records = new(tell, time);
     private (Moment? Since, TimeSpan Length) _rest;
     private bool _isHistoryClosed;
 
@@ -45,7 +46,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
         var look = runner.ReadOnlyContext();
         var (sets, asked) = await time.AskAsync(() => TakePulsesAsync(validator, look, cancellationToken));
         var isLate = _news.IsVoteOverdue(asked);
-        if (_news.NoteLook(validator.Name, _tally, sets, isLate))
+        if (_news.NoteLook(validator.Name, _tally, sets, asked))
         {
             _rest = default;
         }
@@ -58,6 +59,11 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
                 new(validator, runner, PairAccess.For(look), look.Kubernetes, fence, _news.TellOnce) { IsOverdue = isLate },
                 cancellationToken
             );
+        }
+
+        if (leads && sets is [_, ..] && !_tally.IsCounting)
+        {
+            await _records.StepAsync(validator, runner, _tally, cancellationToken);
         }
 
         var calm = validator.Failover == FailoverMode.Off ? s_withoutFailover : s_calm;
@@ -97,36 +103,60 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
         List<SetView>? sets;
         try
         {
-            var all = await look.Kubernetes.ValidatorsAsync(cancellationToken);
-            sets = [.. all.Where(set => set.Pair == validator.Name)];
+            var deployed = await look.Kubernetes.ValidatorsAsync(cancellationToken);
+            sets = [.. deployed.Where(set => set.Pair == validator.Name)];
         }
         catch (SlipwayException) when (!cancellationToken.IsCancellationRequested)
         {
             sets = null;
         }
 
-        var pulses = await Task.WhenAll((sets ?? []).DistinctBy(set => set.Node).Select(TakeAsync));
-        _tally.Add(pulses.Where(one => one.Pulse is not null).ToDictionary(one => one.Node, one => one.Pulse!));
-        return sets;
+        using var rest = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var asking = (sets ?? [])
+            .DistinctBy(set => set.Node)
+            .ToDictionary(set => set, set => TakePulseAsync(validator, look, set, rest.Token));
+        var all = Task.WhenAll(asking.Values);
 
-        async Task<(string Node, Pulse? Pulse)> TakeAsync(SetView set)
+        // A dead holder takes its whole deadline. Meanwhile the count goes on by the spare alone.
+        while (await Task.WhenAny(all, Task.Delay(s_alert, time, rest.Token)) != all)
         {
-            // While the votes are missing, a node that has fallen silent must not slow down the count on the other.
-            var node = set.Node;
-            var seconds = _tally.IsCounting && !_tally.Pulses.ContainsKey(node) ? 1 : SecondsToAnswer;
-            var rpc = new ValidatorRpc(ClientShell.ForWitness(look.Kubernetes, set, seconds), look.Desired.Spec.Policies, time);
-
-            // The slot is asked first, or a slow answer would look like missing votes.
-            if (
-                await rpc.AskSlotAsync(cancellationToken) is not { } slot
-                || await rpc.FindVoteAccountAsync(validator.VoteAccount, "", cancellationToken) is not { } account
-            )
+            cancellationToken.ThrowIfCancellationRequested();
+            if (asking.FirstOrDefault(one => one.Value.IsCompleted) is ({ } spare, var answer) && await answer is { IsHolder: false } pulse)
             {
-                return (node, null);
-            }
+                _tally.Add(new Dictionary<string, Pulse> { [spare.Node] = pulse });
+                if (_tally.IsSilent)
+                {
+                    await rest.CancelAsync();
+                    return sets;
+                }
 
-            var isHolder = _tally.Lags(node) && (await rpc.IdentifyAsync(cancellationToken)).Identity is { } key && key == account.Identity;
-            return (node, new(slot, account.LastVote ?? 0, account is { HasStake: true, LastVote: not null }) { IsHolder = isHolder });
+                await (asking[spare] = TakePulseAsync(validator, look, spare, rest.Token));
+            }
         }
+
+        await rest.CancelAsync();
+        var pulses = asking.Keys.Zip(await Task.WhenAll(asking.Values)).Where(one => one.Second is not null);
+        _tally.Add(pulses.ToDictionary(one => one.First.Node, one => one.Second!));
+        return sets;
+    }
+
+    /// <returns>Null when the client does not answer.</returns>
+    private async Task<Pulse?> TakePulseAsync(ValidatorSpec validator, RunContext look, SetView set, CancellationToken cancellationToken)
+    {
+        var shell = ClientShell.ForWitness(look.Kubernetes, set, SecondsToAnswer);
+        await shell.ReadPodAsync(cancellationToken);
+
+        // The slot is asked first, or a slow answer would look like missing votes.
+        var votes = RpcQuestion.Account(validator.VoteAccount);
+        var answers = await new ValidatorRpc(shell, look.Desired.Spec.Policies, time).AskAllAsync(
+            [RpcQuestion.Epoch, votes, RpcQuestion.Identity],
+            cancellationToken
+        );
+        return (answers.Read(RpcQuestion.Epoch).Value, answers.Read(votes).Value) is ({ } epoch, { } account)
+            ? new(epoch.AbsoluteSlot, account.LastVote ?? 0, account is { HasStake: true, LastVote: not null })
+            {
+                IsHolder = account.Identity is { } staked && answers.Read(RpcQuestion.Identity).Value == staked,
+            }
+            : null;
     }
 }

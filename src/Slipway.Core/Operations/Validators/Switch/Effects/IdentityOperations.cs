@@ -30,23 +30,30 @@ internal static class IdentityOperations
         {
             await KubernetesFacts.For(readOnly).RequireAsync(cancellationToken);
             var pairs = PairAccess.For(readOnly);
-            var pair = await pairs.ObserveAsync(validator, cancellationToken);
+
+            // A dead machine takes the whole deadline of each question, so Talos is asked while the pods are.
+            List<string> suspects = switchedOff ? [.. validator.Nodes.Where(node => node != to)] : [];
+            var answers = suspects.ToDictionary(node => node, node => AnswersAsync(readOnly, node, cancellationToken));
+            var pair = await pairs.ObserveAsync(validator, new() { Suspects = suspects }, cancellationToken);
+            await Task.WhenAll(answers.Values);
             var target = to ?? await ChooseTargetAsync(readOnly, validator, pair, cancellationToken);
 
             // A holder that is stuck does not wait for a spare that is down.
             var mayStay = pair.Voter is not null && (pair.Voter.Node == target || (to is null && pair.On(target)?.Identity is null));
             var mustRetake = mayStay && await MustRetakeAsync(pairs, pair, cancellationToken);
             target = mustRetake ? pair.Voter!.Node : target;
-            List<string> silent =
+            List<PairMember> silent =
             [
-                .. pair
-                    .Members.Where(member => Handover.StateOf(pair, member) == MemberState.Silent && (pair.Voter is null || mustRetake))
-                    .Select(member => member.Node),
+                .. pair.Members.Where(member => Handover.StateOf(pair, member) == MemberState.Silent && (pair.Voter is null || mustRetake)),
             ];
             var (off, refusal) = (new List<string>(), FindRefusal(validator, pair, target, readOnly.Facts.Cluster));
-            foreach (var node in silent)
+            foreach (var node in silent.Select(member => member.Node))
             {
-                if (switchedOff && node != target && !await AnswersAsync(readOnly, node, s_lastChance, cancellationToken))
+                if (
+                    switchedOff
+                    && node != target
+                    && !await (answers.GetValueOrDefault(node) ?? AnswersAsync(readOnly, node, cancellationToken))
+                )
                 {
                     off.Add(node);
                 }
@@ -61,6 +68,8 @@ internal static class IdentityOperations
             {
                 FencesSilent = true,
                 Silent = silent,
+                PlannedAt = readOnly.Clock.Now,
+                Alternatives = to is null && pair.Voter is null ? [.. validator.Nodes.Except(off)] : [],
                 SwitchedOff = off,
                 IsTargetStuck = mustRetake,
             };
@@ -112,8 +121,8 @@ internal static class IdentityOperations
                 Namespace = ns,
                 VoteAccount = account,
             };
-            var unseen = (await PairAccess.For(readOnly).ObserveAsync(validator, all, cancellationToken)).Members.Where(member =>
-                account is not null && member.Identity is null
+            var unseen = (await PairAccess.For(readOnly).ObserveAsync(validator, new() { Sets = all }, cancellationToken)).Members.Where(
+                member => account is not null && member.Identity is null
             );
             var service = RpcService.IdOf(validator);
             var hasService = RpcService.IsOwn(await readOnly.Kubernetes.GetAsync(service, cancellationToken));
@@ -175,7 +184,7 @@ internal static class IdentityOperations
             return true;
         }
 
-        var status = await pairs.AskStatusAsync(holder.Node, cancellationToken);
+        var status = await pairs.FindRpc(pair, holder.Node).AskStatusAsync(cancellationToken);
         return status.IsStuck || (status.IsStarting && PodTrouble.HasFailedRepeatedly(holder.Pod));
     }
 
@@ -190,6 +199,7 @@ internal static class IdentityOperations
         var (target, source) = (request.Target, Handover.Find(pair).Source);
         var summary = pair.Voter?.Node switch
         {
+            _ when pair.Rival is not null => $"end one of two holders, and leave the staked identity to {target}",
             null => $"give the staked identity, which no node is seen to have, to {target}",
             var holder when holder != target => $"move the staked identity from {holder} to {target}",
             _ when request.IsTargetStuck => $"let {target} catch up without the staked identity, and take it again",
@@ -201,6 +211,7 @@ internal static class IdentityOperations
         string?[] consequences =
         [
             $"it waits until {target} has caught up, and the next leader slot is {margin.Before} slots away",
+            request.Alternatives.Count > 1 ? "if the other node catches up first, that one takes the identity" : null,
             .. fences,
             hasHistory ? $"{target} votes with the vote history of {source!.Node}" : ValidatorPlanner.NoHistory,
             source is not null && source.Node != target && !Handover.ObeysRecord(source)
@@ -222,10 +233,11 @@ internal static class IdentityOperations
             {
                 MemberState.Silent when request.SwitchedOff.Contains(node) =>
                     $"{node} must be switched off. It boots again as a spare; take a new snapshot of etcd, which knows that",
-                MemberState.Silent when member.IsStopped && request.Silent.Contains(node) =>
+                MemberState.Silent when member.IsStopped && request.Silent.Contains(member) =>
                     $"{node} stays stopped, and will start as a spare",
-                MemberState.Silent when request.Silent.Contains(node) => $"the validator of {node} does not answer: {Ending}",
+                MemberState.Silent when request.Silent.Contains(member) => $"the validator of {node} does not answer: {Ending}",
                 MemberState.Releasing when node != target => $"the validator of {node} has not let go: {Ending}",
+                MemberState.Taking when member == pair.Rival => $"{node} is a second holder, of an older term: {Ending}",
                 MemberState.Taking => $"the validator of {node} may still take the identity late: {Ending}",
                 _ => null,
             };
@@ -262,6 +274,11 @@ internal static class IdentityOperations
     )
     {
         var (unfinished, usual) = (FindUnfinished(run, validator), Handover.ChooseTarget(pair, validator.Nodes));
+        if (pair.Rival is not null || (pair.Voter is null && pair.On(unfinished ?? usual) is { IsOutOfReach: true }))
+        {
+            return usual;
+        }
+
         if (
             unfinished is null
             || pair.Voter?.Node != unfinished
@@ -297,9 +314,9 @@ internal static class IdentityOperations
             : null;
 
     /// <summary>Asks a machine by the Talos API. One without power says nothing, and nobody votes while that is waited for.</summary>
-    public static async Task<bool> AnswersAsync(RunContext run, string name, TimeSpan patience, CancellationToken cancellationToken)
+    private static async Task<bool> AnswersAsync(RunContext run, string name, CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(patience, run.Ports.Time);
+        using var deadline = new CancellationTokenSource(s_lastChance, run.Ports.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {

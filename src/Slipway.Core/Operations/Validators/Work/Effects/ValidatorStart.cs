@@ -86,7 +86,7 @@ internal sealed class ValidatorStart(
     private static PlannedAction DescribeIdentity(ValidatorSpec validator) =>
         PlannedAction.Execute(
             ValidatorObjects.TargetOf(validator.Name),
-            "find the holder; one that was emptied gets the staked identity back when it has caught up"
+            "find the holder; if it was emptied, the node that catches up first gets the staked identity"
         ) with
         {
             TargetKind = TargetKind.KubernetesObject,
@@ -136,13 +136,13 @@ internal sealed class ValidatorStart(
         }
         else if (Handover.ChooseAfterStart(pair) is { } node)
         {
-            List<string> stopped = [.. pair.Members.Where(member => member.IsStopped).Select(member => member.Node)];
             await identities.MoveAsync(
                 new(validator, node)
                 {
                     Reason = "the validator was started",
                     AcceptsAnyHolder = true,
-                    Silent = stopped,
+                    Alternatives = [.. pair.Members.Select(member => member.Node)],
+                    Silent = [.. pair.Members.Where(member => member.IsStopped)],
                 },
                 cancellationToken
             );

@@ -18,6 +18,7 @@ internal sealed class SuccessorCheck(
     ClusterSpec spec,
     SuccessorFacts successors,
     HolderFacts holders,
+    DiskRecords disks,
     ICluster kubernetes,
     ITalosFleet fleet,
     IdentitySwitch identities,
@@ -30,6 +31,7 @@ internal sealed class SuccessorCheck(
             run.Desired.Spec,
             SuccessorFacts.For(run),
             HolderFacts.For(run),
+            DiskRecords.For(run),
             run.Kubernetes,
             run.Ports.Fleet,
             IdentitySwitch.For(run),
@@ -119,7 +121,7 @@ internal sealed class SuccessorCheck(
         return all;
     }
 
-    /// <summary>Reads the records on the disks, and writes the ConfigMap again if it no longer revokes this pod's record.</summary>
+    /// <summary>Reads the records on the disks, and writes the ConfigMap again if its term is older than theirs.</summary>
     /// <exception cref="SlipwayException">Unsafe: nothing tells whether that record was revoked.</exception>
     public async Task PrepareStartAsync(SetView set, CancellationToken cancellationToken)
     {
@@ -129,7 +131,7 @@ internal sealed class SuccessorCheck(
         }
 
         var ledger = set.Template.Ledger ?? AgaveArguments.DefaultLedger;
-        var term = await holders.ReadTermAsync(validator, cancellationToken);
+        var (term, _) = await kubernetes.ReadTermAsync(validator, cancellationToken);
         var sets = await kubernetes.ValidatorsAsync(cancellationToken);
         HashSet<string> nodes =
         [
@@ -137,27 +139,26 @@ internal sealed class SuccessorCheck(
             .. sets.Where(other => other.VoteAccount == account).Select(other => other.Node),
             .. spec.Validators.Where(other => other.VoteAccount == account).SelectMany(other => other.Nodes),
         ];
-        var records = await holders.ReadRecordsAsync(nodes, _ => ledger, account, cancellationToken);
-        if (SecondHolders.FindRevokingTerm(node, records, term) is { } newer)
-        {
-            await identities.RevokeAsync(validator, newer, cancellationToken);
-        }
-        else if (
-            term == 0
-            && records.GetValueOrDefault(node) is { State: HolderRecord.Holder } own
-            && nodes.Except(records.Keys).FirstOrDefault() is { } unread
-            && !await kubernetes.ExistsAsync(set.PodId, cancellationToken)
-        )
+        var records = await disks.ReadAsync(nodes, _ => ledger, account, cancellationToken);
+        var newest = HolderRecord.FindNewestTerm(records.Values);
+        var claimant = records.FirstOrDefault(one => one.Value.State == HolderRecord.Holder).Key;
+        if (term == 0 && claimant is not null && nodes.Except(records.Keys).FirstOrDefault() is { } unread)
         {
             var map = ValidatorObjects.Term(validator.Name, validator.Namespace, 0).Id;
             throw new SlipwayException(FailureReason.Unsafe, $"the validator of {node} was not started: it could be a second holder")
             {
                 Node = node,
-                Found = $"its disk records it as the holder, {map} is missing, and the disk of {unread} cannot be read",
+                Found = $"{claimant} is recorded as the holder, {map} is missing, and the disk of {unread} cannot be read",
                 Hint =
-                    $"bring {unread} back, or let {node} start as a spare: kubectl create configmap -n {map.Namespace} {map.Name} "
-                    + $"--from-literal={HolderScripts.TermKey}={own.Term + 1}; then run the same command again",
+                    $"if {claimant} votes, run 'slipway up'. Else bring {unread} back, or let {claimant} start as a spare: "
+                    + $"kubectl create configmap -n {map.Namespace} {map.Name} --from-literal={HolderScripts.TermKey}={newest + 1}; "
+                    + "then run the same command again",
             };
+        }
+
+        if (newest > term)
+        {
+            await identities.RevokeAsync(validator, newest, cancellationToken);
         }
     }
 

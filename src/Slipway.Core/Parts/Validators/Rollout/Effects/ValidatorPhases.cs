@@ -72,7 +72,7 @@ internal sealed class ValidatorsPhase(
 
         // A pod on a node that the run has skipped will not answer.
         bool IsUndecided(PairObservation pair) =>
-            pair is { HasSecret: true, MissingIdentity: null, Term: > 0, Voter: null, Recorded: null }
+            pair is { HasSecret: true, MissingIdentity: null, HasHadHolder: true, Voter: null, Recorded: null }
             && pair.Members.Any(member => member.Problem is not null)
             && !pair.Members.Any(member => member.IsStopped)
             && !pair.Members.Any(member => member.Problem is not null && desired.LeftOut.Any(node => node.Name == member.Node));
@@ -140,7 +140,7 @@ internal sealed class ValidatorsPhase(
             if (pairs.TryGetValue(action.Target, out var one))
             {
                 return action.Kind == ActionKind.Update
-                    ? identities.RecordAsync(one.Pair, cancellationToken)
+                    ? identities.SettleAsync(one.Validator, cancellationToken)
                     : GiveAsync(one.Validator, one.Pair, cancellationToken);
             }
 

@@ -34,7 +34,7 @@ internal sealed class ClientShell(ICluster kubernetes, SetView? set, Func<Cancel
     public int Seconds { get; private init; } = UsualSeconds;
 
     /// <summary>The pod is null when there is none, or it could not be read.</summary>
-    public PodView? Pod { get; private set; }
+    public PodView? Pod { get; set; }
 
     /// <summary>Kubernetes says that the validator's container does not run.</summary>
     public bool IsStopped { get; private set; }
@@ -91,15 +91,11 @@ internal sealed class ClientShell(ICluster kubernetes, SetView? set, Func<Cancel
             var result = await kubernetes.ExecInClientAsync(set!, command, deadline, cancellationToken);
             return result.ExitCode == 0
                 ? (Answer.Read(line, result.Output, read), true)
-                : (
-                    new(line, null, AgentQueries.Describe(result)) { HasTimedOut = result.ExitCode == TimedOut },
-                    result.ExitCode is not (CannotRun or NotFound)
-                );
+                : (new(line, null, AgentQueries.Describe(result)), result.ExitCode is not (CannotRun or NotFound));
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
         {
-            var hasTimedOut = error.Reason == FailureReason.TimedOut;
-            return (new(line, null, error.Message) { HasTimedOut = hasTimedOut }, hasTimedOut);
+            return (new(line, null, error.Message), error.Reason == FailureReason.TimedOut);
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
@@ -19,8 +20,16 @@ internal sealed class ValidatorClients(ClusterSpec spec, ICluster kubernetes, Ag
     /// <param name="node">The spec need not have it: its name is all that it takes.</param>
     public Task<ValidatorRpc> FindAsync(string node, CancellationToken cancellationToken) => FindAsync(Named(node), cancellationToken);
 
-    public Task<ValidatorRpc> FindAsync(string node, IReadOnlyList<SetView> sets, CancellationToken cancellationToken) =>
-        FindAsync(Named(node), sets, cancellationToken);
+    /// <summary>Uses the pods that a look has read, which saves asking Kubernetes again.</summary>
+    public ValidatorRpc Find(PairObservation pair, string node)
+    {
+        var member = pair.On(node);
+        var witness = pair.Members.FirstOrDefault(other =>
+            other.Node != node && other.Identity is not null && other.Pod?.Genesis == member?.Pod?.Genesis
+        );
+        var other = witness is null ? null : new ValidatorRpc(ClientShell.ForWitness(kubernetes, witness.Set), spec.Policies, time);
+        return new(new(kubernetes, member?.Set, findAgent: null) { Pod = member?.Pod }, spec.Policies, time, _ => Task.FromResult(other));
+    }
 
     public async Task<ValidatorRpc> FindAsync(NodeSpec node, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 
@@ -13,28 +14,23 @@ internal sealed class ValidatorRpc(
     Func<CancellationToken, Task<ValidatorRpc?>>? findWitness = null
 )
 {
-    /// <summary>Some 2 MB list all vote accounts of the main cluster.</summary>
-    private const int MostBytes = 16 * 1024 * 1024;
-
     /// <summary>A stall makes slots look long, and so a leader slot look far. Of two measurements the shorter one counts.</summary>
     private static readonly TimeSpan[] s_gateSamples = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(10)];
 
     /// <summary>Somebody waits for a report, and its time is only shown.</summary>
     private static readonly TimeSpan[] s_reportSamples = [TimeSpan.FromSeconds(4)];
 
-    /// <summary>The images of a validator and of Cilium have bash, and no program for HTTP.</summary>
-    internal const string Script =
-        """exec 3<>"/dev/tcp/127.0.0.1/$1" && printf 'POST / HTTP/1.0\r\nHost: 127.0.0.1:%s\r\nContent-Type: application/json\r\n"""
-        + """Content-Length: %s\r\n\r\n%s' "$1" "${#2}" "$2" >&3 && head -c "$3" <&3""";
-
     public bool HasBamUrl => shell.Pod?.FindOption("--bam-url") is not null;
 
     private int Port => shell.Pod?.RpcPort ?? policies.Rpc.First;
 
+    public async Task<RpcAnswers> AskAllAsync(RpcQuestion[] questions, CancellationToken cancellationToken) =>
+        new(questions, await shell.RunAsync(RpcQuestion.Command(Port, shell.Seconds, questions), text => text, cancellationToken));
+
     /// <returns>The identity of a validator that answers, and nothing else of it; else whether one runs at all.</returns>
     public async Task<ValidatorStatus> IdentifyAsync(CancellationToken cancellationToken)
     {
-        var identity = await AskAsync("getIdentity", "[]", ValidatorAnswers.Identity, cancellationToken);
+        var identity = await AskAsync(RpcQuestion.Identity, cancellationToken);
         if (identity.Value is { } key)
         {
             return new(ValidatorState.Silent, "was asked only for its identity") { Identity = key };
@@ -71,7 +67,7 @@ internal sealed class ValidatorRpc(
             return await WithProgressAsync(identified, cancellationToken);
         }
 
-        var health = await AskAsync("getHealth", "[]", ValidatorAnswers.Health, cancellationToken);
+        var health = await AskAsync(RpcQuestion.Health, cancellationToken);
         var status = health.Value is null
             ? ValidatorStatus.NoAnswer(health.Problem)
             : await new ClientWatch(this, key, time).JudgeAsync(health.Value, cancellationToken);
@@ -92,24 +88,17 @@ internal sealed class ValidatorRpc(
 
     public async Task<Answer<SlotReading>> ReadSlotsAsync(CancellationToken cancellationToken)
     {
-        // Asked first, or a slow connection would look like a lag.
-        var received = await AskAsync("getMaxShredInsertSlot", "[]", ValidatorAnswers.OptionalSlot, cancellationToken);
-        if (received.Value is null)
-        {
-            return new(received.Command, null, received.Problem);
-        }
-
-        var epoch = await AskEpochAsync(cancellationToken);
-        return new(epoch.Command, epoch.Value is null ? null : new(epoch.Value.AbsoluteSlot, received.Value.Slots), epoch.Problem);
+        // The shred is asked for first, or a slow client would look like a lag.
+        var answers = await AskAllAsync([RpcQuestion.Received, RpcQuestion.Epoch], cancellationToken);
+        var (received, epoch) = (answers.Read(RpcQuestion.Received), answers.Read(RpcQuestion.Epoch));
+        var reading =
+            received.Value is null || epoch.Value is null ? null : new SlotReading(epoch.Value.AbsoluteSlot, received.Value.Slots);
+        return new(epoch.Command, reading, received.Problem ?? epoch.Problem);
     }
 
     /// <returns>The age of the newest block that it has replayed; null when the validator does not tell.</returns>
-    public async Task<TimeSpan?> FindBlockAgeAsync(CancellationToken cancellationToken)
-    {
-        const string Clock = """["SysvarC1ock11111111111111111111111111111111",{"commitment":"processed","encoding":"jsonParsed"}]""";
-        var answer = await shell.RunAsync(Command(Port, "getAccountInfo", Clock), ValidatorAnswers.BlockTime, cancellationToken);
-        return answer.Value is { } block ? (block.Answered ?? time.GetUtcNow()) - block.Made : null;
-    }
+    public async Task<TimeSpan?> FindBlockAgeAsync(CancellationToken cancellationToken) =>
+        (await AskAllAsync([RpcQuestion.Clock], cancellationToken)).ReadBlockAge(time.GetUtcNow());
 
     /// <inheritdoc cref="PodView.HasSettled"/>
     public async Task<bool> HasSettledAsync(CancellationToken cancellationToken)
@@ -118,9 +107,6 @@ internal sealed class ValidatorRpc(
         await shell.ReadPodAsync(cancellationToken);
         return shell.Pod?.HasSettled(askedAt) == true;
     }
-
-    /// <summary>Saves the wait for a witness that is known not to answer.</summary>
-    public ValidatorRpc WithoutWitness() => new(shell, policies, time);
 
     /// <returns>The other node of its pair; null when none runs.</returns>
     public async Task<ValidatorRpc?> FindWitnessAsync(CancellationToken cancellationToken) =>
@@ -132,41 +118,11 @@ internal sealed class ValidatorRpc(
     /// <param name="address">Null looks for the account that <paramref name="identity"/> votes with.</param>
     /// <returns>Null when the validator does not tell.</returns>
     public async Task<VoteAccount?> FindVoteAccountAsync(string? address, string identity, CancellationToken cancellationToken) =>
-        (
-            await AskAsync(
-                "getVoteAccounts",
-                // Agave leaves out an account that neither has stake nor votes, as a new one does.
-                address is null
-                    ? """[{"keepUnstakedDelinquents":true}]"""
-                    : $$"""[{"commitment":"processed","keepUnstakedDelinquents":true,"votePubkey":"{{address}}"}]""",
-                body => ValidatorAnswers.Account(body, address, identity),
-                cancellationToken
-            )
-        ).Value;
+        (await AskAsync(RpcQuestion.Account(address, identity), cancellationToken)).Value;
 
     /// <returns>Null when the validator does not tell.</returns>
-    public async Task<VoteProgress?> FindVotesAsync(string address, CancellationToken cancellationToken)
-    {
-        var first = await AskReceivedAsync(cancellationToken);
-        if (first.HasTimedOut)
-        {
-            // Each further question to a dead client would take its whole deadline too, while the caller holds the identity's lock.
-            return null;
-        }
-
-        // The slot is asked before the final one, or slow answers would look like a chain that does not finalize.
-        var (received, slot) = (first.Value?.Slots, await AskSlotAsync(cancellationToken));
-        var final = await AskAsync("getSlot", """[{"commitment":"finalized"}]""", ValidatorAnswers.Slot, cancellationToken);
-        var account = await AskAsync(
-            "getVoteAccounts",
-            $$"""[{"commitment":"processed","keepUnstakedDelinquents":true,"votePubkey":"{{address}}"}]""",
-            body => ValidatorAnswers.Account(body, address, ""),
-            cancellationToken
-        );
-        return (final.Value?.Slots, slot, account.Value) is ({ } finalized, { } replayed, { LastVote: { } vote } found)
-            ? new(replayed, received - replayed <= CatchUp.HealthyBehind ? received!.Value : replayed, finalized, vote, found.HasStake)
-            : null;
-    }
+    public async Task<VoteProgress?> FindVotesAsync(string address, CancellationToken cancellationToken) =>
+        (await AskAllAsync(RpcQuestion.Votes(address), cancellationToken)).ReadVotes(address);
 
     /// <returns>In lamports; null when the validator does not tell.</returns>
     public async Task<long?> FindBalanceAsync(string address, CancellationToken cancellationToken) =>
@@ -190,13 +146,13 @@ internal sealed class ValidatorRpc(
     /// <returns>Why a validator that runs should not restart now; null when it may.</returns>
     public async Task<RestartObstacle?> FindObstacleAsync(RestartWindowOptions options, CancellationToken cancellationToken)
     {
-        var identity = await AskAsync("getIdentity", "[]", ValidatorAnswers.Identity, cancellationToken);
+        var identity = await AskAsync(RpcQuestion.Identity, cancellationToken);
         if (identity.Value is not { } key)
         {
             return Silent(identity);
         }
 
-        var health = await AskAsync("getHealth", "[]", ValidatorAnswers.Health, cancellationToken);
+        var health = await AskAsync(RpcQuestion.Health, cancellationToken);
         if (health.Value is not { IsOk: true })
         {
             return health.Value is null ? Silent(health) : new($"it is not healthy: {health.Value.Text}");
@@ -262,7 +218,7 @@ internal sealed class ValidatorRpc(
         CancellationToken cancellationToken
     )
     {
-        var first = await AskEpochAsync(cancellationToken);
+        var first = await AskAsync(RpcQuestion.Epoch, cancellationToken);
         var started = new Moment(time);
         if (first.Value is not { } epoch)
         {
@@ -293,7 +249,7 @@ internal sealed class ValidatorRpc(
         foreach (var sample in samples)
         {
             await Task.Delay(sample, time, cancellationToken);
-            var again = await AskEpochAsync(cancellationToken);
+            var again = await AskAsync(RpcQuestion.Epoch, cancellationToken);
             if (again.Value?.AbsoluteSlot is not { } later)
             {
                 return new(again.Command, null, again.Problem);
@@ -311,12 +267,8 @@ internal sealed class ValidatorRpc(
         return new(own.Command, new(slot, schedule, slotTime));
     }
 
-    /// <summary>The newest slot of which it has a shred. Only a validator with --full-rpc-api tells.</summary>
-    private Task<Answer<SlotCount>> AskReceivedAsync(CancellationToken cancellationToken) =>
-        AskAsync("getMaxShredInsertSlot", "[]", ValidatorAnswers.Slot, cancellationToken);
-
     public async Task<long?> AskSlotAsync(CancellationToken cancellationToken) =>
-        (await AskEpochAsync(cancellationToken)).Value?.AbsoluteSlot;
+        (await AskAsync(RpcQuestion.Epoch, cancellationToken)).Value?.AbsoluteSlot;
 
     /// <summary>Without a slot it would answer for the last final one, which lies in the former epoch for some seconds.</summary>
     private Task<Answer<IReadOnlyList<long>>> AskLeaderSlotsAsync(string identity, long slot, CancellationToken cancellationToken) =>
@@ -327,30 +279,11 @@ internal sealed class ValidatorRpc(
             cancellationToken
         );
 
-    private Task<Answer<EpochPosition>> AskEpochAsync(CancellationToken cancellationToken) =>
-        AskAsync("getEpochInfo", """[{"commitment":"processed"}]""", ValidatorAnswers.Epoch, cancellationToken);
-
-    /// <param name="parameters">As JSON.</param>
     private Task<Answer<T>> AskAsync<T>(string method, string parameters, Func<string, T?> read, CancellationToken cancellationToken)
-        where T : class =>
-        shell.RunAsync(
-            Command(Port, method, parameters, shell.Seconds),
-            response => ValidatorAnswers.Body(response) is { } body ? read(body) : null,
-            cancellationToken
-        );
+        where T : class => AskAsync(RpcQuestion.Create(method, parameters, read), cancellationToken);
 
-    internal static IReadOnlyList<string> Command(int port, string method, string parameters, int seconds = ClientShell.UsualSeconds) =>
-        [
-            "timeout",
-            seconds.ToString(CultureInfo.InvariantCulture),
-            "bash",
-            "-c",
-            Script,
-            "slipway",
-            port.ToString(CultureInfo.InvariantCulture),
-            $$"""{"jsonrpc":"2.0","id":1,"method":"{{method}}","params":{{parameters}}}""",
-            MostBytes.ToString(CultureInfo.InvariantCulture),
-        ];
+    private async Task<Answer<T>> AskAsync<T>(RpcQuestion<T> question, CancellationToken cancellationToken)
+        where T : class => (await AskAllAsync([question], cancellationToken)).Read(question);
 }
 
 /// <param name="SlotTime">Null when it was not measured, or no slot passed.</param>

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Policies;
 using Slipway.Core.Running;
@@ -60,14 +61,9 @@ public static class ValidatorSurvey
             AtOnce
         );
         var reports = seen.ToList();
-        foreach (var validator in run.Desired.Spec.Validators)
+        foreach (var validator in run.Desired.Spec.Validators.Where(one => one.VoteAccount is not null))
         {
-            var members = reports.FindAll(report => report.Pair == validator.Name);
-            if (await FindUnnamedHolderAsync(PairAccess.For(run), validator, members, sets, cancellationToken) is { } holder)
-            {
-                var rpc = await clients.FindAsync(holder.Node, sets, cancellationToken);
-                reports[reports.IndexOf(holder)] = await ValidatorExaminer.AsHolderAsync(holder, rpc, cancellationToken);
-            }
+            await AddRecordsAsync(PairAccess.For(run), validator, reports, sets, cancellationToken);
         }
 
         foreach (var (index, node) in chosen.Index())
@@ -95,34 +91,43 @@ public static class ValidatorSurvey
         ];
     }
 
-    /// <summary>
-    /// Finds a holder whose identity the vote account no longer names. It votes until the end of the next epoch, and only its record tells
-    /// it from a spare.
-    /// </summary>
-    private static async Task<ValidatorReport?> FindUnnamedHolderAsync(
+    /// <summary>Adds what only the records tell to the reports of one validator.</summary>
+    private static async Task AddRecordsAsync(
         PairAccess pairs,
         ValidatorSpec validator,
-        List<ValidatorReport> members,
+        List<ValidatorReport> reports,
         IReadOnlyList<SetView> sets,
         CancellationToken cancellationToken
     )
     {
-        var spares = members.FindAll(member => member is { Role: ValidatorRoles.Spare, AccountIdentity: not null });
-        if (spares.Count == 0 || members.Exists(member => member.Role == ValidatorRoles.Holder))
-        {
-            return null;
-        }
-
+        PairObservation pair;
         try
         {
-            // A member that did not answer is not waited for again.
-            List<SetView> answering = [.. sets.Where(set => spares.Exists(spare => spare.Node == set.Node))];
-            var voter = (await pairs.ObserveAsync(validator, answering, cancellationToken)).Voter;
-            return spares.Find(spare => spare.Node == voter?.Node && spare.Identity == voter.Identity);
+            List<string> silent = [.. reports.Where(report => report.Identity is null).Select(report => report.Node)];
+            pair = await pairs.ObserveAsync(validator, new() { Sets = sets, Suspects = silent }, cancellationToken);
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
         {
-            return null;
+            return;
+        }
+
+        var members = reports.Index().Where(one => one.Item.Pair == validator.Name).ToList();
+        foreach (var (index, report) in members)
+        {
+            // A holder whose identity the vote account no longer names votes until the end of the next epoch.
+            var isUnnamedHolder =
+                report is { Role: ValidatorRoles.Spare, AccountIdentity: not null }
+                && (report.Node, report.Identity) == (pair.Voter?.Node, pair.Voter?.Identity)
+                && !members.Exists(one => one.Item.Role == ValidatorRoles.Holder);
+            var known = isUnnamedHolder
+                ? await ValidatorExaminer.AsHolderAsync(report, pairs.FindRpc(pair, report.Node), cancellationToken)
+                : report;
+            reports[index] = pair.Claimants.Any(member => member.Node == report.Node)
+                ? known with
+                {
+                    RecordFault = RecordFault.Find(pair),
+                }
+                : known;
         }
     }
 

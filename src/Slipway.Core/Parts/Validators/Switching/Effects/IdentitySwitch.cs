@@ -3,6 +3,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
@@ -11,6 +12,7 @@ internal sealed class IdentitySwitch(
     PairAccess pairs,
     SwitchSteps steps,
     SwitchWaits waits,
+    HolderLadder ladder,
     IdentityLock locks,
     SwitchHistory history,
     RunLog log,
@@ -19,11 +21,12 @@ internal sealed class IdentitySwitch(
 {
     public static IdentitySwitch For(RunContext run)
     {
-        var (pairs, waits) = (PairAccess.For(run), SwitchWaits.For(run));
+        var steps = new SwitchSteps(new(run.Desired.Spec.Policies, run.Kubernetes), run.Kubernetes, run.Effects, run.Log, run.Clock.Time);
         return new(
-            pairs,
-            new(pairs, waits, run.Kubernetes, run.Effects, run.Log, run.Clock.Time),
-            waits,
+            PairAccess.For(run),
+            steps,
+            SwitchWaits.For(run),
+            new(steps, run.Kubernetes, run.Effects, run.Log, run.Clock.Time),
             run.Identities,
             new(run.Kubernetes),
             run.Log,
@@ -34,32 +37,40 @@ internal sealed class IdentitySwitch(
     /// <returns>False when it has found the identity at its place.</returns>
     public async Task<bool> MoveAsync(SwitchRequest request, CancellationToken cancellationToken)
     {
-        // A look at a dead machine takes its whole deadline. An operator's word that it is off is still checked, but briefly.
-        var looks = pairs.WithDeadline(request.SwitchedOff, request.Failover is null ? PairAccess.ShortLook : TimeSpan.Zero);
         var notes = new SwitchNotes(request, history, log, clock.Time);
-        await using var loop = new SwitchLoop(request, looks, steps, waits, locks, notes, log, clock);
+        var course = new SwitchCourse(request, clock);
+        var moves = new SwitchMoves(request, course, pairs, steps, waits, ladder, log, clock);
+        await using var loop = new SwitchLoop(request, course, moves, pairs, waits, locks, notes, log, clock);
         try
         {
             await loop.RunAsync(cancellationToken);
         }
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested && !error.IsBusy)
         {
-            var result = loop.HasTaken ? SwitchResult.Failed : SwitchResult.Abandoned;
+            var result = course.HasTaken ? SwitchResult.Failed : SwitchResult.Abandoned;
             await notes.EndAsync(
                 error.Kind is SwitchFault.VotesElsewhere ? SwitchResult.VotedElsewhere : result,
-                loop.Holder,
+                course.Holder,
                 cancellationToken
             );
             throw;
         }
 
-        await notes.EndAsync(SwitchResult.Done, loop.Holder, cancellationToken);
-        return loop.HasTaken;
+        await notes.EndAsync(SwitchResult.Done, course.Holder, cancellationToken);
+        return course.HasTaken;
     }
 
     /// <summary>Gives an identity without a holder to a node. It waits for every member, and leaves a holder that shows up alone.</summary>
     public Task GiveAsync(ValidatorSpec validator, string target, CancellationToken cancellationToken) =>
-        MoveAsync(new(validator, target) { AcceptsAnyHolder = true, Reason = "the identity had no holder" }, cancellationToken);
+        MoveAsync(
+            new(validator, target)
+            {
+                AcceptsAnyHolder = true,
+                Alternatives = validator.Nodes,
+                Reason = "the identity had no holder",
+            },
+            cancellationToken
+        );
 
     /// <summary>Before a node goes down: moves the identity to its spare, if the node has it or has begun to hand it over.</summary>
     public async Task MoveAwayAsync(ValidatorSpec validator, string node, CancellationToken cancellationToken)
@@ -73,7 +84,7 @@ internal sealed class IdentitySwitch(
 
         if (
             !clock.Options.Drain.RestartWindow.SkipCatchUp
-            || await pairs.AskStatusAsync(spare.Node, cancellationToken) is { State: ValidatorState.CaughtUp }
+            || await pairs.FindRpc(pair, spare.Node).AskStatusAsync(cancellationToken) is { State: ValidatorState.CaughtUp }
         )
         {
             await MoveAsync(new(validator, spare.Node) { Reason = $"{node} was about to go down" }, cancellationToken);
@@ -83,11 +94,26 @@ internal sealed class IdentitySwitch(
     public async Task<bool> IsHolderAsync(ValidatorSpec validator, string node, CancellationToken cancellationToken) =>
         (await pairs.ObserveAsync(validator, cancellationToken)).Voter?.Node == node;
 
-    /// <summary>Makes the records say who has the identity. A validator that 'validator manifest' made has none yet.</summary>
-    public async Task RecordAsync(PairObservation pair, CancellationToken cancellationToken)
+    /// <summary>Mends a <see cref="RecordFault"/>, and gives a record to a holder that 'validator manifest' has made.</summary>
+    /// <returns>The fault that was still there under the lock; null without one.</returns>
+    public async Task<RecordFault?> SettleAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
-        await using var held = await locks.AcquireAsync(pair.Name, cancellationToken);
-        await steps.RecordAsync(await pairs.ObserveAgainAsync(pair, cancellationToken), cancellationToken);
+        await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
+        var pair = await pairs.ObserveAsync(validator, cancellationToken);
+        if (pair is not { Rival: { } rival, Claimants: [var holder, ..] })
+        {
+            await steps.RecordAsync(pair, cancellationToken);
+            return RecordFault.Find(pair);
+        }
+
+        await ladder.EndAsync(pair, rival, pair.NewestTerm, new(), cancellationToken);
+        if (holder.Pod is { Phase: PodPhase.Running, ClientRuns: false })
+        {
+            // The rival has ended it, and kubelet's backoff may last for minutes.
+            await ladder.DeletePodAsync(holder, cancellationToken);
+        }
+
+        return RecordFault.Find(pair);
     }
 
     /// <summary>
@@ -128,7 +154,22 @@ internal sealed class IdentitySwitch(
     public async Task RetireAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
-        await steps.RetireAsync(await pairs.ObserveAsync(validator, cancellationToken), cancellationToken);
+        var pair = await pairs.ObserveAsync(validator, cancellationToken);
+        var term = steps.NextTerm(pair);
+        await steps.RaiseTermAsync(pair, term, cancellationToken);
+        foreach (var member in pair.Members.Where(member => member.Identity is not null))
+        {
+            try
+            {
+                // The identity may run elsewhere from now on, so no term vouches for this vote history.
+                var (released, _) = await steps.ReleaseAsync(pair, member, member.Node, 0, null, cancellationToken);
+                await steps.MarkSparesAsync(pair, [released], term, cancellationToken);
+            }
+            catch (SlipwayException error) when (error.Kind is SwitchFault.Refused)
+            {
+                await ladder.EndAsync(pair with { Term = term }, member, term, new(), cancellationToken);
+            }
+        }
     }
 }
 
@@ -149,13 +190,24 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
     public bool FencesSilent { get; init; }
 
     /// <summary>The plan has found these members silent, so they get no more time to answer.</summary>
-    public IReadOnlyList<string> Silent { get; init; } = [];
+    public IReadOnlyList<PairMember> Silent { get; init; } = [];
 
-    /// <summary>An operator has confirmed that these machines are switched off, or <see cref="Failover"/> can cut their power.</summary>
+    /// <summary>When the plan found them so.</summary>
+    public Moment? PlannedAt { get; init; }
+
+    /// <summary>While nobody votes and the target is not ready, one of these nodes that is ready takes its place.</summary>
+    public IReadOnlyList<string> Alternatives { get; init; } = [];
+
+    /// <summary>An operator has confirmed that these machines are switched off.</summary>
     public IReadOnlyList<string> SwitchedOff { get; init; } = [];
 
     /// <summary>The plan has found that the target is <see cref="MemberState.Stuck"/>.</summary>
     public bool IsTargetStuck { get; init; }
+
+    /// <summary>For a switch by hand, the last step of the ladder is the operator's word.</summary>
+    public LadderRights FindRights(PairObservation pair, PairMember member) =>
+        Failover?.FindRights(pair, member)
+        ?? new() { CutPowerAsync = SwitchedOff.Contains(member.Node) ? (_, _) => Task.CompletedTask : null };
 }
 
 /// <summary>
@@ -170,6 +222,5 @@ internal interface IFailoverGuard
     /// <exception cref="SlipwayException">The member is not seen to fail at this moment.</exception>
     Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken);
 
-    /// <exception cref="SlipwayException">The machine may still run.</exception>
-    Task CutPowerAsync(PairObservation pair, string node, CancellationToken cancellationToken);
+    LadderRights FindRights(PairObservation pair, PairMember member);
 }

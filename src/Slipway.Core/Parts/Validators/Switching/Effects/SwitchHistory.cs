@@ -67,7 +67,7 @@ internal sealed class SwitchNotes(SwitchRequest request, SwitchHistory history, 
     private SwitchEntry? _entry;
 
     /// <summary>This call comes before each move, and writes the entry before the first one that may move the identity.</summary>
-    public async Task BeginAsync(PairObservation pair, SwitchMove move, CancellationToken cancellationToken)
+    public async Task BeginAsync(PairObservation pair, SwitchMove move, string target, CancellationToken cancellationToken)
     {
         if (_entry is not null || move == SwitchMove.Finish)
         {
@@ -76,10 +76,7 @@ internal sealed class SwitchNotes(SwitchRequest request, SwitchHistory history, 
 
         var (source, unseen) = Handover.Find(pair);
         var from = source?.Node ?? (unseen is [var first, ..] ? first.Node : request.Failover?.From);
-        _entry = new(time.GetUtcNow(), from, request.Target, request.Reason, DaemonRecords.User)
-        {
-            IsFailover = request.Failover is not null,
-        };
+        _entry = new(time.GetUtcNow(), from, target, request.Reason, DaemonRecords.User) { IsFailover = request.Failover is not null };
         var adding = history.AddAsync(request.Validator, _entry, cancellationToken);
         await (_entry.IsFailover ? adding : TryAsync(adding));
     }

@@ -10,14 +10,7 @@ using Slipway.Core.Timing;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Makes the changes of a switch, and writes each into the journal. The caller holds the validator's lock.</summary>
-internal sealed class SwitchSteps(
-    PairAccess pairs,
-    SwitchWaits waits,
-    ICluster kubernetes,
-    EffectRecorder effects,
-    RunLog log,
-    TimeProvider time
-)
+internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
     public long NextTerm(PairObservation pair) => Handover.NextTerm(pair, time.GetUtcNow());
 
@@ -85,7 +78,7 @@ internal sealed class SwitchSteps(
         SlotWindow? window,
         CancellationToken cancellationToken
     ) =>
-        pairs.StartAsync(
+        pods.StartAsync(
             pair,
             new("take", target, pair.IdentityFor(target), NewRecord(HolderRecord.Holder, term), window),
             cancellationToken
@@ -101,52 +94,19 @@ internal sealed class SwitchSteps(
         log.Notice($"{take.Node} is the holder of {pair.Name}{gap}");
     }
 
-    /// <summary>Afterwards the pod that may have had the identity is gone, and any pod that starts on its node is a spare.</summary>
-    public async Task FenceAsync(
-        PairObservation pair,
-        PairMember member,
-        long term,
-        bool isSwitchedOff,
-        CancellationToken cancellationToken
-    )
-    {
-        ThrowIfRestartsStaked(pair, member);
-        if (!isSwitchedOff)
-        {
-            await waits.ThrowIfLostAsync(pair, member.Node, cancellationToken);
-        }
-
-        await RaiseTermAsync(pair, term, cancellationToken);
-
-        // A pod that has started since the last look has still read the old term.
-        var id = member.Set.PodId;
-        member = member with { PodObject = await kubernetes.GetAsync(id, cancellationToken) };
-
-        // Also on a machine that is off: at its next boot a pod of 'validator manifest' would start with the staked key.
-        await effects.StepAsync(member.Node, "delete the pod of its validator", () =>
-            IUrgentPods.For(kubernetes).EndAsync(id, cancellationToken)
-        );
-        if (!isSwitchedOff)
-        {
-            await pairs.TryKillAsync(pair, member, cancellationToken);
-            await waits.AwaitEndAsync(pair, member, cancellationToken);
-        }
-    }
-
+    /// <summary>Makes the voter's record valid, and puts the newest term into the ConfigMap.</summary>
     public async Task RecordAsync(PairObservation pair, CancellationToken cancellationToken)
     {
-        if ((pair.Voter ?? pair.Recorded) is not { } holder)
+        if (pair.Voter is { } voter && voter != pair.Recorded)
         {
-            return;
+            var term = NextTerm(pair);
+            await RecordInTermAsync(pair, voter, term, cancellationToken);
+            await RaiseTermAsync(pair, term, cancellationToken);
         }
-
-        var term = holder == pair.Recorded ? PairObservation.TermOf(holder) : NextTerm(pair);
-        if (holder != pair.Recorded)
+        else if (pair.Voter is not null || !pair.IsTermUnknown)
         {
-            await RecordInTermAsync(pair, holder, term, cancellationToken);
+            await RaiseTermAsync(pair, pair.NewestTerm, cancellationToken);
         }
-
-        await RaiseTermAsync(pair, term, cancellationToken);
     }
 
     public Task RecordInTermAsync(PairObservation pair, PairMember holder, long term, CancellationToken cancellationToken) =>
@@ -156,25 +116,6 @@ internal sealed class SwitchSteps(
             "record it as the holder",
             cancellationToken
         );
-
-    public async Task RetireAsync(PairObservation pair, CancellationToken cancellationToken)
-    {
-        var term = NextTerm(pair);
-        await RaiseTermAsync(pair, term, cancellationToken);
-        foreach (var member in pair.Members.Where(member => member.Identity is not null))
-        {
-            try
-            {
-                // The identity may run elsewhere from now on, so no term vouches for this vote history.
-                var (released, _) = await ReleaseAsync(pair, member, member.Node, 0, null, cancellationToken);
-                await MarkSparesAsync(pair, [released], term, cancellationToken);
-            }
-            catch (SlipwayException error) when (error.Kind is SwitchFault.Refused)
-            {
-                await FenceAsync(pair with { Term = term }, member, term, isSwitchedOff: false, cancellationToken);
-            }
-        }
-    }
 
     public Task RaiseTermAsync(PairObservation pair, long term, CancellationToken cancellationToken) =>
         term <= pair.Term ? Task.CompletedTask : WriteTermAsync(pair, term, "revoke the records of former holders", cancellationToken);
@@ -198,11 +139,11 @@ internal sealed class SwitchSteps(
     )
     {
         IReadOnlyList<string> history = [];
-        await effects.StepAsync(step.Member.Node, summary, async () => history = await pairs.RunAsync(pair, step, cancellationToken));
+        await effects.StepAsync(step.Member.Node, summary, async () => history = await pods.RunAsync(pair, step, cancellationToken));
         return history;
     }
 
-    private static void ThrowIfRestartsStaked(PairObservation pair, PairMember member)
+    public static void ThrowIfRestartsStaked(PairObservation pair, PairMember member)
     {
         if (!Handover.RestartsByRecord(member))
         {
@@ -210,6 +151,6 @@ internal sealed class SwitchSteps(
         }
     }
 
-    private static HolderRecord NewRecord(string state, long term) =>
+    public static HolderRecord NewRecord(string state, long term) =>
         HolderRecord.Create(state, term, RandomNumberGenerator.GetHexString(8, lowercase: true));
 }

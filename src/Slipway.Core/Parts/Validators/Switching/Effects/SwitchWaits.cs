@@ -65,7 +65,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     {
         var (node, silence) = (target.Node, DescribeSilence(pair, target));
         var (trouble, asked) = await clock.AskAsync(async () =>
-            pair.Voter is not null && await IsLostAsync(node, cancellationToken)
+            pair.Voter is not null && target.IsNodeLost
                 ? SwitchFailures.LostSpare(pair.Name, node)
                 : await _troubles.FindAsync(node, cancellationToken)
         );
@@ -81,19 +81,38 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             : silence;
     }
 
+    /// <summary>Tells whether a rescue would be faster with another member than with its target.</summary>
+    public async Task<bool> IsReadyFirstAsync(
+        PairObservation pair,
+        PairMember other,
+        PairMember target,
+        CancellationToken cancellationToken
+    )
+    {
+        return pair is { Voter: null, HasHadHolder: true } && !target.IsLevel && await IsReadyAsync(other) && !await IsReadyAsync(target);
+
+        async Task<bool> IsReadyAsync(PairMember member) =>
+            Handover.StateOf(pair, member) is MemberState.Spare or MemberState.Released
+            && (member.IsLevel || !(await pairs.FindRpc(pair, member.Node).AskStatusAsync(cancellationToken)).IsDown);
+    }
+
+    /// <param name="replays">The caller sees by itself whether the target's replay advances.</param>
     /// <returns>Why a target that answers cannot take the identity yet; null when it can.</returns>
     /// <exception cref="SlipwayException">Waiting would not help.</exception>
-    public async Task<string?> FindObstacleAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
+    public async Task<string?> FindObstacleAsync(PairObservation pair, PairMember target, bool replays, CancellationToken cancellationToken)
     {
         if (!Handover.ObeysRecord(target) && target.Record?.State != HolderRecord.Released)
         {
             throw SwitchFailures.IgnoresRecord(target.Node);
         }
 
-        // By getHealth alone, which tells no distance, it may be 128 slots behind: more than any margin of a switch.
-        var rpc = await pairs.RpcAsync(target.Node, cancellationToken);
-        var hasWitness = pair.Members.Any(member => member.Node != target.Node && member.Identity is not null);
-        var (status, asked) = await clock.AskAsync(() => (hasWitness ? rpc : rpc.WithoutWitness()).AskStatusAsync(cancellationToken));
+        if (replays && target.IsLevel)
+        {
+            return await FindKeyObstacleAsync(pair, target, cancellationToken);
+        }
+
+        var rpc = pairs.FindRpc(pair, target.Node);
+        var (status, asked) = await clock.AskAsync(() => rpc.AskStatusAsync(cancellationToken));
 
         // An identity without a holder is worth the wait, unless the wait is for a restart of the cluster, which takes hours.
         if (_troubles.HaltLasts(target.Node, status, asked) && (pair.Voter is not null || status.Halt == HaltSign.Supermajority))
@@ -101,6 +120,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             throw SwitchFailures.ClusterHalted(pair.Name, target.Node, status.Reason);
         }
 
+        // By getHealth alone, which tells no distance, it may be 128 slots behind: more than any margin of a switch.
         var isReady = status.State == ValidatorState.CaughtUp && (status.SlotsBehind is not null || Options.Skip);
         if (!isReady && !(status.WaitsForCluster && await HasClusterStoppedAsync(pair, cancellationToken)))
         {
@@ -127,7 +147,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             return null;
         }
 
-        var rpc = await pairs.RpcAsync(target.Node, cancellationToken);
+        var rpc = pairs.FindRpc(pair, target.Node);
         return await rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken) switch
         {
             null => "its validator does not tell the last vote",
@@ -146,7 +166,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         CancellationToken cancellationToken
     )
     {
-        var rpc = await pairs.RpcAsync(target, cancellationToken);
+        var rpc = pairs.FindRpc(pair, target);
         var margin = isUrgent || Options.Skip ? LeaderMargin.Least : LeaderMargin.Full;
         SlotWindow? window = null;
         var obstacle = await PollAsync(FindAsync, s_round, cancellationToken);
@@ -166,7 +186,10 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             }
 
             // A holder that is starting, or far behind, makes no blocks that a longer wait would save.
-            if (margin == LeaderMargin.Full && slot - await FindSlotAsync(pair, pair.Voter, token) > QuietSlots)
+            if (
+                margin == LeaderMargin.Full
+                && slot - await pairs.FindRpc(pair, pair.Voter?.Node ?? target).AskSlotAsync(token) > QuietSlots
+            )
             {
                 margin = LeaderMargin.Least;
             }
@@ -176,19 +199,27 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     }
 
     /// <summary>Waits until an identity that no member has can be taken: nobody votes with it, and no leader slot is near.</summary>
-    /// <param name="isFresh">This run has just seen the holder let go.</param>
     /// <returns>Neither a window nor an obstacle on a cluster that has stopped: no slot is about to begin there.</returns>
     public async Task<(SlotWindow? Window, string? Obstacle)> AwaitVacancyAsync(
         PairObservation pair,
         string target,
-        bool hasHistory,
-        bool isFresh,
+        Vacancy vacancy,
         CancellationToken cancellationToken
     )
     {
-        var stall = hasHistory && isFresh ? null : await AwaitSilenceAsync(pair, target, hasHistory, cancellationToken);
+        // The schedule is fetched while the slots pass, so that the take follows the last of them at once.
+        var isWatched = vacancy is not { HasHistory: true, IsFresh: true };
+        var outlook = isWatched
+            ? await pairs.FindRpc(pair, target).FindOutlookAsync(pair.Identity!, measures: false, cancellationToken)
+            : null;
+        var (slot, stall) = isWatched ? await AwaitSilenceAsync(pair, target, vacancy, cancellationToken) : default;
+        if (stall is null && outlook is { Schedule: var schedule } && LeaderMargin.Least.FindObstacle(slot, schedule) is null)
+        {
+            return (LeaderMargin.Least.WindowAt(slot, schedule), null);
+        }
+
         var (window, obstacle) = stall is null ? await AwaitWindowAsync(pair, target, isUrgent: true, cancellationToken) : (null, stall);
-        return obstacle is not null && hasHistory && await HasClusterStoppedAsync(pair, cancellationToken)
+        return obstacle is not null && vacancy.HasHistory && await HasClusterStoppedAsync(pair, cancellationToken)
             ? (null, null)
             : (window, obstacle);
     }
@@ -197,12 +228,17 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     /// Watches the vote account for a number of slots: time alone shows nothing to a node whose replay stalls. Without a vote history it
     /// also waits until all slots are final that a former holder could have voted on.
     /// </summary>
-    /// <returns>Null when nobody votes; else why the target cannot tell.</returns>
+    /// <returns>The slot that the target has replayed. The problem is null when nobody votes, and else says why it cannot tell.</returns>
     /// <exception cref="SlipwayException">Unsafe: somebody votes with the identity.</exception>
-    private async Task<string?> AwaitSilenceAsync(PairObservation pair, string target, bool hasHistory, CancellationToken cancellationToken)
+    private async Task<(long Slot, string? Problem)> AwaitSilenceAsync(
+        PairObservation pair,
+        string target,
+        Vacancy vacancy,
+        CancellationToken cancellationToken
+    )
     {
-        var rpc = await pairs.RpcAsync(target, cancellationToken);
-        var (began, first, replayed) = (clock.Now, (long?)null, 0L);
+        var rpc = pairs.FindRpc(pair, target);
+        var (began, first, replayed) = (clock.Now, vacancy.Since is { } seen ? Math.Max(seen.Slot, seen.Newest) : (long?)null, 0L);
         Report(target, "making sure that nobody else votes with the identity", s_waitTimeout, null);
         while (true)
         {
@@ -210,12 +246,12 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             var (problem, asked) = await clock.AskAsync(() => WatchSlotsAsync(WatchAsync, () => first, s_round, cancellationToken));
             if (problem is null)
             {
-                return null;
+                return (replayed, null);
             }
 
             if (replayed <= Math.Max(before, first ?? 0))
             {
-                return $"its replay does not advance, so it cannot see whether the identity votes elsewhere: {problem}";
+                return (replayed, $"its replay does not advance, so it cannot see whether the identity votes elsewhere: {problem}");
             }
 
             if (asked.IsAfter(began, s_waitTimeout))
@@ -236,7 +272,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             {
                 _ when votes.LastVote > first + LateVoteSlots => throw SwitchFailures.VotesElsewhere(pair, votes.LastVote),
                 _ when votes.Slot < first + WatchedSlots => $"it has not replayed slot {first + WatchedSlots}",
-                _ when !hasHistory && votes.Final <= first + QuietSlots => $"slot {first + QuietSlots + 1} is not final yet",
+                _ when !vacancy.HasHistory && votes.Final <= first + QuietSlots => $"slot {first + QuietSlots + 1} is not final yet",
                 _ => null,
             };
         }
@@ -247,7 +283,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     {
         try
         {
-            await AwaitSilenceAsync(pair, witness, hasHistory: true, cancellationToken);
+            await AwaitSilenceAsync(pair, witness, new(HasHistory: true), cancellationToken);
             return false;
         }
         catch (SlipwayException error) when (error.Kind is SwitchFault.VotesElsewhere)
@@ -261,7 +297,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     {
         if (
             other is not { Identity: not null, Node: var witness }
-            || (await pairs.AskStatusAsync(witness, cancellationToken)).State != ValidatorState.CaughtUp
+            || (await pairs.FindRpc(pair, witness).AskStatusAsync(cancellationToken)).State != ValidatorState.CaughtUp
         )
         {
             SwitchFailures.ThrowIfOnlyUnreachable(silent);
@@ -270,7 +306,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
 
         try
         {
-            await AwaitSilenceAsync(pair, witness, hasHistory: true, cancellationToken);
+            await AwaitSilenceAsync(pair, witness, new(HasHistory: true), cancellationToken);
         }
         catch (SlipwayException votes) when (votes.Kind is SwitchFault.VotesElsewhere)
         {
@@ -282,7 +318,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     /// <param name="canGoBack">Another member could vote meanwhile, so the wait is short.</param>
     public async Task AwaitVotesAsync(PairObservation pair, string holder, bool canGoBack, CancellationToken cancellationToken)
     {
-        var rpc = await pairs.RpcAsync(holder, cancellationToken);
+        var rpc = pairs.FindRpc(pair, holder);
         var (first, hasStake, stands, limit) = ((long?)null, true, false, canGoBack ? s_firstVote : s_waitTimeout);
         Report(holder, "waiting until the cluster counts its votes", limit, null);
         if (await WatchSlotsAsync(WatchAsync, () => first, limit, cancellationToken) is { } problem)
@@ -302,9 +338,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
         {
             if (await rpc.FindVotesAsync(pair.VoteAccount!, token) is not { } votes)
             {
-                // This throws while the Kubernetes API is away, which says nothing about the holder, and may have hidden its pod.
+                // This throws while the Kubernetes API is away, which says nothing about the holder.
                 await kubernetes.NodesAsync(token);
-                rpc = await pairs.RpcAsync(holder, token);
                 return "its validator does not tell the last vote";
             }
 
@@ -318,32 +353,6 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
                     $"the last vote is for slot {votes.LastVote}, and it is at slot {votes.Slot}",
                 _ => null,
             };
-        }
-    }
-
-    /// <summary>Kubernetes forgets a pod of a StatefulSet only when its kubelet has ended it, or when its Node was deleted.</summary>
-    public async Task AwaitEndAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
-    {
-        Report(member.Node, "waiting until its validator has stopped", s_waitTimeout, null);
-        var uid = member.Pod?.Uid;
-        if (await PollAsync(FindAsync, s_waitTimeout, cancellationToken) is { } problem)
-        {
-            throw SwitchFailures.NotSwitchedOff(pair, member.Node, problem);
-        }
-
-        async Task<string?> FindAsync(CancellationToken token)
-        {
-            var pod = await kubernetes.FindPodAsync(member.Set.PodId, token);
-            await ThrowIfLostAsync(pair, member.Node, token);
-            return uid is null || pod?.Uid != uid ? null : "its pod has not ended";
-        }
-    }
-
-    public async Task ThrowIfLostAsync(PairObservation pair, string node, CancellationToken cancellationToken)
-    {
-        if (await IsLostAsync(node, cancellationToken))
-        {
-            throw SwitchFailures.NotSwitchedOff(pair, node);
         }
     }
 
@@ -361,23 +370,9 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             return false;
         }
 
-        var all = await Task.WhenAll(pair.Members.Select(member => pairs.AskStatusAsync(member.Node, cancellationToken)));
+        var all = await Task.WhenAll(pair.Members.Select(member => pairs.FindRpc(pair, member.Node).AskStatusAsync(cancellationToken)));
         return all.All(status => status.WaitsForCluster) && ChainHalt.AreLevel([.. all.Select(one => one.Slot)]);
     }
-
-    private async Task<bool> IsLostAsync(string node, CancellationToken cancellationToken) =>
-        !(await kubernetes.NodesAsync(cancellationToken)).Any(known => known.Name == node && known.Ready);
-
-    private async Task<long?> FindSlotAsync(PairObservation pair, PairMember? member, CancellationToken cancellationToken) =>
-        member is null
-            ? null
-            : (
-                await (await pairs.RpcAsync(member.Node, cancellationToken)).FindOutlookAsync(
-                    pair.Identity!,
-                    measures: false,
-                    cancellationToken
-                )
-            )?.Slot;
 
     /// <summary>This poll counts its limit anew from the first answer, which sets the slot that later answers must pass.</summary>
     private async Task<string?> WatchSlotsAsync(
@@ -393,3 +388,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     private Task<string?> PollAsync(Func<CancellationToken, Task<string?>> ask, TimeSpan limit, CancellationToken cancellationToken) =>
         clock.Time.AttemptsAsync(limit, s_poll, cancellationToken).UntilAsync(ask, cancellationToken);
 }
+
+/// <summary>What is known of an identity that no member has.</summary>
+/// <param name="IsFresh">This run has just seen the holder let go.</param>
+/// <param name="Since">A reading of the cluster's newest slot from after the last holder's end; null takes a new one.</param>
+internal sealed record Vacancy(bool HasHistory, bool IsFresh = false, VoteProgress? Since = null);

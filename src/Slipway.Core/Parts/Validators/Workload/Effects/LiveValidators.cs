@@ -1,6 +1,7 @@
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
+using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators.Effects;
 
@@ -17,6 +18,19 @@ internal static class LiveValidators
 
         public async Task<PodView?> FindPodAsync(ManifestId pod, CancellationToken cancellationToken) =>
             PodView.From(await kubernetes.GetAsync(pod, cancellationToken));
+
+        /// <returns>The term is 0 when the ConfigMap is missing or damaged.</returns>
+        public async Task<(long Term, string LastIdentity)> ReadTermAsync(ValidatorSpec validator, CancellationToken cancellationToken)
+        {
+            var map = await kubernetes.GetAsync(ValidatorObjects.Term(validator.Name, validator.Namespace, 0).Id, cancellationToken);
+            return (
+                HolderRecord.TryTerm(map.FieldText("data", HolderScripts.TermKey)) ?? 0,
+                map.FieldText("data", HolderScripts.IdentityKeyOf(validator.VoteAccount))
+            );
+        }
+
+        public async Task<bool> IsNodeLostAsync(string node, CancellationToken cancellationToken) =>
+            !(await kubernetes.NodesAsync(cancellationToken)).Any(known => known.Name == node && known.Ready);
 
         /// <summary>Kubelet tells of it only in an event. The pod's status says no more than that its containers are being made.</summary>
         public async Task<ManifestId?> FindMissingSecretAsync(SetView set, CancellationToken cancellationToken)

@@ -3,7 +3,6 @@
 set -eu
 step=$1 ledger=$2 record=$2/slipway-holder-$3 port=$4 staked=${5-} expected=${6-} next=${7-} first=${8-} last=${9-}
 names=("vote_history-$staked.bin" "tower-1_9-$staked.bin")
-patience=5
 . record.sh
 
 fail() { echo "$1" >&2; exit 1; }
@@ -18,7 +17,7 @@ ask() {
   { exec 3<>"/dev/tcp/127.0.0.1/$port"; } 2>/dev/null || return 1
   printf 'POST / HTTP/1.0\r\nHost: 127.0.0.1:%s\r\nContent-Type: application/json\r\nContent-Length: %s\r\n\r\n%s' \
     "$port" "${#body}" "$body" >&3
-  read -r -d '}' -t "$patience" answer <&3
+  read -r -d '}' -t 5 answer <&3
   exec 3<&-
   [[ $answer =~ $pattern ]] && result=${BASH_REMATCH[2]}
 }
@@ -28,16 +27,12 @@ identify() { ask getIdentity || true; identity=$result; }
 public_key() { solana-keygen pubkey "$1" 2>/dev/null || true; }
 
 # Keeps the lock until the step ends, so that nobody sees half a step.
-read_state() {
+begin() {
   exec 9<"$ledger"
   flock -w 10 9 || postpone "could not lock $ledger"
   found=''
   [[ ! -e $record ]] || read -r found <"$record" || true
   identify
-}
-
-begin() {
-  read_state
   [[ ${found:--} == "$expected" ]] || postpone "its record of the holder has changed meanwhile"
   cd "$ledger"
 }
@@ -86,12 +81,6 @@ shelve_history() {
 }
 
 case $step in
-  show)
-    # A rescue from a frozen holder waits for this, and another look follows anyway.
-    [[ ${5-} == patiently ]] || patience=2
-    read_state
-    printf '%s\n' "$found" "$identity" "$(public_key /keys/identity.json)" "$(public_key "$unstaked")"
-    ;;
   record)
     begin
     need_answer
@@ -158,14 +147,5 @@ case $step in
     rm -f "${names[@]/%/.released}"
     identify
     [[ $identity == "$staked" ]] || fail "it was not seen to take $staked"
-    ;;
-  kill)
-    option=' (--ledger|-l)[ =]'
-    # A pod may see the processes of other containers, which have another root.
-    for process in /proc/[0-9]*; do
-      if [[ $process/root -ef / ]] && mapfile -d '' words <"$process/cmdline" && [[ "${words[*]} " =~ $option"$ledger " ]]; then
-        kill -KILL "${process#/proc/}" || true
-      fi
-    done
     ;;
 esac

@@ -1,0 +1,54 @@
+using Slipway.Core.Doctor;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Ports;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>Reads holders' records through Talos, which needs neither a container that runs nor Kubernetes.</summary>
+internal sealed class DiskRecords(ClusterSpec spec, ITalosFleet fleet)
+{
+    public static DiskRecords For(RunContext run) => new(run.Desired.Spec, run.Ports.Fleet);
+
+    /// <summary>Reads the records of a vote account on some nodes.</summary>
+    /// <returns>Only those whose disk could be read; one without a record is a spare's.</returns>
+    public async Task<Dictionary<string, HolderRecord>> ReadAsync(
+        IReadOnlyCollection<string> nodes,
+        Func<NodeSpec, string> findLedger,
+        string voteAccount,
+        CancellationToken cancellationToken
+    )
+    {
+        var records = new Dictionary<string, HolderRecord>();
+        foreach (var node in spec.Nodes.Where(node => nodes.Contains(node.Name)))
+        {
+            if (await ReadRecordAsync(node, findLedger(node), voteAccount, cancellationToken) is { Problem: null } file)
+            {
+                records[node.Name] = HolderRecord.Parse(file.Text?.Trim() ?? "") ?? new(HolderRecord.Spare, 0, "");
+            }
+        }
+
+        return records;
+    }
+
+    private async Task<FileContent> ReadRecordAsync(NodeSpec node, string ledger, string voteAccount, CancellationToken cancellationToken)
+    {
+        if (!ledger.StartsWith(ValidatorVolumes.Folder, StringComparison.Ordinal))
+        {
+            return FileContent.NotAsked;
+        }
+
+        var file = HolderScripts.RecordFile + HolderScripts.KeyOf(node.Name, voteAccount);
+        var path = $"{DataDiskSpec.MountPoint}{ledger[ValidatorVolumes.Folder.Length..]}/{file}";
+        try
+        {
+            return (await fleet.Node(node).ReadFilesAsync([path], cancellationToken))[path];
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            return FileContent.Unreadable(error.Message);
+        }
+    }
+}

@@ -1,0 +1,197 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Timing;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>
+/// Ends a member that has not let go: it kills the client, ends the pod, and cuts the power, each with a deadline, until one is seen to
+/// have worked. The caller holds the validator's lock.
+/// </summary>
+internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
+{
+    /// <summary>A kubelet that works ends a pod in 2 to 4 seconds.</summary>
+    private static readonly TimeSpan s_endBeforePowerCut = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan s_endBeforeGivingUp = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan s_nextHeartbeat = TimeSpan.FromSeconds(12);
+
+    private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(250);
+
+    private enum KillResult
+    {
+        Revoked,
+        Unproven,
+        Unreachable,
+    }
+
+    /// <param name="term">The records of earlier terms are revoked.</param>
+    /// <exception cref="SlipwayException">The member may still run with the identity.</exception>
+    public async Task<HolderEnd> EndAsync(
+        PairObservation pair,
+        PairMember member,
+        long term,
+        LadderRights rights,
+        CancellationToken cancellationToken
+    )
+    {
+        SwitchSteps.ThrowIfRestartsStaked(pair, member);
+        var kill = member.IsOutOfReach ? KillResult.Unreachable : await KillAsync(pair, member, cancellationToken);
+        if (kill == KillResult.Revoked)
+        {
+            await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
+            return HolderEnd.Killed;
+        }
+
+        // A deletion cannot be taken back. A kubelet that gets it late would end a client that votes again by then.
+        if (!await IsKubeletAliveAsync(member, kill, rights, cancellationToken))
+        {
+            await CutPowerAsync($"Kubernetes does not hear from {member.Node}", isPodDeleted: member.Pod is { IsEnding: true });
+            await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
+            return HolderEnd.SwitchedOff;
+        }
+
+        var deleted = await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
+        var limit = rights.CutPowerAsync is null ? s_endBeforeGivingUp : s_endBeforePowerCut;
+        if (await AwaitEndAsync(member, deleted, limit, cancellationToken))
+        {
+            return HolderEnd.PodEnded;
+        }
+
+        // A container that was between two starts may run by now, with the term that it had mounted.
+        if (await KillAsync(pair, member, cancellationToken) == KillResult.Revoked)
+        {
+            return HolderEnd.Killed;
+        }
+
+        await CutPowerAsync("its pod has not ended", isPodDeleted: true);
+        return HolderEnd.SwitchedOff;
+
+        Task CutPowerAsync(string cause, bool isPodDeleted) =>
+            rights.CutPowerAsync?.Invoke(isPodDeleted, cancellationToken) ?? throw SwitchFailures.NotSwitchedOff(pair, member.Node, cause);
+    }
+
+    public Task DeletePodAsync(PairMember member, CancellationToken cancellationToken) =>
+        effects.StepAsync(member.Node, "delete the pod of its validator", () =>
+            IUrgentPods.For(kubernetes).EndAsync(member.Set.PodId, cancellationToken)
+        );
+
+    private async Task<KillResult> KillAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
+    {
+        var result = KillResult.Unproven;
+        if (member.Pod is not null)
+        {
+            await effects.StepAsync(member.Node, "kill its client, if one runs", TryAsync);
+        }
+
+        return result;
+
+        async Task TryAsync()
+        {
+            var command = PodSteps.Command(
+                HolderScripts.Kill,
+                "kill",
+                member,
+                pair.VoteAccount!,
+                [SwitchSteps.NewRecord(HolderRecord.Spare, 0).Text]
+            );
+            try
+            {
+                // The exit code tells nothing, because the command may end with its container.
+                var answer = await kubernetes.ExecInClientAsync(member.Set, command, PairAccess.ShortLook, cancellationToken);
+                result = answer.Output == HolderScripts.Revoked && Handover.ObeysRecord(member) ? KillResult.Revoked : KillResult.Unproven;
+            }
+            catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+            {
+                result = PodSteps.MissedKubelet(error) ? KillResult.Unreachable : KillResult.Unproven;
+            }
+        }
+    }
+
+    /// <summary>A kubelet that runs no command may still hear Kubernetes. That is worth a wait where no power can be cut.</summary>
+    private async Task<bool> IsKubeletAliveAsync(
+        PairMember member,
+        KillResult kill,
+        LadderRights rights,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await kubernetes.IsNodeLostAsync(member.Node, cancellationToken))
+        {
+            return false;
+        }
+
+        if (kill != KillResult.Unreachable || rights.CutPowerAsync is not null)
+        {
+            return kill != KillResult.Unreachable;
+        }
+
+        Report(member, "waiting for a sign of its kubelet", s_nextHeartbeat);
+        var last = (await kubernetes.ReadHeartbeatsAsync(cancellationToken)).GetValueOrDefault(member.Node);
+        await foreach (var _ in time.AttemptsAsync(s_nextHeartbeat, s_poll * 4, cancellationToken))
+        {
+            if ((await kubernetes.ReadHeartbeatsAsync(cancellationToken)).GetValueOrDefault(member.Node) is { } next && next != last)
+            {
+                await rights.ConfirmAsync(cancellationToken);
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// Raises the term, and deletes the pod that has mounted the old one. That also spares it kubelet's backoff, and keeps a pod of
+    /// 'validator manifest' from starting with the staked key when its machine boots.
+    /// </summary>
+    /// <returns>The uid of that pod; null when there was none.</returns>
+    private async Task<string?> RevokeAndDeleteAsync(
+        PairObservation pair,
+        PairMember member,
+        long term,
+        CancellationToken cancellationToken
+    )
+    {
+        await steps.RaiseTermAsync(pair, term, cancellationToken);
+
+        // A pod that has started since the last look has still read the old term.
+        var pod = await kubernetes.FindPodAsync(member.Set.PodId, cancellationToken);
+        await DeletePodAsync(member, cancellationToken);
+        return pod?.Uid;
+    }
+
+    /// <summary>Kubernetes forgets a pod of a StatefulSet only when its kubelet has ended it, or when its Node was deleted.</summary>
+    private async Task<bool> AwaitEndAsync(PairMember member, string? uid, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        Report(member, "waiting until its validator has stopped", limit);
+        await foreach (var _ in time.AttemptsAsync(limit, s_poll, cancellationToken))
+        {
+            if (uid is null || (await kubernetes.FindPodAsync(member.Set.PodId, cancellationToken))?.Uid != uid)
+            {
+                return !await kubernetes.IsNodeLostAsync(member.Node, cancellationToken);
+            }
+        }
+
+        return false;
+    }
+
+    private void Report(PairMember member, string state, TimeSpan limit) =>
+        log.Report(new NodeProgress(member.Node, state, null) { Time = time.GetUtcNow(), Timeout = limit });
+}
+
+/// <summary>How far the ladder may go for one member.</summary>
+internal sealed record LadderRights
+{
+    /// <param name="isPodDeleted">The client is bound to end, so votes that return are no reason to stop.</param>
+    public delegate Task PowerCut(bool isPodDeleted, CancellationToken cancellationToken);
+
+    /// <summary>Returns when the machine is off for certain. Null where nobody can see to that.</summary>
+    public PowerCut? CutPowerAsync { get; init; }
+
+    /// <summary>Throws when the reason to end the member has passed during a wait.</summary>
+    public Func<CancellationToken, Task> ConfirmAsync { get; init; } = _ => Task.CompletedTask;
+}

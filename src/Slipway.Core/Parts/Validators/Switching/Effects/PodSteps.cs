@@ -1,0 +1,99 @@
+using System.Text;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Ports;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Yaml;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>Runs the steps of <see cref="HolderScripts"/> in a member's container.</summary>
+internal sealed class PodSteps(PolicySpec policies, ICluster kubernetes)
+{
+    private const int MostSeconds = 30;
+
+    private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(MostSeconds + 5);
+
+    /// <returns>The vote history that the step has printed, a line for each file.</returns>
+    /// <exception cref="SlipwayException">The step may have been done in part.</exception>
+    public async Task<IReadOnlyList<string>> RunAsync(PairObservation pair, HolderStep step, CancellationToken cancellationToken)
+    {
+        var result = await kubernetes.ExecInClientAsync(step.Member.Set, Command(pair, step), s_deadline, cancellationToken);
+        var lines = ReadOutput(step.Member.Node, step.Name, result).Split('\n')[..^1];
+
+        // The name becomes a path on the other node.
+        return lines.All(line => line.Split(' ') is [var name, [_, ..]] && HolderScripts.IsVoteHistory(name, pair.Identity!)) ? lines : [];
+    }
+
+    /// <summary>Starts a step that waits for a vote history.</summary>
+    public async Task<StartedStep> StartAsync(PairObservation pair, HolderStep step, CancellationToken cancellationToken) =>
+        new(step, await kubernetes.StartInClientAsync(step.Member.Set, Command(pair, step), s_deadline, cancellationToken));
+
+    public static string[] Command(string script, string step, PairMember member, string voteAccount, IEnumerable<string> more) =>
+        [
+            "timeout",
+            $"{MostSeconds}",
+            "bash",
+            "-c",
+            script,
+            HolderScripts.Name,
+            step,
+            member.Pod?.Ledger ?? AgaveArguments.DefaultLedger,
+            HolderScripts.KeyOf(member.Node, voteAccount),
+            .. more,
+        ];
+
+    /// <returns>The output of a step that has succeeded.</returns>
+    public static string ReadOutput(string node, string step, CommandResult result)
+    {
+        return (result.ExitCode, result.Error.Trim().Split('\n')[^1]) switch
+        {
+            (0, _) => result.Output,
+            (ClientShell.TimedOut, _) => throw Failure($"it did not end within {MostSeconds} s"),
+            (var code, "") => throw Failure($"exit code {code}"),
+            (_, var last) => throw Failure(Excerpt.Clean(last, 500)),
+        };
+
+        SlipwayException Failure(string found) => SwitchFailures.StepFailed(node, step, result.ExitCode, found);
+    }
+
+    /// <summary>The API server has only words for a kubelet that it cannot reach: "error dialing backend" or "dial tcp".</summary>
+    public static bool MissedKubelet(SlipwayException error) =>
+        error.Reason == FailureReason.TimedOut || $"{error.Message} {error.Found}".Split(' ').Any(word => word is "dial" or "dialing");
+
+    private string[] Command(PairObservation pair, HolderStep step) =>
+        Command(
+            HolderScripts.Step,
+            step.Name,
+            step.Member,
+            pair.VoteAccount!,
+            [$"{step.Member.Pod?.RpcPort ?? policies.Rpc.First}", .. step.Arguments]
+        );
+}
+
+/// <summary>A step of <see cref="HolderScripts.Step"/> changes a member's record, provided that it is still the observed one.</summary>
+internal sealed record HolderStep(string Name, PairMember Member, string? Identity, HolderRecord Next, SlotWindow? Window = null)
+{
+    public string[] Arguments =>
+        [
+            Identity ?? HolderScripts.NoRecord,
+            Member.Record?.Text ?? HolderScripts.NoRecord,
+            Next.Text,
+            .. Window is null ? (string[])[] : [$"{Window.First}", $"{Window.Last}"],
+        ];
+}
+
+/// <summary>A step runs in its pod, and waits for the vote history. When it is disposed before, it changes nothing.</summary>
+internal sealed class StartedStep(HolderStep step, IStartedCommand command) : IDisposable
+{
+    public string Node => step.Member.Node;
+
+    /// <summary>This cannot be cancelled, because nobody votes until it is done.</summary>
+    public async Task FinishAsync(IReadOnlyList<string> history)
+    {
+        var input = Encoding.UTF8.GetBytes(string.Concat(history.Append("end").Select(line => $"{line}\n")));
+        PodSteps.ReadOutput(Node, step.Name, await command.FinishAsync(input, CancellationToken.None));
+    }
+
+    public void Dispose() => command.Dispose();
+}

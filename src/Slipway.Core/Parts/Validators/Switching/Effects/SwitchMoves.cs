@@ -1,0 +1,208 @@
+using System.Diagnostics;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Timing;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>Makes the moves of one switch, each from its steps and waits. The caller holds the validator's lock.</summary>
+internal sealed class SwitchMoves(
+    SwitchRequest request,
+    SwitchCourse course,
+    PairAccess pairs,
+    SwitchSteps steps,
+    SwitchWaits waits,
+    HolderLadder ladder,
+    RunLog log,
+    RunClock clock
+)
+{
+    /// <summary>Nobody starts the identity elsewhere this soon after its holder was seen to have it.</summary>
+    private static readonly TimeSpan s_shortGap = TimeSpan.FromSeconds(30);
+
+    private Moment? _letGoAt;
+
+    private string Target => course.Target;
+
+    public Task<MoveResult> MakeAsync(
+        SwitchMove move,
+        PairObservation pair,
+        PairMember target,
+        PairMember? other,
+        CancellationToken cancellationToken
+    ) =>
+        move switch
+        {
+            SwitchMove.FenceTarget => RestartAsync(pair, other, cancellationToken),
+            SwitchMove.FenceOther => FenceAsync(pair, other!, cancellationToken),
+            SwitchMove.DisplaceOther => DisplaceAsync(pair, other!, cancellationToken),
+            SwitchMove.Free => FreeAsync(pair, target, cancellationToken),
+            SwitchMove.HandOver => HandOverAsync(pair, other!, cancellationToken),
+            SwitchMove.Take => TakeAsync(pair, target, cancellationToken),
+            SwitchMove.Finish => FinishAsync(pair, cancellationToken),
+            _ => throw new UnreachableException(),
+        };
+
+    private async Task<MoveResult> HandOverAsync(PairObservation pair, PairMember holder, CancellationToken cancellationToken)
+    {
+        var term = steps.NextTerm(pair);
+        await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, holder, Target), term, cancellationToken);
+        var target = await steps.PrepareAsync(pair, pair.On(Target)!, term, cancellationToken);
+        var isUrgent = course.FirstFailure is not null || request.Failover is not null;
+        var (window, obstacle) = await waits.AwaitWindowAsync(pair, Target, isUrgent, cancellationToken);
+        if (window is null)
+        {
+            return new MoveResult.Waiting(obstacle!);
+        }
+
+        using var take = await steps.StartTakeAsync(pair, target, term, window, cancellationToken);
+        await ConfirmAsync(pair, holder, cancellationToken);
+
+        // From here on nobody votes, so Ctrl-C must not come between the two steps.
+        cancellationToken.ThrowIfCancellationRequested();
+        course.NoteMove(holder.Node);
+        _letGoAt = clock.Now;
+        var (_, history) = await steps.ReleaseAsync(pair, holder, Target, term, window.ForRelease(), CancellationToken.None);
+        course.Holder = null;
+
+        // Without a vote history of its identity the target must watch first, which is the move Take.
+        if (history.Count > 0 && pair.IdentityFor(target) == pair.Identity)
+        {
+            course.HasTaken = true;
+            await steps.TakeAsync(pair, take, history, _letGoAt);
+        }
+
+        return MoveResult.LookAgain;
+    }
+
+    private async Task<MoveResult> TakeAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
+    {
+        // A switch that is resumed keeps its term: that is what ties the two records together.
+        var source = Handover.Find(pair).Source;
+        var (term, history) = (source?.Record?.Term ?? steps.NextTerm(pair), (IReadOnlyList<string>)[]);
+        pair = pair with { Identity = pair.IdentityFor(target) };
+        await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, source, Target), term, cancellationToken);
+        if (source != target)
+        {
+            target = await steps.PrepareAsync(pair, target, term, cancellationToken);
+        }
+
+        if (source is not null)
+        {
+            course.NoteSource(source.Node);
+            (source, history) = await steps.ReleaseAsync(pair, source, Target, term, null, cancellationToken);
+            target = source.Node == Target ? source : target;
+        }
+
+        // A source may have let go only after the target was asked.
+        var vacancy = new Vacancy(
+            history.Count > 0,
+            _letGoAt?.IsWithin(s_shortGap) == true,
+            source is null && target.IsLevel ? target.Votes : null
+        );
+        var (window, obstacle) = await waits.AwaitVacancyAsync(pair, Target, vacancy, cancellationToken);
+        if (obstacle is not null)
+        {
+            return new MoveResult.Waiting(obstacle);
+        }
+
+        // A kubelet whose copy of the ConfigMap lags may have started a fenced member with the identity again.
+        var fenced = pair.Members.Where(member => course.Memory.FindEnd(member) == HolderEnd.PodEnded);
+        if (await pairs.AnyClaimsIdentityAsync(pair, fenced, cancellationToken))
+        {
+            return MoveResult.LookAgain;
+        }
+
+        using var take = await steps.StartTakeAsync(pair, target, term, window, cancellationToken);
+        course.NoteMove(target.Node);
+        course.HasTaken = true;
+        await steps.TakeAsync(pair, take, history, _letGoAt);
+        return MoveResult.LookAgain;
+    }
+
+    private async Task<MoveResult> FreeAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
+    {
+        var term = steps.NextTerm(pair);
+        await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, null, Target), term, cancellationToken);
+        course.NoteMove(target.Node);
+        try
+        {
+            await steps.ReleaseAsync(pair, target, Target, term, null, cancellationToken);
+            return MoveResult.LookAgain;
+        }
+        catch (SlipwayException error) when (error.Kind is SwitchFault.Refused)
+        {
+            return await FenceAsync(await pairs.ObserveAsync(request.Validator, cancellationToken), target, cancellationToken);
+        }
+    }
+
+    private async Task<MoveResult> DisplaceAsync(PairObservation pair, PairMember other, CancellationToken cancellationToken)
+    {
+        await steps.PrepareAsync(pair, pair.On(Target)!, steps.NextTerm(pair), cancellationToken);
+        await ConfirmAsync(pair, other, cancellationToken);
+        return await FenceAsync(pair, other, cancellationToken);
+    }
+
+    private async Task<MoveResult> RestartAsync(PairObservation pair, PairMember? other, CancellationToken cancellationToken)
+    {
+        var target = pair.On(Target)!;
+        if (course.StateOf(pair, target) == MemberState.Silent)
+        {
+            await ConfirmAsync(pair, target, cancellationToken);
+            await (!course.HasBegun ? waits.ThrowIfVotingAsync(pair, target, other, cancellationToken) : Task.CompletedTask);
+        }
+
+        return await FenceAsync(pair, target, cancellationToken);
+    }
+
+    private async Task<MoveResult> FenceAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
+    {
+        if (course.Memory.Fences == SwitchCourse.MostAttempts)
+        {
+            throw SwitchFailures.KeepsFailing(pair.Name, member.Node);
+        }
+
+        course.NoteMove(member.Node);
+        var term = member == pair.Rival ? pair.NewestTerm : steps.NextTerm(pair);
+        var end = await ladder.EndAsync(pair, member, term, request.FindRights(pair, member), cancellationToken);
+        course.Memory.NoteFence(member, term, end);
+        if (end == HolderEnd.SwitchedOff)
+        {
+            course.NotePowerCut();
+        }
+
+        if (
+            pair.Voter is { } voter
+            && voter.Node != member.Node
+            && course.StateOf(pair, voter) == MemberState.Holder
+            && PairObservation.TermOf(voter) < term
+        )
+        {
+            // The new term has revoked its record too.
+            await steps.RecordInTermAsync(pair, voter, term, cancellationToken);
+        }
+
+        return MoveResult.LookAgain;
+    }
+
+    private async Task<MoveResult> FinishAsync(PairObservation pair, CancellationToken cancellationToken)
+    {
+        if (course.StateOf(pair, pair.Voter) == MemberState.Releasing)
+        {
+            log.Notice($"{Target} may still let go late; if its votes stop, run: slipway validator switch {pair.Name}", warning: true);
+        }
+
+        await steps.RecordAsync(pair, cancellationToken);
+        if (course.HasTaken)
+        {
+            await waits.AwaitVotesAsync(pair, Target, canGoBack: course.CanTurnBack(pair), cancellationToken);
+        }
+
+        return new MoveResult.Finished();
+    }
+
+    private Task ConfirmAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken) =>
+        request.Failover?.ConfirmAsync(pair, member, cancellationToken) ?? Task.CompletedTask;
+}

@@ -1,0 +1,126 @@
+using Slipway.Core.Failover;
+using Slipway.Core.Policies;
+using Slipway.Misfortunes.Simulation;
+
+namespace Slipway.Misfortunes;
+
+/// <summary>The nights in which a holder is hard to end, comes back after its end, or has no obvious successor.</summary>
+internal sealed partial class PairGame
+{
+    private static readonly (string Name, Func<PairGame, Task> Play)[] s_lastNights =
+    [
+        ("a kubelet that hangs with its client", game => game.FailOverAsync(game.HangKubelet)),
+        ("a holder that recovers where there is no fence", game => game.GiveUpAsync(Fence.Missing)),
+        ("a holder that recovers after the fence has failed", game => game.GiveUpAsync(Fence.Fails)),
+        ("a lost term, and the daemon", game => game.LoseTermAsync(null)),
+        ("a lost term, and up", game => game.LoseTermAsync(["up"])),
+        ("two holders, and the daemon", game => game.DoubleAsync(null)),
+        ("two holders, and up", game => game.DoubleAsync(["up"])),
+        ("two holders, and a switch", game => game.DoubleAsync(["validator", "switch"])),
+        ("a frozen holder beside a dead spare", game => game.RescueWithoutSpareAsync()),
+        ("an emptied holder that starts slowly", game => game.StartEmptiedAsync()),
+    ];
+
+    private Manifest? Term
+    {
+        get => _site.Serving!.Data.Objects.Find(one => one.Id.Name == "main-holder");
+        set => Change(data => data with { Objects = data.Objects.Remove(Term!).AddRange(value is null ? [] : [value]) });
+    }
+
+    private void HangKubelet(Machine machine)
+    {
+        machine.LooksReadyUntil = _site.Clock.Elapsed + TimeSpan.FromSeconds(50);
+        CutOff(machine, Reach.TalosOnly);
+        Freeze(machine);
+    }
+
+    private async Task GiveUpAsync(Fence fence)
+    {
+        await WatchAsync(_spec, fence);
+        var (client, term) = (_pods.Voter!, Term);
+        HangKubelet(client.Machine);
+        await NeedNewsAsync(NewsKind.NeedsPerson);
+        Mend();
+        await PassAsync(30);
+        if (_pods.Voter != client || Term != term)
+        {
+            _story.Fault("a failover that was given up has ended or revoked a holder that votes again");
+        }
+    }
+
+    /// <param name="words">Null leaves it to the daemon.</param>
+    private async Task LoseTermAsync(string[]? words)
+    {
+        await BringBackFormerHolderAsync(null);
+        await PassAsync(90);
+        if (_random.OneIn(2))
+        {
+            Crash(_pods.Holders.First());
+        }
+
+        await (words is null ? WatchAsync(_spec, Fence.Works) : OrderAsync(words));
+        await NeedAsync("the term is back", () => Term is not null, 30);
+    }
+
+    /// <inheritdoc cref="LoseTermAsync"/>
+    private async Task DoubleAsync(string[]? words)
+    {
+        var former = Holder;
+        await BringBackFormerHolderAsync(Term);
+        _pods.Usurper = former;
+        await NeedAsync("it starts with the identity", () => _pods.Holders.Contains(former), 180);
+        await PassAsync(_random.Next(0, 120));
+        if (!(await ExecuteAsync(["validator", "status"])).Output.Contains("two holders", StringComparison.Ordinal))
+        {
+            _story.Fault("the status does not tell of two holders");
+        }
+
+        if (words is null)
+        {
+            Daemons.Run(_spec, Fence.Works);
+            await NeedNewsAsync(NewsKind.WellAgain);
+        }
+        else
+        {
+            await OrderAsync(words);
+        }
+
+        _pods.Usurper = null;
+        Crash(former);
+        await NeedVotesAsync();
+    }
+
+    /// <summary>The holder loses its power and is replaced. While no daemon runs, the term changes, and that machine boots.</summary>
+    private async Task BringBackFormerHolderAsync(Manifest? term)
+    {
+        await FailOverAsync(LosePower);
+        await NeedNewsAsync(NewsKind.ResumedVoting);
+        Daemons.KillAll();
+        await PassAsync(70);
+        _story.Step(term is null ? "somebody deletes the term" : "the term goes back");
+        Term = term;
+        Mend();
+        Off?.Reboot();
+    }
+
+    private async Task RescueWithoutSpareAsync()
+    {
+        Daemons.KillAll();
+        Daemons.News.Clear();
+        LosePower(Spare);
+        Freeze(Holder);
+        await NeedWayOutAsync("a switch beside a dead spare", [.. s_switch, "--switched-off"]);
+    }
+
+    private async Task StartEmptiedAsync()
+    {
+        var holder = Holder;
+        Daemons.KillAll();
+        Daemons.News.Clear();
+        await OrderAsync("validator", "stop", "main");
+        await OrderAsync("validator", "empty", holder.Active!.Hostname);
+        _pods.SlowStarter = holder;
+        await NeedWayOutAsync("a start after 'empty'", ["validator", "start", "main", "--skip-catch-up"]);
+        _pods.SlowStarter = null;
+    }
+}

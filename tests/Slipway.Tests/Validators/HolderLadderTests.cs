@@ -1,0 +1,54 @@
+using System.Text.Json.Nodes;
+using Slipway.Core.Evidence.Effects;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Observing.Effects;
+using Slipway.Core.Policies;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Validators.Effects;
+using Slipway.Rehearsal;
+using Slipway.Tests.Running;
+using Slipway.Tests.Spec;
+
+namespace Slipway.Tests.Validators;
+
+public sealed class HolderLadderTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, "its pod has not ended")]
+    public async Task After_an_answer_that_outlasts_the_wait_a_holders_pod_is_looked_for_once_more(bool isGoneThen, string? failure)
+    {
+        using var time = VirtualClock.InMemory();
+        var holder = new PairMember("w1", PairBench.Sets[0], new JsonObject { ["metadata"] = new JsonObject { ["uid"] = "1" } });
+        var looks = 0;
+        var cluster = Stub.Create<PairBench.IUrgentCluster>(
+            (method, _) =>
+                method.Name switch
+                {
+                    nameof(ICluster.GetAsync) => FindPodSlowlyAsync(),
+                    nameof(ICluster.ExecAsync) => Task.FromResult(new CommandResult(1, "", "")),
+                    _ => Task.FromResult<IReadOnlyList<KubernetesNode>>([new("w1", true, null, "v1.34.1", [])]),
+                }
+        );
+        var log = new RunLog(new RecordingReporter(), time);
+        var effects = new EffectRecorder(Stub.Create<IJournal>((_, _) => default(EffectId)), log, time);
+        var ladder = new HolderLadder(new(null!, cluster, effects, log, time), cluster, effects, log, time);
+
+        var error = await Record.ExceptionAsync(() => ladder.EndAsync(new("main", "solana", null, [holder]), holder, 0, new(), Cancel));
+
+        // The first look comes before the deletion.
+        Assert.Equal((3, failure), (looks, ((SlipwayException?)error)?.Found));
+
+        async Task<JsonObject?> FindPodSlowlyAsync()
+        {
+            await Task.Delay(TimeSpan.FromMinutes(13), time, Cancel);
+            return ++looks == 3 && isGoneThen ? null : holder.PodObject!.AsObject();
+        }
+    }
+}
