@@ -19,6 +19,7 @@ internal static class SpecReference
             `slipway init` writes a spec, `slipway validate` checks one, and `slipway schema` prints these keys as a JSON Schema for
             editors. Any other key is an error. `[]` stands for each item of a list, `NAME` for a key that you choose.
             A required key of an optional mapping is needed only when that mapping is there.
+            A choice may have any letter case. `yes`, `on` and `true` mean the same, and so do `no`, `off` and `false`.
             """
         );
         var keys = ((MappingShape)ClusterKeys.Root.Shape).Keys;

@@ -211,8 +211,8 @@ public sealed class SpecRulesTests
     )]
     [InlineData(
         "role: worker",
-        "role: Worker",
-        "error: nodes[3].role: found 'Worker'; expected controlplane or worker; hint: did you mean 'worker'?"
+        "role: Workr",
+        "error: nodes[3].role: found 'Workr'; expected controlplane or worker; hint: did you mean 'worker'?"
     )]
     [InlineData("address: 10.0.0.12", "address: 10.0.0.256", "hint: four numbers from 0 to 255 with dots")]
     [InlineData("address: 10.0.0.12", "address: 10.0.0.012", "hint: write the parts without leading zeros")]
@@ -241,8 +241,8 @@ public sealed class SpecRulesTests
     [InlineData("install: {disk: /dev/nvme0n1}", "install: {disk: nvme0n1}", "hint: such as /dev/nvme0n1")]
     [InlineData(
         "install: {disk: /dev/nvme0n1}",
-        "install: {disk: /dev/nvme0n1, wipe: yes}",
-        "error: nodes[2].install.wipe: found 'yes'; expected true or false; hint: write true"
+        "install: {disk: /dev/nvme0n1, wipe: 1}",
+        "error: nodes[2].install.wipe: found '1'; expected true or false"
     )]
     [InlineData(
         "gateway: 10.0.0.1\n",
@@ -415,8 +415,8 @@ public sealed class SpecRulesTests
     [InlineData("nowatchdog", "\"dyndbg=x y\"", "is not a kernel argument")]
     [InlineData(
         "rx-gro-hw: false",
-        "rx-gro-hw: off",
-        "error: profiles.epyc.nic.features.rx-gro-hw: found 'off'; expected true or false; hint: write false"
+        "rx-gro-hw: fixed",
+        "error: profiles.epyc.nic.features.rx-gro-hw: found 'fixed'; expected true or false"
     )]
     [InlineData("rx-gro-hw: false", "ufo: false", "error: profiles.epyc.nic.features.ufo: Linux no longer has the offload ufo")]
     [InlineData("rx-gro-hw: false", "gro: false, rx-gro: true", "error: profiles.epyc.nic.features.rx-gro: rx-gro and gro are the same")]

@@ -78,6 +78,11 @@ public sealed class WaysToWriteTests
     [InlineData("policies:\n  open:\n    exporter: @", "", "{}")]
     [InlineData("policies: {gossip: @}", "8000-8030/udp", "8000-8030")]
     [InlineData("policies: {rpc: @}", "9899/TCP", "9899")]
+    [InlineData("policies: {audit: @}", "No", "false")]
+    [InlineData("policies: {audit: @}", "'ON'", "true")]
+    [InlineData("xdp: {mode: @}", "false", "off")]
+    [InlineData("cilium: {masquerade: @}", "eBPF", "ebpf")]
+    [InlineData("cilium: {masquerade: @}", "no", "none")]
     public void A_spelling_with_one_meaning_is_read(string line, string typed, string meant)
     {
         Assert.Equivalent(Read(meant), Read(typed), strict: true);

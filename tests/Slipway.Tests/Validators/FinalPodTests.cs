@@ -91,6 +91,7 @@ public sealed class FinalPodTests
     [InlineData(Agave + $"arguments: {Restart} --no-snapshot-fetch", "warning: .* --no-genesis-fetch")]
     [InlineData(Agave + "arguments: --hard-fork 1,000", "warning: .* a slot")]
     [InlineData(Agave + "arguments: --geyser-plugin-config /data/ledger/a.json", "warning: .* noexec")]
+    [InlineData(Agave + "failover: non", "error: .* off, report or on$")]
     [InlineData(Agave + "identity: id.json", "error: .* into a Secret")]
     [InlineData(
         Agave + "patch:\n  spec:\n    containers:\n    - {name: validator, volumeMounts: [{name: a, mountPath: /a}]}",
@@ -150,6 +151,15 @@ public sealed class FinalPodTests
 
         Assert.Contains("its own CPUs", Assert.Single(Check(With(keys))).Message, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("no", "Off")]
+    [InlineData("False", "Off")]
+    [InlineData("true", "On")]
+    [InlineData("ON", "On")]
+    [InlineData("Report", "Report")]
+    public void Failover_takes_any_letter_case_and_the_words_for_true_and_false(string typed, string meant) =>
+        Assert.Equal(meant, $"{Build(Agave + $"failover: {typed}").Validator!.Failover}");
 
     [Fact]
     public void Kubelet_fills_in_a_variable_of_a_Secret_which_must_have_it()

@@ -60,12 +60,13 @@ internal sealed partial class ShapeReader
     private bool FitsChoice(string path, YamlScalarNode node, ChoiceShape shape)
     {
         var text = node.Value ?? "";
-        if (shape.Choices.Contains(text))
+        if (shape.Find(text) is not null)
         {
             return true;
         }
 
-        var similar = DidYouMean.Suggest(text, shape.Choices);
+        // 'on' is one letter away from words that mean the opposite, such as 'non'.
+        var similar = DidYouMean.Suggest(text, shape.Choices.Except(["on"]));
         Refuse(path, node, $"found {Excerpt.Quote(text)}", shape.Kind, similar is null ? null : $"did you mean '{similar}'?");
         return false;
     }
@@ -98,25 +99,13 @@ internal sealed partial class ShapeReader
     private bool FitsBoolean(string path, YamlScalarNode node, BooleanShape shape)
     {
         var text = node.Value ?? "";
-        if (
-            YamlScalars.KindOf(node) is YamlScalarKind.Boolean
-            && (!shape.OnlyTrue || text.Equals("true", StringComparison.OrdinalIgnoreCase))
-        )
+        var meant = BooleanShape.Parse(text);
+        if (meant is true || (meant is false && !shape.OnlyTrue))
         {
             return true;
         }
 
-        var isQuoted = YamlScalars.KindOf(text) is YamlScalarKind.Boolean && !shape.OnlyTrue;
-        var hint = isQuoted
-            ? "without quotes"
-            : text.ToLowerInvariant() switch
-            {
-                "yes" or "on" or "y" => "write true",
-                "no" or "off" or "n" or "false" when shape.OnlyTrue => "remove the key",
-                "no" or "off" or "n" => "write false",
-                _ => null,
-            };
-        Refuse(path, node, $"found {(isQuoted ? "text " : "")}{Excerpt.Quote(text)}", shape.Kind, hint);
+        Refuse(path, node, $"found {Excerpt.Quote(text)}", shape.Kind, meant is false ? "remove the key" : null);
         return false;
     }
 

@@ -24,6 +24,7 @@ internal sealed class SpecValue(string path, ValueShape shape, YamlNode node)
         (Node, shape) switch
         {
             (YamlScalarNode { Value: { } text }, TextShape { Format: var format }) => format.Normalize(text),
+            (YamlScalarNode { Value: { } text }, ChoiceShape choice) => choice.Find(text)!,
             (YamlScalarNode { Value: { } text }, _) => text,
             _ => "",
         };
@@ -57,8 +58,7 @@ internal sealed class SpecValue(string path, ValueShape shape, YamlNode node)
     public int? IntegerOf(params ReadOnlySpan<string> keys) =>
         Find(keys) is { } value ? int.Parse(value.Text, CultureInfo.InvariantCulture) : null;
 
-    public bool? BooleanOf(params ReadOnlySpan<string> keys) =>
-        Find(keys) is { } value ? value.Text.Equals("true", StringComparison.OrdinalIgnoreCase) : null;
+    public bool? BooleanOf(params ReadOnlySpan<string> keys) => Find(keys) is { } value ? BooleanShape.Parse(value.Text) : null;
 
     public IReadOnlyList<SpecValue> ItemsOf(params ReadOnlySpan<string> keys) => Find(keys)?.Items ?? [];
 

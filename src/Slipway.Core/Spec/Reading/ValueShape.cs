@@ -24,6 +24,17 @@ internal sealed record TextShape(TextFormat Format, bool AnyScalar = false) : Va
 internal sealed record ChoiceShape(params IReadOnlyList<string> Choices) : ValueShape
 {
     public override string Kind => string.Join(", ", Choices.SkipLast(1)) + " or " + Choices[^1];
+
+    /// <summary>Finds the choice that a text names, in any letter case. Tools for YAML 1.1 rewrite on and off as true and false.</summary>
+    public string? Find(string text) =>
+        Choices.FirstOrDefault(choice =>
+            BooleanShape.Parse(text) switch
+            {
+                true => choice is "on",
+                false => choice is "off" or "none" or "disabled",
+                null => choice.Equals(text, StringComparison.OrdinalIgnoreCase),
+            }
+        );
 }
 
 /// <summary>A whole number; both ends included.</summary>
@@ -32,11 +43,19 @@ internal sealed record IntegerShape(int Minimum, int Maximum) : ValueShape
     public override string Kind => $"a whole number from {Minimum} to {Maximum}";
 }
 
-/// <summary>Only true and false, as YAML 1.2 has it.</summary>
+/// <summary>True or false, by any word that YAML 1.1 has for them.</summary>
 /// <param name="OnlyTrue">For a key whose being there is the choice.</param>
 internal sealed record BooleanShape(bool OnlyTrue = false) : ValueShape
 {
     public override string Kind => OnlyTrue ? "true" : "true or false";
+
+    public static bool? Parse(string text) =>
+        text.ToLowerInvariant() switch
+        {
+            "true" or "yes" or "y" or "on" => true,
+            "false" or "no" or "n" or "off" => false,
+            _ => null,
+        };
 }
 
 /// <summary>A list of values of one shape; both counts included.</summary>
