@@ -12,6 +12,8 @@ public sealed class FinalPodTests
 
     private const string ShortKey = "Vote1111111111111111111111111111111111111";
 
+    private const string OfTestnet = "5D1fNXzvv5NjV1ysLjirC4WY92RNsVH18vjmcszZd8on";
+
     private const string Spec = $$"""
         name: prod
         endpoint: https://198.18.0.11:6443
@@ -85,13 +87,15 @@ public sealed class FinalPodTests
     [InlineData(Agave + "arguments: --xdp-interface eth0", @"warning: .* \(w2\); expected eth1")]
     [InlineData(Agave + "arguments: --xdp-interface eth9", "warning: .* no link")]
     [InlineData(Agave + "arguments: --gossip-port 8900", "warning: .* websocket")]
-    [InlineData(Agave + $"arguments: --expected-bank-hash {ShortKey}", "warning: .* 32 bytes")]
-    [InlineData(Agave + $"arguments: --known-validator {Key}1", "warning: .* 32 bytes")]
-    [InlineData(Agave + "arguments: --expected-shred-version 65536", "warning: .* 65535")]
+    [InlineData(Agave + $"arguments: --expected-bank-hash {ShortKey}", "error: .* 32 bytes")]
+    [InlineData(Agave + $"arguments: --known-validator {Key}1", "error: .* 32 bytes")]
+    [InlineData(Agave + "arguments: --expected-shred-version 65536", "error: .* 65535")]
     [InlineData(Agave + $"arguments: {Restart} --no-snapshot-fetch", "warning: .* --no-genesis-fetch")]
-    [InlineData(Agave + "arguments: --hard-fork 1,000", "warning: .* a slot")]
+    [InlineData(Agave + "arguments: --hard-fork 1,000", "error: .* a slot")]
     [InlineData(Agave + "arguments: --geyser-plugin-config /data/ledger/a.json", "warning: .* noexec")]
     [InlineData(Agave + "failover: non", "error: .* off, report or on$")]
+    [InlineData(Agave + "nodeArguments: {w1: --gossip-host 198.18.0.21}", "error: .* removed in Agave 4.0")]
+    [InlineData(Agave + $"arguments: --known-validator {OfTestnet}", "warning: .* is of testnet")]
     [InlineData(Agave + "identity: id.json", "error: .* into a Secret")]
     [InlineData(
         Agave + "patch:\n  spec:\n    containers:\n    - {name: validator, volumeMounts: [{name: a, mountPath: /a}]}",
@@ -99,7 +103,7 @@ public sealed class FinalPodTests
     )]
     [InlineData(Agave + "patch: {spec: {initContainers: [{name: a, image: a, resources: {limits: {cpu: 4, memory: 1Gi}}}]}}", "SMTAlign")]
     [InlineData(Jito + "arguments: --bam-url bam.example", "warning: .* without --commission-bps;")]
-    [InlineData(Jito + "arguments: --commission-bps 8%", "warning: .* basis points")]
+    [InlineData(Jito + "arguments: --commission-bps 8%", "error: .* basis points")]
     [InlineData(Jito + "arguments: --commission-bps 0 --bam-ulr a", "did you mean --bam-url")]
     [InlineData(Jito + "arguments: --commission-bps 0 --bam-url http://ny.testnet.bam.jito.wtf", "is of testnet")]
     [InlineData(Jito + "arguments: --commission-bps 0 --shred-receiver-address 192.0.2.1", "HOST:PORT")]
@@ -160,6 +164,16 @@ public sealed class FinalPodTests
     [InlineData("Report", "Report")]
     public void Failover_takes_any_letter_case_and_the_words_for_true_and_false(string typed, string meant) =>
         Assert.Equal(meant, $"{Build(Agave + $"failover: {typed}").Validator!.Failover}");
+
+    [Theory]
+    [InlineData($"voteAccount: {Key}", $"voteAccount: {ShortKey}", "error: .*voteAccount.* 32 bytes")]
+    [InlineData($"[{Key}]", $"[{OfTestnet}, dv1ZAGvdsz5hHLwWXsVnM94hWf1pjbKVau1QVkaMJ92]", "error: .* knownValidators: .7Np41")]
+    public void Keys_with_which_no_client_starts_are_refused(string right, string wrong, string pattern) =>
+        Assert.Matches(pattern, $"{Assert.Single(Check(With(Agave).Replace(right, wrong, StringComparison.Ordinal)))}");
+
+    [Fact]
+    public void Jitos_build_keeps_an_option_that_Agave_has_removed() =>
+        Assert.Empty(Check(With(Jito + "arguments: --commission-bps 0\nnodeArguments: {w1: --gossip-host 198.18.0.21}")));
 
     [Fact]
     public void Kubelet_fills_in_a_variable_of_a_Secret_which_must_have_it()

@@ -150,6 +150,9 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
 
     public bool NamesPeers => Name is KnownValidator or "--repair-validator" or "--gossip-validator" or "--repair-whitelist";
 
+    /// <summary>Its value is a path, where a public key could stand too.</summary>
+    public bool NamesFile => Value.AsSpan().ContainsAny('/', '.');
+
     /// <summary>Its value is an address of the machine that the client runs on.</summary>
     public bool NamesMachine =>
         Name is "--bind-address" or "--gossip-host" or "--advertised-ip" || Name.StartsWith("--public-", StringComparison.Ordinal);

@@ -78,7 +78,7 @@ internal static class AgaveOptionHistory
                 new(4, 0),
                 """
                 accounts-db-clean-threads accounts-db-hash-threads accounts-db-read-cache-limit-mb accounts-hash-cache-path cuda
-                dev-halt-at-slot disable-accounts-disk-index tpu-coalesce-ms tpu-disable-quic tpu-enable-udp transaction-struct
+                dev-halt-at-slot disable-accounts-disk-index gossip-host tpu-coalesce-ms tpu-disable-quic tpu-enable-udp transaction-struct
                 """
             ),
             (new(4, 3), "tpu-connection-pool-size"),

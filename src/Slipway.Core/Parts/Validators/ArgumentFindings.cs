@@ -58,32 +58,39 @@ internal sealed class ArgumentFindings(FinalPod pod)
         : null;
 
     private PodFinding? CheckVersion(AgaveOption option) =>
-        AgaveOptionHistory.Added.TryGetValue(option.Name, out var added) && !_request.IsAtLeast(added.Major, added.Minor)
-            ? Error(
-                option,
-                $"is unknown to Agave {_request.Version}",
-                option.Name == AgaveOption.BlockstoreSize ? AgaveOption.LedgerSize : $"Agave {added} or newer",
-                option.Name == AgaveOption.NoXdp ? "older ones use XDP only with client: agave-xdp" : null
-            )
-        : AgaveOptionHistory.Removed.TryGetValue(option.Written, out var gone)
-        && _request.Version?.IsAtLeast(gone.Major, gone.Minor) == true
-            ? Error(
+        option.Name switch
+        {
+            var name when AgaveOptionHistory.Added.TryGetValue(name, out var added) && !_request.IsAtLeast(added.Major, added.Minor) =>
+                Error(
+                    option,
+                    $"is unknown to Agave {_request.Version}",
+                    name == AgaveOption.BlockstoreSize ? AgaveOption.LedgerSize : $"Agave {added} or newer",
+                    name == AgaveOption.NoXdp ? "older ones use XDP only with client: agave-xdp" : null
+                ),
+            _ when JitoOptions.Accepts(pod, option) => null,
+            var name
+                when AgaveOptionHistory.Removed.TryGetValue(option.Written, out var gone)
+                    && _request.Version?.IsAtLeast(gone.Major, gone.Minor) == true => Error(
                 option,
                 $"was removed in Agave {gone}, and {_request.Version} ends on it",
-                option.IsAboutXdp ? option.Name : "a command line without it"
-            )
-        : AgaveOption.NameIn(_request, option.Name) is var former && former != option.Name && former != option.Written
-            ? Error(option, $"is unknown to Agave {_request.Version}", former)
-        : null;
+                option.IsAboutXdp ? name : "a command line without it"
+            ),
+            var name when AgaveOption.NameIn(_request, name) is var former && former != name && former != option.Written => Error(
+                option,
+                $"is unknown to Agave {_request.Version}",
+                former
+            ),
+            _ => null,
+        };
 
     /// <summary>Only a warning: other builds have options of their own, and so had releases before 4.2.</summary>
     private PodFinding? CheckKnown(AgaveOption option) =>
-        !option.IsKnown && !JitoOptions.Names.Contains(option.Name) && _request.IsAtLeast(4, 2)
+        !option.IsKnown && !JitoOptions.Accepts(pod, option) && _request.IsAtLeast(4, 2)
             ? Warning(
                 option,
                 "is no option of Agave that Slipway knows, and Agave ends on one that it lacks",
                 null,
-                DidYouMean.Hint(option.Name, AgaveOption.Names.Concat(JitoOptions.Names))
+                DidYouMean.Hint(option.Name, AgaveOption.Names.Concat(JitoOptions.Names).Except([option.Name]))
             )
             : null;
 

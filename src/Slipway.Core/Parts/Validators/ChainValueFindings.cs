@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
 using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;
@@ -25,8 +26,9 @@ internal static class ChainValueFindings
             _ => null,
         };
 
+    /// <summary>Checks a public key or the path of a keypair. The image may have a file that is in no volume.</summary>
     public static PodFinding? CheckKeyOrFile(FinalPod pod, AgaveOption option) =>
-        pod.FindMount(option.Value) is null ? CheckKeys(pod, option) : null;
+        pod.FindMount(option.Value) is null ? CheckKeys(pod, option, option.NamesFile ? Severity.Warning : Severity.Error) : null;
 
     public static PodFinding? CheckNumber(FinalPod pod, AgaveOption option, ulong most, string expected) =>
         CheckValues(
@@ -36,28 +38,32 @@ internal static class ChainValueFindings
             expected
         );
 
-    public static PodFinding? CheckValues(FinalPod pod, AgaveOption option, Func<string, bool> isValid, string expected)
+    public static PodFinding? CheckValues(
+        FinalPod pod,
+        AgaveOption option,
+        Func<string, bool> isValid,
+        string expected,
+        Severity severity = Severity.Error
+    )
     {
         if (option is { MayRepeat: false, Values.Count: > 1 })
         {
             return Warning(option, $"takes one value, and has {option.Values.Count}", expected);
         }
 
-        // A URL may hold a password, and a long key may be a private one.
-        return option.Values.DefaultIfEmpty("").FirstOrDefault(value => !pod.IsLate(value) && !isValid(value)) switch
+        if (option.Values.DefaultIfEmpty("").FirstOrDefault(value => !pod.IsLate(value) && !isValid(value)) is not { } wrong)
         {
-            null => null,
-            { Length: <= 50 } value when !value.Contains('/', StringComparison.Ordinal) => Warning(
-                option,
-                $"is '{value}', which the client cannot use",
-                expected
-            ),
-            _ => Warning(option, "has a value that the client cannot use", expected),
-        };
+            return null;
+        }
+
+        // A URL may hold a password, and a long key may be a private one.
+        var isShown = wrong.Length <= 50 && !wrong.Contains('/', StringComparison.Ordinal);
+        var message = isShown ? $"is '{wrong}', which the client cannot use" : "has a value that the client cannot use";
+        return Error(option, message, expected) with { Severity = severity };
     }
 
-    private static PodFinding? CheckKeys(FinalPod pod, AgaveOption option) =>
-        CheckValues(pod, option, SolanaKey.IsValid, $"a public key: {SolanaKey.Expected}");
+    private static PodFinding? CheckKeys(FinalPod pod, AgaveOption option, Severity severity = Severity.Error) =>
+        CheckValues(pod, option, SolanaKey.IsValid, $"a public key: {SolanaKey.Expected}", severity);
 
     private static PodFinding? CheckSlot(FinalPod pod, AgaveOption option) =>
         CheckNumber(pod, option, ulong.MaxValue, "a slot, in digits alone");

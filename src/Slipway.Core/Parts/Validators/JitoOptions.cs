@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
 using static Slipway.Core.Validators.ChainValueFindings;
 using static Slipway.Core.Validators.PodFinding;
 
@@ -23,7 +24,7 @@ internal static class JitoOptions
         [Distribution] = CheckTipKey,
         [Authority] = CheckTipKey,
         [Commission] = (pod, option) => CheckNumber(pod, option, 10_000, "0 to 10000 basis points, such as 800 for 8 %"),
-        ["--bam-url"] = (pod, option) => CheckValues(pod, option, IsBamUrl, "a URL such as http://REGION.mainnet.bam.jito.wtf"),
+        ["--bam-url"] = (pod, option) => CheckEndpoint(pod, option, IsBamUrl, "a URL such as http://REGION.mainnet.bam.jito.wtf"),
         ["--block-engine-url"] = CheckUrl,
         ["--relayer-url"] = (pod, option) => CheckUrl(pod, option) ?? CheckRelayer(option),
         ["--relayer-expected-heartbeat-interval-ms"] = CheckCount,
@@ -40,6 +41,13 @@ internal static class JitoOptions
 
     public static IReadOnlyCollection<string> Names => s_checks.Keys;
 
+    /// <summary>The options that plain Agave never had.</summary>
+    private static IEnumerable<string> OwnNames => Names.Except(AgaveOptionHistory.Removed.Keys);
+
+    /// <summary>Tells whether the pod runs Jito's build, and the option is one of that build.</summary>
+    public static bool Accepts(FinalPod pod, AgaveOption option) =>
+        Names.Contains(option.Name) && (pod.Request.IsJito || OwnNames.Any(pod.Has));
+
     public static IEnumerable<(string Option, string Key)> ListKeys(PublicCluster? cluster) =>
         cluster?.Jito is { } keys
             ? [(Payment, keys.PaymentProgram), (Distribution, keys.DistributionProgram), (Authority, keys.UploadAuthority)]
@@ -55,12 +63,12 @@ internal static class JitoOptions
     /// <summary>Finds options that the image may not know, and options for tips that are missing.</summary>
     public static IEnumerable<PodFinding> CheckBuild(FinalPod pod)
     {
-        if (!pod.Request.IsJito && Names.FirstOrDefault(pod.Has) is { } foreign)
+        if (!pod.Request.IsJito && OwnNames.FirstOrDefault(pod.Has) is { } foreign)
         {
             yield return Warning(
                 "image",
                 $"{foreign} is an option of Jito's build, and plain Agave ends on it",
-                "an image with 'jito' in its name or tag"
+                "a command line without it, or an image with 'jito' in its name or tag"
             );
         }
 
@@ -105,11 +113,20 @@ internal static class JitoOptions
     private static PodFinding? CheckCount(FinalPod pod, AgaveOption option) => CheckNumber(pod, option, ulong.MaxValue, "a whole number");
 
     private static PodFinding? CheckUrl(FinalPod pod, AgaveOption option) =>
-        CheckHasValue(pod, option) ?? CheckValues(pod, option, IsUrl, "a URL with http:// or https://");
+        CheckHasValue(pod, option) ?? CheckEndpoint(pod, option, IsUrl, "a URL with http:// or https://");
 
     private static PodFinding? CheckReceivers(FinalPod pod, AgaveOption option) =>
         CheckHasValue(pod, option)
-        ?? CheckValues(pod, option, text => text.Split(',', StringSplitOptions.RemoveEmptyEntries).All(IsReceiver), "HOST:PORT, with IPv4");
+        ?? CheckEndpoint(
+            pod,
+            option,
+            text => text.Split(',', StringSplitOptions.RemoveEmptyEntries).All(IsReceiver),
+            "HOST:PORT, with IPv4"
+        );
+
+    /// <summary>Warns of an endpoint that the client cannot use. It may start and vote all the same.</summary>
+    private static PodFinding? CheckEndpoint(FinalPod pod, AgaveOption option, Func<string, bool> isValid, string expected) =>
+        CheckValues(pod, option, isValid, expected, Severity.Warning);
 
     private static bool IsReceiver(string text) =>
         text.Split(':') is [[_, ..], var port] && ushort.TryParse(port, CultureInfo.InvariantCulture, out _);

@@ -39,7 +39,9 @@ internal static class SpecValidatorFindings
         var options = pod.Arguments.Given;
         PodFinding?[] all =
         [
-            .. options.Select(option => CheckOwner(option, validator) ?? CheckCluster(option, validator.Cluster)),
+            .. options.Select(option =>
+                CheckOwner(option, validator) ?? CheckCluster(option, validator.Cluster) ?? CheckPeers(pod, option)
+            ),
             .. CheckVariables(pod),
             .. options.Select(option => other is null ? null : AddressFindings.CheckShared(pod, option, other)),
             .. ValidatorFindings.Check(pod),
@@ -78,7 +80,7 @@ internal static class SpecValidatorFindings
                 "knownValidators",
                 "without known validators it takes a snapshot from anybody, even a forged one",
                 "identities that you trust",
-                $"for Anza's list, add knownValidators: [{string.Join(", ", cluster.KnownValidators)}]"
+                $"for Anza's list, add {FormatKnownValidators(cluster)}"
             ) with
             {
                 IsAdvice = true,
@@ -159,7 +161,7 @@ internal static class SpecValidatorFindings
                 return Error(option, $"is of {other.Name}", $"none, or that of {cluster!.Name}");
             }
 
-            if (JitoOptions.BelongsTo(option, other) || (option.NamesPeers && option.Values.Intersect(other.KnownValidators).Any()))
+            if (JitoOptions.BelongsTo(option, other))
             {
                 return Warning(option, $"is of {other.Name}", $"one of {cluster!.Name}");
             }
@@ -167,6 +169,35 @@ internal static class SpecValidatorFindings
 
         return null;
     }
+
+    /// <summary>Finds peers of another cluster. A list that has no others gets one error, at its first entry.</summary>
+    private static PodFinding? CheckPeers(FinalPod pod, AgaveOption option)
+    {
+        if (
+            !option.NamesPeers
+            || pod.Cluster is not { } cluster
+            || option.Values.Select(FindOther).FirstOrDefault(one => one is not null) is not { } other
+        )
+        {
+            return null;
+        }
+
+        var list = pod.Arguments.Given.Where(same => same.Name == option.Name).ToList();
+        var isNeeded = option.Name == AgaveOption.KnownValidator && !pod.Has("--no-snapshot-fetch");
+        if (!isNeeded || list.SelectMany(same => same.Values).Any(identity => FindOther(identity) is null))
+        {
+            return Warning(option, $"is of {other.Name}", $"one of {cluster.Name}");
+        }
+
+        var message = $"is of {other.Name}, and none is of {cluster.Name}, so the client finds no snapshot and ends";
+        return option == list[0] ? Error(option, message, null, $"replace them all, such as by {FormatKnownValidators(cluster)}") : null;
+
+        PublicCluster? FindOther(string identity) =>
+            PublicCluster.All.FirstOrDefault(known => known != cluster && known.KnownValidators.Contains(identity));
+    }
+
+    private static string FormatKnownValidators(PublicCluster cluster) =>
+        $"knownValidators: [{string.Join(", ", cluster.KnownValidators)}]";
 
     private static PodFinding? CheckOwner(AgaveOption option, ValidatorSpec validator)
     {

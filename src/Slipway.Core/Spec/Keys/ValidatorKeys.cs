@@ -10,11 +10,12 @@ internal static class ValidatorKeys
 {
     private static readonly TextFormat s_address = new(
         "a Solana address",
-        "32 to 44 characters of base58",
+        SolanaKey.Expected,
         "^[1-9A-HJ-NP-Za-km-z]{32,44}$",
         "Vote111111111111111111111111111111111111111"
     )
     {
+        Accepts = SolanaKey.IsValid,
         Hint = text => text.EndsWith(".json", StringComparison.Ordinal) ? "'solana-keygen pubkey FILE' prints the address of a key" : null,
     };
 
