@@ -8,8 +8,13 @@ namespace Slipway.Core.Spec;
 /// Reads arguments from a list, a pasted command line or a start script. It quotes and assigns as a shell does, and runs nothing. Unlike
 /// in a shell, a line that begins with an option continues the command, so a comment or a lost backslash drops no options.
 /// </summary>
-internal sealed partial class StartScript
+internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? overrides)
 {
+    /// <summary>The limit of a text, and of all values that its variables bring in: a few lines can double one again and again.</summary>
+    private const int MostCharacters = 64 * 1024;
+
+    private const int MostWords = 2048;
+
     private const string Name = "(?<name>[A-Za-z_][A-Za-z0-9_]*)";
 
     private const string Variable = @"\$(?:" + Name + @"|\{" + Name + @"\}|\(" + Name + @"\))";
@@ -18,35 +23,74 @@ internal sealed partial class StartScript
     private readonly List<ScriptProblem> _problems = [];
     private readonly Dictionary<string, ArgumentWord> _assigned = [];
     private readonly HashSet<string> _exported = [];
+    private readonly HashSet<string> _used = [];
     private bool _hasBegun;
+    private bool _namesClient;
+    private int _expanded;
 
-    public static WrittenArguments Read(YamlNode node)
+    /// <param name="overrides">Values that take the place of those that the script assigns.</param>
+    public static WrittenArguments Read(YamlNode node, IReadOnlyDictionary<string, string>? overrides = null) =>
+        new StartScript(overrides).ReadAll(node);
+
+    private WrittenArguments ReadAll(YamlNode node)
     {
-        var script = new StartScript();
         List<YamlScalarNode> texts = node is YamlSequenceNode list ? [.. list.OfType<YamlScalarNode>()] : [(YamlScalarNode)node];
+        if (texts.Sum(text => text.Value!.Length) > MostCharacters)
+        {
+            return RefuseSize(texts[0]);
+        }
+
         foreach (var text in texts)
         {
             if (node is YamlScalarNode || OptionAndMore().IsMatch(text.Value!))
             {
-                script.ReadText(text);
+                ReadText(text);
             }
             else
             {
-                script._words.Add(
-                    new([.. ItemTokens().Matches(text.Value!).Select(token => ToPart(token, false))], Locate(text, 0), false)
-                );
+                _words.Add(new([.. ItemTokens().Matches(text.Value!).Select(token => ToPart(token, false))], Locate(text, 0), false));
             }
         }
 
-        var exports = script.ReadExports();
+        if (
+            _expanded > MostCharacters
+            || _words.Sum(word => word.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length) > MostWords
+        )
+        {
+            return RefuseSize(texts[0]);
+        }
+
+        // It names the folders of another machine.
+        _assigned.Remove("PATH");
+        var exports = ReadExports();
+        if (texts is [var only] && SystemdUnit.IsOne(only.Value!))
+        {
+            _problems.AddRange(
+                from word in _words.Concat(_assigned.Values)
+                let placeholder = SystemdUnit.FindPlaceholder(word)
+                where placeholder is not null
+                select new ScriptProblem(word.Place, $"only systemd fills in '{placeholder}' here", "write the value")
+            );
+        }
+
         return new()
         {
+            Source = node,
             Texts = [.. texts.Select(text => text.Value!)],
-            HasScript = node is YamlScalarNode || script._words.Exists(word => word.IsOfScript),
-            Words = script._words,
+            HasScript = node is YamlScalarNode || _words.Exists(word => word.IsOfScript),
+            IsPasted = _namesClient || node is YamlScalarNode { Style: ScalarStyle.Literal },
+            Words = _words,
             Exports = exports,
-            Problems = [.. script._problems.DistinctBy(problem => problem.Place)],
+            Locals = [.. _assigned.Keys.Except(_exported)],
+            Used = _used,
+            Problems = [.. _problems.DistinctBy(problem => problem.Place)],
         };
+    }
+
+    private static WrittenArguments RefuseSize(YamlScalarNode text)
+    {
+        var message = $"with its variables, this has more than {MostCharacters / 1024} KiB or {MostWords} words";
+        return new() { HasScript = true, Problems = [new(Locate(text, 0), message, "keep only the lines that start the client")] };
     }
 
     private void ReadText(YamlScalarNode text)
@@ -54,7 +98,8 @@ internal sealed partial class StartScript
         List<ArgumentWord> line = [];
         List<WordPart> parts = [];
         var (lineBreaks, start) = (0, 0);
-        foreach (Match token in Tokens().Matches($"{SystemdUnit.ToScript(text.Value!)}\n"))
+        var isUnit = SystemdUnit.IsOne(text.Value!);
+        foreach (Match token in Tokens().Matches($"{(isUnit ? SystemdUnit.ToScript(text.Value!) : text.Value)}\n"))
         {
             start = parts.Count == 0 ? lineBreaks : start;
             if (!token.Groups["gap"].Success)
@@ -67,14 +112,21 @@ internal sealed partial class StartScript
                 parts.Clear();
             }
 
-            if (token.Value is ['#', ..] && token.Groups["gap"].Success && text.Style != ScalarStyle.Literal)
+            var isComment = token.Groups["comment"].Success;
+            if (isComment && text.Style != ScalarStyle.Literal)
             {
                 _problems.Add(new(Locate(text, 0), "YAML joins these lines, so a comment would hide options", "begin the text with '|'"));
+            }
+            else if (isUnit && !isComment && SystemdUnit.ReadsDifferently(token.Value))
+            {
+                _problems.Add(
+                    new(Locate(text, lineBreaks), "systemd has its own rules for '\\' and ';'", "write the plain value in quotes")
+                );
             }
 
             if (token.Value is "\n" or ";")
             {
-                ReadLine(line);
+                ReadLine(line, isUnit);
                 line.Clear();
             }
 
@@ -97,16 +149,11 @@ internal sealed partial class StartScript
             var (message, hint) = Explain(token.Value);
             _problems.Add(new(place, message, hint));
         }
-        else if (_assigned.TryGetValue(token.Groups["name"].Value, out var value))
+        else if (_expanded <= MostCharacters && _assigned.TryGetValue(token.Groups["name"].Value, out var value))
         {
+            _used.Add(token.Groups["name"].Value);
+            _expanded += value.Parts.Sum(part => part.Text.Length + 1);
             parts.AddRange(value.Parts.Select(part => part with { Splits = !isQuoted }));
-            // Without a bound, a few lines that each double a variable would fill the memory.
-            const int MostParts = 1024;
-            if (parts.Count > MostParts)
-            {
-                parts.Clear();
-                _problems.Add(new(place, "this word is made of too many variables", "write its value"));
-            }
         }
         else if (!token.Groups["nothing"].Success)
         {
@@ -119,6 +166,8 @@ internal sealed partial class StartScript
         {
             '\'' or '"' => ($"the quote {refused} is not closed", "close it"),
             '$' or '`' => ($"'{refused}' needs a shell here, and Slipway runs none", "write the value, or a variable as ${NAME}"),
+            '{' => ("these braces need a shell or a template engine, and Slipway runs none", "write each value"),
+            ';' => ("';' ends the command before this option", "remove it, or put a comment on a line of its own"),
             '(' or ')' => ("arrays and functions need a shell, and Slipway runs none", "write the options one below the other"),
             '|' or '&' or '<' or '>' => (
                 $"'{refused}' needs a shell, and Slipway runs none",
@@ -127,9 +176,9 @@ internal sealed partial class StartScript
             _ => ($"found the character U+{(int)refused[0]:X4}", "type plain quotes and hyphens"),
         };
 
-    private void ReadLine(List<ArgumentWord> line)
+    private void ReadLine(List<ArgumentWord> line, bool isUnit)
     {
-        if (line is [] or [{ Text: "set" }, ..])
+        if (line is [] || HarmlessSet().IsMatch(string.Join(' ', line.Select(word => word.Text))))
         {
             return;
         }
@@ -142,17 +191,18 @@ internal sealed partial class StartScript
         }
 
         var rest = line.SkipWhile(word => word.Text is "export" or "exec" or "env" || TryAssign(word)).ToList();
-        if (line[0].Text == "export" && !_hasBegun)
+        var resets = isUnit && line is [{ Text: "export" }] && _exported.Count > 0;
+        if (line[0].Text == "export" && !_hasBegun && !resets && rest.TrueForAll(word => TryAssign(word) || BareName().IsMatch(word.Text)))
         {
             _exported.UnionWith(line.Skip(1).Select(word => word.Text.Split('=')[0]));
         }
-        else if (rest is [var program, ..] && Program().IsMatch(program.Text) && !_hasBegun)
+        else if (rest is [var program, ..] && Program().IsMatch(program.Text) && !_hasBegun && line[0].Text != "export")
         {
             _exported.UnionWith(line.SkipLast(rest.Count).Select(word => word.Text.Split('=')[0]));
             _words.AddRange(rest.Skip(1));
-            _hasBegun = true;
+            _hasBegun = _namesClient = true;
         }
-        else if (rest.Count > 0 || _hasBegun)
+        else if (rest.Count > 0 || _hasBegun || resets)
         {
             var (message, hint) = ExplainCommand(line);
             _problems.Add(new(line[0].Place, message, hint));
@@ -167,13 +217,25 @@ internal sealed partial class StartScript
                 "keep only the lines of the branch that applies"
             ),
             ["EnvironmentFile", _] => ("the pod does not have this file", "set its variables under variables, or in variablesFrom"),
+            ["UnsetEnvironment", ..] or ["ExecStart", ""] or ["export"] when line.Count == 1 => (
+                "this line undoes other lines",
+                "remove both"
+            ),
             [var first, ..] when _hasBegun && (first == "export" || Assignment().IsMatch(line[0].Text)) => (
                 "this variable is set after the command",
                 "move the line to the top"
             ),
+            ["set" or "export"] => (
+                "Slipway reads only 'export NAME=VALUE', and a 'set' that changes no variables",
+                "begin the text with '|', and write one export a line"
+            ),
             _ when !_hasBegun && line.Exists(word => Program().IsMatch(word.Text)) => (
                 "another program starts the client here, and Slipway runs none",
                 "remove the words before agave-validator"
+            ),
+            ["ExecStart", ..] when !_hasBegun => (
+                "this unit starts a script or another program, which Slipway cannot read",
+                "paste the script that has the options of agave-validator instead"
             ),
             _ => ("this is another command, and Slipway runs none", "keep only variables, agave-validator and its options"),
         };
@@ -187,14 +249,17 @@ internal sealed partial class StartScript
             return false;
         }
 
-        _assigned[match.Groups["name"].Value] = word with { Parts = [new(parts[0].Text[match.Length..]), .. parts.Skip(1)] };
+        var name = match.Groups["name"].Value;
+        _assigned[name] = word with
+        {
+            Parts = overrides?.GetValueOrDefault(name) is { } value ? [new(value)] : [new(parts[0].Text[match.Length..]), .. parts.Skip(1)],
+        };
         return true;
     }
 
-    /// <summary>Lists the exported variables but PATH, which names the folders of another machine.</summary>
     private Dictionary<string, string> ReadExports()
     {
-        var exports = _assigned.Where(variable => _exported.Contains(variable.Key) && variable.Key != "PATH").ToList();
+        var exports = _assigned.Where(variable => _exported.Contains(variable.Key)).ToList();
         _problems.AddRange(
             from variable in exports
             from part in variable.Value.Parts
@@ -208,8 +273,16 @@ internal sealed partial class StartScript
         return exports.ToDictionary(variable => variable.Key, variable => variable.Value.Text);
     }
 
-    private static WordPart ToPart(Match token, bool splits) =>
-        token.Groups["name"] is { Success: true } name ? new(token.Value, name.Value, splits) : new(token.Groups["text"].Value);
+    private WordPart ToPart(Match token, bool splits)
+    {
+        if (token.Groups["name"] is not { Success: true } name)
+        {
+            return new(token.Groups["text"].Value);
+        }
+
+        _used.Add(name.Value);
+        return new(token.Value, name.Value, splits);
+    }
 
     /// <summary>Finds a line of the text in the file. Only a text after '|' keeps its lines.</summary>
     private static (int Line, int Column) Locate(YamlScalarNode text, int lineBreaks) =>
@@ -217,14 +290,15 @@ internal sealed partial class StartScript
 
     [GeneratedRegex(
         $$"""
-            (?<gap> \s | ; | (?<!\S)\#.*
+            (?<gap> \s | (?<comment> (?<!\S)\#.* | ;(?<=(?:^|\n)[ \t]*;).* ) | ;(?![ \t]*-)
               | \\[ \t]+\n(?!\z) | \\(?=\s*\z) | (?<!\S)\\[ \t] )  # a backslash that ended a line before it was pasted
             | (?<nothing> \\\n | "\$@" | \$@ | (?<=^|\n)\$[ ] )     # a script has no arguments here; the last is a prompt
             | '(?<text>[^']*)'
             | "(?<quoted>(?>[^"\\]|\\[\s\S])*)"
             | \\(?<text>.)
             | {{Variable}}
-            | (?<text>[^\s'"\\$`|&;<>()\u2013\u2014\u2018-\u201f\p{C}]+)
+            | (?<refused> \{[{%] | \{[\w.-]*(?:,|\.\.) )            # a template, or a list such as {2,3}
+            | (?<text>[^\s'"\\$`|&;<>(){\u2013\u2014\u2018-\u201f\p{C}]+ | \{)
             | (?<refused>\$[({]?|.)
             """,
         RegexOptions.IgnorePatternWhitespace
@@ -240,8 +314,15 @@ internal sealed partial class StartScript
     [GeneratedRegex(@"^--?[A-Za-z][\w-]*\s")]
     private static partial Regex OptionAndMore();
 
+    /// <summary>A 'set' that neither exports all variables nor gives the script arguments.</summary>
+    [GeneratedRegex(@"^set( [-+][b-zA-Z]+| \+a| (?!allexport)[a-z]+)*$")]
+    private static partial Regex HarmlessSet();
+
+    [GeneratedRegex($"^{Name}$")]
+    private static partial Regex BareName();
+
     /// <summary>A unit of systemd names programs and files with these keys, which are no variables.</summary>
-    [GeneratedRegex("^(?!ExecStart|EnvironmentFile=)" + Name + "=")]
+    [GeneratedRegex("^(?!ExecStart|EnvironmentFile=|UnsetEnvironment=)" + Name + "=")]
     private static partial Regex Assignment();
 
     [GeneratedRegex("^(?!-)(.*[/=])?(agave|solana)-validator$")]

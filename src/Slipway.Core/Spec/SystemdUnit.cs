@@ -2,19 +2,45 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Spec;
 
-/// <summary>Turns a pasted unit of systemd into a start script with the same line numbers. Any other text stays as it is.</summary>
+/// <summary>Turns a pasted unit of systemd into a start script with the same line numbers.</summary>
 internal static partial class SystemdUnit
 {
-    public static string ToScript(string text) =>
-        Start().IsMatch(text) ? Variables().Replace(Settings().Replace(text, ""), "export ") : text;
+    private const string Comment = @"^[ \t]*[#;].*";
 
-    [GeneratedRegex(@"^[ \t]*ExecStart=", RegexOptions.Multiline)]
+    /// <summary>The rest of a setting. A backslash continues it, also across comments (systemd.syntax(7)).</summary>
+    private const string Value = $@"(?:.*\\\n(?>{Comment}\n)*)*.*";
+
+    public static bool IsOne(string text) => Start().IsMatch(text);
+
+    public static string ToScript(string unit)
+    {
+        var kept = Settings().Replace(unit, setting => new string('\n', setting.ValueSpan.Count('\n')));
+        return Variables().Replace(kept, setting => Comments().Replace($"export {setting.Groups["value"]}", @"\"));
+    }
+
+    /// <summary>Finds text that systemd replaces and a shell does not: a specifier, or a variable in single quotes.</summary>
+    public static string? FindPlaceholder(ArgumentWord word) =>
+        word.Parts.Where(part => part.Variable is null).SelectMany(part => Placeholder().Matches(part.Text)).FirstOrDefault()?.Value;
+
+    /// <summary>Tells whether a token has an escape of C, which systemd decodes even in quotes, or is a separator of a shell.</summary>
+    public static bool ReadsDifferently(string token) => EscapeOrSeparator().IsMatch(token);
+
+    [GeneratedRegex(@"^[ \t]*(ExecStart=|Environment=.*=)", RegexOptions.Multiline)]
     private static partial Regex Start();
 
-    [GeneratedRegex(@"^[ \t]*Environment=", RegexOptions.Multiline)]
+    [GeneratedRegex($@"^[ \t]*Environment=(?<value>{Value})", RegexOptions.Multiline)]
     private static partial Regex Variables();
 
     /// <summary>These lines say how systemd supervises the client, which kubelet does here.</summary>
-    [GeneratedRegex(@"^[ \t]*(\[\w+\]|(?!ExecStart|Environment)[A-Z]+[a-z]\w*=.*)", RegexOptions.Multiline)]
+    [GeneratedRegex($@"^[ \t]*(\[\w+\]|(?!ExecStart|(Unset)?Environment)[A-Z]+[a-z]\w*={Value})", RegexOptions.Multiline)]
     private static partial Regex Settings();
+
+    [GeneratedRegex(Comment, RegexOptions.Multiline)]
+    private static partial Regex Comments();
+
+    [GeneratedRegex(@"%[A-Za-z%]|\$\{")]
+    private static partial Regex Placeholder();
+
+    [GeneratedRegex(@"(?<!\\)\\\w|^;$")]
+    private static partial Regex EscapeOrSeparator();
 }

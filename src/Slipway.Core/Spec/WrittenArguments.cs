@@ -1,18 +1,32 @@
+using YamlDotNet.RepresentationModel;
+
 namespace Slipway.Core.Spec;
 
 /// <summary>These are arguments as the spec has them: split into words, with their variables still in them.</summary>
 internal sealed record WrittenArguments
 {
+    /// <summary>The list or the text, which is read again with the variables of each node.</summary>
+    public YamlNode Source { get; init; } = new YamlSequenceNode();
+
     /// <summary>The items of the list, or the one text.</summary>
     public IReadOnlyList<string> Texts { get; init; } = [];
 
     /// <summary>A script may have more than its words: assignments and comments.</summary>
     public bool HasScript { get; init; }
 
+    /// <summary>True for a block of lines or a text that names the client, which may have been written for another machine.</summary>
+    public bool IsPasted { get; init; }
+
     public IReadOnlyList<ArgumentWord> Words { get; init; } = [];
 
     /// <summary>A start script gives these variables to the client.</summary>
     public IReadOnlyDictionary<string, string> Exports { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The variables that a script sets and does not export.</summary>
+    public IReadOnlyList<string> Locals { get; init; } = [];
+
+    /// <summary>The variables whose values it uses.</summary>
+    public IReadOnlySet<string> Used { get; init; } = new HashSet<string>();
 
     public IReadOnlyList<ScriptProblem> Problems { get; init; } = [];
 }

@@ -66,6 +66,9 @@ public sealed class FinalPodTests
         "--a,b"
     )]
     [InlineData("arguments: -n a -n b --c\nnodeArguments: {w1: --entrypoint=d, w2: --e}", "--c,--entrypoint=d")]
+    [InlineData("arguments: |\n  R=a\n  U=$R.example\n  --a $U\nnodeArguments: {w1: export R=b}", "--a,b.example")]
+    [InlineData("arguments: |\n  R=a\n  --a $R\nnodeArguments: {w2: export R=b}", "--a,a")]
+    [InlineData("arguments: --a $R\nnodeArguments: {w1: Environment=R=b}", "--a,b")]
     public void Arguments_are_read_as_people_have_them(string keys, string expected) =>
         Assert.Equal(expected.Split(','), ListWritten(Build(Agave + keys)));
 
@@ -96,6 +99,9 @@ public sealed class FinalPodTests
     [InlineData(Agave + "failover: non", "error: .* off, report or on$")]
     [InlineData(Agave + "nodeArguments: {w1: --gossip-host 198.18.0.21}", "error: .* removed in Agave 4.0")]
     [InlineData(Agave + $"arguments: --known-validator {OfTestnet}", "warning: .* is of testnet")]
+    [InlineData(Agave + "arguments: |\n  N=8\n  --rpc-threads $N\nnodeArguments: {w2: N=4}", "error: .* export N=")]
+    [InlineData(Agave + "arguments: |\n  N=8\n  --rpc-threads $N\nvariables: {N: 4}", "warning: .* sets N too")]
+    [InlineData(Agave + "nodeArguments: {w2: RUST_LOG=debug}", "warning: .* not exported")]
     [InlineData(Agave + "identity: id.json", "error: .* into a Secret")]
     [InlineData(
         Agave + "patch:\n  spec:\n    containers:\n    - {name: validator, volumeMounts: [{name: a, mountPath: /a}]}",

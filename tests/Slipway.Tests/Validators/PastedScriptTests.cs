@@ -32,9 +32,15 @@ public sealed class PastedScriptTests
             [Unit]
             Description=Ann's node (mainnet)
             [Service]
-            Environment="A=b=c d" N=8
+            Environment="A=b=c d" \
+            ; B=1 \
+              N=8
+            ExecReload=/opt/agave-validator \
+            # it's forced
+              --ledger /mnt exit --force
             ExecStart=/opt/agave-validator \
             #--private-rpc \
+              ; --no-snapshot-fetch \
             --rpc-threads ${N}
             ExecStop=/bin/kill $MAINPID
             """
@@ -53,6 +59,21 @@ public sealed class PastedScriptTests
     [InlineData("[Service]\nExecStart=agave-validator\nEnvironmentFile=/etc/a", "variablesFrom")]
     [InlineData("ExecStart=agave-validator\nExecStartPre=/bin/a", "another command")]
     [InlineData("ExecStart=agave-validator\nEnvironment=A=1", "move the line")]
+    [InlineData("[Service]\nExecStart=/home/sol/start.sh", "paste the script")]
+    [InlineData("ExecStart=/bin/bash /home/sol/start.sh", "paste the script")]
+    [InlineData("ExecStart=agave-validator --entrypoint %H:8001", "only systemd")]
+    [InlineData("ExecStart=agave-validator --entrypoint '${A}'", "only systemd")]
+    [InlineData(@"Environment=A=b\x20c", "its own rules")]
+    [InlineData("Environment=A=b;C=d", "its own rules")]
+    [InlineData("Environment=A=b\nEnvironment=", "undoes")]
+    [InlineData("Environment=A=b\nUnsetEnvironment=A", "undoes")]
+    [InlineData("--rpc-threads 8 ; --no-snapshot-fetch", "ends the command")]
+    [InlineData("--rpc-threads {{ threads }}", "braces")]
+    [InlineData("--entrypoint a{2,3}.example:8001", "braces")]
+    [InlineData("set -a", "reads only")]
+    [InlineData("set -- --no-snapshot-fetch", "reads only")]
+    [InlineData("set -e exec agave-validator --rpc-threads 8", "reads only")]
+    [InlineData("export A=1 exec agave-validator --rpc-threads 8", "reads only")]
     [InlineData("if [ -d a ]; then", "the branch that applies")]
     [InlineData("exec taskset -c 2 agave-validator", "the words before")]
     [InlineData("--ledger $HOME/ledger", "leave the option out")]
@@ -66,6 +87,15 @@ public sealed class PastedScriptTests
         var finding = Assert.Single(all, one => one.Line == With(script).Split('\n').Length);
         Assert.Contains(expected, finding.ToString(), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("# a comment\n", 6000)]
+    [InlineData("--a ", 3000)]
+    [InlineData("A=a$A$A\n", 100)]
+    public void A_script_has_a_limit_of_size(string line, int count) =>
+        Assert.Contains(SpecReader.Read("c", With(string.Concat(Enumerable.Repeat(line, count)))).Findings, one =>
+            one.Message.Contains("64 KiB", StringComparison.Ordinal)
+        );
 
     private static string With(string script) => Spec + $"\n{script}".ReplaceLineEndings("\n      ");
 }

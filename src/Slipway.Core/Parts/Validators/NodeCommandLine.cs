@@ -17,8 +17,9 @@ internal sealed class NodeCommandLine
     public NodeCommandLine(ValidatorSpec validator, string node)
     {
         var own = validator.NodeArguments.GetValueOrDefault(node) ?? new();
+        var common = StartScript.Read(validator.Arguments.Source, own.Exports);
         var environment = new Dictionary<string, string>();
-        foreach (var (name, value) in validator.Variables.Concat(validator.Arguments.Exports).Concat(own.Exports))
+        foreach (var (name, value) in validator.Variables.Concat(common.Exports).Concat(own.Exports))
         {
             _values[name] = environment[name] = value;
         }
@@ -32,7 +33,7 @@ internal sealed class NodeCommandLine
         }
 
         _hasUnlistedVariables = validator.VariablesFrom.Count > 0 || patched.FieldItems("envFrom").Any();
-        List<Argument> shared = [.. validator.Arguments.Words.SelectMany(word => Expand(word, "arguments"))];
+        List<Argument> shared = [.. common.Words.SelectMany(word => Expand(word, "arguments"))];
         List<Argument> ofNode = [.. own.Words.SelectMany(word => Expand(word, $"nodeArguments.{node}"))];
         List<Argument> given = [.. DropReplaced(shared, ofNode), .. ofNode];
         Arguments = [.. given, .. DropReplaced([.. ListImplied(validator, given)], given), .. ListKnownValidators(validator, given)];

@@ -43,6 +43,7 @@ internal static class SpecValidatorFindings
                 CheckOwner(option, validator) ?? CheckCluster(option, validator.Cluster) ?? CheckPeers(pod, option)
             ),
             .. CheckVariables(pod),
+            .. CheckIgnoredVariables(validator, pod.Node.Name),
             .. options.Select(option => other is null ? null : AddressFindings.CheckShared(pod, option, other)),
             .. ValidatorFindings.Check(pod),
             .. CheckKeys(pod, validator),
@@ -148,6 +149,25 @@ internal static class SpecValidatorFindings
             ) with
             {
                 IsAdvice = true,
+            };
+        }
+    }
+
+    private static IEnumerable<PodFinding> CheckIgnoredVariables(ValidatorSpec validator, string node)
+    {
+        var (shared, own) = (validator.Arguments, validator.NodeArguments.GetValueOrDefault(node) ?? new());
+        foreach (var name in shared.Locals.Concat(shared.Exports.Keys).Intersect(validator.Variables.Keys))
+        {
+            yield return Warning($"variables.{name}", $"the script sets {name} too, and uses its own value", "one of the two");
+        }
+
+        foreach (var name in own.Locals.Where(name => shared.Used.Contains(name) || !own.Used.Contains(name)))
+        {
+            var message = $"{name} is not exported, so it reaches neither the shared arguments nor the client";
+            var isLost = shared.Used.Contains(name) && !own.Used.Contains(name);
+            yield return Warning($"nodeArguments.{node}", message, $"export {name}=VALUE") with
+            {
+                Severity = isLost ? Severity.Error : Severity.Warning,
             };
         }
     }

@@ -130,7 +130,7 @@ internal static class ValidatorKeys
             .Key(
                 "nodeArguments",
                 Map(s_node, s_arguments),
-                "Arguments for one node, such as its address or its region's URLs. They replace options of the same name in arguments.",
+                "Arguments for one node, such as its address or its region's URLs. Its options and exports replace those in arguments.",
                 (validator, arguments) => validator with { NodeArguments = arguments }
             )
             .Key("variables", Map(s_variable, AnyText(s_value)), "Environment variables of the validator.", (validator, variables) =>

@@ -69,9 +69,20 @@ internal static class ValidatorRules
             findings.Error(value, $"{name} is no node of this validator", string.Join(" or ", nodes));
         }
 
-        foreach (var value in ofNodes.Values.Prepend(validator.Find("arguments")).OfType<SpecValue>())
+        foreach (var value in ofNodes.Values)
         {
-            foreach (var problem in StartScript.Read(value.Node).Problems)
+            Report(value, StartScript.Read(value.Node).Problems);
+        }
+
+        if (validator.Find("arguments") is { } shared)
+        {
+            var overrides = ofNodes.Values.Select(value => StartScript.Read(value.Node).Exports).Prepend(null);
+            Report(shared, overrides.SelectMany(exports => StartScript.Read(shared.Node, exports).Problems).Distinct());
+        }
+
+        void Report(SpecValue value, IEnumerable<ScriptProblem> problems)
+        {
+            foreach (var problem in problems)
             {
                 findings.ErrorInside(value, problem.Place, problem.Message, problem.Hint);
             }
