@@ -73,7 +73,7 @@ public sealed class FinalPodTests
         Assert.Equal(expected.Split(','), ListWritten(Build(Agave + keys)));
 
     [Theory]
-    [InlineData(Agave + "arguments: |\n  --rpc-threads 8 \\\n  --identity /home/sol/id.json", "error: .* only the holder")]
+    [InlineData(Agave + "arguments: |\n  --rpc-threads 8 \\\n  --identity /keys/other.json", "error: .* only the holder")]
     [InlineData(Agave + "arguments:\n- --rpc-threads=8\n- --authorized-voter=/home/sol/a.json", "error: .* Secret main-keys")]
     [InlineData(Agave + "arguments: |\n  A=1\n  mkdir x", "error: .* another command")]
     [InlineData(Agave + "arguments: --rpc-threads $(nproc --all)", "error: .* needs a shell")]
@@ -102,6 +102,10 @@ public sealed class FinalPodTests
     [InlineData(Agave + "arguments: |\n  N=8\n  --rpc-threads $N\nnodeArguments: {w2: N=4}", "error: .* export N=")]
     [InlineData(Agave + "arguments: |\n  N=8\n  --rpc-threads $N\nvariables: {N: 4}", "warning: .* sets N too")]
     [InlineData(Agave + "nodeArguments: {w2: RUST_LOG=debug}", "warning: .* not exported")]
+    [InlineData(Agave + $"arguments: agave-validator --vote-account {OfTestnet}", "error: .* under voteAccount")]
+    [InlineData(Agave + "arguments: agave-validator --dynamic-port-range 8000-8020", "error: .* within policies.gossip")]
+    [InlineData(Agave + "arguments: agave-validator --authorized-voter /keys/a --authorized-voter b", "error: .* Secret main-keys")]
+    [InlineData(Agave + "arguments: [--ledger, /mnt/ledger]", "error: .* on no data disk")]
     [InlineData(Agave + "identity: id.json", "error: .* into a Secret")]
     [InlineData(
         Agave + "patch:\n  spec:\n    containers:\n    - {name: validator, volumeMounts: [{name: a, mountPath: /a}]}",
@@ -180,6 +184,22 @@ public sealed class FinalPodTests
     [Fact]
     public void Jitos_build_keeps_an_option_that_Agave_has_removed() =>
         Assert.Empty(Check(With(Jito + "arguments: --commission-bps 0\nnodeArguments: {w1: --gossip-host 198.18.0.21}")));
+
+    [Fact]
+    public void A_pasted_script_loses_the_options_of_its_old_machine_with_one_note()
+    {
+        const string Keys = """
+            arguments: |
+              exec agave-validator -i ~/id.json --vote-account vote.json --authorized-voter /home/sol/staked.json \
+                --ledger $HOME/ledger --accounts /data/accounts/a --log=/var/log/sol --dynamic-port-range 8900-8920 --rpc-port 8899
+            """;
+
+        Assert.Equal(["--accounts", "/data/accounts/a", "--rpc-port", "8899"], ListWritten(Build(Agave + Keys)));
+        Assert.Matches(
+            "warning: .* --identity, --vote-account, --authorized-voter, --ledger, --log, --dynamic-port-range;",
+            $"{Assert.Single(Check(With(Agave + Keys)))}"
+        );
+    }
 
     [Fact]
     public void Kubelet_fills_in_a_variable_of_a_Secret_which_must_have_it()

@@ -50,7 +50,7 @@ public sealed class PastedScriptTests
         var (spec, findings) = SpecReader.Read("cluster.yaml", With(script));
 
         Assert.True(spec is not null, string.Join('\n', findings));
-        var request = new NodeCommandLine(spec.Validators[0], "w1").Request;
+        var request = new NodeCommandLine(spec, spec.Validators[0], "w1").Request;
         Assert.Equal(["--rpc-threads", "8"], request.Arguments.Take(2));
         Assert.Equal(["A=b=c d", "N=8"], request.Environment.Select(variable => $"{variable.Key}={variable.Value}").Order());
     }
@@ -76,7 +76,7 @@ public sealed class PastedScriptTests
     [InlineData("export A=1 exec agave-validator --rpc-threads 8", "reads only")]
     [InlineData("if [ -d a ]; then", "the branch that applies")]
     [InlineData("exec taskset -c 2 agave-validator", "the words before")]
-    [InlineData("--ledger $HOME/ledger", "leave the option out")]
+    [InlineData("--vote-account $HOME/vote.json", "under voteAccount")]
     [InlineData($"--merkle-root-upload-authority {Key}", "not Jito's key")]
     [InlineData("--relayer-url http://a.mainnet.relayer.jito.wtf:8100", "closed")]
     public void A_line_that_does_not_carry_over_gets_its_own_next_step(string script, string expected)

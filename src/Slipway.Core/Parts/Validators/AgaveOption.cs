@@ -150,6 +150,17 @@ internal sealed record AgaveOption(string Name, string Written, IReadOnlyList<st
 
     public bool NamesPeers => Name is KnownValidator or "--repair-validator" or "--gossip-validator" or "--repair-whitelist";
 
+    /// <summary>Its value is a folder or a file that the client fills.</summary>
+    public bool NamesDataPath =>
+        Name switch
+        {
+            "--ledger" or "--accounts" or "--snapshots" or "--tower" => true,
+            "--accounts-index-path" or "--accounts-hash-cache-path" or "--account-shrink-path" => true,
+            "--full-snapshot-archive-path" or "--incremental-snapshot-archive-path" => true,
+            "--log" => Value is not ("-" or "/dev/null" or "/dev/stdout" or "/dev/stderr"),
+            _ => false,
+        };
+
     /// <summary>Its value is a path, where a public key could stand too.</summary>
     public bool NamesFile => Value.AsSpan().ContainsAny('/', '.');
 

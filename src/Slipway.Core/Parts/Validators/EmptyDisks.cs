@@ -14,7 +14,7 @@ internal static class EmptyDisks
         from validator in desired.Spec.Validators
         from node in desired.NodesInScope
         where validator.Nodes.Contains(node.Name)
-        let obstacle = FindObstacle(AgaveOption.Parse(new NodeCommandLine(validator, node.Name).Request.Arguments))
+        let obstacle = FindObstacle(AgaveOption.Parse(new NodeCommandLine(desired.Spec, validator, node.Name).Request.Arguments))
         where obstacle is not null
         let cause = FindCause(validator, node, observed)
         where cause is not null

@@ -37,7 +37,7 @@ internal sealed record FinalPod(ClusterSpec Spec, NodeSpec Node, ValidatorReques
     /// <summary>Builds the pod as a plan does, except that the machine's memory is not known.</summary>
     public static FinalPod Build(ClusterSpec spec, NodeSpec node, ValidatorSpec validator)
     {
-        var line = new NodeCommandLine(validator, node.Name);
+        var line = new NodeCommandLine(spec, validator, node.Name);
         var set = SpecValidators.StatefulSet(spec, validator, node, validator.Memory ?? ValidatorMemory.Default);
         return new(spec, node, line.Request, set.Content.Field("spec", "template", "spec")!)
         {

@@ -12,9 +12,10 @@ internal sealed class NodeCommandLine
     /// <summary>The value is null where only kubelet knows it.</summary>
     private readonly Dictionary<string, string?> _values = [];
     private readonly HashSet<string> _late = [];
+    private readonly List<(string Key, string Option)> _dropped = [];
     private readonly bool _hasUnlistedVariables;
 
-    public NodeCommandLine(ValidatorSpec validator, string node)
+    public NodeCommandLine(ClusterSpec spec, ValidatorSpec validator, string node)
     {
         var own = validator.NodeArguments.GetValueOrDefault(node) ?? new();
         var common = StartScript.Read(validator.Arguments.Source, own.Exports);
@@ -33,8 +34,13 @@ internal sealed class NodeCommandLine
         }
 
         _hasUnlistedVariables = validator.VariablesFrom.Count > 0 || patched.FieldItems("envFrom").Any();
-        List<Argument> shared = [.. common.Words.SelectMany(word => Expand(word, "arguments"))];
-        List<Argument> ofNode = [.. own.Words.SelectMany(word => Expand(word, $"nodeArguments.{node}"))];
+        var leftovers = new PastedLeftovers(
+            spec,
+            validator,
+            [.. patched.FieldItems("volumeMounts").Select(mount => mount.FieldText("mountPath"))]
+        );
+        var shared = Read(common, "arguments", leftovers);
+        var ofNode = Read(own, $"nodeArguments.{node}", leftovers);
         List<Argument> given = [.. DropReplaced(shared, ofNode), .. ofNode];
         Arguments = [.. given, .. DropReplaced([.. ListImplied(validator, given)], given), .. ListKnownValidators(validator, given)];
         Request = new()
@@ -53,12 +59,21 @@ internal sealed class NodeCommandLine
 
     public ValidatorRequest Request { get; }
 
+    /// <summary>The options of a pasted script that the client does not get, each with the key that has it.</summary>
+    public IReadOnlyList<(string Key, string Option)> Dropped => _dropped;
+
     private static IReadOnlyList<AgaveOption> Parse(List<Argument> arguments) => AgaveOption.Parse(arguments.Select(one => one.Text));
 
     private static IEnumerable<Argument> DropReplaced(List<Argument> arguments, List<Argument> replacements)
     {
-        var (options, replaced) = (Parse(arguments), Parse(replacements).Select(option => option.Name).ToHashSet());
-        return arguments.Where((_, index) => !replaced.Contains(options.Last(option => option.Position <= index).Name));
+        var replaced = Parse(replacements).Select(option => option.Name).ToHashSet();
+        return Drop(arguments, option => replaced.Contains(option.Name));
+    }
+
+    private static IEnumerable<Argument> Drop(List<Argument> arguments, Func<AgaveOption, bool> isDropped)
+    {
+        var options = Parse(arguments);
+        return arguments.Where((_, index) => !isDropped(options.Last(option => option.Position <= index)));
     }
 
     private static IEnumerable<Argument> ListImplied(ValidatorSpec validator, List<Argument> given)
@@ -96,6 +111,14 @@ internal sealed class NodeCommandLine
         validator
             .KnownValidators.Except(Parse(given).Where(option => option.Name == AgaveOption.KnownValidator).SelectMany(one => one.Values))
             .Select(identity => new Argument($"{AgaveOption.KnownValidator}={identity}", $"knownValidators.{identity}"));
+
+    private List<Argument> Read(WrittenArguments written, string key, PastedLeftovers leftovers)
+    {
+        List<Argument> arguments = [.. written.Words.SelectMany(word => Expand(word, key))];
+        var dropped = written.IsPasted ? leftovers.Find(Parse(arguments)) : [];
+        _dropped.AddRange(dropped.Select(option => (key, option.Name)));
+        return [.. Drop(arguments, option => dropped.Exists(one => one.Position == option.Position))];
+    }
 
     private IEnumerable<Argument> Expand(ArgumentWord word, string key)
     {

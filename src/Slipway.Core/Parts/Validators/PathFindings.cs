@@ -11,17 +11,8 @@ internal static class PathFindings
         {
             "--ledger" when pod.IsLate(option.Value) => Error(option, "has a variable that Slipway cannot read", "the path itself"),
             "--ledger" or "--accounts" or "--snapshots" => CheckFolder(pod, option, $"disks.{option.Name[2..]} of the node sets it"),
-            "--tower"
-            or "--accounts-index-path"
-            or "--accounts-hash-cache-path"
-            or "--account-shrink-path"
-            or "--full-snapshot-archive-path"
-            or "--incremental-snapshot-archive-path" => CheckFolder(pod, option, "Agave's default is on a data disk"),
-            "--log" when option.Value is not ("-" or "/dev/null" or "/dev/stdout" or "/dev/stderr") => CheckFolder(
-                pod,
-                option,
-                "'slipway validator logs' then has the log"
-            ),
+            "--log" when option.NamesDataPath => CheckFolder(pod, option, "'slipway validator logs' then has the log"),
+            _ when option.NamesDataPath => CheckFolder(pod, option, "Agave's default is on a data disk"),
             "--vote-account" when SolanaKey.LooksLikeOne(option.Value) => null,
             "--identity" or "--vote-account" or "--authorized-voter" => CheckKeyFile(pod, option),
             "--geyser-plugin-config" or "--runtime-plugin-config" => CheckConfigFile(pod, option) ?? CheckPlugin(pod, option),

@@ -42,6 +42,7 @@ internal static class SpecValidatorFindings
             .. options.Select(option =>
                 CheckOwner(option, validator) ?? CheckCluster(option, validator.Cluster) ?? CheckPeers(pod, option)
             ),
+            .. NoteDropped(new NodeCommandLine(pod.Spec, validator, pod.Node.Name)),
             .. CheckVariables(pod),
             .. CheckIgnoredVariables(validator, pod.Node.Name),
             .. options.Select(option => other is null ? null : AddressFindings.CheckShared(pod, option, other)),
@@ -120,6 +121,18 @@ internal static class SpecValidatorFindings
                 );
         }
     }
+
+    private static IEnumerable<PodFinding> NoteDropped(NodeCommandLine line) =>
+        from dropped in line.Dropped.Distinct()
+        group dropped.Option by dropped.Key into options
+        select Warning(
+            options.Key,
+            $"Slipway sets keys, paths and ports from the spec, and leaves out the script's {string.Join(", ", options)}",
+            null,
+            options.Contains("--authorized-voter")
+                ? $"if the authorized voter is not the identity, add its key to the Secret and name it as {AgaveArguments.KeysFolder}/NAME"
+                : "remove these options to end this warning"
+        );
 
     private static IEnumerable<PodFinding> CheckVariables(FinalPod pod)
     {

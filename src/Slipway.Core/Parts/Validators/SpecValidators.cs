@@ -116,7 +116,7 @@ internal static class SpecValidators
 
     private static Manifest Create(ClusterSpec spec, ValidatorSpec validator, NodeSpec node, string memory, JsonObject? selector)
     {
-        var request = new NodeCommandLine(validator, node.Name).Request with { Memory = memory };
+        var request = new NodeCommandLine(spec, validator, node.Name).Request with { Memory = memory };
         var votes = validator.VoteAccount is not null;
         var set = ValidatorManifest.Create(
             spec,

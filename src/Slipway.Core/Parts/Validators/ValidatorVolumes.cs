@@ -19,6 +19,8 @@ internal static class ValidatorVolumes
 
     private static readonly string[] s_names = [Ledger, Accounts, "snapshots"];
 
+    public static IEnumerable<string> Folders => s_names.Select(name => $"{Folder}/{name}");
+
     public static IReadOnlyList<string> Find(NodeSpec node) => [.. s_names.Where(node.Disks.ContainsKey)];
 
     public static JsonObject Volume(string name) =>

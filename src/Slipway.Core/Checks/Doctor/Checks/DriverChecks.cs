@@ -189,7 +189,7 @@ internal static class DriverChecks
     /// <summary>Returns null when the spec has no validator on the node.</summary>
     private static IReadOnlyList<AgaveOption>? ReadOptions(NodeSubject subject) =>
         subject.Spec?.ValidatorOn(subject.Node.Name) is { } validator
-            ? AgaveOption.Parse(new NodeCommandLine(validator, subject.Node.Name).Request.Arguments)
+            ? AgaveOption.Parse(new NodeCommandLine(subject.Spec, validator, subject.Node.Name).Request.Arguments)
             : null;
 
     /// <summary>This is a program that wants the XDP slot of a NIC.</summary>

@@ -36,7 +36,7 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
                 .For(run)
                 .ReadRecordsAsync(
                     [.. validator.Nodes.Where(node => run.Facts.Nodes.GetValueOrDefault(node)?.Mode == NodeMode.Configured)],
-                    node => new AgaveArguments(spec, node, new NodeCommandLine(validator, node.Name).Request).Ledger,
+                    node => new AgaveArguments(spec, node, new NodeCommandLine(spec, validator, node.Name).Request).Ledger,
                     validator.VoteAccount!,
                     cancellationToken
                 );
