@@ -69,6 +69,27 @@ public sealed class OperatorFilesTests
         }
     }
 
+    [Theory]
+    [InlineData("validators: [{variables: {A: 'u=a,p=hunter', RUST_LOG: info}}]", "RUST_LOG: info")]
+    [InlineData(
+        "validators:\n- arguments: |\n    # hunter\n    export A=hunter\n    B=hunter\n    --rpc-threads 8 -n $A",
+        "--rpc-threads 8"
+    )]
+    [InlineData("validators: [{nodeArguments: {w1: [--login, hunter, '--bam-url=http://hunter.example']}}]", "--login ***")]
+    [InlineData("validators: [{arguments: \"A='--login hunter'; agave-validator $A\"}]", "--login ***")]
+    [InlineData("validators: [{patch: {spec: {containers: [{args: [hunter], env: [{name: A, value: hunter}]}]}}}]", "name: A")]
+    [InlineData("validators: [{<<: {variables: {A: hunter}}, name: main}]", "name: main")]
+    [InlineData("profiles: {a: {kernelArgs: [login=hunter-2A, iommu=pt]}}", "iommu=pt")]
+    [InlineData("nodes: [{talos: {kernelArgs: [login=hunter-2A]}}]", "login=")]
+    public void The_bundle_masks_what_keeps_a_spec_out_of_a_ConfigMap(string yaml, string shown)
+    {
+        var secrets = new SpecSecrets(yaml);
+
+        Assert.True(secrets.HasAny);
+        Assert.DoesNotContain("hunter", secrets.Shown, StringComparison.Ordinal);
+        Assert.Contains(shown, secrets.Shown, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void What_is_hidden_in_values_is_known_wherever_it_appears()
     {

@@ -1,4 +1,5 @@
 using Slipway.Core.Spec;
+using Slipway.Core.Support;
 using Slipway.Core.Validators;
 using Slipway.Tests.Cli.Commands;
 
@@ -48,7 +49,7 @@ public sealed class ArgumentUsesTests
     [InlineData("arguments: --private-rpc", true)]
     [InlineData("nodeArguments: {w1: export TOKEN=a}", true)]
     public void Any_script_may_hold_a_secret(string keys, bool expected) =>
-        Assert.Equal(expected, ValidatorSettings.MayHoldSecrets(Read(keys).Validators[0]));
+        Assert.Equal(expected, new SpecSecrets($"{Spec}\n    {keys}").HasAny);
 
     [Fact]
     public async Task The_command_line_is_printed_before_the_installer_is_built()

@@ -63,7 +63,7 @@ internal sealed class SupportCommand : SlipwayCommand
         var path = context.FullPath(context.Get(_file) ?? $"{name}.tar.gz");
         var redactor = context.Output.Redactor;
         // A config names this namespace in a place where others may have secrets.
-        redactor.Register(HiddenTexts(session).Where(text => text.Reveal() != CiliumPlanner.ReleaseNamespace));
+        redactor.Register(HiddenTexts(session, input.Text).Where(text => text.Reveal() != CiliumPlanner.ReleaseNamespace));
         // One by one in their place: the texts are large, and nobody needs them twice.
         for (var i = 0; i < items.Count; i++)
         {
@@ -93,15 +93,12 @@ internal sealed class SupportCommand : SlipwayCommand
         return ExitCodes.Ok;
     }
 
-    /// <summary>Secrets from configs and chart values, to be masked wherever a node or a pod repeats them.</summary>
-    private static IEnumerable<Sensitive> HiddenTexts(ClusterSession session)
-    {
-        var configs = session.Desired.Configs.Values.Select(config => config.Reveal()).ToList();
-        var hidden = configs.SelectMany(config => OperatorFiles.FindHidden(config, ConfigRedactor.Redact(config)));
-        return session.Spec.Cilium.ValuesOverride is { } values
-            ? hidden.Concat(OperatorFiles.FindHidden(values, ConfigRedactor.RedactOther(values)))
-            : hidden;
-    }
+    /// <summary>Secrets from the configs and the spec, to be masked wherever a node or a pod repeats them.</summary>
+    private static IEnumerable<Sensitive> HiddenTexts(ClusterSession session, string spec) =>
+        session
+            .Desired.Configs.Values.Select(config => config.Reveal())
+            .SelectMany(config => OperatorFiles.FindHidden(config, ConfigRedactor.Redact(config)))
+            .Concat(new SpecSecrets(spec).Hidden);
 
     private static IEnumerable<SupportItem> Journals(StateFolder folder)
     {

@@ -11,16 +11,6 @@ internal static class PodDifferences
 
     private const string Limits = $"{Root}.containers.{SpecValidators.Container}.resources.limits.";
 
-    /// <summary>The values in and below these fields are shown. Any other text of a patch may be a secret.</summary>
-    private static readonly HashSet<string> s_harmless = Split(
-        "name image imagePullPolicy imagePullSecrets resources securityContext volumeMounts ports restartPolicy workingDir valueFrom "
-            + "envFrom labels nodeSelector affinity priorityClassName runtimeClassName serviceAccountName schedulerName dnsPolicy "
-            + "dnsConfig hostAliases hostPath emptyDir configMap secret projected persistentVolumeClaim terminationMessagePolicy"
-    );
-
-    /// <summary>Even a number may be a secret in and below these fields.</summary>
-    private static readonly HashSet<string> s_hidden = Split("value annotations options volumeAttributes");
-
     /// <summary>The API server fills these in or leaves them out (Kubernetes: pkg/apis/core/v1/defaults.go).</summary>
     private static readonly HashSet<string> s_defaults = Split(
         "imagePullPolicy=IfNotPresent terminationMessagePath=/dev/termination-log terminationMessagePolicy=File restartPolicy=Always "
@@ -75,7 +65,7 @@ internal static class PodDifferences
 
         void Add(string path, string key, JsonNode? node, bool? isShown)
         {
-            isShown ??= FindVisibility(key);
+            isShown ??= ValidatorSecrets.ShowsField(key);
             switch (node)
             {
                 case null:
@@ -130,11 +120,6 @@ internal static class PodDifferences
         }
     }
 
-    private static bool? FindVisibility(string key) =>
-        s_hidden.Contains(key) ? false
-        : s_harmless.Contains(key) ? true
-        : null;
-
     /// <summary>Checksums say nothing, the Secrets of volumes have a word of their own, and the API server repeats the account.</summary>
     private static bool IsToldElsewhere(string path, string key) =>
         SpecValidators.IsChecksum(key) || key == "serviceAccount" || path.EndsWith(".secret.secretName", StringComparison.Ordinal);
@@ -150,6 +135,6 @@ internal static class PodDifferences
 
     private sealed record Field(string Text, bool IsShown)
     {
-        public string Shown => IsShown && !Text.Contains("://", StringComparison.Ordinal) ? Excerpt.Clean(Text, 300) : Sensitive.Mask;
+        public string Shown => IsShown && !ValidatorSecrets.IsInText(Text) ? Excerpt.Clean(Text, 300) : Sensitive.Mask;
     }
 }

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Yaml;
 
@@ -17,7 +16,7 @@ internal static class ValidatorSettings
             let old = before.GetValueOrDefault(path)
             let next = after.GetValueOrDefault(path)
             where old != next
-            select Change(path, Show(path, old, before), Show(path, next, after)),
+            select Change(path, Show(path, old, live), Show(path, next, wanted)),
             // The checksum decides whether the rest differs, because a live template also has the API server's defaults.
             .. HashOfRest(live) == HashOfRest(wanted) ? [] : PodDifferences.Find(live, wanted),
         ];
@@ -37,14 +36,6 @@ internal static class ValidatorSettings
             Before = before,
             After = after,
         };
-
-    /// <summary>Whether it has a value that a plan does not show.</summary>
-    public static bool MayHoldSecrets(ValidatorSpec validator) =>
-        validator.Patch is not null
-        || validator.Variables.Any(variable => MayBeSecret($"variables.{variable.Key}", variable.Value))
-        || validator
-            .NodeArguments.Values.Append(validator.Arguments)
-            .Any(arguments => arguments.HasScript || arguments.Texts.Any(text => MayBeSecret("arguments", text)));
 
     /// <summary>The template without the settings that have a word in the spec.</summary>
     public static JsonNode Rest(JsonNode template)
@@ -109,23 +100,23 @@ internal static class ValidatorSettings
             ? string.Join(", ", names)
             : null;
 
-    private static string? Show(string path, string? value, Dictionary<string, string?> settings) =>
-        value switch
+    private static string? Show(string path, string? value, JsonNode? template)
+    {
+        if (value is null)
         {
-            null => null,
-            _ when MayBeSecret(path, value)
-                    || (path.StartsWith("arguments.", StringComparison.Ordinal) && RepeatsSecret(value, settings)) => Sensitive.Mask,
-            _ => Excerpt.Clean(value, 300),
+            return null;
+        }
+
+        var variables = Items(SpecValidators.FindContainer(template?["spec"])?["env"])
+            .Select(one => KeyValuePair.Create($"{one["name"]}", $"{one["value"]}"));
+        var isSecret = path.Split('.', 2) switch
+        {
+            ["variables", var name] => ValidatorSecrets.IsInVariable(name, value),
+            ["arguments", var name] => SpecValidators
+                .ReadOptions(template?["spec"])
+                .Any(option => option.Name == name && ValidatorSecrets.IsInOption(option, variables)),
+            _ => false,
         };
-
-    /// <summary>An argument may be made of a variable. A very short value is no password, and would match by chance.</summary>
-    private static bool RepeatsSecret(string argument, Dictionary<string, string?> settings) =>
-        settings.Any(other =>
-            other.Value is { Length: > 5 } value && MayBeSecret(other.Key, value) && argument.Contains(value, StringComparison.Ordinal)
-        );
-
-    /// <summary>A variable may hold a password, and a URL a key.</summary>
-    private static bool MayBeSecret(string path, string value) =>
-        (path.StartsWith("variables.", StringComparison.Ordinal) && path != "variables.RUST_LOG")
-        || value.Contains("://", StringComparison.Ordinal);
+        return isSecret ? Sensitive.Mask : Excerpt.Clean(value, 300);
+    }
 }

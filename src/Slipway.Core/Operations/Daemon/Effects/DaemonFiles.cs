@@ -4,9 +4,8 @@ using Slipway.Core.Files;
 using Slipway.Core.Installers;
 using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
-using Slipway.Core.Validators;
+using Slipway.Core.Support;
 using Slipway.MachineConfig;
-using Slipway.MachineConfig.Comparing;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Daemon.Effects;
@@ -26,9 +25,6 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     private IEnumerable<PatchRef> Patches =>
         [.. spec.Patches, .. spec.ControlPlanePatches, .. spec.WorkerPatches, .. spec.Nodes.SelectMany(node => node.Patches)];
 
-    private IEnumerable<string> KernelArguments =>
-        [.. spec.Profiles.Values.SelectMany(profile => profile.KernelArgs), .. spec.Nodes.SelectMany(node => node.KernelArgs)];
-
     /// <summary>The nodes whose installer is an archive. That is far too large to go with the other files.</summary>
     public IReadOnlyList<NodeSpec> NodesWithArchive => [.. spec.Nodes.Where(node => NodeImage.Select(spec, node).Archive is not null)];
 
@@ -39,7 +35,9 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     {
         List<(string Source, byte[] Content, bool IsSecret)> files =
         [
-            Classify(Path.Combine(folder.Path, specName), Encoding.UTF8.GetBytes(specText), text => HasSecrets(text) || HasInlineSecrets()),
+            Classify(Path.Combine(folder.Path, specName), Encoding.UTF8.GetBytes(specText), text =>
+                HasSecrets(text) || new SpecSecrets(text).HasAny
+            ),
             .. Named()
                 .Select(named => (Source: Locate(named.Path), named.IsSecret))
                 .DistinctBy(named => named.Source)
@@ -139,16 +137,6 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     }
 
     private bool HasSecrets(string text) => hasKeys(text) || ConfigRedactor.RedactMessage(text) != text;
-
-    private bool HasInlineSecrets() =>
-        Patches.Any(patch => patch.Inline is { } inline && IsMasked(inline))
-        || KernelArguments.Any(argument => KernelArgumentText.Mask(argument) != argument)
-        || spec.Validators.Any(ValidatorSettings.MayHoldSecrets)
-        || spec.Xdp.Stake?.Rpc is { PathAndQuery.Length: > 1 } or { UserInfo.Length: > 0 }
-        || (
-            spec.Cilium.ValuesOverride is { Length: > 0 } values
-            && ConfigRedactor.RedactOther(values).Contains(Sensitive.Mask, StringComparison.Ordinal)
-        );
 
     /// <summary>By the rule of all output: a value is secret unless it is known to be harmless.</summary>
     private static bool IsMasked(string patch)

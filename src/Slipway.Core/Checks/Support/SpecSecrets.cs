@@ -1,0 +1,158 @@
+using Slipway.Core.Spec;
+using Slipway.Core.Spec.Reading;
+using Slipway.Core.Validators;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Comparing;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Yaml;
+using YamlDotNet.Core;
+using YamlDotNet.RepresentationModel;
+
+namespace Slipway.Core.Support;
+
+/// <summary>Splits cluster.yaml into the values that may be secrets and the rest. Each part follows the rule that plans have for it.</summary>
+internal sealed class SpecSecrets
+{
+    private readonly List<Sensitive> _hidden = [];
+    private bool _hasScript;
+
+    public SpecSecrets(string yaml)
+    {
+        List<Diagnostic> ignored = [];
+        if (YamlText.LoadLeniently("", yaml, ignored, SpecReader.Limits) is [var root, ..])
+        {
+            MaskSpec(MergeKeys.Resolve("", root, ignored));
+            Shown = YamlOutput.Write(root);
+        }
+    }
+
+    /// <summary>The spec with masks, and without comments.</summary>
+    public string Shown { get; } = "";
+
+    public IReadOnlyList<Sensitive> Hidden => _hidden;
+
+    public bool HasAny => _hasScript || _hidden.Count > 0;
+
+    private void MaskSpec(YamlNode root)
+    {
+        foreach (var validator in Select(root, "validators.*"))
+        {
+            MaskValidator(validator);
+        }
+
+        foreach (var patch in Select(root, "patches.*.*", "nodes.*.patches.*").OfType<YamlMappingNode>())
+        {
+            MaskFields(patch, ShownField.Document(patch.Find("kind").Text() ?? ConfigDocument.LegacyKind));
+        }
+
+        foreach (var values in Select(root, "cilium.values"))
+        {
+            MaskFields(values, ShownField.Untyped);
+        }
+
+        foreach (var argument in Select(root, "profiles.*.kernelArgs.*", "nodes.*.talos.kernelArgs.*").OfType<YamlScalarNode>())
+        {
+            Replace(argument, KernelArgumentText.Mask(argument.Value!));
+        }
+
+        foreach (var url in Select(root, "xdp.stake.rpc").OfType<YamlScalarNode>())
+        {
+            Replace(url, SecretText.MaskAfterHost(url.Value!));
+        }
+    }
+
+    private void MaskFields(YamlNode node, ShownField field)
+    {
+        foreach (var (value, shown) in field.Masked(node))
+        {
+            Replace(value, shown);
+        }
+    }
+
+    private void MaskValidator(YamlNode validator)
+    {
+        var variables = (validator.FindPath("variables") as YamlMappingNode ?? []).ToList();
+        foreach (var arguments in Select(validator, "arguments", "nodeArguments.*").Where(node => node is not YamlMappingNode))
+        {
+            MaskArguments(arguments, variables.Select(one => KeyValuePair.Create($"{one.Key}", $"{one.Value}")));
+        }
+
+        foreach (var (name, value) in variables)
+        {
+            MaskPod(value, isShown: !ValidatorSecrets.IsInVariable($"{name}", $"{value}"));
+        }
+
+        MaskPod(validator.FindPath("patch"), isShown: null);
+    }
+
+    /// <summary>Leaves only the options, because any other line of a script may hold a password.</summary>
+    private void MaskArguments(YamlNode node, IEnumerable<KeyValuePair<string, string>> variables)
+    {
+        var written = StartScript.Read(node);
+        var options = AgaveOption.Parse(
+            written.Words.SelectMany(word => word.Text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
+        );
+        var secret = options.Where(option => ValidatorSecrets.IsInOption(option, variables.Concat(written.Exports))).ToList();
+        string[] hidden =
+        [
+            .. written.Exports.Where(one => ValidatorSecrets.IsInVariable(one.Key, one.Value)).Select(one => one.Value),
+            .. secret.SelectMany(option => option.Values),
+        ];
+        _hasScript |= written.HasScript;
+        _hidden.AddRange(hidden.Select(text => new Sensitive(text)));
+
+        var lines = options.Select(option =>
+            string.Join(' ', (secret.Contains(option) ? [Sensitive.Mask] : option.Values).Prepend(option.Written))
+        );
+        if (node is YamlScalarNode script)
+        {
+            (script.Value, script.Style) = (string.Join('\n', lines), ScalarStyle.Literal);
+        }
+        else if (node is YamlSequenceNode list && (written.HasScript || secret.Count > 0))
+        {
+            list.Children.Clear();
+            lines.ToList().ForEach(list.Add);
+        }
+    }
+
+    private void MaskPod(YamlNode? node, bool? isShown)
+    {
+        if (node is YamlScalarNode { Value: { } text } scalar)
+        {
+            var isHarmless = isShown ?? YamlScalars.KindOf(scalar) != YamlScalarKind.Text;
+            Replace(scalar, isHarmless && !ValidatorSecrets.IsInText(text) ? text : Sensitive.Mask);
+        }
+
+        foreach (var (key, child) in ListChildren(node))
+        {
+            MaskPod(child, isShown ?? ValidatorSecrets.ShowsField(key));
+        }
+    }
+
+    private void Replace(YamlScalarNode value, string shown)
+    {
+        if (shown != value.Value)
+        {
+            _hidden.Add(new(value.Value!));
+            (value.Value, value.Style) = (shown, ScalarStyle.DoubleQuoted);
+        }
+    }
+
+    /// <param name="paths">A star stands for every key or item.</param>
+    private static IEnumerable<YamlNode> Select(YamlNode root, params string[] paths) =>
+        paths.SelectMany(path =>
+            path.Split('.')
+                .Aggregate((IEnumerable<YamlNode>)[root], (nodes, key) =>
+                    nodes.SelectMany(ListChildren).Where(child => key == "*" || child.Key == key).Select(child => child.Node)
+                )
+        );
+
+    private static IEnumerable<(string Key, YamlNode Node)> ListChildren(YamlNode? node) =>
+        node switch
+        {
+            YamlMappingNode map => map.Children.Select(entry => (entry.Key.KeyText(), entry.Value)),
+            YamlSequenceNode list => list.Children.Select(item => ("", item)),
+            _ => [],
+        };
+}
