@@ -52,10 +52,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             }
         }
 
-        if (
-            _expanded > MostCharacters
-            || _words.Sum(word => word.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length) > MostWords
-        )
+        if (_expanded > MostCharacters || _words.Sum(word => word.Pieces.Count()) > MostWords)
         {
             return RefuseSize(texts[0]);
         }
@@ -290,7 +287,8 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
 
     [GeneratedRegex(
         $$"""
-            (?<gap> \s | (?<comment> (?<!\S)\#.* | ;(?<=(?:^|\n)[ \t]*;).* ) | ;(?![ \t]*-)
+            (?<gap> \s | (?<comment> (?<!\S)\#.* | ;(?<=(?:^|\n)[ \t]*;).* )
+              | ;(?!(?=[ \t]*-)(?<=--.*[ \t];))                     # between options it may be meant as a comment
               | \\[ \t]+\n(?!\z) | \\(?=\s*\z) | (?<!\S)\\[ \t] )  # a backslash that ended a line before it was pasted
             | (?<nothing> \\\n | "\$@" | \$@ | (?<=^|\n)\$[ ] )     # a script has no arguments here; the last is a prompt
             | '(?<text>[^']*)'

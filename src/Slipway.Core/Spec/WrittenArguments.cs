@@ -36,6 +36,9 @@ internal sealed record WrittenArguments
 internal sealed record ArgumentWord(IReadOnlyList<WordPart> Parts, (int Line, int Column) Place, bool IsOfScript)
 {
     public string Text => string.Concat(Parts.Select(part => part.Text));
+
+    /// <summary>The text split at blanks: a variable may hold many options.</summary>
+    public IEnumerable<string> Pieces => Text.Split().Where(piece => piece.Length > 0);
 }
 
 /// <summary>A part is plain text, or the use of a variable as it was written.</summary>

@@ -69,6 +69,7 @@ public sealed class FinalPodTests
     [InlineData("arguments: |\n  R=a\n  U=$R.example\n  --a $U\nnodeArguments: {w1: export R=b}", "--a,b.example")]
     [InlineData("arguments: |\n  R=a\n  --a $R\nnodeArguments: {w2: export R=b}", "--a,a")]
     [InlineData("arguments: --a $R\nnodeArguments: {w1: Environment=R=b}", "--a,b")]
+    [InlineData("arguments: export N=4; --a $N", "--a,4")]
     public void Arguments_are_read_as_people_have_them(string keys, string expected) =>
         Assert.Equal(expected.Split(','), ListWritten(Build(Agave + keys)));
 

@@ -91,6 +91,7 @@ public sealed class PastedScriptTests
     [Theory]
     [InlineData("# a comment\n", 6000)]
     [InlineData("--a ", 3000)]
+    [InlineData("'--a\t'", 3000)]
     [InlineData("A=a$A$A\n", 100)]
     public void A_script_has_a_limit_of_size(string line, int count) =>
         Assert.Contains(SpecReader.Read("c", With(string.Concat(Enumerable.Repeat(line, count)))).Findings, one =>

@@ -11,7 +11,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Support;
 
-/// <summary>Splits cluster.yaml into the values that may be secrets and the rest. Each part follows the rule that plans have for it.</summary>
+/// <summary>Splits cluster.yaml into the values that may be secrets and the rest, by the rules that plans follow.</summary>
 internal sealed class SpecSecrets
 {
     private readonly List<Sensitive> _hidden = [];
@@ -90,9 +90,7 @@ internal sealed class SpecSecrets
     private void MaskArguments(YamlNode node, IEnumerable<KeyValuePair<string, string>> variables)
     {
         var written = StartScript.Read(node);
-        var options = AgaveOption.Parse(
-            written.Words.SelectMany(word => word.Text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
-        );
+        var options = AgaveOption.Parse(written.Words.SelectMany(word => word.Pieces));
         var secret = options.Where(option => ValidatorSecrets.IsInOption(option, variables.Concat(written.Exports))).ToList();
         string[] hidden =
         [
