@@ -12,6 +12,8 @@ public sealed class FinalPodTests
 
     private const string ShortKey = "Vote1111111111111111111111111111111111111";
 
+    private const string OfTestnet = "5D1fNXzvv5NjV1ysLjirC4WY92RNsVH18vjmcszZd8on";
+
     private const string Spec = $$"""
         name: prod
         endpoint: https://198.18.0.11:6443
@@ -64,11 +66,15 @@ public sealed class FinalPodTests
         "--a,b"
     )]
     [InlineData("arguments: -n a -n b --c\nnodeArguments: {w1: --entrypoint=d, w2: --e}", "--c,--entrypoint=d")]
+    [InlineData("arguments: |\n  R=a\n  U=$R.example\n  --a $U\nnodeArguments: {w1: export R=b}", "--a,b.example")]
+    [InlineData("arguments: |\n  R=a\n  --a $R\nnodeArguments: {w2: export R=b}", "--a,a")]
+    [InlineData("arguments: --a $R\nnodeArguments: {w1: Environment=R=b}", "--a,b")]
+    [InlineData("arguments: export N=4; --a $N", "--a,4")]
     public void Arguments_are_read_as_people_have_them(string keys, string expected) =>
         Assert.Equal(expected.Split(','), ListWritten(Build(Agave + keys)));
 
     [Theory]
-    [InlineData(Agave + "arguments: |\n  --rpc-threads 8 \\\n  --identity /home/sol/id.json", "error: .* only the holder")]
+    [InlineData(Agave + "arguments: |\n  --rpc-threads 8 \\\n  --identity /keys/other.json", "error: .* only the holder")]
     [InlineData(Agave + "arguments:\n- --rpc-threads=8\n- --authorized-voter=/home/sol/a.json", "error: .* Secret main-keys")]
     [InlineData(Agave + "arguments: |\n  A=1\n  mkdir x", "error: .* another command")]
     [InlineData(Agave + "arguments: --rpc-threads $(nproc --all)", "error: .* needs a shell")]
@@ -85,12 +91,22 @@ public sealed class FinalPodTests
     [InlineData(Agave + "arguments: --xdp-interface eth0", @"warning: .* \(w2\); expected eth1")]
     [InlineData(Agave + "arguments: --xdp-interface eth9", "warning: .* no link")]
     [InlineData(Agave + "arguments: --gossip-port 8900", "warning: .* websocket")]
-    [InlineData(Agave + $"arguments: --expected-bank-hash {ShortKey}", "warning: .* 32 bytes")]
-    [InlineData(Agave + $"arguments: --known-validator {Key}1", "warning: .* 32 bytes")]
-    [InlineData(Agave + "arguments: --expected-shred-version 65536", "warning: .* 65535")]
+    [InlineData(Agave + $"arguments: --expected-bank-hash {ShortKey}", "error: .* 32 bytes")]
+    [InlineData(Agave + $"arguments: --known-validator {Key}1", "error: .* 32 bytes")]
+    [InlineData(Agave + "arguments: --expected-shred-version 65536", "error: .* 65535")]
     [InlineData(Agave + $"arguments: {Restart} --no-snapshot-fetch", "warning: .* --no-genesis-fetch")]
-    [InlineData(Agave + "arguments: --hard-fork 1,000", "warning: .* a slot")]
+    [InlineData(Agave + "arguments: --hard-fork 1,000", "error: .* a slot")]
     [InlineData(Agave + "arguments: --geyser-plugin-config /data/ledger/a.json", "warning: .* noexec")]
+    [InlineData(Agave + "failover: non", "error: .* off, report or on$")]
+    [InlineData(Agave + "nodeArguments: {w1: --gossip-host 198.18.0.21}", "error: .* removed in Agave 4.0")]
+    [InlineData(Agave + $"arguments: --known-validator {OfTestnet}", "warning: .* is of testnet")]
+    [InlineData(Agave + "arguments: |\n  N=8\n  --rpc-threads $N\nnodeArguments: {w2: N=4}", "error: .* export N=")]
+    [InlineData(Agave + "arguments: |\n  N=8\n  --rpc-threads $N\nvariables: {N: 4}", "warning: .* sets N too")]
+    [InlineData(Agave + "nodeArguments: {w2: RUST_LOG=debug}", "warning: .* not exported")]
+    [InlineData(Agave + $"arguments: agave-validator --vote-account {OfTestnet}", "error: .* under voteAccount")]
+    [InlineData(Agave + "arguments: agave-validator --dynamic-port-range 8000-8020", "error: .* within policies.gossip")]
+    [InlineData(Agave + "arguments: agave-validator --authorized-voter /keys/a --authorized-voter b", "error: .* Secret main-keys")]
+    [InlineData(Agave + "arguments: [--ledger, /mnt/ledger]", "error: .* on no data disk")]
     [InlineData(Agave + "identity: id.json", "error: .* into a Secret")]
     [InlineData(
         Agave + "patch:\n  spec:\n    containers:\n    - {name: validator, volumeMounts: [{name: a, mountPath: /a}]}",
@@ -98,7 +114,7 @@ public sealed class FinalPodTests
     )]
     [InlineData(Agave + "patch: {spec: {initContainers: [{name: a, image: a, resources: {limits: {cpu: 4, memory: 1Gi}}}]}}", "SMTAlign")]
     [InlineData(Jito + "arguments: --bam-url bam.example", "warning: .* without --commission-bps;")]
-    [InlineData(Jito + "arguments: --commission-bps 8%", "warning: .* basis points")]
+    [InlineData(Jito + "arguments: --commission-bps 8%", "error: .* basis points")]
     [InlineData(Jito + "arguments: --commission-bps 0 --bam-ulr a", "did you mean --bam-url")]
     [InlineData(Jito + "arguments: --commission-bps 0 --bam-url http://ny.testnet.bam.jito.wtf", "is of testnet")]
     [InlineData(Jito + "arguments: --commission-bps 0 --shred-receiver-address 192.0.2.1", "HOST:PORT")]
@@ -151,6 +167,41 @@ public sealed class FinalPodTests
         Assert.Contains("its own CPUs", Assert.Single(Check(With(keys))).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("no", "Off")]
+    [InlineData("False", "Off")]
+    [InlineData("true", "On")]
+    [InlineData("ON", "On")]
+    [InlineData("Report", "Report")]
+    public void Failover_takes_any_letter_case_and_the_words_for_true_and_false(string typed, string meant) =>
+        Assert.Equal(meant, $"{Build(Agave + $"failover: {typed}").Validator!.Failover}");
+
+    [Theory]
+    [InlineData($"voteAccount: {Key}", $"voteAccount: {ShortKey}", "error: .*voteAccount.* 32 bytes")]
+    [InlineData($"[{Key}]", $"[{OfTestnet}, dv1ZAGvdsz5hHLwWXsVnM94hWf1pjbKVau1QVkaMJ92]", "error: .* knownValidators: .7Np41")]
+    public void Keys_with_which_no_client_starts_are_refused(string right, string wrong, string pattern) =>
+        Assert.Matches(pattern, $"{Assert.Single(Check(With(Agave).Replace(right, wrong, StringComparison.Ordinal)))}");
+
+    [Fact]
+    public void Jitos_build_keeps_an_option_that_Agave_has_removed() =>
+        Assert.Empty(Check(With(Jito + "arguments: --commission-bps 0\nnodeArguments: {w1: --gossip-host 198.18.0.21}")));
+
+    [Fact]
+    public void A_pasted_script_loses_the_options_of_its_old_machine_with_one_note()
+    {
+        const string Keys = """
+            arguments: |
+              exec agave-validator -i ~/id.json --vote-account vote.json --authorized-voter /home/sol/staked.json \
+                --ledger $HOME/ledger --accounts /data/accounts/a --log=/var/log/sol --dynamic-port-range 8900-8920 --rpc-port 8899
+            """;
+
+        Assert.Equal(["--accounts", "/data/accounts/a", "--rpc-port", "8899"], ListWritten(Build(Agave + Keys)));
+        Assert.Matches(
+            "warning: .* --identity, --vote-account, --authorized-voter, --ledger, --log, --dynamic-port-range;",
+            $"{Assert.Single(Check(With(Agave + Keys)))}"
+        );
+    }
+
     [Fact]
     public void Kubelet_fills_in_a_variable_of_a_Secret_which_must_have_it()
     {
@@ -179,7 +230,7 @@ public sealed class FinalPodTests
 
         Assert.Empty(Check(With(Agave).Replace(Known, hint.Split(" add ")[1], StringComparison.Ordinal)));
         Assert.All(
-            PublicCluster.All.SelectMany(cluster => cluster.KnownValidators.Concat(JitoTips.ListKeys(cluster).Select(one => one.Key))),
+            PublicCluster.All.SelectMany(cluster => cluster.KnownValidators.Concat(JitoOptions.ListKeys(cluster).Select(one => one.Key))),
             key => Assert.True(SolanaKey.IsValid(key), key)
         );
     }

@@ -32,9 +32,15 @@ public sealed class PastedScriptTests
             [Unit]
             Description=Ann's node (mainnet)
             [Service]
-            Environment="A=b=c d" N=8
+            Environment="A=b=c d" \
+            ; B=1 \
+              N=8
+            ExecReload=/opt/agave-validator \
+            # it's forced
+              --ledger /mnt exit --force
             ExecStart=/opt/agave-validator \
             #--private-rpc \
+              ; --no-snapshot-fetch \
             --rpc-threads ${N}
             ExecStop=/bin/kill $MAINPID
             """
@@ -44,7 +50,7 @@ public sealed class PastedScriptTests
         var (spec, findings) = SpecReader.Read("cluster.yaml", With(script));
 
         Assert.True(spec is not null, string.Join('\n', findings));
-        var request = new NodeCommandLine(spec.Validators[0], "w1").Request;
+        var request = new NodeCommandLine(spec, spec.Validators[0], "w1").Request;
         Assert.Equal(["--rpc-threads", "8"], request.Arguments.Take(2));
         Assert.Equal(["A=b=c d", "N=8"], request.Environment.Select(variable => $"{variable.Key}={variable.Value}").Order());
     }
@@ -53,9 +59,24 @@ public sealed class PastedScriptTests
     [InlineData("[Service]\nExecStart=agave-validator\nEnvironmentFile=/etc/a", "variablesFrom")]
     [InlineData("ExecStart=agave-validator\nExecStartPre=/bin/a", "another command")]
     [InlineData("ExecStart=agave-validator\nEnvironment=A=1", "move the line")]
+    [InlineData("[Service]\nExecStart=/home/sol/start.sh", "paste the script")]
+    [InlineData("ExecStart=/bin/bash /home/sol/start.sh", "paste the script")]
+    [InlineData("ExecStart=agave-validator --entrypoint %H:8001", "only systemd")]
+    [InlineData("ExecStart=agave-validator --entrypoint '${A}'", "only systemd")]
+    [InlineData(@"Environment=A=b\x20c", "its own rules")]
+    [InlineData("Environment=A=b;C=d", "its own rules")]
+    [InlineData("Environment=A=b\nEnvironment=", "undoes")]
+    [InlineData("Environment=A=b\nUnsetEnvironment=A", "undoes")]
+    [InlineData("--rpc-threads 8 ; --no-snapshot-fetch", "ends the command")]
+    [InlineData("--rpc-threads {{ threads }}", "braces")]
+    [InlineData("--entrypoint a{2,3}.example:8001", "braces")]
+    [InlineData("set -a", "reads only")]
+    [InlineData("set -- --no-snapshot-fetch", "reads only")]
+    [InlineData("set -e exec agave-validator --rpc-threads 8", "reads only")]
+    [InlineData("export A=1 exec agave-validator --rpc-threads 8", "reads only")]
     [InlineData("if [ -d a ]; then", "the branch that applies")]
     [InlineData("exec taskset -c 2 agave-validator", "the words before")]
-    [InlineData("--ledger $HOME/ledger", "leave the option out")]
+    [InlineData("--vote-account $HOME/vote.json", "under voteAccount")]
     [InlineData($"--merkle-root-upload-authority {Key}", "not Jito's key")]
     [InlineData("--relayer-url http://a.mainnet.relayer.jito.wtf:8100", "closed")]
     public void A_line_that_does_not_carry_over_gets_its_own_next_step(string script, string expected)
@@ -66,6 +87,16 @@ public sealed class PastedScriptTests
         var finding = Assert.Single(all, one => one.Line == With(script).Split('\n').Length);
         Assert.Contains(expected, finding.ToString(), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("# a comment\n", 6000)]
+    [InlineData("--a ", 3000)]
+    [InlineData("'--a\t'", 3000)]
+    [InlineData("A=a$A$A\n", 100)]
+    public void A_script_has_a_limit_of_size(string line, int count) =>
+        Assert.Contains(SpecReader.Read("c", With(string.Concat(Enumerable.Repeat(line, count)))).Findings, one =>
+            one.Message.Contains("64 KiB", StringComparison.Ordinal)
+        );
 
     private static string With(string script) => Spec + $"\n{script}".ReplaceLineEndings("\n      ");
 }

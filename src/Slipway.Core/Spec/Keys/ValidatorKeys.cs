@@ -10,11 +10,12 @@ internal static class ValidatorKeys
 {
     private static readonly TextFormat s_address = new(
         "a Solana address",
-        "32 to 44 characters of base58",
+        SolanaKey.Expected,
         "^[1-9A-HJ-NP-Za-km-z]{32,44}$",
         "Vote111111111111111111111111111111111111111"
     )
     {
+        Accepts = SolanaKey.IsValid,
         Hint = text => text.EndsWith(".json", StringComparison.Ordinal) ? "'solana-keygen pubkey FILE' prints the address of a key" : null,
     };
 
@@ -129,7 +130,7 @@ internal static class ValidatorKeys
             .Key(
                 "nodeArguments",
                 Map(s_node, s_arguments),
-                "Arguments for one node, such as its address or its region's URLs. They replace options of the same name in arguments.",
+                "Arguments for one node, such as its address or its region's URLs. Its options and exports replace those in arguments.",
                 (validator, arguments) => validator with { NodeArguments = arguments }
             )
             .Key("variables", Map(s_variable, AnyText(s_value)), "Environment variables of the validator.", (validator, variables) =>

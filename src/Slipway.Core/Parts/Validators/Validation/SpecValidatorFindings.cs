@@ -39,8 +39,12 @@ internal static class SpecValidatorFindings
         var options = pod.Arguments.Given;
         PodFinding?[] all =
         [
-            .. options.Select(option => CheckOwner(option, validator) ?? CheckCluster(option, validator.Cluster)),
+            .. options.Select(option =>
+                CheckOwner(option, validator) ?? CheckCluster(option, validator.Cluster) ?? CheckPeers(pod, option)
+            ),
+            .. NoteDropped(new NodeCommandLine(pod.Spec, validator, pod.Node.Name)),
             .. CheckVariables(pod),
+            .. CheckIgnoredVariables(validator, pod.Node.Name),
             .. options.Select(option => other is null ? null : AddressFindings.CheckShared(pod, option, other)),
             .. ValidatorFindings.Check(pod),
             .. CheckKeys(pod, validator),
@@ -78,7 +82,7 @@ internal static class SpecValidatorFindings
                 "knownValidators",
                 "without known validators it takes a snapshot from anybody, even a forged one",
                 "identities that you trust",
-                $"for Anza's list, add knownValidators: [{string.Join(", ", cluster.KnownValidators)}]"
+                $"for Anza's list, add {FormatKnownValidators(cluster)}"
             ) with
             {
                 IsAdvice = true,
@@ -118,6 +122,18 @@ internal static class SpecValidatorFindings
         }
     }
 
+    private static IEnumerable<PodFinding> NoteDropped(NodeCommandLine line) =>
+        from dropped in line.Dropped.Distinct()
+        group dropped.Option by dropped.Key into options
+        select Warning(
+            options.Key,
+            $"Slipway sets keys, paths and ports from the spec, and leaves out the script's {string.Join(", ", options)}",
+            null,
+            options.Contains("--authorized-voter")
+                ? $"if the authorized voter is not the identity, add its key to the Secret and name it as {AgaveArguments.KeysFolder}/NAME"
+                : "remove these options to end this warning"
+        );
+
     private static IEnumerable<PodFinding> CheckVariables(FinalPod pod)
     {
         foreach (var (index, argument) in pod.Origins.Index().Where(one => one.Item.UnsetVariable is not null))
@@ -150,6 +166,25 @@ internal static class SpecValidatorFindings
         }
     }
 
+    private static IEnumerable<PodFinding> CheckIgnoredVariables(ValidatorSpec validator, string node)
+    {
+        var (shared, own) = (validator.Arguments, validator.NodeArguments.GetValueOrDefault(node) ?? new());
+        foreach (var name in shared.Locals.Concat(shared.Exports.Keys).Intersect(validator.Variables.Keys))
+        {
+            yield return Warning($"variables.{name}", $"the script sets {name} too, and uses its own value", "one of the two");
+        }
+
+        foreach (var name in own.Locals.Where(name => shared.Used.Contains(name) || !own.Used.Contains(name)))
+        {
+            var message = $"{name} is not exported, so it reaches neither the shared arguments nor the client";
+            var isLost = shared.Used.Contains(name) && !own.Used.Contains(name);
+            yield return Warning($"nodeArguments.{node}", message, $"export {name}=VALUE") with
+            {
+                Severity = isLost ? Severity.Error : Severity.Warning,
+            };
+        }
+    }
+
     private static PodFinding? CheckCluster(AgaveOption option, PublicCluster? cluster)
     {
         foreach (var other in PublicCluster.All.Where(other => cluster is not null && other != cluster))
@@ -159,7 +194,7 @@ internal static class SpecValidatorFindings
                 return Error(option, $"is of {other.Name}", $"none, or that of {cluster!.Name}");
             }
 
-            if (JitoOptions.BelongsTo(option, other) || (option.NamesPeers && option.Values.Intersect(other.KnownValidators).Any()))
+            if (JitoFindings.BelongsTo(option, other))
             {
                 return Warning(option, $"is of {other.Name}", $"one of {cluster!.Name}");
             }
@@ -167,6 +202,35 @@ internal static class SpecValidatorFindings
 
         return null;
     }
+
+    /// <summary>Finds peers of another cluster. A list that has no others gets one error, at its first entry.</summary>
+    private static PodFinding? CheckPeers(FinalPod pod, AgaveOption option)
+    {
+        if (
+            !option.NamesPeers
+            || pod.Cluster is not { } cluster
+            || option.Values.Select(FindOther).FirstOrDefault(one => one is not null) is not { } other
+        )
+        {
+            return null;
+        }
+
+        var list = pod.Arguments.Given.Where(same => same.Name == option.Name).ToList();
+        var isNeeded = option.Name == AgaveOption.KnownValidator && !pod.Has("--no-snapshot-fetch");
+        if (!isNeeded || list.SelectMany(same => same.Values).Any(identity => FindOther(identity) is null))
+        {
+            return Warning(option, $"is of {other.Name}", $"one of {cluster.Name}");
+        }
+
+        var message = $"is of {other.Name}, and none is of {cluster.Name}, so the client finds no snapshot and ends";
+        return option == list[0] ? Error(option, message, null, $"replace them all, such as by {FormatKnownValidators(cluster)}") : null;
+
+        PublicCluster? FindOther(string identity) =>
+            PublicCluster.All.FirstOrDefault(known => known != cluster && known.KnownValidators.Contains(identity));
+    }
+
+    private static string FormatKnownValidators(PublicCluster cluster) =>
+        $"knownValidators: [{string.Join(", ", cluster.KnownValidators)}]";
 
     private static PodFinding? CheckOwner(AgaveOption option, ValidatorSpec validator)
     {

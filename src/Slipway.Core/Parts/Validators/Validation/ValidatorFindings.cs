@@ -35,7 +35,7 @@ public static class ValidatorFindings
                 .. CheckDefaults(pod),
                 .. AgaveVersions.Check(pod.Request),
                 .. new ArgumentFindings(pod).Find(),
-                .. JitoOptions.CheckBuild(pod),
+                .. JitoFindings.CheckBuild(pod),
             ];
     }
 

@@ -1,56 +1,54 @@
 using System.Globalization;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig.Diagnostics;
 using static Slipway.Core.Validators.ChainValueFindings;
-using static Slipway.Core.Validators.JitoTips;
+using static Slipway.Core.Validators.JitoOptions;
 using static Slipway.Core.Validators.PodFinding;
 
 namespace Slipway.Core.Validators;
 
-/// <summary>Jito's build adds these options to Agave's (jito-solana 4.3: validator/src/commands/run and commands/bam).</summary>
-internal static class JitoOptions
+/// <summary>The findings about the options of Jito's build.</summary>
+internal static class JitoFindings
 {
     /// <summary>A build that votes panics without any one of these.</summary>
     private static readonly string[] s_tips = [Payment, Distribution, Authority, Commission];
 
-    private static readonly Dictionary<string, Func<FinalPod, AgaveOption, PodFinding?>> s_checks = new()
-    {
-        [Payment] = CheckTipKey,
-        [Distribution] = CheckTipKey,
-        [Authority] = CheckTipKey,
-        [Commission] = (pod, option) => CheckNumber(pod, option, 10_000, "0 to 10000 basis points, such as 800 for 8 %"),
-        ["--bam-url"] = (pod, option) => CheckValues(pod, option, IsBamUrl, "a URL such as http://REGION.mainnet.bam.jito.wtf"),
-        ["--block-engine-url"] = CheckUrl,
-        ["--relayer-url"] = (pod, option) => CheckUrl(pod, option) ?? CheckRelayer(option),
-        ["--relayer-expected-heartbeat-interval-ms"] = CheckCount,
-        ["--relayer-max-failed-heartbeats"] = CheckCount,
-        ["--shred-receiver-address"] = CheckReceivers,
-        ["--shred-retransmit-receiver-address"] = CheckReceivers,
-        ["--gossip-host"] = CheckHasValue,
-        ["--advertised-ip"] = CheckHasValue,
-        ["--disable-block-engine-autoconfig"] = CheckSwitch,
-        ["--disable-multicast-shred-check"] = CheckSwitch,
-        ["--trust-block-engine-packets"] = CheckSwitch,
-        ["--trust-relayer-packets"] = CheckSwitch,
-    };
+    /// <summary>The options that plain Agave never had.</summary>
+    private static IEnumerable<string> OwnNames => Names.Except(AgaveOptionHistory.Removed.Keys);
 
-    public static IReadOnlyCollection<string> Names => s_checks.Keys;
+    /// <summary>Tells whether the pod runs Jito's build, and the option is one of that build.</summary>
+    public static bool Accepts(FinalPod pod, AgaveOption option) =>
+        Names.Contains(option.Name) && (pod.Request.IsJito || OwnNames.Any(pod.Has));
 
     /// <summary>Tells whether an option has one of Jito's keys or hosts for this cluster.</summary>
     public static bool BelongsTo(AgaveOption option, PublicCluster cluster) =>
         ListKeys(cluster).Contains((option.Name, option.Value))
         || (option.Value.Contains(".jito.wtf", StringComparison.Ordinal) && option.Value.Split('.', '/').Contains(cluster.Name));
 
-    public static PodFinding? Check(FinalPod pod, AgaveOption option) => s_checks.GetValueOrDefault(option.Name)?.Invoke(pod, option);
+    public static PodFinding? Check(FinalPod pod, AgaveOption option) =>
+        Values.GetValueOrDefault(option.Name) switch
+        {
+            JitoValue.None => CheckSwitch(pod, option),
+            JitoValue.Text => CheckHasValue(pod, option),
+            JitoValue.Count => CheckCount(pod, option),
+            JitoValue.TipKey => CheckTipKey(pod, option),
+            JitoValue.BasisPoints => CheckNumber(pod, option, 10_000, "0 to 10000 basis points, such as 800 for 8 %"),
+            JitoValue.Url => CheckUrl(pod, option),
+            JitoValue.BamUrl => CheckEndpoint(pod, option, IsBamUrl, "a URL such as http://REGION.mainnet.bam.jito.wtf"),
+            JitoValue.RelayerUrl => CheckUrl(pod, option) ?? CheckRelayer(option),
+            JitoValue.Receivers => CheckReceivers(pod, option),
+            _ => null,
+        };
 
     /// <summary>Finds options that the image may not know, and options for tips that are missing.</summary>
     public static IEnumerable<PodFinding> CheckBuild(FinalPod pod)
     {
-        if (!pod.Request.IsJito && Names.FirstOrDefault(pod.Has) is { } foreign)
+        if (!pod.Request.IsJito && OwnNames.FirstOrDefault(pod.Has) is { } foreign)
         {
             yield return Warning(
                 "image",
                 $"{foreign} is an option of Jito's build, and plain Agave ends on it",
-                "an image with 'jito' in its name or tag"
+                "a command line without it, or an image with 'jito' in its name or tag"
             );
         }
 
@@ -95,11 +93,20 @@ internal static class JitoOptions
     private static PodFinding? CheckCount(FinalPod pod, AgaveOption option) => CheckNumber(pod, option, ulong.MaxValue, "a whole number");
 
     private static PodFinding? CheckUrl(FinalPod pod, AgaveOption option) =>
-        CheckHasValue(pod, option) ?? CheckValues(pod, option, IsUrl, "a URL with http:// or https://");
+        CheckHasValue(pod, option) ?? CheckEndpoint(pod, option, IsUrl, "a URL with http:// or https://");
 
     private static PodFinding? CheckReceivers(FinalPod pod, AgaveOption option) =>
         CheckHasValue(pod, option)
-        ?? CheckValues(pod, option, text => text.Split(',', StringSplitOptions.RemoveEmptyEntries).All(IsReceiver), "HOST:PORT, with IPv4");
+        ?? CheckEndpoint(
+            pod,
+            option,
+            text => text.Split(',', StringSplitOptions.RemoveEmptyEntries).All(IsReceiver),
+            "HOST:PORT, with IPv4"
+        );
+
+    /// <summary>Warns of an endpoint that the client cannot use. It may start and vote all the same.</summary>
+    private static PodFinding? CheckEndpoint(FinalPod pod, AgaveOption option, Func<string, bool> isValid, string expected) =>
+        CheckValues(pod, option, isValid, expected, Severity.Warning);
 
     private static bool IsReceiver(string text) =>
         text.Split(':') is [[_, ..], var port] && ushort.TryParse(port, CultureInfo.InvariantCulture, out _);
