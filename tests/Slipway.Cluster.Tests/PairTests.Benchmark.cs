@@ -34,13 +34,11 @@ public sealed partial class PairTests
         );
     }
 
+    /// <summary>The benchmark has the slots of Alpenglow. The longer ones leave a busy test machine more time.</summary>
+    private void SetSlotTime() => cluster.WriteChain("slot-centiseconds", s_rounds > 0 ? "20" : "25");
+
     private async Task MeasureAsync()
     {
-        if (s_rounds == 0)
-        {
-            return;
-        }
-
         await AwaitReadyPairAsync();
         var near = IPEndPoint.Parse(cluster.Host.Endpoint.Authority);
         using var far = new DistantEndpoint(near, TimeSpan.FromMilliseconds(150));
@@ -50,7 +48,8 @@ public sealed partial class PairTests
         await PrintAsync("without a holder, from 150 ms away", () => MeasureGapAsync(Variant));
         await PrintAsync("without a holder, by kubectl from near", MeasureKubectlAsync);
         await MeasureRescuesAsync();
-        await WithDaemonsAsync(MeasureFailoversAsync);
+        await WithDaemonsAsync(daemons => MeasureFailoversAsync(daemons, "by the daemon"));
+        await WithDaemonsAsync(daemons => MeasureFailoversAsync(daemons, "by the daemon from 150 ms away"), far);
         await WithDaemonsAsync(FailOverInMoreWaysAsync);
     }
 
@@ -62,13 +61,13 @@ public sealed partial class PairTests
             holder => SwitchAsync(holder, "--switched-off", "--to", Other(holder), "--request-timeout", "10s")
         );
 
-    private async Task MeasureFailoversAsync(FailoverDaemons daemons)
+    private async Task MeasureFailoversAsync(FailoverDaemons daemons, string how)
     {
         // The first check of a daemon that has just started would be measured too.
         await AwaitCalmAsync(daemons);
         await AssertVotesOnAsync(daemons, slots: 64);
         await MeasureOutagesAsync(
-            "by the daemon",
+            how,
             holder => AwaitFailoverAsync(daemons, holder),
             async holder =>
             {

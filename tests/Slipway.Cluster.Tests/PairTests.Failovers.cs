@@ -44,9 +44,19 @@ public sealed partial class PairTests
         await LeaveAloneAsync(daemons, TrafficCut.To);
     }
 
-    private async Task WithDaemonsAsync(Func<FailoverDaemons, Task> steps)
+    private async Task WithDaemonsAsync(Func<FailoverDaemons, Task> steps, DistantEndpoint? far = null)
     {
         await WriteVariantAsync("  rpcService:", "  failover: on\n  rpcService:");
+        if (far is not null)
+        {
+            var spec = await File.ReadAllTextAsync(cluster.Folder.At(Variant), Cancel);
+            await File.WriteAllTextAsync(
+                cluster.Folder.At(Variant),
+                spec.Replace(cluster.Host.Endpoint.Authority, $"{far.Address}", StringComparison.Ordinal),
+                Cancel
+            );
+        }
+
         using var daemons = new FailoverDaemons(Api, cluster.Folder.At(Variant));
         try
         {

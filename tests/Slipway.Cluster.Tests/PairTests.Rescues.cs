@@ -29,13 +29,10 @@ public sealed partial class PairTests
     /// <summary>Such a pod waits for its client without a deadline when it is told to end, and has ten minutes for that.</summary>
     private async Task FailOverFromAFrozenPodOfFormat4Async()
     {
-        await RestartWithScriptsOfFormat4Async(Spare);
+        await RestartWithScriptsAsync(Spare, format: 4);
         await SwitchAtLeaderSlotsAsync();
 
         await SwitchAsync(await StrikeHolderAsync(Freeze));
-
-        // The StatefulSet gets today's scripts back.
-        await cluster.UpAsync();
     }
 
     /// <summary>The new holder would panic in these slots, or lack one of their blocks.</summary>
@@ -48,13 +45,17 @@ public sealed partial class PairTests
         await SwitchAsync(Voter, "--skip-restart-window");
     }
 
-    /// <summary>It starts from a snapshot that is older than the identity's last block.</summary>
+    /// <summary>It starts from a snapshot that is older than the identity's last block. A pod of format 5 takes over.</summary>
     private async Task FailOverFromAStandingHolderAsync()
     {
+        await RestartWithScriptsAsync(Spare, format: 5);
+        var pod = await UidAsync(Spare);
         var holder = await StrikeHolderAsync($"{Freeze}; rm blockstore; {Kill}");
         await AwaitStatusAsync("stands still");
 
         await SwitchAsync(holder);
+
+        Assert.Equal(pod, await UidAsync(Voter));
     }
 
     private async Task FailOverFromAStartingHolderAsync()
@@ -65,9 +66,34 @@ public sealed partial class PairTests
         await SwitchAsync(holder);
     }
 
-    private async Task RestartWithScriptsOfFormat4Async(string node)
+    /// <summary>
+    /// The spare has the scripts of format 5, which read a missing term as 0. It gets the disk of a machine that was off at a switch.
+    /// </summary>
+    private async Task EndASecondHolderAsync()
     {
-        var sets = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "statefulsets.json"), Cancel))!;
+        await AwaitSpareAsync();
+        var (holder, former) = (Voter, Spare);
+        await ExecAsync(former, $"echo holder 1 old >slipway-holder-{former}-{VoteAccount}; echo 1 >vote_history-$(<staked).bin");
+        await cluster.KubectlAsync($"delete -n pair configmap/main-holder pod/{former}-0 --now {TestCluster.Timeout}");
+        await TestCluster.UntilAsync("one holder ends the other", () =>
+            Task.FromResult(Chain("harm").Contains("duplicate", StringComparison.Ordinal))
+        );
+        await AwaitStatusAsync("two holders");
+
+        // This also gives the StatefulSet today's scripts back.
+        await cluster.UpAsync();
+
+        await TestCluster.UntilAsync($"{holder} votes", () => Task.FromResult(Voter == holder));
+        await AwaitSpareAsync();
+        Assert.Equal(Record(holder).Split(' ')[1], await ReadAsync("ConfigMap", "main-holder", "data", "term"));
+        cluster.WriteChain("harm", "");
+    }
+
+    private async Task RestartWithScriptsAsync(string node, int format)
+    {
+        var sets = JsonNode.Parse(
+            await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "Released", $"Format{format}", "statefulsets.json"), Cancel)
+        )!;
         var old = sets.AsArray().Single(set => set.Text("metadata", "name") == node)!["spec"]!["template"]!["spec"]!["containers"]![0]!;
         var patch = $$"""
             {"spec": {"template": {"spec": {"containers": [

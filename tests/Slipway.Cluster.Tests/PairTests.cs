@@ -41,18 +41,9 @@ public sealed partial class PairTests(RealCluster cluster)
         await using var ns = new TestCluster.Scratch(cluster, "pair");
         try
         {
+            SetSlotTime();
             await TakeOverAsync();
-            await WorkOnTheDisksAsync();
-            await KillAtEveryStepAsync();
-            await RefuseAsync();
-            await UpgradeAsync();
-            await ServeJupiterAsync();
-            await FailOverFromACrashAsync();
-            await FailOverFromAFrozenPodOfFormat4Async();
-            await FailOverFromAStandingHolderAsync();
-            await FailOverFromAStartingHolderAsync();
-            await WithDaemonsAsync(FailOverUnattendedAsync);
-            await MeasureAsync();
+            await (s_rounds > 0 ? MeasureAsync() : LiveThroughAsync());
             await AwaitReadyPairAsync();
         }
         finally
@@ -68,6 +59,21 @@ public sealed partial class PairTests(RealCluster cluster)
         Assert.Equal("", await cluster.KubectlAsync("get -n pair statefulsets,services -o name"));
         Assert.All(["w1", "w2"], node => Assert.StartsWith("spare ", Record(node), StringComparison.Ordinal));
         Assert.Equal("", Chain("harm"));
+    }
+
+    private async Task LiveThroughAsync()
+    {
+        await WorkOnTheDisksAsync();
+        await KillAtEveryStepAsync();
+        await RefuseAsync();
+        await UpgradeAsync();
+        await ServeJupiterAsync();
+        await FailOverFromACrashAsync();
+        await FailOverFromAFrozenPodOfFormat4Async();
+        await FailOverFromAStandingHolderAsync();
+        await FailOverFromAStartingHolderAsync();
+        await EndASecondHolderAsync();
+        await WithDaemonsAsync(FailOverUnattendedAsync);
     }
 
     private async Task TakeOverAsync()

@@ -28,6 +28,8 @@ public sealed class RealCluster : TestCluster
     /// <summary>Reads a file that the stand-ins for Agave share.</summary>
     internal string ReadChain(string file) => File.ReadAllText(_programs.At("chain", file));
 
+    internal void WriteChain(string file, string text) => File.WriteAllText(_programs.At("chain", file), text);
+
     internal NodeHost HostOf(string node) => _kubernetes!.HostAt(Host.Nodes.Single(one => one.Name == node).Address);
 
     /// <inheritdoc cref="RealKubernetes.AddMachine"/>

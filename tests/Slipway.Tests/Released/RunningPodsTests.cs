@@ -6,17 +6,21 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Tests.Released;
 
-/// <summary>Shows that a new Slipway alone restarts no validator. The StatefulSet is one that format 4 made.</summary>
+/// <summary>
+/// Shows that a new Slipway alone restarts no validator. The StatefulSet is one that format 4 or 5 made, from the same spec.
+/// </summary>
 public sealed class RunningPodsTests
 {
     private static readonly string Spec = Read("cluster.yaml");
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_released_pod_runs_on_while_its_StatefulSet_gets_the_new_scripts(bool wasTakenOver)
+    [InlineData(4, false)]
+    [InlineData(4, true)]
+    [InlineData(5, false)]
+    [InlineData(5, true)]
+    public void A_released_pod_runs_on_while_its_StatefulSet_gets_the_new_scripts(int format, bool wasTakenOver)
     {
-        var released = Released();
+        var released = Released(format);
         if (wasTakenOver)
         {
             PodJson.FindContainer(released.Pod!.Spec)!["command"]![2] = "the script of 'validator manifest'";
@@ -50,9 +54,9 @@ public sealed class RunningPodsTests
         });
     }
 
-    private static PairMember Released()
+    private static PairMember Released(int format = 4)
     {
-        var set = Manifest.Read(JsonNode.Parse(Read("statefulsets.json"))![0]!.AsObject());
+        var set = Manifest.Read(JsonNode.Parse(Read("statefulsets.json", format))![0]!.AsObject());
         return new("w1", set, new SetView(set).Template.Json.DeepClone().AsObject());
     }
 
@@ -73,5 +77,5 @@ public sealed class RunningPodsTests
 
     private static JsonObject Template(PairMember member) => member.Set.Template.Json.AsObject();
 
-    private static string Read(string name) => File.ReadAllText(Path.Combine(Snapshot.Folder, "Format4", name));
+    private static string Read(string name, int format = 4) => File.ReadAllText(Path.Combine(Snapshot.Folder, $"Format{format}", name));
 }
