@@ -1,25 +1,13 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Hosting.Systemd;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Console;
-using Prometheus;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
-using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Cli.Serving;
 using Slipway.Core.Daemon.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
-using Slipway.MachineConfig;
 
 namespace Slipway.Cli.Commands.Clusters;
 
@@ -101,141 +89,18 @@ internal sealed class ServeCommand : SlipwayCommand
             ThrowIfGoneOnceRead(session.Spec.SecretsFile, "secrets");
         }
 
-        var (fence, webhookUrl) = (_failover.ReadFence(context), await _failover.ReadWebhookAsync(context, cancellationToken));
-        var listen = ParseListen(context.Get(_listen)!)!;
-        ThrowIfTaken(listen);
-        // The other builders read and watch appsettings.json in the working folder, which may be somebody else's.
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(listen));
-        builder.Services.AddRoutingCore().AddSystemd();
-        var forJournal = SystemdHelpers.IsSystemdService() && context.Environment.Variable("JOURNAL_STREAM") is not null;
-        var forPerson = context.Environment.OutIsTerminal && context.Settings.Format == OutputFormat.Table;
-        builder.Services.AddSingleton<ConsoleFormatter>(
-            forPerson
-                ? new TerminalLogLines(context.Environment.Size.Width, context.Settings.Color, context.Environment.Time)
-                : new LogLines(forJournal)
-        );
-        // After systemd's part, which would choose its own format.
-        builder
-            .Logging.AddConsole(console => console.FormatterName = LogLines.FormatName)
-            .AddFilter("Microsoft", LogLevel.Warning)
-            .AddFilter("Microsoft.Hosting.Lifetime", forPerson ? LogLevel.Warning : LogLevel.Information);
-        builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromSeconds(10));
-        var (time, redactor, metrics) = (context.Environment.Time, context.Output.Redactor, new DriftMetrics());
-        var schedule = new CheckSchedule(context.Get(_interval) ?? TimeSpan.FromMinutes(10), time);
-        builder.Services.AddSingleton(provider => new WatchKeeper(
-            schedule.ReportChange,
-            metrics.BrokenWatches,
-            redactor,
-            time,
-            provider.GetRequiredService<ILogger<WatchKeeper>>()
-        ));
-        builder.Services.AddSingleton(provider => new WatchedCluster(
-            context,
-            sessions,
-            schedule,
-            provider.GetRequiredService<WatchKeeper>()
-        ));
-        builder.Services.AddSingleton(provider => new DriftWatcher(
-            provider.GetRequiredService<WatchedCluster>(),
-            schedule,
-            metrics,
-            redactor,
-            time,
-            provider.GetRequiredService<ILogger<DriftWatcher>>()
-        ));
-        builder.Services.AddHostedService(provider => provider.GetRequiredService<WatchedCluster>());
-        builder.Services.AddHostedService(provider => provider.GetRequiredService<DriftWatcher>());
+        var settings = new DaemonSettings
+        {
+            Fence = _failover.ReadFence(context),
+            WebhookUrl = await _failover.ReadWebhookAsync(context, cancellationToken),
+            Listen = ParseListen(context.Get(_listen)!)!,
+            Interval = context.Get(_interval) ?? TimeSpan.FromMinutes(10),
+        };
+        ThrowIfTaken(settings.Listen);
         var runsOn = AddressLists.Split(_runsOn.Name, context.Get(_runsOn) ?? []);
-        using var leadership = new Leadership([.. runsOn], context.Get(_lease) ?? TimeSpan.FromMinutes(1), time);
-        builder.Services.AddSingleton(provider => new DaemonLeader(
-            leadership,
-            provider.GetRequiredService<WatchedCluster>(),
-            provider.GetRequiredService<DriftWatcher>(),
-            provider.GetRequiredService<RepairService>(),
-            provider.GetRequiredService<FailoverService>(),
-            time,
-            provider.GetRequiredService<ILogger<DaemonLeader>>()
-        ));
-        // Services stop in the opposite order: failovers and repairs before their leader.
-        builder.Services.AddHostedService(provider => provider.GetRequiredService<DaemonLeader>());
-        builder.Services.AddSingleton(provider => new RepairService(
-            context,
-            leadership,
-            () => provider.GetRequiredService<DriftWatcher>().CheckSoon(),
-            metrics.Repairs,
-            provider.GetRequiredService<ILogger<RepairService>>()
-        ));
-        builder.Services.AddHostedService(provider => provider.GetRequiredService<RepairService>());
-        AddFailover(builder.Services, context, leadership, fence, webhookUrl);
-
-        await using var host = builder.Build();
-        host.Services.GetRequiredService<WatchedCluster>().Review = host.Services.GetRequiredService<DaemonLeader>().ReviewAsync;
-        var watcher = host.Services.GetRequiredService<DriftWatcher>();
-        var cluster = host.Services.GetRequiredService<WatchedCluster>();
-        using var reload = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
-        {
-            signal.Cancel = true;
-            cluster.Reload();
-        });
-        host.MapGet("/healthz", () => Results.Text("ok"));
-        host.MapGet("/readyz", () =>
-            watcher.Problem is { } problem ? Results.Text(problem, statusCode: StatusCodes.Status503ServiceUnavailable) : Results.Text("ok")
-        );
-        host.MapGet(
-            "/",
-            new StatusEndpoint(
-                watcher,
-                host.Services.GetRequiredService<RepairService>(),
-                host.Services.GetRequiredService<DaemonLeader>(),
-                cluster,
-                redactor,
-                time
-            ).AnswerAsync
-        );
-        host.MapMetrics(registry: watcher.Metrics.Registry);
-        if (forPerson)
-        {
-            context.Output.Note($"The status page is at http://{listen.ToString()}/; press Ctrl-C to stop");
-        }
-
-        await host.RunAsync(cancellationToken);
+        using var leadership = new Leadership([.. runsOn], context.Get(_lease) ?? TimeSpan.FromMinutes(1), context.Environment.Time);
+        await new DaemonHost(context, sessions, leadership, settings).RunAsync(cancellationToken);
         return ExitCodes.Ok;
-    }
-
-    private static void AddFailover(
-        IServiceCollection services,
-        CommandContext context,
-        Leadership leadership,
-        FenceCommand? fence,
-        Sensitive? webhookUrl
-    )
-    {
-        var time = context.Environment.Time;
-        if (webhookUrl is not null)
-        {
-            services.AddSingleton(provider => new Webhook(webhookUrl, time, provider.GetRequiredService<ILogger<Webhook>>()));
-            services.AddHostedService(provider => provider.GetRequiredService<Webhook>());
-        }
-
-        services.AddSingleton(provider =>
-        {
-            var cluster = provider.GetRequiredService<WatchedCluster>();
-            var watcher = provider.GetRequiredService<DriftWatcher>();
-            var announcer = new Announcer(
-                provider.GetService<Webhook>(),
-                watcher.Metrics.Failovers,
-                context.Output.Redactor,
-                provider.GetRequiredService<ILogger<Announcer>>()
-            );
-            return new FailoverService(
-                cluster,
-                () => new(context, cluster, watcher, leadership, fence, announcer),
-                webhookUrl is not null,
-                time
-            );
-        });
-        services.AddHostedService(provider => provider.GetRequiredService<FailoverService>());
     }
 
     private static IPEndPoint? ParseListen(string text)

@@ -1,0 +1,144 @@
+using System.Net;
+using System.Runtime.InteropServices;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Hosting.Systemd;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Console;
+using Prometheus;
+using Slipway.Cli.Commands;
+using Slipway.Cli.Output;
+using Slipway.Core.Daemon.Effects;
+using Slipway.MachineConfig;
+using static Microsoft.Extensions.DependencyInjection.ActivatorUtilities;
+
+namespace Slipway.Cli.Serving;
+
+/// <summary>The checked options of <c>slipway serve</c>.</summary>
+internal sealed record DaemonSettings
+{
+    public required IPEndPoint Listen { get; init; }
+
+    /// <summary>The time between two checks of the cluster.</summary>
+    public required TimeSpan Interval { get; init; }
+
+    public FenceCommand? Fence { get; init; }
+
+    public Sensitive? WebhookUrl { get; init; }
+}
+
+/// <summary>Wires the daemon's log, services and web pages, and runs them until the daemon is stopped.</summary>
+internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions, Leadership leadership, DaemonSettings settings)
+{
+    private readonly TimeProvider _time = context.Environment.Time;
+    private readonly DriftMetrics _metrics = new();
+
+    private bool IsReadByPerson => context.Environment.OutIsTerminal && context.Settings.Format == OutputFormat.Table;
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        await using var host = Build();
+        var cluster = host.Services.GetRequiredService<WatchedCluster>();
+        cluster.Review = host.Services.GetRequiredService<DaemonLeader>().ReviewAsync;
+        using var reload = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
+        {
+            signal.Cancel = true;
+            cluster.Reload();
+        });
+        MapPages(host);
+        if (IsReadByPerson)
+        {
+            context.Output.Note($"The status page is at http://{settings.Listen.ToString()}/; press Ctrl-C to stop");
+        }
+
+        await host.RunAsync(cancellationToken);
+    }
+
+    private WebApplication Build()
+    {
+        // The other builders read and watch appsettings.json in the working folder, which may be somebody else's.
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(settings.Listen));
+        builder.Services.AddRoutingCore().AddSystemd();
+        builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromSeconds(10));
+        builder.Services.AddSingleton(context).AddSingleton(context.Output.Redactor).AddSingleton(_time).AddSingleton(leadership);
+
+        // After systemd's part, which would choose its own format.
+        AddLog(builder.Logging);
+
+        // Services stop in the opposite order: failovers and repairs before their leader.
+        AddChecks(builder.Services);
+        AddService(builder.Services, provider => CreateInstance<DaemonLeader>(provider));
+        AddRepairs(builder.Services);
+        AddFailover(builder.Services);
+        return builder.Build();
+    }
+
+    private void AddLog(ILoggingBuilder logging)
+    {
+        var forJournal = SystemdHelpers.IsSystemdService() && context.Environment.Variable("JOURNAL_STREAM") is not null;
+        logging.Services.AddSingleton<ConsoleFormatter>(
+            IsReadByPerson ? new TerminalLogLines(context.Environment.Size.Width, context.Settings.Color, _time) : new LogLines(forJournal)
+        );
+        logging
+            .AddConsole(console => console.FormatterName = LogLines.FormatName)
+            .AddFilter("Microsoft", LogLevel.Warning)
+            .AddFilter("Microsoft.Hosting.Lifetime", IsReadByPerson ? LogLevel.Warning : LogLevel.Information);
+    }
+
+    private void AddChecks(IServiceCollection services)
+    {
+        var schedule = new CheckSchedule(settings.Interval, _time);
+        Action<string> changed = schedule.ReportChange;
+        services.AddSingleton(provider => CreateInstance<WatchKeeper>(provider, changed, _metrics.BrokenWatches));
+        AddService(services, provider => CreateInstance<WatchedCluster>(provider, sessions, schedule));
+        AddService(services, provider =>
+            CreateInstance<DriftWatcher>(provider, provider.GetRequiredService<WatchedCluster>(), schedule, _metrics)
+        );
+    }
+
+    private void AddRepairs(IServiceCollection services) => AddService(services, provider =>
+        {
+            var watcher = provider.GetRequiredService<DriftWatcher>();
+            return new RepairService(context, leadership, () => watcher.CheckSoon(), _metrics.Repairs, GetLog<RepairService>(provider));
+        });
+
+    private void AddFailover(IServiceCollection services)
+    {
+        if (settings.WebhookUrl is { } url)
+        {
+            AddService(services, provider => new Webhook(url, _time, GetLog<Webhook>(provider)));
+        }
+
+        AddService(services, provider =>
+        {
+            var cluster = provider.GetRequiredService<WatchedCluster>();
+            var watcher = provider.GetRequiredService<DriftWatcher>();
+            var webhook = provider.GetService<Webhook>();
+            var announcer = new Announcer(webhook, _metrics.Failovers, context.Output.Redactor, GetLog<Announcer>(provider));
+            return new FailoverService(cluster, CreateLoop, hasWebhook: webhook is not null, _time);
+
+            VoteLoop CreateLoop() => new(context, cluster, watcher, leadership, settings.Fence, announcer);
+        });
+    }
+
+    private void MapPages(WebApplication host)
+    {
+        var watcher = host.Services.GetRequiredService<DriftWatcher>();
+        host.MapGet("/healthz", () => Results.Text("ok"));
+        host.MapGet("/readyz", () =>
+            watcher.Problem is { } problem ? Results.Text(problem, statusCode: StatusCodes.Status503ServiceUnavailable) : Results.Text("ok")
+        );
+        host.MapGet("/", CreateInstance<StatusEndpoint>(host.Services).AnswerAsync);
+        host.MapMetrics(registry: _metrics.Registry);
+    }
+
+    /// <summary>Adds a service that runs in the background, and that other services can ask for.</summary>
+    private static void AddService<T>(IServiceCollection services, Func<IServiceProvider, T> create)
+        where T : class, IHostedService => services.AddSingleton(create).AddHostedService(provider => provider.GetRequiredService<T>());
+
+    private static ILogger<T> GetLog<T>(IServiceProvider provider) => provider.GetRequiredService<ILogger<T>>();
+}
