@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Runtime.InteropServices;
 using CliWrap;
 using Slipway.Core.Failover.Effects;
 using Slipway.Core.Spec;
@@ -10,15 +9,9 @@ namespace Slipway.Cli.Serving;
 
 /// <summary>This fence runs the operator's program, with a node's name and address as its arguments.</summary>
 /// <param name="program">The path is a full one, so that no folder is searched.</param>
-internal sealed partial class FenceCommand(string program, TimeSpan timeout, TimeProvider time) : IPowerFence
+internal sealed class FenceCommand(string program, TimeSpan timeout, TimeProvider time) : IPowerFence
 {
     private const int LongestQuote = 300;
-
-    public static bool IsExecutable(string path)
-    {
-        const int Execute = 1; // X_OK
-        return File.Exists(path) && Access(path, Execute) == 0;
-    }
 
     public async Task<string?> CutPowerAsync(NodeSpec node, CancellationToken cancellationToken)
     {
@@ -55,8 +48,4 @@ internal sealed partial class FenceCommand(string program, TimeSpan timeout, Tim
             return line.Length == 0 ? "" : $": {string.Concat(line.EnumerateRunes().Take(LongestQuote))}";
         }
     }
-
-    /// <summary>The kernel knows what a file's mode does not tell: the user's groups, and a mount that forbids programs.</summary>
-    [LibraryImport("libc", EntryPoint = "access", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Access(string path, int mode);
 }

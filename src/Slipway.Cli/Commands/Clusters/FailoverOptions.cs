@@ -37,14 +37,20 @@ internal sealed class FailoverOptions
             return null;
         }
 
-        return program.Length > 0 && FenceCommand.IsExecutable(context.FullPath(program))
-            ? new(context.FullPath(program), context.Get(FenceTimeout) ?? TimeSpan.FromMinutes(1), context.Environment.Time)
-            : throw TextFiles.Bad(
+        if (program.Length == 0 || !ProgramCheck.IsExecutable(context.FullPath(program)))
+        {
+            throw TextFiles.Bad(
                 Fence.Name,
                 "names no file that this user may execute",
                 "the path of a program, without arguments",
                 "write the command into a script, and run 'chmod +x' on it"
             );
+        }
+
+        var path = context.FullPath(program);
+        return new ProgramCheck(context.Environment.Variable("PATH")).FindProblem(path) is { } problem
+            ? throw TextFiles.Bad(Fence.Name, $"cannot start: {path} {problem.Reason}", null, problem.Hint)
+            : new(path, context.Get(FenceTimeout) ?? TimeSpan.FromMinutes(1), context.Environment.Time);
     }
 
     /// <summary>This method passes the fence on to a daemon in a pod.</summary>

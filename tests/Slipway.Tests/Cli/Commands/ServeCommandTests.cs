@@ -47,6 +47,7 @@ public sealed class ServeCommandTests
     [InlineData("--fence-command", "plain", "may execute")]
     [InlineData("--fence-command", ".", "may execute")]
     [InlineData("--fence-command", "/bin/true -P TOKEN", "without arguments")]
+    [InlineData("--fence-command", "executable", "#!/bin/sh")]
     [InlineData("--webhook-file", "plain", "does not hold the URL")]
     [InlineData("--webhook-file", "https://hooks.example/TOKEN", "names no file")]
     public async Task A_fence_or_webhook_that_cannot_work_is_refused_at_the_start_and_not_quoted(string option, string value, string says)
@@ -54,6 +55,8 @@ public sealed class ServeCommandTests
         using var folder = new CommandFolder();
         var token = $"{Guid.NewGuid():N}";
         await File.WriteAllTextAsync(folder.At("plain"), $"hooks.example/{token}", TestContext.Current.CancellationToken);
+        File.Copy(folder.At("plain"), folder.At("executable"));
+        File.SetUnixFileMode(folder.At("executable"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
 
         var run = await folder.Run("serve", option, value.Replace("TOKEN", token, StringComparison.Ordinal));
 

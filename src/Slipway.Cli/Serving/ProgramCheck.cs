@@ -1,0 +1,170 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using Slipway.Core.Files;
+
+namespace Slipway.Cli.Serving;
+
+/// <summary>Why a program cannot start, and what to do about it.</summary>
+/// <param name="Reason">Continues a sentence whose subject is the file.</param>
+internal sealed record StartProblem(string Reason, string Hint);
+
+/// <summary>Finds out whether a program can start, without running it. It follows Linux's fs/binfmt_script.c and fs/binfmt_elf.c.</summary>
+/// <param name="searchPath">The PATH that the program will get.</param>
+internal sealed partial class ProgramCheck(string? searchPath)
+{
+    /// <summary>The kernel reads this many bytes to choose a format (BINPRM_BUF_SIZE).</summary>
+    private const int HeadLength = 256;
+
+    /// <summary>The longest chain of scripts that are each other's interpreter.</summary>
+    private const int MostScripts = 5;
+
+    private const string FirstLineHint = "begin the script with a line such as #!/bin/sh";
+
+    private static readonly char[] s_blanks = [' ', '\t'];
+
+    private static readonly StartProblem s_damaged = new("is no complete program", "copy or build the program again");
+
+    public static bool IsExecutable(string path)
+    {
+        const int Execute = 1; // X_OK
+        return File.Exists(path) && Access(path, Execute) == 0;
+    }
+
+    /// <returns>Null when nothing is known to keep this executable file from starting.</returns>
+    public StartProblem? FindProblem(string path, int depth = 0)
+    {
+        try
+        {
+            using var file = new BinaryReader(RegularFile.Open(path));
+            return file.ReadBytes(HeadLength) switch
+            {
+                [] => new("is empty", "write the script into it"),
+                [0xEF, 0xBB, 0xBF, ..] or [0xFF, 0xFE, ..] => new("begins with a byte order mark", "save it as UTF-8 without a BOM"),
+                [(byte)'#', (byte)'!', ..] when depth == MostScripts => new("is one script too many in this chain", FirstLineHint),
+                [(byte)'#', (byte)'!', ..] head => CheckScript(head, depth),
+                [0x7F, (byte)'E', (byte)'L', (byte)'F', ..] when OperatingSystem.IsLinux() => CheckElf(file),
+                [0xCF, 0xFA, 0xED, 0xFE, ..] or [0xCA, 0xFE, 0xBA, 0xBE, ..] when OperatingSystem.IsMacOS() => null,
+                _ => new("does not begin with #! and is no program for this system", FirstLineHint),
+            };
+        }
+        catch (EndOfStreamException)
+        {
+            return s_damaged;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return new($"cannot be read: {error.Message}", "let this user read it, or call it from a script");
+        }
+    }
+
+    private StartProblem? CheckScript(byte[] head, int depth)
+    {
+        var end = head.AsSpan().IndexOfAny((byte)'\n', (byte)0);
+        var line = Encoding.UTF8.GetString(end < 0 ? head : head[..end])[2..].Trim(s_blanks);
+        if (line.Contains('\r', StringComparison.Ordinal))
+        {
+            return new("has Windows line endings (CRLF)", "save it with LF line endings, for example by dos2unix");
+        }
+
+        if (line.Split(s_blanks)[0] is not { Length: > 0 } interpreter)
+        {
+            return new("names no interpreter after #!", FirstLineHint);
+        }
+
+        var argument = line[interpreter.Length..].Trim(s_blanks);
+        return CheckInterpreter(interpreter, depth) ?? (Path.GetFileName(interpreter) == "env" ? CheckEnv(argument, depth) : null);
+    }
+
+    private StartProblem? CheckInterpreter(string path, int depth)
+    {
+        if (!IsExecutable(path))
+        {
+            return new($"needs the interpreter {path}, which is missing or not executable", "install it, or correct the line with #!");
+        }
+
+        return FindProblem(path, depth + 1) is { } problem
+            ? problem with
+            {
+                Reason = $"needs the interpreter {path}, which {problem.Reason}",
+            }
+            : null;
+    }
+
+    /// <summary>Checks the interpreter that env would start. Linux passes env the rest of the line as one argument.</summary>
+    private StartProblem? CheckEnv(string argument, int depth)
+    {
+        var asksToSplit = argument.StartsWith("-S", StringComparison.Ordinal);
+        var words = argument[(asksToSplit ? 2 : 0)..].Split(s_blanks, StringSplitOptions.RemoveEmptyEntries);
+        if (words is [not ['-', ..] or "-i", _, ..] && !asksToSplit && OperatingSystem.IsLinux())
+        {
+            return new("gives env several words, which Linux passes as one", "write '#!/usr/bin/env -S' before them");
+        }
+
+        return words.FirstOrDefault(word => !IsPlainVariable(word)) switch
+        {
+            null => new("names no interpreter after env", FirstLineHint),
+
+            // Only env knows the outcome of its options, its quoting and a new PATH.
+            var word when word.StartsWith('-') || word.AsSpan().ContainsAny("=$'\"\\") => null,
+            var path when path.Contains('/', StringComparison.Ordinal) => CheckInterpreter(path, depth),
+            var name when FindInPath(name) is { } path => CheckInterpreter(path, depth),
+            var name => new($"needs the interpreter {name}, which is not in the PATH", "install it, or write its full path after #!"),
+        };
+
+        static bool IsPlainVariable(string word) =>
+            word.Split('=', 2) is [not ("PATH" or ['-', ..]), var value] && !value.AsSpan().ContainsAny("'\"\\");
+    }
+
+    private string? FindInPath(string name) =>
+        (searchPath ?? "/bin:/usr/bin").Split(':').Select(folder => Path.Combine(folder, name)).FirstOrDefault(IsExecutable);
+
+    /// <summary>Checks the header of a binary. The offsets are those of elf(5).</summary>
+    private static StartProblem? CheckElf(BinaryReader file)
+    {
+        var own = RuntimeInformation.ProcessArchitecture;
+        var (type, machine) = (Seek(file, 16).ReadUInt16(), file.ReadUInt16());
+        if ((own, machine) is not ((Architecture.X64, 62) or (Architecture.Arm64, 183))) // EM_X86_64, EM_AARCH64
+        {
+            // A container cannot see whether its kernel has an emulator, or runs 32-bit programs.
+            return new($"is built for another architecture than {own}", "use another build; if this one does run, call it from a script");
+        }
+
+        return type is 2 or 3 ? CheckSegments(file) : s_damaged; // ET_EXEC, ET_DYN
+    }
+
+    private static StartProblem? CheckSegments(BinaryReader file)
+    {
+        const int EntryLength = 56,
+            Load = 1,
+            Interpreter = 3;
+        var (table, count) = (Seek(file, 32).ReadInt64(), Seek(file, 56).ReadUInt16());
+        foreach (var entry in Enumerable.Range(0, count).Select(index => table + (index * EntryLength)))
+        {
+            var type = Seek(file, entry).ReadUInt32();
+            var (start, length) = (Seek(file, entry + 8).ReadInt64(), Seek(file, entry + 32).ReadInt64());
+            if (type == Load && length > 0 && start + length > file.BaseStream.Length)
+            {
+                return s_damaged;
+            }
+
+            if (type == Interpreter && ReadPath(start) is var loader && !IsExecutable(loader))
+            {
+                return new($"needs the loader {loader}, which is missing", "use a static build, or one for this system's C library");
+            }
+        }
+
+        return count == 0 ? s_damaged : null;
+
+        string ReadPath(long start) => Encoding.UTF8.GetString(Seek(file, start).ReadBytes(4096)).Split('\0')[0];
+    }
+
+    private static BinaryReader Seek(BinaryReader file, long offset)
+    {
+        file.BaseStream.Position = offset >= 0 && offset < file.BaseStream.Length ? offset : throw new EndOfStreamException();
+        return file;
+    }
+
+    /// <summary>The kernel knows what a file's mode does not tell: the user's groups, and a mount that forbids programs.</summary>
+    [LibraryImport("libc", EntryPoint = "access", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Access(string path, int mode);
+}
