@@ -62,6 +62,19 @@ public sealed class LeaderElectionTests
     }
 
     [Fact]
+    public async Task A_restarted_leader_leads_at_once_and_the_wait_of_the_others_begins_again()
+    {
+        var other = Start("b");
+        await Start("a").StepAsync();
+        await other.StepAsync();
+        _time.Advance(s_lease / 2);
+
+        Assert.True((await Start("a").StepAsync()).Leads);
+        _time.Advance(s_lease / 2);
+        Assert.False((await other.StepAsync()).Leads);
+    }
+
+    [Fact]
     public async Task A_deleted_lease_stays_its_holders()
     {
         var (first, second) = (Start("a"), Start("b"));

@@ -8,6 +8,7 @@ using Slipway.Cli.Serving;
 using Slipway.Core.Daemon.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Files;
+using Slipway.Core.Journal;
 
 namespace Slipway.Cli.Commands.Clusters;
 
@@ -73,22 +74,8 @@ internal sealed class ServeCommand : SlipwayCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        if (context.Settings.File == TextFiles.StandardInput)
-        {
-            throw TextFiles.Bad("-f", "cannot be standard input: the spec is read again when it changes", "a file", null);
-        }
-
-        // Report errors in the spec at start, as other commands do.
         var sessions = new DaemonSessions(context, context.Get(_serviceAccounts) is { } folder ? context.FullPath(folder) : null);
-        var input = await SpecInput.ReadAsync(context, cancellationToken);
-        await using (var session = sessions.Load(input, mayQuote: context.Environment.ErrorIsTerminal))
-        {
-            context.Output.Redactor.Register(session.Secrets);
-            DiagnosticsView.Write(context, session.Warnings);
-            ThrowIfGoneOnceRead(context.Settings.File ?? "", "-f");
-            ThrowIfGoneOnceRead(session.Spec.SecretsFile, "secrets");
-        }
-
+        var state = await CheckSpecAsync(context, sessions, cancellationToken);
         var settings = new DaemonSettings
         {
             Fence = _failover.ReadFence(context),
@@ -98,9 +85,32 @@ internal sealed class ServeCommand : SlipwayCommand
         };
         ThrowIfTaken(settings.Listen);
         var runsOn = AddressLists.Split(_runsOn.Name, context.Get(_runsOn) ?? []);
-        using var leadership = new Leadership([.. runsOn], context.Get(_lease) ?? TimeSpan.FromMinutes(1), context.Environment.Time);
+        using var name = new DaemonName(sessions.HasKeys ? state : null);
+        using var leadership = new Leadership(name, [.. runsOn], context.Get(_lease) ?? TimeSpan.FromMinutes(1), context.Environment.Time);
         await new DaemonHost(context, sessions, leadership, settings).RunAsync(cancellationToken);
         return ExitCodes.Ok;
+    }
+
+    /// <summary>Reports errors in the spec at the start, as other commands do.</summary>
+    /// <returns>The cluster's state folder.</returns>
+    private static async Task<StateFolder> CheckSpecAsync(
+        CommandContext context,
+        DaemonSessions sessions,
+        CancellationToken cancellationToken
+    )
+    {
+        if (context.Settings.File == TextFiles.StandardInput)
+        {
+            throw TextFiles.Bad("-f", "cannot be standard input: the spec is read again when it changes", "a file", null);
+        }
+
+        var input = await SpecInput.ReadAsync(context, cancellationToken);
+        await using var session = sessions.Load(input, mayQuote: context.Environment.ErrorIsTerminal);
+        context.Output.Redactor.Register(session.Secrets);
+        DiagnosticsView.Write(context, session.Warnings);
+        ThrowIfGoneOnceRead(context.Settings.File ?? "", "-f");
+        ThrowIfGoneOnceRead(session.Spec.SecretsFile, "secrets");
+        return session.Folder;
     }
 
     private static IPEndPoint? ParseListen(string text)

@@ -14,9 +14,7 @@ public sealed class RunLock : IDisposable
 
     public static RunLock Acquire(StateFolder folder)
     {
-        PrivateFiles.EnsureFolder(folder.Path);
-        // Kubeconfigs, configs and journals lie in here: none of it belongs into a repository.
-        PrivateFiles.Write(Path.Combine(folder.Path, ".gitignore"), "*\n");
+        PrepareFolder(folder);
         try
         {
             return new RunLock(new FileStream(folder.Lock, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
@@ -29,6 +27,13 @@ public sealed class RunLock : IDisposable
                 IsBusy = true,
             };
         }
+    }
+
+    internal static void PrepareFolder(StateFolder folder)
+    {
+        PrivateFiles.EnsureFolder(folder.Path);
+        // Kubeconfigs, configs and journals lie in here: none of it belongs into a repository.
+        PrivateFiles.Write(Path.Combine(folder.Path, ".gitignore"), "*\n");
     }
 
     /// <returns>Null when another run has the lock.</returns>

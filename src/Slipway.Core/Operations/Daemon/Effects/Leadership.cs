@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Security.Cryptography;
 using Slipway.Core.Installers;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
@@ -13,19 +12,17 @@ namespace Slipway.Core.Daemon.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Leadership(IReadOnlyList<string> runsOn, TimeSpan lease, TimeProvider time) : IDisposable
 {
-    /// <summary>Another name at each start: a restarted daemon cannot know that its former self is dead.</summary>
-    private readonly LeaderElection _election = new(
-        $"{Environment.MachineName}_{RandomNumberGenerator.GetHexString(8, lowercase: true)}",
-        runsOn is [var node, ..] ? node : null,
-        lease,
-        time
-    );
+    private readonly LeaderElection _election = new(DaemonName.CreateRandom(), runsOn is [var node, ..] ? node : null, lease, time);
 
     /// <summary>Taken by a run, and to give the Lease back: it is never given back during a run.</summary>
     private readonly SemaphoreSlim _idle = new(1);
 
     /// <summary>The term for which the state folder has what former leaders knew.</summary>
     private LeaderTerm? _informed;
+
+    /// <summary>Leads under a name that outlasts a restart. The name must be kept until this object is disposed.</summary>
+    internal Leadership(DaemonName name, IReadOnlyList<string> runsOn, TimeSpan lease, TimeProvider time)
+        : this(runsOn, lease, time) => _election = new(name.Text, runsOn is [var node, ..] ? node : null, lease, time);
 
     public LeaderState State
     {
