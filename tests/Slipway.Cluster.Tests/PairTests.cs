@@ -161,8 +161,9 @@ public sealed partial class PairTests(RealCluster cluster)
         await cluster.ChangeSpecAsync("1.13.9", "1.13.10");
         await cluster.ChangeSpecAsync("wholeCores", $"{ForJupiter}wholeCores");
 
-        var run = await cluster.UpAsync();
+        var run = await cluster.MustAsync("up", "--yes", "--progress", "plain", "--trial-time", "2s");
 
+        Assert.Contains("has proven the new settings", run.Out + run.Error, StringComparison.Ordinal);
         Assert.Contains("the identity first moves to", run.Out + run.Error, StringComparison.Ordinal);
         var images = await cluster.KubectlAsync("get -n pair pods -o jsonpath={.items[*].spec.containers[0].image}");
         Assert.Equal($"{TestCluster.NextImage} {TestCluster.NextImage}", images);

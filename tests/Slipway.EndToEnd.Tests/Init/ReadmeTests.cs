@@ -92,6 +92,8 @@ public sealed class ReadmeTests : IDisposable
 
     private async Task RunAsync(string command)
     {
+        // This rehearsal runs in real time.
+        command = Regex.Replace(command, @"^slipway up\b", "$0 --trial-time 1s");
         var run = await ShellAsync([Regex.IsMatch(command, @"^slipway (up|validator switch)\b") ? $"{command} --yes" : command]);
 
         Assert.DoesNotMatch("warning: ", run.Out + run.Error);

@@ -76,6 +76,12 @@ internal sealed class PairBench : IDisposable
 
     public int LeadsEvery { get; set; } = 400;
 
+    /// <summary>Null for a client that does not tell its blocks.</summary>
+    public int? BlocksPerWindow { get; init; }
+
+    /// <summary>The pod of this node has older settings than its StatefulSet.</summary>
+    public string? Outdated { get; init; }
+
     public long ApiReturnsAt { get; set; }
 
     /// <summary>The StatefulSet of w1 would start its next pod with the staked key.</summary>
@@ -128,8 +134,17 @@ internal sealed class PairBench : IDisposable
 
     public void Dispose() => _time.Dispose();
 
-    /// <summary>Fails the test when the switch does harm, also by a call that is carried out after its end.</summary>
-    public async Task<SlipwayException?> SwitchAsync(string target = "w2", bool hurries = false, bool isStuck = false)
+    public Task<SlipwayException?> SwitchAsync(string target = "w2", bool hurries = false, bool isStuck = false) =>
+        RunAsync(hurries, (identities, _, token) =>
+            identities.MoveAsync(new(Validator, target) { FencesSilent = true, IsTargetStuck = isStuck }, token)
+        );
+
+    /// <summary>Runs the trial that comes before w2 goes down.</summary>
+    public Task<SlipwayException?> TryHolderAsync() =>
+        RunAsync(hurries: false, (_, trial, token) => trial.RunIfDueAsync(Validator, s_spec.Nodes[2], token));
+
+    /// <summary>Fails the test when a switch does harm, also by a call that is carried out after its end.</summary>
+    private async Task<SlipwayException?> RunAsync(bool hurries, Func<IdentitySwitch, HolderTrial, CancellationToken, Task> run)
     {
         var cluster = Stub.Create<IUrgentCluster>(
             (method, args) =>
@@ -154,6 +169,7 @@ internal sealed class PairBench : IDisposable
         var agents = new AgentPods(cluster, Stub.Create<IFacts>(() => new ClusterObservation()));
         var pairs = new PairAccess(s_spec, cluster, new(s_spec, cluster, agents, _time), new(s_spec with { Nodes = [] }, null!), _time);
         var waits = new SwitchWaits(pairs, cluster, log, clock);
+
         var effects = new EffectRecorder(Stub.Create<IJournal>((_, _) => default(EffectId)), log, _time);
         var steps = new SwitchSteps(new(s_spec.Policies, cluster), cluster, effects, log, _time);
         var identities = new IdentitySwitch(
@@ -166,9 +182,9 @@ internal sealed class PairBench : IDisposable
             log,
             clock
         );
-        var request = new SwitchRequest(Validator, target) { FencesSilent = true, IsTargetStuck = isStuck };
+        var trial = new HolderTrial(pairs, identities, log, clock);
 
-        var error = await Record.ExceptionAsync(() => identities.MoveAsync(request, TestContext.Current.CancellationToken));
+        var error = await Record.ExceptionAsync(() => run(identities, trial, TestContext.Current.CancellationToken));
 
         _pods.Keys.ToList().ForEach(node => Clients.Cure(node, ClientFaults.SlowAdmin | ClientFaults.LateTake));
         Assert.Empty(_harm);
@@ -250,6 +266,8 @@ internal sealed class PairBench : IDisposable
     {
         var pod = new SetView(Sets[0]).Template.Json.DeepClone().AsObject();
         pod["metadata"]!["uid"] = $"{_pods[node]}";
+        var checksum = SetView.Pick(Sets).First(set => set.Node == node).Template.Checksum;
+        pod["metadata"]!["annotations"]![ValidatorObjects.Checksum] = node == Outdated ? "old" : checksum;
         pod["status"] = JsonNode.Parse("""{"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}""");
         return pod;
     }
@@ -325,6 +343,8 @@ internal sealed class PairBench : IDisposable
             "getMaxShredInsertSlot" => $"{Slot}",
             "getEpochInfo" => $$"""{"slotIndex": {{slot}}, "absoluteSlot": {{slot}}, "slotsInEpoch": 432000}""",
             "getLeaderSchedule" => $$"""{"{{SecretKey}}": [{{string.Join(',', leads)}}]}""",
+            "getBlockProduction" when BlocksPerWindow is { } blocks =>
+                $$"""{"value": {"byIdentity": {"{{SecretKey}}": [{{slot / LeadsEvery * 4}}, {{slot / LeadsEvery * blocks}}] } } }""",
             "getVoteAccounts" => $$"""
                 {"current": [{"votePubkey": "{{Account}}", "nodePubkey": "{{AccountIdentity}}",
                   "activatedStake": 1, "epochVoteAccount": true, "lastVote": {{vote}} }], "delinquent": []}

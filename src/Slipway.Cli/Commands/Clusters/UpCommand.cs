@@ -29,6 +29,13 @@ public sealed class UpCommand : SlipwayCommand
             "bootstrap etcd although the machines were already configured; creates an empty cluster, so use it only if this one never ran",
     };
 
+    private readonly Option<TimeSpan?> _trialTime = DurationOption.Named(
+        "--trial-time",
+        "upgrade a validator's last node when the new holder has made a block or voted for this long (default 30s)",
+        TimeSpan.FromSeconds(1),
+        TimeSpan.FromHours(4)
+    );
+
     private readonly RenamedFlag _renamedUntested;
 
     private readonly DrainFlags _drain = new();
@@ -46,7 +53,7 @@ public sealed class UpCommand : SlipwayCommand
     {
         _renamedUntested = new RenamedFlag("--yes-i-may-lose-it", _untested);
         AddOptions([_dryRun, _identity, _untested, _renamedUntested, _outage, _bootstrap, _nodes, _trusted.Option]);
-        AddOptions([.. _drain.All, .. _rollout.All]);
+        AddOptions([.. _drain.All, _trialTime, .. _rollout.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -82,11 +89,13 @@ public sealed class UpCommand : SlipwayCommand
         await using var whole = ClusterSession.Open(context, input with { Place = spec => _trusted.Into(spec, context) });
         var session = await _identity.AddKeysAsync(context, _nodes.Limit(context, whole), cancellationToken);
         session = session with { Desired = session.Desired with { AllowsPodNetworkOutage = context.Get(_outage) } };
+        var drain = _drain.Read(context);
+        var window = drain.RestartWindow with { TrialTime = context.Get(_trialTime) ?? drain.RestartWindow.TrialTime };
         session.Options = _rollout.Into(
             session.Options with
             {
                 MayLoseNodes = _renamedUntested.IsSet(context),
-                Drain = _drain.Read(context),
+                Drain = drain with { RestartWindow = window },
             },
             context
         );

@@ -15,6 +15,9 @@ public sealed record RestartWindowOptions
     /// <summary>For which the validator is not leader.</summary>
     public TimeSpan MinIdleTime { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>For which a holder with new settings must vote before its spare gets them too, unless it makes a block sooner.</summary>
+    internal TimeSpan TrialTime { get; init; } = TimeSpan.FromSeconds(30);
+
     /// <summary>Share of the cluster's stake that may be delinquent.</summary>
     public double MaxDelinquentStake { get; init; } = 0.05;
 

@@ -7,6 +7,9 @@ namespace Slipway.Core.Validators;
 /// <summary>This class words the refusals of the validator gate, and the next step for each of its waits.</summary>
 internal static class GateTexts
 {
+    public const string Trial =
+        "the last old pod stays until the new holder has made a block or voted (30 s by default); if that fails, the identity goes back";
+
     public const string WindowHint =
         "a smaller --min-idle-time finds a gap sooner; with --skip-restart-window the validator stops at once, and may miss blocks";
 
@@ -52,6 +55,30 @@ internal static class GateTexts
 
     public static SlipwayException HaltedMeanwhile(NodeSpec node, string reason) =>
         NotCaughtUp(node, "is back, but its validator sees no new slots since its restart", $"it {reason}", CatchUpHint);
+
+    /// <param name="isBack">The spare has the identity again.</param>
+    public static SlipwayException FailedTrial(string validator, string holder, string spare, string fault, bool isBack) =>
+        new(
+            FailureReason.Unfit,
+            $"{validator} failed on {holder} with its new settings; {spare} {(isBack ? "votes again with" : "keeps")} the old ones"
+        )
+        {
+            Node = holder,
+            Expected = "a holder that keeps voting and makes its blocks",
+            Found = fault,
+            Hint =
+                (isBack ? "" : $"{SwitchHint.Create(validator, spare, null)}; ")
+                + "go back with 'slipway rollback', or correct the spec and run 'slipway up'",
+        };
+
+    public static SlipwayException Unproven(NodeSpec spare, string holder, string found) =>
+        new(FailureReason.TimedOut, $"{spare.Name} ({spare.Address}) was not taken down: {holder} has not proven the new settings")
+        {
+            Node = holder,
+            Expected = "a holder that keeps voting and makes its blocks",
+            Found = found,
+            Hint = "'slipway validator status' shows its state; the same command tries again, and --skip-catch-up goes on without a proof",
+        };
 
     public static SlipwayException Silent(NodeSpec node, string found) =>
         NoWindow(node, FailureReason.Unsafe, "its validator does not say when it is leader", found, UnwellHint);

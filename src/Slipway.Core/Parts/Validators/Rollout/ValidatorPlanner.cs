@@ -47,7 +47,11 @@ internal static class ValidatorPlanner
                 $"restart {set.Validator.Name} with its new settings, unless a reboot has done so"
             ) with
             {
-                Consequences = ["it waits until it can stop without missing leader slots, and the run until it has caught up"],
+                Consequences =
+                [
+                    "it waits until it can stop without missing leader slots, and the run until it has caught up",
+                    .. set.Validator.Nodes.Count > 1 ? [GateTexts.Trial] : (string[])[],
+                ],
             },
         ];
 

@@ -9,13 +9,21 @@ namespace Slipway.Core.Validators.Effects;
 
 /// <summary>The gate's part for a validator with a spare: one of its two nodes goes down at a time, and not while it votes.</summary>
 /// <param name="wipes">The nodes lose their disks, and with them a holder's record.</param>
-internal sealed class PairGate(ClusterSpec spec, bool wipes, IdentitySwitch identities, IFacts latest, RunLog log, RunClock clock)
+internal sealed class PairGate(
+    ClusterSpec spec,
+    bool wipes,
+    IdentitySwitch identities,
+    HolderTrial trial,
+    IFacts latest,
+    RunLog log,
+    RunClock clock
+)
 {
     /// <summary>The node of each validator whose turn it is.</summary>
     private readonly ConcurrentDictionary<string, string> _turns = [];
 
     public static PairGate For(RunContext run, bool wipes) =>
-        new(run.Desired.Spec, wipes, IdentitySwitch.For(run), run.Facts, run.Log, run.Clock);
+        new(run.Desired.Spec, wipes, IdentitySwitch.For(run), HolderTrial.For(run), run.Facts, run.Log, run.Clock);
 
     public async Task<bool> IsHolderAsync(NodeSpec node, CancellationToken cancellationToken) =>
         FindPair(node) is { } validator && await identities.IsHolderAsync(validator, node.Name, cancellationToken);
@@ -53,6 +61,10 @@ internal sealed class PairGate(ClusterSpec spec, bool wipes, IdentitySwitch iden
         (wipes || !isHalted) && FindPair(node) is { } validator
             ? identities.MoveAwayAsync(validator, node.Name, cancellationToken)
             : Task.CompletedTask;
+
+    /// <inheritdoc cref="HolderTrial.RunIfDueAsync"/>
+    public async Task<bool> RunTrialIfDueAsync(NodeSpec spare, CancellationToken cancellationToken) =>
+        FindPair(spare) is { } validator && await trial.RunIfDueAsync(validator, spare, cancellationToken);
 
     public void Leave(NodeSpec node)
     {

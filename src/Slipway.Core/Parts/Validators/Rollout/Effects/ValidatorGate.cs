@@ -184,6 +184,15 @@ internal sealed class ValidatorGate(
         var runs = own.State is not (ValidatorState.Absent or ValidatorState.Stopped);
         var needsOthers = runs && !Options.SkipCatchUp;
         var down = needsOthers && !isHalted ? await roster.FindDownAsync(node, _late.Keys, cancellationToken) : [];
+
+        // A holder that is down gets time to start if this run has restarted it, or if the spare could not vote either.
+        var awaitsHolder = down.Exists(other => other.Node == FindPartner(node) && (own.IsDown || _late.ContainsKey(other.Node.Name)));
+        if (needsOthers && !isHalted && !awaitsHolder && await pairs.RunTrialIfDueAsync(node, cancellationToken))
+        {
+            // All that was seen before the trial is out of date.
+            return await TryLetThroughAsync(turn, cancellationToken);
+        }
+
         var needsWindow = runs && !isHalted && !Options.Skip && MayVote(node, role, own);
         var busy = needsWindow ? await FindWindowAsync(turn, own, cancellationToken) : null;
         turn.Answered = busy is null ? clock.Now : turn.Answered;

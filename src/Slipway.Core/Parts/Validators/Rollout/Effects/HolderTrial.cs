@@ -1,0 +1,192 @@
+using System.Collections.Concurrent;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Timing;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>
+/// Keeps the last pod with a validator's old settings until the holder has proven the new ones, and gives it the identity back if the
+/// holder fails. The pods tell whether a trial is due, so the next run repeats one that was interrupted.
+/// </summary>
+internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, RunLog log, RunClock clock)
+{
+    /// <summary>A holder has failed when the spare is this many slots past its work. The failover has the same limit.</summary>
+    private const int MostSlotsMissed = 32;
+
+    /// <summary>One lost answer is forgiven. A second lapse is a client that keeps crashing.</summary>
+    private const int MostLapses = 1;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(0.5);
+
+    /// <summary>A chain that has stood goes on with a much later slot, and the holder's vote needs this long to follow.</summary>
+    private static readonly TimeSpan s_voteDelay = TimeSpan.FromSeconds(4);
+
+    /// <summary>A trial ends without a result when the holder is seen neither to work nor to fail for this long.</summary>
+    private static readonly TimeSpan s_unseenTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentBag<string> _provenNodes = [];
+
+    public static HolderTrial For(RunContext run) => new(PairAccess.For(run), IdentitySwitch.For(run), run.Log, run.Clock);
+
+    private RestartWindowOptions Options => clock.Options.Drain.RestartWindow;
+
+    /// <param name="spare">The node that is about to go down.</param>
+    /// <returns>False when no trial was due.</returns>
+    /// <exception cref="SlipwayException">The holder has failed, or could not be judged.</exception>
+    public async Task<bool> RunIfDueAsync(ValidatorSpec validator, NodeSpec spare, CancellationToken cancellationToken)
+    {
+        if (validator.Nodes.Any(_provenNodes.Contains))
+        {
+            return false;
+        }
+
+        var pair = await pairs.ObserveAsync(validator, cancellationToken);
+        if (FindUpgradedHolder(pair, spare.Name) is not { } holder)
+        {
+            return false;
+        }
+
+        var proof = new HolderProof(Options.TrialTime);
+        var fault = await WatchAsync(pair, holder.Node, spare, proof, cancellationToken)
+            ?? await FindChangeAsync(validator, holder, cancellationToken);
+        if (fault is not null)
+        {
+            log.Notice($"{holder.Node} fails with the new settings: {fault}", warning: true);
+            throw GateTexts.FailedTrial(
+                validator.Name,
+                holder.Node,
+                spare.Name,
+                fault,
+                await TryGiveBackAsync(validator, pair, spare.Name, cancellationToken)
+            );
+        }
+
+        log.Notice($"{holder.Node} has proven the new settings of {validator.Name}: {proof.Evidence}");
+        _provenNodes.Add(holder.Node);
+        return true;
+    }
+
+    /// <returns>Null unless the spare runs the old settings, and the holder has the new ones.</returns>
+    private static PairMember? FindUpgradedHolder(PairObservation pair, string spare)
+    {
+        // A holder that has crashed cannot show its record.
+        var holder = pair.Voter ?? pair.Recorded ?? (pair.HasHadHolder && Handover.Find(pair).Unseen is [var unseen] ? unseen : null);
+        var keepsOld = pair.On(spare) is { Pod: { IsUp: true, ObeysRecord: true } } old && !IsCurrent(old);
+        return keepsOld && holder is { IsStopped: false } && IsCurrent(holder) ? holder : null;
+
+        static bool IsCurrent(PairMember member) => member.Pod?.Checksum == member.Set.Template.Checksum;
+    }
+
+    /// <returns>How the holder has failed; null when the proof is complete.</returns>
+    private async Task<string?> WatchAsync(
+        PairObservation pair,
+        string holder,
+        NodeSpec spare,
+        HolderProof proof,
+        CancellationToken cancellationToken
+    )
+    {
+        var (rpc, witness) = (pairs.FindRpc(pair, holder), pairs.FindRpc(pair, spare.Name));
+        var (missed, worked, lapses, hadAnswered) = (new Streak(s_voteDelay), clock.Now, 0, true);
+        await foreach (var _ in clock.Time.AttemptsAsync(Options.TrialTime + Options.Timeout, s_pause, cancellationToken))
+        {
+            var (own, asked) = await clock.AskAsync(() => rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken));
+            if (own is not null && proof.NoteWork(own, worked.Age))
+            {
+                await CountBlocksAsync(rpc, pair.Identity, own, proof, cancellationToken);
+                if (proof.Evidence is not null || proof.Fault is not null)
+                {
+                    return proof.Fault;
+                }
+
+                (worked, hadAnswered) = (clock.Now, true);
+                missed.Break();
+                log.ReportWait(spare, $"keeping its old settings until {holder} has proven the new ones", Options.Timeout, proof.Awaited);
+                continue;
+            }
+
+            // Only the spare can tell a holder that fails from a chain that stands, or from a Kubernetes API that is away.
+            var seen = await witness.FindVotesAsync(pair.VoteAccount!, cancellationToken);
+            if (missed.HasHeld(asked, seen is not null && seen.Slot - HolderProof.FindWorkedSlot(own ?? seen) > MostSlotsMissed))
+            {
+                return $"it has not voted or replayed for more than {MostSlotsMissed} slots";
+            }
+
+            if (own is null && seen is not null && hadAnswered)
+            {
+                proof.Restart();
+                if (++lapses > MostLapses)
+                {
+                    return $"its client has stopped answering {lapses} times";
+                }
+            }
+
+            if (asked.IsAfter(worked, s_unseenTimeout) && !missed.HasBegun)
+            {
+                throw GateTexts.Unproven(
+                    spare,
+                    holder,
+                    own is null ? "it does not answer" : $"it has not got past slot {HolderProof.FindWorkedSlot(own)}"
+                );
+            }
+
+            hadAnswered = own is not null;
+        }
+
+        throw GateTexts.Unproven(spare, holder, proof.Awaited);
+    }
+
+    private static async Task CountBlocksAsync(
+        ValidatorRpc rpc,
+        string? identity,
+        VoteProgress now,
+        HolderProof proof,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            identity is not null
+            && proof.IsCountDue(now)
+            && await rpc.FindOutlookAsync(identity, measures: false, cancellationToken) is { } outlook
+        )
+        {
+            proof.NoteCount(await rpc.FindProductionAsync(identity, cancellationToken), outlook.Schedule.Next(now.Final + 1));
+        }
+    }
+
+    /// <summary>Finds what the votes do not show: they go on after a quick restart, and after a failover.</summary>
+    private async Task<string?> FindChangeAsync(ValidatorSpec validator, PairMember holder, CancellationToken cancellationToken)
+    {
+        var pair = await pairs.ObserveAsync(validator, cancellationToken);
+        return pair switch
+        {
+            { Voter.Node: var voter } when voter != holder.Node => $"it has lost the identity to {voter}",
+            _ when pair.On(holder.Node)?.Pod?.Client?.Restarts > holder.Pod?.Client?.Restarts => "its container has restarted",
+            _ => null,
+        };
+    }
+
+    private async Task<bool> TryGiveBackAsync(
+        ValidatorSpec validator,
+        PairObservation pair,
+        string spare,
+        CancellationToken cancellationToken
+    )
+    {
+        // A switch would wait hours for a spare that is not ready.
+        if ((await pairs.FindRpc(pair, spare).AskStatusAsync(cancellationToken)).IsDown)
+        {
+            return false;
+        }
+
+        await identities.MoveAsync(
+            new(validator, spare) { FencesSilent = true, Reason = "the holder failed with its new settings" },
+            cancellationToken
+        );
+        return true;
+    }
+}
