@@ -10,12 +10,14 @@ using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
 using Slipway.Core.Upgrades;
+using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Doctor.Effects;
 
 /// <summary>
 /// Observes everything once more: the plan must be empty and every node must report that it is ready;
 /// then the doctor's list must find nothing that fails, nor the criteria of 'slipway verify' that need no probe pods.
+/// Last, validators must vote.
 /// </summary>
 internal sealed class VerifyPhase(
     FactGatherer facts,
@@ -28,6 +30,7 @@ internal sealed class VerifyPhase(
     MountedVolumes volumes,
     CriteriaHold criteria,
     NodesConnected connected,
+    VoteConditions votes,
     BootstrapFile bootstrap,
     DesiredState desired,
     IFacts latest,
@@ -47,6 +50,7 @@ internal sealed class VerifyPhase(
             MountedVolumes.For(run),
             CriteriaHold.For(run),
             NodesConnected.For(run),
+            VoteConditions.For(run),
             new(run.Folder),
             run.Wanted,
             run.Facts,
@@ -68,10 +72,10 @@ internal sealed class VerifyPhase(
             {
                 Then = checkups.CreateForAll() with
                 {
-                    Then = new Verification(
-                        [.. criteria.Create(), .. connected.Create()],
-                        connected.Patience + clock.Options.VerifyTimeout
-                    ),
+                    Then = new Verification([.. criteria.Create(), .. connected.Create()], connected.Patience + clock.Options.VerifyTimeout)
+                    {
+                        Then = votes.Create(),
+                    },
                 },
             },
         };

@@ -1,0 +1,111 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.Core.Spec;
+using Slipway.Core.Timing;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>The last conditions of an operator's 'up': each validator votes, unless it cannot be expected to.</summary>
+internal sealed class VoteConditions(
+    DesiredState desired,
+    PairAccess pairs,
+    Func<IReadOnlyList<NodeSpec>, CancellationToken, Task<IReadOnlyList<ValidatorReport>>> survey,
+    RunLog log,
+    RunClock clock
+)
+{
+    /// <summary>This outlasts a switch beside the run, and kubelet's first restart of a container.</summary>
+    private static readonly TimeSpan s_longestSilence = TimeSpan.FromSeconds(15);
+
+    public static VoteConditions For(RunContext run) =>
+        new(run.Wanted, PairAccess.For(run), (nodes, token) => ValidatorSurvey.AskAsync(run, nodes, token), run.Log, run.Clock);
+
+    /// <summary>The daemon and a run for some nodes change no validator. A run that has left out a node fails anyway.</summary>
+    public Verification Create() =>
+        new(
+            [
+                .. from validator in desired.Spec.Validators
+                where validator.VoteAccount is not null && clock.Options.Supervisor is null && desired is { Scope: null, LeftOut.Count: 0 }
+                let silence = new Streak(s_longestSilence)
+                select new Condition($"{validator.Name} votes", null, token => JudgeAsync(validator, silence, token)),
+            ],
+            clock.Options.ReadyTimeout
+        );
+
+    private async Task<Verdict> JudgeAsync(ValidatorSpec validator, Streak silence, CancellationToken cancellationToken)
+    {
+        var (pair, asked) = await clock.AskAsync(() => pairs.ObserveAsync(validator, cancellationToken));
+        if (await TryAcceptAsync(pair, cancellationToken) is { } accepted)
+        {
+            return accepted;
+        }
+
+        if (clock.Options.Drain.RestartWindow.SkipCatchUp)
+        {
+            return Excuse(pair, "--skip-catch-up does not wait for it");
+        }
+
+        var reports = await survey([.. desired.Spec.Nodes.Where(node => validator.Nodes.Contains(node.Name))], cancellationToken);
+        if (reports.Any(report => report.ClusterHalted))
+        {
+            return Excuse(pair, "the Solana cluster stands still");
+        }
+
+        // With a spare that is ready, a switch brings the votes back sooner than any wait.
+        var isOnItsWay = reports.Any(IsCatchingUp) && reports.All(report => report.State != ValidatorState.CaughtUp);
+        var condition = ValidatorCondition.DecideAll([validator], reports, []).FirstOrDefault(one => one.Name == validator.Name);
+        var reason = condition?.Fault is { } fault ? $"{condition.Title}: {fault.Cause}" : $"{validator.Name} is not seen to vote";
+        return (silence.HasHeld(asked, !isOnItsWay), condition?.State) switch
+        {
+            (false, _) => Verdict.Waiting(reason),
+            (true, VotingState.VotingWithSpare or VotingState.VotingWithoutSpare) => Verdict.Met,
+            _ => Verdict.Failed(reason, cause: FailureReason.Unfit) with { Fix = condition?.Fault?.Fix },
+        };
+    }
+
+    /// <returns>Null when the pair should vote, and its holder does not show that it does.</returns>
+    private async Task<Verdict?> TryAcceptAsync(PairObservation pair, CancellationToken cancellationToken)
+    {
+        if (pair.Voter is not { Node: var holder })
+        {
+            return pair switch
+            {
+                { Recorded: null } when pair.Members.Any(member => member.IsStopped) => Excuse(pair, "it was stopped on purpose"),
+                { HasSecret: false, HasHadHolder: false } => Verdict.Skipped("it has no Secret yet"),
+                _ => null,
+            };
+        }
+
+        var rpc = pairs.FindRpc(pair, holder);
+        if (await rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken) is { HasStake: false })
+        {
+            return Excuse(pair, "its vote account has no stake in this epoch");
+        }
+
+        return await rpc.AskStatusAsync(cancellationToken) switch
+        {
+            { State: ValidatorState.CaughtUp, IsDelinquent: false } => Verdict.Met,
+            { Halt: not null } => Excuse(pair, "the Solana cluster stands still"),
+            _ => null,
+        };
+    }
+
+    private static bool IsCatchingUp(ValidatorReport report) =>
+        report switch
+        {
+            { Starting: true } or { Pod.State: "pending" } => true,
+
+            // A healthy replay is never this far behind, so the votes are.
+            { Healthy: true, SlotsBehind: > CatchUp.HealthyBehind } => false,
+            _ => report is { State: ValidatorState.Behind, Stuck: false },
+        };
+
+    private Verdict Excuse(PairObservation pair, string reason)
+    {
+        log.Notice($"{pair.Name} is not seen to vote: {reason}", warning: true);
+        return Verdict.Skipped(reason);
+    }
+}
