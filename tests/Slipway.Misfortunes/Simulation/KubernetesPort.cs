@@ -225,6 +225,7 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
                 var live = before.Content.DeepClone().AsObject();
                 if (id.Kind != "ConfigMap")
                 {
+                    site.Pair?.NotePatch(before);
                     Data = Data with { Objects = Data.Objects.Replace(before, new(id, MergePatch.Apply(live, patch)!.AsObject())) };
                     return live;
                 }

@@ -70,6 +70,9 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
 
     public void LoseBlocks(Machine machine) => _blockstores.Remove(machine);
 
+    /// <summary>A pod that changes gets its mounts refreshed.</summary>
+    public void NotePatch(Manifest patched) => _mounts.Remove($"{patched.Content["metadata"]!["uid"]}");
+
     /// <summary>Call it after each change. Without an API server containers run on, and none starts.</summary>
     public void Settle()
     {

@@ -17,9 +17,6 @@ internal sealed class ValidatorClients(ClusterSpec spec, ICluster kubernetes, Ag
 {
     public static ValidatorClients For(RunContext run) => new(run.Desired.Spec, run.Kubernetes, AgentPods.For(run), run.Ports.Time);
 
-    /// <param name="node">The spec need not have it: its name is all that it takes.</param>
-    public Task<ValidatorRpc> FindAsync(string node, CancellationToken cancellationToken) => FindAsync(Named(node), cancellationToken);
-
     /// <summary>Uses the pods that a look has read, which saves asking Kubernetes again.</summary>
     public ValidatorRpc Find(PairObservation pair, string node)
     {
@@ -71,7 +68,4 @@ internal sealed class ValidatorClients(ClusterSpec spec, ICluster kubernetes, Ag
             return null;
         }
     }
-
-    private NodeSpec Named(string node) =>
-        spec.Nodes.FirstOrDefault(other => other.Name == node) ?? spec.Nodes[0] with { Name = node, Address = "" };
 }

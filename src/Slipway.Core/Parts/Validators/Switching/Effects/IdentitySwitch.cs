@@ -103,6 +103,11 @@ internal sealed class IdentitySwitch(
         if (pair is not { Rival: { } rival, Claimants: [var holder, ..] })
         {
             await steps.RecordAsync(pair, cancellationToken);
+            if (pair is { Term: 0, Claimants: [{ Identity: null, Pod: not null } waiting] })
+            {
+                await steps.RefreshMountsAsync(waiting, cancellationToken);
+            }
+
             return RecordFault.Find(pair);
         }
 

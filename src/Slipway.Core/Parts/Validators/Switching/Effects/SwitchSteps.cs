@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
@@ -119,6 +120,15 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
 
     public Task RaiseTermAsync(PairObservation pair, long term, CancellationToken cancellationToken) =>
         term <= pair.Term ? Task.CompletedTask : WriteTermAsync(pair, term, "revoke the records of former holders", cancellationToken);
+
+    /// <summary>Kubelet refreshes a mounted ConfigMap about once a minute, and at once when the pod's annotations change.</summary>
+    public Task RefreshMountsAsync(PairMember member, CancellationToken cancellationToken)
+    {
+        var metadata = new JsonObject { ["annotations"] = new JsonObject { ["slipway.dev/refreshed"] = $"{time.GetUtcNow():O}" } };
+        return effects.StepAsync(member.Node, "show its pod the term", () =>
+            kubernetes.PatchAsync(member.Set.PodId, new() { ["metadata"] = metadata }, dryRun: false, cancellationToken)
+        );
+    }
 
     private Task WriteTermAsync(PairObservation pair, long term, string summary, CancellationToken cancellationToken)
     {
