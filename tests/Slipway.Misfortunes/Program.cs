@@ -16,21 +16,28 @@ var hasPairs = args is ["--pairs", ..];
 return await Task.Run(() =>
     args[(hasPairs ? 1 : 0)..] switch
     {
-        ["--seeds", var text] when int.TryParse(text, out var count) && count > 0 => PlayAsync(1, count),
+        ["--seeds", var text] when int.TryParse(text, out var count) && count > 0 => PlayAsync([.. Enumerable.Range(1, count)]),
         ["--seeds", var text, "--from", var from]
-            when int.TryParse(text, out var count) && count > 0 && int.TryParse(from, out var first) => PlayAsync(first, count),
+            when int.TryParse(text, out var count) && count > 0 && int.TryParse(from, out var first) => PlayAsync([
+            .. Enumerable.Range(first, count),
+        ]),
         ["--seed", var text, .. ([] or ["--screen"])] when int.TryParse(text, out var seed) => ReplayAsync(seed),
+        ["--only", .. var seeds] when seeds.All(text => int.TryParse(text, out _)) => PlayAsync(
+            [.. seeds.Select(int.Parse)],
+            isSample: true
+        ),
         ["--conditions"] => PlayScenesAsync(""),
         ["--conditions", var filter, .. ([] or ["--screen"])] => PlayScenesAsync(filter),
         _ => PrintUsageAsync(),
     }
 );
 
-async Task<int> PlayAsync(int first, int count)
+async Task<int> PlayAsync(int[] seeds, bool isSample = false)
 {
+    var count = seeds.Length;
     var operations = hasPairs ? PairGame.Operations.Concat(PairGame.Nights) : Game.Operations.Concat(DaemonGame.Operations);
-    var (failed, successes) = (0, operations.ToDictionary(operation => operation, _ => 0));
-    for (var seed = first; seed - first < count; seed++)
+    var (failed, successes) = (0, operations.Where(_ => !isSample).ToDictionary(operation => operation, _ => 0));
+    foreach (var seed in seeds)
     {
         var story = await PlayOneAsync(seed);
         if (seed % 50 == 0 && !story.Lines.SequenceEqual((await PlayOneAsync(seed)).Lines))
@@ -110,7 +117,7 @@ void Exit(int code)
 static async Task<int> PrintUsageAsync()
 {
     await Console.Error.WriteLineAsync(
-        "usage: [--pairs] --seeds COUNT [--from NUMBER], [--pairs] --seed NUMBER [--screen], or --conditions [SCENE [--screen]]"
+        "usage: [--pairs] (--seeds COUNT [--from NUMBER] | --only NUMBER... | --seed NUMBER [--screen]), or --conditions [SCENE [--screen]]"
     );
     return 2;
 }

@@ -14,6 +14,10 @@ public sealed class MisfortunesTests
         PlayAsync("--pairs", "--seeds", "32");
 
     [Fact]
+    public Task The_seeds_of_a_pair_that_have_failed_before_pass() =>
+        PlayAsync("--pairs", "--only", "48", "76", "168", "219", "474", "507");
+
+    [Fact]
     public Task Each_condition_of_a_node_is_named_holds_up_no_other_work_and_is_mended_by_the_printed_commands() =>
         PlayAsync("--conditions");
 
@@ -41,6 +45,7 @@ public sealed class MisfortunesTests
         {
             "--seed" => "somebody edits a sysctl",
             "--conditions" => "47 scenes, 0 failed",
+            _ when arguments[1] == "--only" => $"{arguments.Length - 2} seeds, 0 failed",
             _ => $"{arguments[^1]} seeds, 0 failed",
         };
         Assert.Contains(expected, await output, StringComparison.Ordinal);

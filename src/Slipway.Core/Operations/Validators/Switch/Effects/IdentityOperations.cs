@@ -69,7 +69,10 @@ internal static class IdentityOperations
                 FencesSilent = true,
                 Silent = silent,
                 PlannedAt = readOnly.Clock.Now,
-                Alternatives = to is null && pair.Voter is null ? [.. validator.Nodes.Except(off)] : [],
+                Alternatives =
+                    to is null && pair.Voter is null && FindUnfinished(readOnly, validator) != target
+                        ? [.. validator.Nodes.Except(off)]
+                        : [],
                 SwitchedOff = off,
                 IsTargetStuck = mustRetake,
             };
