@@ -62,7 +62,7 @@ internal sealed class SwitchLoop(
             await course.Backoff.WaitAsync(cancellationToken);
         }
 
-        if (course.FirstFailure is not null && course.Holder != request.Target)
+        if (course.FirstFailure is not null && course.Holder != request.Target && !request.Alternatives.Contains(course.Holder))
         {
             throw SwitchFailures.WithOutcome(course.FirstFailure, Name, course.Holder);
         }
