@@ -81,6 +81,7 @@ public sealed class ClusterRestartTests
         command.Split(" -- ") switch
         {
             ["validator status"] => command,
+            ["up"] => "up --yes --trial-time 1s",
             [var own, var program] => $"{own} --yes -- {program}",
             _ => $"{command} --yes",
         };

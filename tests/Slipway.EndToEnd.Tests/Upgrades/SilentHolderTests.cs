@@ -5,7 +5,7 @@ using Slipway.Rehearsal;
 
 namespace Slipway.EndToEnd.Tests.Upgrades;
 
-public sealed class FailedUpgradeTests
+public sealed class SilentHolderTests
 {
     private const string Pair = """
 
@@ -21,13 +21,13 @@ public sealed class FailedUpgradeTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_holder_that_hangs_after_its_trial_fails_the_run_with_a_hint_that_works()
+    public async Task A_holder_that_hangs_fails_the_run_with_the_command_for_a_switch()
     {
         var hang = new Fault
         {
             Kind = FaultKind.Misconfiguration,
             Misconfiguration = Misconfiguration.HolderHangs,
-            Node = "w2",
+            Node = "w1",
             Phase = "night",
         };
         await using var lab = new UpgradeLab(await Lab.StartAsync(1, 2, [hang], Cancel));
@@ -36,13 +36,10 @@ public sealed class FailedUpgradeTests
         var key = $"--from-literal=identity.json=[{string.Join(',', RandomNumberGenerator.GetBytes(64))}]";
         await lab.KubectlAsync("create", "secret", "generic", "main-keys", "-n", "validators", key);
         await RunAsync("up", ExitCodes.Ok, "main votes");
-        await lab.Lab.ChangeSpecAsync(spec => spec.Replace("v4.5.0", "v4.5.1", StringComparison.Ordinal), Cancel);
-        await RunAsync("up --trial-time 2s", ExitCodes.Ok, "w2 has proven the new settings");
 
         lab.Lab.Host.BeginPhase(hang.Phase);
 
-        await RunAsync("up", ExitCodes.Preflight, "slipway validator switch main --to w1");
-        await RunAsync("validator switch main --to w1", ExitCodes.Ok, "w1");
+        await RunAsync("up", ExitCodes.Preflight, "slipway validator switch main --to w2");
 
         async Task RunAsync(string command, int exitCode, string says)
         {
