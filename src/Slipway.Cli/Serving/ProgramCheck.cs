@@ -72,6 +72,15 @@ internal sealed partial class ProgramCheck(string? searchPath)
         }
 
         var argument = line[interpreter.Length..].Trim(s_blanks);
+        if (
+            Path.GetFileName(interpreter) is "sh" or "bash" or "dash"
+            && argument.AsSpan().ContainsAny(s_blanks)
+            && OperatingSystem.IsLinux()
+        )
+        {
+            return new("gives its shell several words, which Linux passes as one", "move the options into a line that begins with 'set'");
+        }
+
         return CheckInterpreter(interpreter, depth) ?? (Path.GetFileName(interpreter) == "env" ? CheckEnv(argument, depth) : null);
     }
 

@@ -66,7 +66,11 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
                 from word in _words.Concat(_assigned.Values)
                 let placeholder = SystemdUnit.FindPlaceholder(word)
                 where placeholder is not null
-                select new ScriptProblem(word.Place, $"only systemd fills in '{placeholder}' here", "write the value")
+                select new ScriptProblem(
+                    word.Place,
+                    $"only systemd fills in '{placeholder}' here",
+                    "write the value; a variable that has this text belongs under variables"
+                )
             );
         }
 
@@ -224,7 +228,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             ),
             ["set" or "export"] => (
                 "Slipway reads only 'export NAME=VALUE', and a 'set' that changes no variables",
-                "begin the text with '|', and write one export a line"
+                "write one export a line in its place, in a text that begins with '|'"
             ),
             _ when !_hasBegun && line.Exists(word => Program().IsMatch(word.Text)) => (
                 "another program starts the client here, and Slipway runs none",
@@ -247,10 +251,10 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         }
 
         var name = match.Groups["name"].Value;
-        _assigned[name] = word with
-        {
-            Parts = overrides?.GetValueOrDefault(name) is { } value ? [new(value)] : [new(parts[0].Text[match.Length..]), .. parts.Skip(1)],
-        };
+
+        // An assignment may append to the value that was overridden.
+        var value = _assigned.ContainsKey(name) && _used.Contains(name) ? null : overrides?.GetValueOrDefault(name);
+        _assigned[name] = word with { Parts = value is not null ? [new(value)] : [new(parts[0].Text[match.Length..]), .. parts.Skip(1)] };
         return true;
     }
 

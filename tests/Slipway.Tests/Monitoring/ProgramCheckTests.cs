@@ -13,6 +13,7 @@ public sealed class ProgramCheckTests : IDisposable
 
     [Theory]
     [InlineData("", "is empty")]
+    [InlineData("#!/bin/bash -euo pipefail\n", "several words")]
     [InlineData("exit 1\n", "does not begin with #!")]
     [InlineData("\n#!/bin/sh\n", "does not begin with #!")]
     [InlineData("\uFEFF#!/bin/sh\n", "byte order mark")]

@@ -100,7 +100,8 @@ public sealed class FinalPodTests
     [InlineData(Agave + "failover: non", "error: .* off, report or on$")]
     [InlineData(Agave + "nodeArguments: {w1: --gossip-host 198.18.0.21}", "error: .* removed in Agave 4.0")]
     [InlineData(Agave + $"arguments: --known-validator {OfTestnet}", "warning: .* is of testnet")]
-    [InlineData(Agave + "arguments: |\n  N=8\n  --rpc-threads $N\nnodeArguments: {w2: N=4}", "error: .* export N=")]
+    [InlineData(Agave + "arguments: |\n  N=8\n  --rpc-threads $N\nnodeArguments: {w2: N=4}", "warning: .* export N=")]
+    [InlineData(Agave + "arguments: |\n  --authorized-voter /home/sol/voter.json", "error: .* add any other file to the Secret")]
     [InlineData(Agave + "arguments: |\n  N=8\n  --rpc-threads $N\nvariables: {N: 4}", "warning: .* sets N too")]
     [InlineData(Agave + "nodeArguments: {w2: RUST_LOG=debug}", "warning: .* not exported")]
     [InlineData(Agave + $"arguments: agave-validator --vote-account {OfTestnet}", "error: .* under voteAccount")]
@@ -191,7 +192,7 @@ public sealed class FinalPodTests
     {
         const string Keys = """
             arguments: |
-              exec agave-validator -i ~/id.json --vote-account vote.json --authorized-voter /home/sol/staked.json \
+              exec agave-validator -i ~/id.json --vote-account vote.json --authorized-voter ~/id.json \
                 --ledger $HOME/ledger --accounts /data/accounts/a --log=/var/log/sol --dynamic-port-range 8900-8920 --rpc-port 8899
             """;
 

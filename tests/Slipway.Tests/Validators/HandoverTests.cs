@@ -88,6 +88,7 @@ public sealed class HandoverTests
     [InlineData("- holder 5", "own released 7", 0, "LostTerm", null, 7)]
     [InlineData("- holder 5", "unread", 0, "UnknownTerm", null, 5)]
     [InlineData("staked holder 5", "own spare 7", 7, "RevokedVoter", null, 7)]
+    [InlineData("staked holder 5", "unread", 7, "DoubtfulVoter", null, 7)]
     [InlineData("staked holder 5", "staked holder 7", 7, "TwoHolders", "w2", 7)]
     [InlineData("staked holder 5", "disk holder 7", 0, "TwoHolders", "w2", 7)]
     [InlineData("disk holder 5", "staked holder 7", 5, "TwoHolders", "w2", 7)]
@@ -105,6 +106,14 @@ public sealed class HandoverTests
 
         Assert.Equal((fault, holder, newest), (RecordFault.Find(pair)?.Kind.ToString(), pair.Recorded?.Node, pair.NewestTerm));
     }
+
+    [Theory]
+    [InlineData("stopped", true)]
+    [InlineData("own spare 5", true)]
+    [InlineData("- holder 5", false)]
+    [InlineData("unread", false)]
+    public void A_stopped_spare_does_not_excuse_a_holder_that_is_down(string other, bool isExcused) =>
+        Assert.Equal(isExcused, (Pair("stopped", other) with { Term = 5 }).IsStoppedOnPurpose);
 
     [Theory]
     [InlineData("- holder 5", "unread", "w1")]
@@ -153,6 +162,7 @@ public sealed class HandoverTests
             member.Identity switch
             {
                 "disk" => member with { Identity = null, Problem = "crashed", Record = null, DiskRecord = member.Record },
+                "stopped" => member with { Identity = null, Problem = StopMarks.Reason, IsStopped = true },
                 "unread" => member with { Identity = null, Problem = "dead", IsNodeLost = true },
                 _ => member with { IsLevel = member.Identity == "level" },
             };

@@ -20,9 +20,15 @@ public sealed class HolderLadderTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(true, null)]
-    [InlineData(false, "its pod has not ended")]
-    public async Task After_an_answer_that_outlasts_the_wait_a_holders_pod_is_looked_for_once_more(bool isGoneThen, string? failure)
+    [InlineData("container not found", true, 3, null)]
+    [InlineData("container not found", false, 3, "its pod has not ended")]
+    [InlineData("connection reset", true, 0, "Kubernetes does not hear from w1")]
+    public async Task A_pod_is_deleted_only_for_a_kubelet_that_answers_and_looked_for_once_more_after_a_late_answer(
+        string refusal,
+        bool isGoneThen,
+        int expectedLooks,
+        string? failure
+    )
     {
         using var time = VirtualClock.InMemory();
         var holder = new PairMember("w1", PairBench.Sets[0], new JsonObject { ["metadata"] = new JsonObject { ["uid"] = "1" } });
@@ -32,7 +38,8 @@ public sealed class HolderLadderTests
                 method.Name switch
                 {
                     nameof(ICluster.GetAsync) => FindPodSlowlyAsync(),
-                    nameof(ICluster.ExecAsync) => Task.FromResult(new CommandResult(1, "", "")),
+                    nameof(IUrgentPods.StartAsync) => throw new SlipwayException(FailureReason.Kubernetes, refusal),
+                    nameof(ICluster.ObjectsAsync) => Task.FromResult<IReadOnlyList<Manifest>>([]),
                     _ => Task.FromResult<IReadOnlyList<KubernetesNode>>([new("w1", true, null, "v1.34.1", [])]),
                 }
         );
@@ -43,7 +50,7 @@ public sealed class HolderLadderTests
         var error = await Record.ExceptionAsync(() => ladder.EndAsync(new("main", "solana", null, [holder]), holder, 0, new(), Cancel));
 
         // The first look comes before the deletion.
-        Assert.Equal((3, failure), (looks, ((SlipwayException?)error)?.Found));
+        Assert.Equal((expectedLooks, failure), (looks, ((SlipwayException?)error)?.Found));
 
         async Task<JsonObject?> FindPodSlowlyAsync()
         {

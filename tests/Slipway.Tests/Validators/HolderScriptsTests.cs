@@ -158,10 +158,11 @@ public sealed partial class HolderScriptsTests : IDisposable
     [InlineData("None", HolderScripts.Revoked, "new")]
     [InlineData("DiskFull", "", null)]
     [InlineData("Locked", "", null)]
+    [InlineData("GivenUp", "", null)]
     public async Task Kill_ends_the_client_of_its_own_ledger_and_no_other(string fault, string proof, string? record)
     {
-        using var own = Start("trap '' TERM; echo; read -r", [$"--ledger={_folder.FullName}"]);
-        using var other = Start("echo; read -r", [$"--ledger={_folder.FullName}2"]);
+        using var own = Start("trap '' TERM; echo; read -r", [$"--ledger={_folder.FullName}", "--identity=key"]);
+        using var other = Start("echo; read -r", [$"--ledger={_folder.FullName}2", "--identity=key"]);
         await own.StandardOutput.ReadLineAsync(Cancel);
         await other.StandardOutput.ReadLineAsync(Cancel);
 
@@ -170,7 +171,7 @@ public sealed partial class HolderScriptsTests : IDisposable
         own.StandardInput.Close();
         other.StandardInput.Close();
         await Task.WhenAll(own.WaitForExitAsync(Cancel), other.WaitForExitAsync(Cancel));
-        Assert.Equal((137, 1), (own.ExitCode, other.ExitCode));
+        Assert.Equal((fault == "GivenUp" ? 1 : 137, 1), (own.ExitCode, other.ExitCode));
         Assert.Equal((proof, record), (result.Output, Read("slipway-holder-w1-account")));
     }
 
@@ -188,6 +189,7 @@ public sealed partial class HolderScriptsTests : IDisposable
         {
             "NoHistory" => "end\n",
             "CutOff" => History,
+            "GivenUp" => "",
             _ => $"{History}end\n",
         };
 

@@ -86,6 +86,17 @@ public sealed class HolderTrialTests
     }
 
     [Fact]
+    public void A_block_of_the_next_epoch_counts()
+    {
+        var proof = new HolderProof(TimeSpan.FromHours(1));
+
+        proof.NoteCount(new(400, 0), 1000);
+        proof.NoteCount(new(4, 0), 2000);
+
+        Assert.Equal("it has made a block", proof.Evidence);
+    }
+
+    [Fact]
     public void Without_stake_the_replay_is_the_proof()
     {
         var proof = new HolderProof(TimeSpan.FromSeconds(2));

@@ -88,6 +88,16 @@ public sealed class PastedScriptTests
         Assert.Contains(expected, finding.ToString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_nodes_value_does_not_replace_what_the_script_appends()
+    {
+        var script = new YamlDotNet.RepresentationModel.YamlScalarNode("X=--a\nX=\"$X --b\"\nagave-validator $X");
+
+        var read = StartScript.Read(script, new Dictionary<string, string> { ["X"] = "--c" });
+
+        Assert.Equal(["--c", "--b"], read.Words.SelectMany(word => word.Pieces));
+    }
+
     [Theory]
     [InlineData("# a comment\n", 6000)]
     [InlineData("--a ", 3000)]

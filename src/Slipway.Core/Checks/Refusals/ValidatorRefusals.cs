@@ -74,6 +74,10 @@ internal static class ValidatorRefusals
             {
                 yield return IdentitySecrets.DescribeMissing(desired.Spec, validator);
             }
+            else if (RecordFault.Find(pair) is { NeedsPerson: true } fault)
+            {
+                yield return $"{fault.Found}; {fault.Fix}";
+            }
             else if (pair.MissingIdentity is { } missing)
             {
                 yield return $"{validator.Name} has no identity: {missing.Found}; {missing.Hint}";

@@ -39,7 +39,7 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     public bool HasHadHolder => NewestTerm > 0;
 
     /// <summary>There is no term, and the disk that could not be read may have a newer one than the others.</summary>
-    public bool IsTermUnknown => Term == 0 && Members.Any(member => member is { Problem: not null, DiskRecord: null });
+    public bool IsTermUnknown => Term == 0 && Members.Any(member => member.IsUnread);
 
     /// <summary>The members that have started with the identity, or would. The newest term comes first.</summary>
     public IReadOnlyList<PairMember> Claimants =>
@@ -63,6 +63,11 @@ internal sealed record PairObservation(string Name, string Namespace, string? Vo
     /// <summary>The member that would start with the staked identity, once the ConfigMap has its term.</summary>
     public PairMember? Recorded =>
         Claimants is [var newest, ..] && TermOf(newest) >= NewestTerm && (!IsTermUnknown || IsStaked(newest)) ? newest : null;
+
+    /// <summary>A member is stopped, and no other one is the holder or may be.</summary>
+    public bool IsStoppedOnPurpose =>
+        Members.Any(member => member.IsStopped)
+        && Members.All(member => member.IsStopped || (member.Problem is null && member != Voter && member != Recorded));
 
     /// <summary>Every member answers, and none runs with the staked identity.</summary>
     public bool IsSeenVacant => Identity is not null && Members.All(member => member.Identity is not null && !IsStaked(member));
@@ -119,6 +124,8 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
 
     /// <summary>Its client does not answer, and Kubernetes does not hear from its node.</summary>
     public bool IsNodeLost { get; init; }
+
+    public bool IsUnread => Problem is not null && DiskRecord is null;
 
     /// <summary>Its pod cannot be counted on to start or to end.</summary>
     public bool IsOutOfReach => IsUnreachable || IsNodeLost;

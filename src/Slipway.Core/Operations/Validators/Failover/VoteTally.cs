@@ -15,8 +15,7 @@ internal sealed record Pulse(long Slot, long LastVote, bool HasStake)
 /// </summary>
 internal sealed class VoteTally
 {
-    /// <summary>A holder has failed after this many slots. The last vote of a healthy one is up to 8 slots old.</summary>
-    public const int Limit = 32;
+    public const int Limit = CatchUp.MostSlotsMissed;
 
     /// <summary>One look never reaches the limit alone.</summary>
     private const int MostPerLook = 20;

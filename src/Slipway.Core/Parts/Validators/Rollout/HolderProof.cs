@@ -14,6 +14,8 @@ internal sealed class HolderProof(TimeSpan trialTime)
     /// <summary>A longer time between two signs of work is a pause, which proves nothing.</summary>
     private static readonly TimeSpan s_longestStep = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan s_doubted = TimeSpan.FromSeconds(30);
+
     private VoteProgress? _last;
     private long? _firstSlot;
     private TimeSpan _worked;
@@ -66,6 +68,8 @@ internal sealed class HolderProof(TimeSpan trialTime)
     /// <param name="production">A client that tells none, or no new leader slots, proves itself by outliving those slots.</param>
     public void NoteCount(BlockProduction? production, long? nextLeaderSlot)
     {
+        // The client's counts begin anew with each epoch.
+        _production = production?.LeaderSlots < _production?.LeaderSlots ? new(0, 0) : _production;
         if (_production is { } before && production?.LeaderSlots > before.LeaderSlots)
         {
             _hasBlock = production.LeaderSlots - production.Skipped > before.LeaderSlots - before.Skipped;
@@ -76,6 +80,13 @@ internal sealed class HolderProof(TimeSpan trialTime)
         _counts++;
     }
 
-    /// <summary>Begins again for a client that may have crashed.</summary>
-    public void Restart() => (_worked, _firstSlot, _production, _leaderSlot, _counts) = (TimeSpan.Zero, null, null, null, 0);
+    /// <summary>Takes back the last part of the proof, because the client may have crashed.</summary>
+    public void Restart() =>
+        (_worked, _firstSlot, _production, _leaderSlot, _counts) = (
+            _worked > s_doubted ? _worked - s_doubted : TimeSpan.Zero,
+            null,
+            null,
+            null,
+            0
+        );
 }

@@ -146,6 +146,7 @@ internal static class ValidatorPlanner
 
         var summary = (RecordFault.Find(pair), pair.Voter ?? pair.Recorded) switch
         {
+            ({ NeedsPerson: true }, _) => null,
             ({ Kind: RecordFaultKind.TwoHolders } fault, _) => $"restart {pair.Rival!.Node} as a spare: {fault.Found}",
             ({ Kind: RecordFaultKind.LostTerm } fault, _) => $"put the term back: {fault.Found}",
             (_, { } holder) when holder != pair.Recorded => $"record {holder.Node} as the holder of the staked identity",

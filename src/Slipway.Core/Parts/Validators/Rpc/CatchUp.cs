@@ -10,6 +10,9 @@ internal static class CatchUp
 {
     public const int MostSlotsBehind = ValidatorScripts.MostSlotsBehind;
 
+    /// <summary>A holder has failed after this many slots without work. The last vote of a healthy one is up to 8 slots old.</summary>
+    public const int MostSlotsMissed = 32;
+
     /// <summary>getHealth says "ok" from here on.</summary>
     public const int HealthyBehind = 128;
 

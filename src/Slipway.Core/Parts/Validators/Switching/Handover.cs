@@ -64,10 +64,12 @@ internal enum SwitchMove
 }
 
 /// <summary>The result of one move of a switch.</summary>
-internal record MoveResult
+internal abstract record MoveResult
 {
     /// <summary>The pair has changed, or may have, so the next look follows at once.</summary>
-    public static MoveResult LookAgain { get; } = new();
+    public static MoveResult LookAgain { get; } = new Moved();
+
+    public sealed record Moved : MoveResult;
 
     public sealed record Waiting(string Reason) : MoveResult;
 

@@ -14,16 +14,23 @@ internal enum RecordFaultKind
 
     /// <summary>The voter would start again as a spare.</summary>
     RevokedVoter,
+
+    /// <summary>The voter is revoked, and a member whose disk cannot be read may be the holder of the newer term.</summary>
+    DoubtfulVoter,
 }
 
 /// <summary>A disagreement between a pair's records and its ConfigMap. Plans, the status and the daemon all take it from here.</summary>
 internal sealed record RecordFault(RecordFaultKind Kind, string Found, SwitchHint Fix)
 {
+    /// <summary>Only somebody who can switch the other machine off can mend it.</summary>
+    public bool NeedsPerson => Kind is RecordFaultKind.UnknownTerm or RecordFaultKind.DoubtfulVoter;
+
     /// <returns>Null when they agree.</returns>
     public static RecordFault? Find(PairObservation pair)
     {
         var map = $"the ConfigMap {ValidatorObjects.Term(pair.Name, pair.Namespace, 0).Id.Name}";
         var up = new SwitchHint("to put that right, run", "slipway up");
+        var unread = pair.Members.FirstOrDefault(member => member.IsUnread);
         return pair switch
         {
             { Claimants: [var newest, ..], Rival: { } rival } => new(
@@ -38,6 +45,11 @@ internal sealed record RecordFault(RecordFaultKind Kind, string Found, SwitchHin
                 RecordFaultKind.UnknownTerm,
                 $"{map} is missing and the other disk cannot be read, so {only.Node} does not start",
                 SwitchHint.Create(pair.Name, only.Node, pair.Members.FirstOrDefault(member => member.IsOutOfReach)?.Node)
+            ),
+            { Claimants: [var only] } when only == pair.Voter && only != pair.Recorded && unread is not null => new(
+                RecordFaultKind.DoubtfulVoter,
+                $"{only.Node} votes with a revoked record, and {unread.Node} cannot be asked and may be a second holder",
+                SwitchHint.Create(pair.Name, only.Node, unread.Node)
             ),
             { Claimants: [var only] } when only == pair.Voter && only != pair.Recorded => new(
                 RecordFaultKind.RevokedVoter,

@@ -86,13 +86,13 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
     }
 }
 
-/// <summary>How a member was ended. After each of these it neither runs with the identity nor starts with it.</summary>
+/// <summary>How a member was ended. After each of these the client that may have had the identity is gone.</summary>
 internal enum HolderEnd
 {
     /// <summary>Its client was killed, and its own disk says that it is a spare.</summary>
     Killed,
 
-    /// <summary>Its kubelet has ended the pod, and the next one reads a newer term.</summary>
+    /// <summary>Its kubelet has ended the pod, and the next one reads a newer term unless the kubelet's own copy lags.</summary>
     PodEnded,
 
     SwitchedOff,

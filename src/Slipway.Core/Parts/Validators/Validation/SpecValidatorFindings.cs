@@ -129,9 +129,7 @@ internal static class SpecValidatorFindings
             options.Key,
             $"Slipway sets keys, paths and ports from the spec, and leaves out the script's {string.Join(", ", options)}",
             null,
-            options.Contains("--authorized-voter")
-                ? $"if the authorized voter is not the identity, add its key to the Secret and name it as {AgaveArguments.KeysFolder}/NAME"
-                : "remove these options to end this warning"
+            "remove these options to end this warning"
         );
 
     private static IEnumerable<PodFinding> CheckVariables(FinalPod pod)
@@ -177,11 +175,7 @@ internal static class SpecValidatorFindings
         foreach (var name in own.Locals.Where(name => shared.Used.Contains(name) || !own.Used.Contains(name)))
         {
             var message = $"{name} is not exported, so it reaches neither the shared arguments nor the client";
-            var isLost = shared.Used.Contains(name) && !own.Used.Contains(name);
-            yield return Warning($"nodeArguments.{node}", message, $"export {name}=VALUE") with
-            {
-                Severity = isLost ? Severity.Error : Severity.Warning,
-            };
+            yield return Warning($"nodeArguments.{node}", message, $"export {name}=VALUE");
         }
     }
 
@@ -243,6 +237,10 @@ internal static class SpecValidatorFindings
             ("--no-voting", not null) => "either voteAccount or this option",
             _ => null,
         };
-        return instead is null ? null : Error(option, "cannot be given here", instead, "leave the option out");
+        var hint =
+            option.Name == "--vote-account"
+                ? "write the right address under voteAccount, and leave the option out"
+                : "leave the option out";
+        return instead is null ? null : Error(option, "cannot be given here", instead, hint);
     }
 }

@@ -20,15 +20,20 @@ internal sealed class PastedLeftovers(ClusterSpec spec, ValidatorSpec validator,
         {
             "--identity" => IsOutsidePod(option.Value) || (votes && option.Value == HolderScripts.StakedKey),
             "--vote-account" => votes && option.NamesFile && IsOutsidePod(option.Value),
-            // Slipway gives only the identity as a voter, so a second key would be lost.
-            "--authorized-voter" => votes && IsOutsidePod(option.Value) && all.Count(other => other.Name == option.Name) == 1,
+            // Slipway gives only the identity as a voter, so any other key would be lost.
+            "--authorized-voter" => votes
+                && IsOutsidePod(option.Value)
+                && all.Count(other => other.Name == option.Name) == 1
+                && all.Any(other => other.Name == "--identity" && other.Value == option.Value),
             "--dynamic-port-range" => IsTooSmallPartOfGossip(option.Value),
             _ => option.NamesDataPath && option.Value.Split(',').All(IsOutsidePod),
         };
     }
 
+    /// <summary>A path that begins with a variable of a Secret is known only to kubelet.</summary>
     private bool IsOutsidePod(string path) =>
-        !patchedMounts.Concat(ValidatorVolumes.Folders).Append(AgaveArguments.KeysFolder).Any(folder => PodJson.IsBelow(path, folder));
+        !path.StartsWith("$(", StringComparison.Ordinal)
+        && !patchedMounts.Concat(ValidatorVolumes.Folders).Append(AgaveArguments.KeysFolder).Any(folder => PodJson.IsBelow(path, folder));
 
     /// <summary>Tells a range such as the usual 8000-8020, which was enough for older releases.</summary>
     private bool IsTooSmallPartOfGossip(string range) =>

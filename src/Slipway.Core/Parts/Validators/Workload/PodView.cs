@@ -39,9 +39,9 @@ internal sealed class PodView(JsonNode json)
     /// <inheritdoc cref="PodJson.ObeysRecord"/>
     public bool ObeysRecord => PodJson.ObeysRecord(Spec);
 
-    public string? Checksum => ValidatorObjects.FindAnnotation(json, ValidatorObjects.Checksum);
+    public string? Checksum => FindAnnotation(ValidatorObjects.Checksum);
 
-    public bool IsFromManifest => ValidatorObjects.FindAnnotation(json, ValidatorObjects.RestChecksum) is null;
+    public bool IsFromManifest => FindAnnotation(ValidatorObjects.RestChecksum) is null;
 
     public TimeSpan GracePeriod => TimeSpan.FromSeconds(ReadNumber(Spec, "terminationGracePeriodSeconds") ?? 0);
 
@@ -76,6 +76,8 @@ internal sealed class PodView(JsonNode json)
         json.FieldItems("status", "conditions").FirstOrDefault(one => one.FieldText("reason") == "Unschedulable")?.FieldText("message");
 
     public static PodView? From(JsonNode? json) => json is null ? null : new(json);
+
+    public string? FindAnnotation(string key) => json.Field("metadata", "annotations", key)?.ToString();
 
     /// <returns>Null without the option.</returns>
     public string? FindOption(string name) => Options.FirstOrDefault(option => option.Name == name)?.Value;

@@ -20,6 +20,8 @@ internal sealed class SetView(Manifest manifest)
     /// <summary>The pod that it would make now.</summary>
     public PodView Template => field ??= new(manifest.Content.Field("spec", "template") ?? new JsonObject());
 
+    public JsonObject? Selector => manifest.Content.Field("spec", "selector", "matchLabels") as JsonObject;
+
     public string Node => Template.Spec.FieldText("nodeSelector", "kubernetes.io/hostname");
 
     /// <summary>The name of the spec's validator that it belongs to; null for one of 'validator manifest'.</summary>

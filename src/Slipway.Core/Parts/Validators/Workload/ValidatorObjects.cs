@@ -50,16 +50,15 @@ internal static class ValidatorObjects
     /// <param name="live">What is there, or null. Its selector cannot change, and its checksum stays while the settings do.</param>
     public static Manifest StatefulSet(ClusterSpec spec, ValidatorSpec validator, NodeSpec node, string memory, PairMember? live = null)
     {
-        var selector = live?.SetObject.Content["spec"]?["selector"]?["matchLabels"] as JsonObject;
-        var set = Create(spec, validator, node, memory, selector);
+        var set = Create(spec, validator, node, memory, live?.Set.Selector);
         var template = set.Content["spec"]!["template"]!.AsObject();
         var settings = HashWithScriptsOf(null);
-        var same = Array.Find([live?.PodObject, live?.Set.Template.Json], HasSameSettings);
+        var same = Array.Find([live?.Pod, live?.Set.Template], HasSameSettings);
 
         Patch(template);
         var checksums = new JsonObject
         {
-            [Checksum] = FindAnnotation(same, Checksum) ?? settings,
+            [Checksum] = same?.Checksum ?? settings,
             [SettingsChecksum] = settings,
             [RestChecksum] = Hash(ValidatorSettings.Rest(template)),
         };
@@ -67,15 +66,14 @@ internal static class ValidatorObjects
         return set;
 
         // The checksum of format 4 is the hash of the whole template, with the scripts of that release.
-        bool HasSameSettings(JsonNode? other) =>
-            other is not null
-            && (FindAnnotation(other, SettingsChecksum) == settings || FindAnnotation(other, Checksum) == HashWithScriptsOf(other));
+        bool HasSameSettings(PodView? other) =>
+            other is not null && (other.FindAnnotation(SettingsChecksum) == settings || other.Checksum == HashWithScriptsOf(other));
 
         // The user's patch comes last, so a probe of their own counts as a setting.
-        string HashWithScriptsOf(JsonNode? other)
+        string HashWithScriptsOf(PodView? other)
         {
             var copy = template.DeepClone().AsObject();
-            CopyScripts(other?["spec"], copy["spec"]!);
+            CopyScripts(other?.Spec, copy["spec"]!);
             Patch(copy);
             return Hash(copy);
         }
@@ -95,9 +93,6 @@ internal static class ValidatorObjects
 
     public static JsonObject ReadPatch(ValidatorSpec validator) =>
         validator.Patch?.Inline is { } text && YamlValues.ReadAll("patch", text, []) is [var patch] ? patch : [];
-
-    /// <param name="pod">A whole pod, or a template.</param>
-    public static string? FindAnnotation(JsonNode? pod, string key) => (string?)pod?["metadata"]?["annotations"]?[key];
 
     private static Manifest Create(ClusterSpec spec, ValidatorSpec validator, NodeSpec node, string memory, JsonObject? selector)
     {

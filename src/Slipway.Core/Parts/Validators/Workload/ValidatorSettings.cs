@@ -21,7 +21,7 @@ internal static class ValidatorSettings
             .. HashOfRest(live) == HashOfRest(wanted) ? [] : PodDifferences.Find(live, wanted),
         ];
 
-        static string? HashOfRest(JsonNode? template) => ValidatorObjects.FindAnnotation(template, ValidatorObjects.RestChecksum);
+        static string? HashOfRest(JsonNode? template) => PodView.From(template)?.FindAnnotation(ValidatorObjects.RestChecksum);
     }
 
     public static ConfigChange Change(string path, string? before, string? after) =>

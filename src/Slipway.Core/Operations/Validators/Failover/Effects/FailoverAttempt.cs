@@ -101,19 +101,17 @@ internal sealed class FailoverAttempt(
         }
 
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
-        if (pair.IsSeenVacant)
+
+        // A holder that stands still votes too.
+        var voter = pair.Voter is { Node: var node } && tally.Replays(node) ? node : null;
+        if (pair.IsSeenVacant || voter is not null)
         {
             await runner.RunUnattendedAsync(CloseAsync, cancellationToken);
         }
 
-        // A holder that stands still votes too.
-        if (pair.Voter is { } voter && tally.Replays(voter.Node))
+        if (voter is not null && last is { IsFailover: true, Result: SwitchResult.Unfinished })
         {
-            await runner.RunUnattendedAsync(CloseAsync, cancellationToken);
-            if (last is { IsFailover: true, Result: SwitchResult.Unfinished })
-            {
-                tell(new(NewsKind.ResumedVoting, Name, $"{Name} votes on {voter.Node}, after a failover that was interrupted."));
-            }
+            tell(new(NewsKind.ResumedVoting, Name, $"{Name} votes on {voter}, after a failover that was interrupted."));
         }
 
         return false;

@@ -18,7 +18,7 @@ internal sealed class RecordWatch(Action<ValidatorNews> tell, TimeProvider time)
     /// <summary>Each switch writes the new holder's record a moment before the term.</summary>
     private readonly Streak _lasting = new(TimeSpan.FromSeconds(3));
 
-    private (Moment At, long Term, List<string> Holders)? _lastGoodLook;
+    private (Moment At, long Term, List<string> Holders)? _lastLook;
     private (Moment At, RecordFault Fault)? _told;
 
     public async Task StepAsync(ValidatorSpec validator, OperationRunner runner, VoteTally tally, CancellationToken cancellationToken)
@@ -26,7 +26,7 @@ internal sealed class RecordWatch(Action<ValidatorNews> tell, TimeProvider time)
         var look = runner.ReadOnlyContext();
         var (term, _) = await look.Kubernetes.ReadTermAsync(validator, cancellationToken);
         List<string> holders = [.. tally.Pulses.Keys.Where(node => tally.Pulses[node].IsHolder)];
-        if (_lastGoodLook is { } last && last.At.IsWithin(s_interval) && last.Term == term && holders.TrueForAll(last.Holders.Contains))
+        if (_lastLook is { } last && last.At.IsWithin(s_interval) && last.Term == term && holders.TrueForAll(last.Holders.Contains))
         {
             return;
         }
@@ -35,10 +35,10 @@ internal sealed class RecordWatch(Action<ValidatorNews> tell, TimeProvider time)
             PairAccess.For(look).ObserveAsync(validator, new() { Suspects = validator.Nodes }, cancellationToken)
         );
         var fault = RecordFault.Find(pair);
-        var hasLasted = _lasting.HasHeld(asked, fault is not null);
-        _lastGoodLook = fault is null ? (new Moment(time), term, holders) : null;
+        var isDoubted = !_lasting.HasHeld(asked, fault is not null) && fault is { Kind: not RecordFaultKind.TwoHolders };
+        _lastLook = isDoubted ? null : (new Moment(time), term, holders);
         _told = fault is null ? null : _told;
-        if (fault is null || (!hasLasted && fault.Kind != RecordFaultKind.TwoHolders))
+        if (fault is null || isDoubted)
         {
             return;
         }
@@ -67,10 +67,7 @@ internal sealed class RecordWatch(Action<ValidatorNews> tell, TimeProvider time)
         && fault.Kind switch
         {
             RecordFaultKind.LostTerm => validator.Failover == FailoverMode.On || spec.Daemon.Policy != DaemonPolicy.Observe,
-            RecordFaultKind.TwoHolders => validator.Failover == FailoverMode.On,
-
-            // A member that cannot be asked may be the holder of the newer term.
-            RecordFaultKind.RevokedVoter => validator.Failover == FailoverMode.On && pair.Members.All(member => member.Problem is null),
+            RecordFaultKind.TwoHolders or RecordFaultKind.RevokedVoter => validator.Failover == FailoverMode.On,
             _ => false,
         };
 

@@ -14,13 +14,10 @@ namespace Slipway.Core.Validators.Effects;
 /// </summary>
 internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, RunLog log, RunClock clock)
 {
-    /// <summary>A holder has failed when the spare is this many slots past its work. The failover has the same limit.</summary>
-    private const int MostSlotsMissed = 32;
+    /// <summary>A lost answer is forgiven. A second one within this time is a client that keeps crashing.</summary>
+    private static readonly TimeSpan s_crashLoop = TimeSpan.FromMinutes(2);
 
-    /// <summary>One lost answer is forgiven. A second lapse is a client that keeps crashing.</summary>
-    private const int MostLapses = 1;
-
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
     /// <summary>A chain that has stood goes on with a much later slot, and the holder's vote needs this long to follow.</summary>
     private static readonly TimeSpan s_voteDelay = TimeSpan.FromSeconds(4);
@@ -91,7 +88,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, R
     )
     {
         var (rpc, witness) = (pairs.FindRpc(pair, holder), pairs.FindRpc(pair, spare.Name));
-        var (missed, worked, lapses, hadAnswered) = (new Streak(s_voteDelay), clock.Now, 0, true);
+        var (missed, worked, lapse, hadAnswered) = (new Streak(s_voteDelay), clock.Now, (Moment?)null, true);
         await foreach (var _ in clock.Time.AttemptsAsync(Options.TrialTime + Options.Timeout, s_pause, cancellationToken))
         {
             var (own, asked) = await clock.AskAsync(() => rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken));
@@ -111,18 +108,20 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, R
 
             // Only the spare can tell a holder that fails from a chain that stands, or from a Kubernetes API that is away.
             var seen = await witness.FindVotesAsync(pair.VoteAccount!, cancellationToken);
-            if (missed.HasHeld(asked, seen is not null && seen.Slot - HolderProof.FindWorkedSlot(own ?? seen) > MostSlotsMissed))
+            if (missed.HasHeld(asked, seen is not null && seen.Slot - HolderProof.FindWorkedSlot(own ?? seen) > CatchUp.MostSlotsMissed))
             {
-                return $"it has not voted or replayed for more than {MostSlotsMissed} slots";
+                return $"it has not voted or replayed for more than {CatchUp.MostSlotsMissed} slots";
             }
 
             if (own is null && seen is not null && hadAnswered)
             {
                 proof.Restart();
-                if (++lapses > MostLapses)
+                if (lapse?.IsWithin(s_crashLoop) == true)
                 {
-                    return $"its client has stopped answering {lapses} times";
+                    return "its client has stopped answering twice";
                 }
+
+                lapse = clock.Now;
             }
 
             if (asked.IsAfter(worked, s_unseenTimeout) && !missed.HasBegun)

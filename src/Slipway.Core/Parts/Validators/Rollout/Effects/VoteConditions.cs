@@ -73,7 +73,7 @@ internal sealed class VoteConditions(
         {
             return pair switch
             {
-                { Recorded: null } when pair.Members.Any(member => member.IsStopped) => Excuse(pair, "it was stopped on purpose"),
+                { IsStoppedOnPurpose: true } => Excuse(pair, "it was stopped on purpose"),
                 { HasSecret: false, HasHadHolder: false } => Verdict.Skipped("it has no Secret yet"),
                 _ => null,
             };

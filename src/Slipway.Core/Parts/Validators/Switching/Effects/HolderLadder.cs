@@ -13,7 +13,12 @@ namespace Slipway.Core.Validators.Effects;
 /// </summary>
 internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
-    /// <summary>A kubelet that works ends a pod in 2 to 4 seconds.</summary>
+    /// <summary>This leaves time for the lock of the ledger's folder, and for a busy disk.</summary>
+    private static readonly TimeSpan s_killDeadline = TimeSpan.FromSeconds(8);
+
+    /// <summary>
+    /// A kubelet that works ends a small pod in 2 to 4 seconds. A client that has crashed may need longer to free its memory.
+    /// </summary>
     private static readonly TimeSpan s_endBeforePowerCut = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan s_endBeforeGivingUp = TimeSpan.FromSeconds(30);
@@ -25,7 +30,12 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     private enum KillResult
     {
         Revoked,
+
+        /// <summary>Its kubelet has answered, and the client may run on or start again.</summary>
         Unproven,
+
+        /// <summary>The call has failed, perhaps before it left the API server.</summary>
+        Lost,
         Unreachable,
     }
 
@@ -83,7 +93,7 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     private async Task<KillResult> KillAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
     {
         var result = KillResult.Unproven;
-        if (member.Pod is not null)
+        if (member.Pod is { ClientRuns: true } or { Phase: PodPhase.Running })
         {
             await effects.StepAsync(member.Node, "kill its client, if one runs", TryAsync);
         }
@@ -99,20 +109,31 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
                 pair.VoteAccount!,
                 [SwitchSteps.NewRecord(HolderRecord.Spare, 0).Text]
             );
+            var isAccepted = false;
             try
             {
+                using var kill = await kubernetes.StartInClientAsync(member.Set, command, s_killDeadline, cancellationToken);
+                isAccepted = true;
+
                 // The exit code tells nothing, because the command may end with its container.
-                var answer = await kubernetes.ExecInClientAsync(member.Set, command, PairAccess.ShortLook, cancellationToken);
+                var answer = await kill.FinishAsync("\n"u8.ToArray(), cancellationToken);
                 result = answer.Output == HolderScripts.Revoked && Handover.ObeysRecord(member) ? KillResult.Revoked : KillResult.Unproven;
             }
             catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
             {
-                result = PodSteps.MissedKubelet(error) ? KillResult.Unreachable : KillResult.Unproven;
+                result = error switch
+                {
+                    _ when isAccepted || PodSteps.FoundNoContainer(error) => KillResult.Unproven,
+                    _ when PodSteps.MissedKubelet(error) => KillResult.Unreachable,
+                    _ => KillResult.Lost,
+                };
             }
         }
     }
 
-    /// <summary>A kubelet that runs no command may still hear Kubernetes. That is worth a wait where no power can be cut.</summary>
+    /// <summary>
+    /// A kubelet that runs no command may still hear Kubernetes. That is waited for, unless it was unreachable and the power can be cut.
+    /// </summary>
     private async Task<bool> IsKubeletAliveAsync(
         PairMember member,
         KillResult kill,
@@ -125,9 +146,9 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
             return false;
         }
 
-        if (kill != KillResult.Unreachable || rights.CutPowerAsync is not null)
+        if (kill == KillResult.Unproven || (kill == KillResult.Unreachable && rights.CutPowerAsync is not null))
         {
-            return kill != KillResult.Unreachable;
+            return kill == KillResult.Unproven;
         }
 
         Report(member, "waiting for a sign of its kubelet", s_nextHeartbeat);

@@ -95,11 +95,17 @@ internal sealed class IdentitySwitch(
         (await pairs.ObserveAsync(validator, cancellationToken)).Voter?.Node == node;
 
     /// <summary>Mends a <see cref="RecordFault"/>, and gives a record to a holder that 'validator manifest' has made.</summary>
-    /// <returns>The fault that was still there under the lock; null without one.</returns>
+    /// <returns>The fault that it has mended; null for none.</returns>
     public async Task<RecordFault?> SettleAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
+        var fault = RecordFault.Find(pair);
+        if (fault is { NeedsPerson: true })
+        {
+            return null;
+        }
+
         if (pair is not { Rival: { } rival, Claimants: [var holder, ..] })
         {
             await steps.RecordAsync(pair, cancellationToken);
@@ -108,7 +114,7 @@ internal sealed class IdentitySwitch(
                 await steps.RefreshMountsAsync(waiting, cancellationToken);
             }
 
-            return RecordFault.Find(pair);
+            return fault;
         }
 
         await ladder.EndAsync(pair, rival, pair.NewestTerm, new(), cancellationToken);
@@ -118,7 +124,7 @@ internal sealed class IdentitySwitch(
             await ladder.DeletePodAsync(holder, cancellationToken);
         }
 
-        return RecordFault.Find(pair);
+        return fault;
     }
 
     /// <summary>
@@ -138,7 +144,10 @@ internal sealed class IdentitySwitch(
         {
             await history.UpdateAsync(validator, last with { Result = SwitchResult.VotedElsewhere }, cancellationToken);
         }
-        else if (pair.Voter?.Node is { } holder)
+        else if (
+            pair.Voter?.Node is { } holder
+            && RecordFault.Find(pair) is null or { Kind: RecordFaultKind.LostTerm or RecordFaultKind.RevokedVoter }
+        )
         {
             await steps.RecordAsync(pair, cancellationToken);
 

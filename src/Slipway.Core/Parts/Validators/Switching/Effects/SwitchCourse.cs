@@ -9,7 +9,7 @@ namespace Slipway.Core.Validators.Effects;
 internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
 {
     /// <summary>Each of two nodes gets two attempts.</summary>
-    public const int MostAttempts = 4;
+    private const int MostAttempts = 4;
 
     private int _failures;
 

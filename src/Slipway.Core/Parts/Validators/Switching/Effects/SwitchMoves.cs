@@ -19,6 +19,9 @@ internal sealed class SwitchMoves(
     RunClock clock
 )
 {
+    /// <summary>Each of two nodes may be ended twice.</summary>
+    private const int MostFences = 4;
+
     /// <summary>Nobody starts the identity elsewhere this soon after its holder was seen to have it.</summary>
     private static readonly TimeSpan s_shortGap = TimeSpan.FromSeconds(30);
 
@@ -159,7 +162,7 @@ internal sealed class SwitchMoves(
 
     private async Task<MoveResult> FenceAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
     {
-        if (course.Memory.Fences == SwitchCourse.MostAttempts)
+        if (course.Memory.Fences == MostFences)
         {
             throw SwitchFailures.KeepsFailing(pair.Name, member.Node);
         }

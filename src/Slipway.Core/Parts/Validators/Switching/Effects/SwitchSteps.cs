@@ -104,7 +104,7 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
             await RecordInTermAsync(pair, voter, term, cancellationToken);
             await RaiseTermAsync(pair, term, cancellationToken);
         }
-        else if (pair.Voter is not null || !pair.IsTermUnknown)
+        else
         {
             await RaiseTermAsync(pair, pair.NewestTerm, cancellationToken);
         }
