@@ -80,7 +80,6 @@ public sealed partial class PairTests
         );
         await AwaitStatusAsync("two holders");
 
-        // This also gives the StatefulSet today's scripts back.
         await cluster.UpAsync();
 
         await TestCluster.UntilAsync($"{holder} votes", () => Task.FromResult(Voter == holder));

@@ -17,7 +17,7 @@ internal sealed partial class PairGame
         ("two holders, and the daemon", game => game.DoubleAsync(null)),
         ("two holders, and up", game => game.DoubleAsync(["up"])),
         ("two holders, and a switch", game => game.DoubleAsync(["validator", "switch"])),
-        ("a frozen holder beside a dead spare", game => game.RescueWithoutSpareAsync()),
+        ("a frozen holder beside a spare that cannot vote", game => game.RescueWithoutSpareAsync()),
         ("an emptied holder that starts slowly", game => game.StartEmptiedAsync()),
     ];
 
@@ -107,9 +107,10 @@ internal sealed partial class PairGame
     {
         Daemons.KillAll();
         Daemons.News.Clear();
-        LosePower(Spare);
+        _random.Pick<Action<Machine>>([LosePower, Stall, FillDisk, StartSlowly])(Spare);
         Freeze(Holder);
-        await NeedWayOutAsync("a switch beside a dead spare", [.. s_switch, "--switched-off"]);
+        await PassAsync(10);
+        await NeedWayOutAsync("a switch beside a spare that cannot vote", Off is null ? s_switch : [.. s_switch, "--switched-off"]);
     }
 
     private async Task StartEmptiedAsync()

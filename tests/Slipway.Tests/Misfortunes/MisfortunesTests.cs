@@ -15,7 +15,32 @@ public sealed class MisfortunesTests
 
     [Fact]
     public Task The_seeds_of_a_pair_that_have_failed_before_pass() =>
-        PlayAsync("--pairs", "--only", "48", "76", "154", "168", "177", "178", "219", "237", "474", "507");
+        PlayAsync(
+            "--pairs",
+            "--only",
+            "48",
+            "76",
+            "154",
+            "168",
+            "177",
+            "178",
+            "184",
+            "194",
+            "204",
+            "214",
+            "219",
+            "224",
+            "237",
+            "274",
+            "282",
+            "284",
+            "304",
+            "314",
+            "324",
+            "344",
+            "474",
+            "507"
+        );
 
     [Fact]
     public Task Each_condition_of_a_node_is_named_holds_up_no_other_work_and_is_mended_by_the_printed_commands() =>

@@ -38,7 +38,7 @@ internal sealed class RecordWatch(Action<ValidatorNews> tell, TimeProvider time)
         var isDoubted = !_lasting.HasHeld(asked, fault is not null) && fault is { Kind: not RecordFaultKind.TwoHolders };
         _lastLook = isDoubted ? null : (new Moment(time), term, holders);
         _told = fault is null ? null : _told;
-        if (fault is null || isDoubted)
+        if (fault is null || isDoubted || await IsLeftByFailoverAsync())
         {
             return;
         }
@@ -60,6 +60,13 @@ internal sealed class RecordWatch(Action<ValidatorNews> tell, TimeProvider time)
             var deed = mended.Kind == RecordFaultKind.TwoHolders ? "ended the older holder" : "put back the term";
             tell(new(NewsKind.WellAgain, validator.Name, $"The daemon has {deed} of {validator.Name}. It found that {mended.Found}."));
         }
+
+        // Such a failover is closed when its holder votes, or else by a person.
+        async Task<bool> IsLeftByFailoverAsync() =>
+            fault.Kind == RecordFaultKind.LostTerm
+            && term > 0
+            && (await new SwitchHistory(look.Kubernetes).FindLastAsync(validator, cancellationToken))?.IsOpenFailoverTo(pair.Voter?.Node)
+                == true;
     }
 
     private static bool MayMend(RecordFault fault, PairObservation pair, ValidatorSpec validator, ClusterSpec spec) =>

@@ -282,14 +282,18 @@ internal static class IdentityOperations
             return usual;
         }
 
+        if (unfinished is null)
+        {
+            return await FindHungHolderAsync(PairAccess.For(run), pair, usual, cancellationToken) ?? usual;
+        }
+
         if (
-            unfinished is null
-            || pair.Voter?.Node != unfinished
+            pair.Voter?.Node != unfinished
             || await new SwitchHistory(run.Kubernetes).FindLastAsync(validator, cancellationToken) is not { } last
             || !last.IsOpenFailoverTo(unfinished)
         )
         {
-            return unfinished ?? usual;
+            return unfinished;
         }
 
         try
@@ -302,6 +306,25 @@ internal static class IdentityOperations
         {
             return usual;
         }
+    }
+
+    /// <summary>Beside a spare that is not ready, a holder that hangs is restarted. Whichever catches up first then votes.</summary>
+    private static async Task<string?> FindHungHolderAsync(
+        PairAccess pairs,
+        PairObservation pair,
+        string spare,
+        CancellationToken cancellationToken
+    )
+    {
+        if (pair is not { Voter: null, Recorded: { Identity: null, Problem: null, Node: var holder } } || holder == spare)
+        {
+            return null;
+        }
+
+        var isSpareReady =
+            pair.On(spare) is { Identity: not null } member
+            && (member.IsLevel || !(await pairs.FindRpc(pair, spare).AskStatusAsync(cancellationToken)).IsDown);
+        return !isSpareReady && await pairs.FindRpc(pair, holder).IdentifyAsync(cancellationToken) is { Hangs: true } ? holder : null;
     }
 
     /// <summary>A switch that was killed after its last step must not be taken for one that moves the identity back.</summary>

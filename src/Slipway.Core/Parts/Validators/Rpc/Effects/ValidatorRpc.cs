@@ -39,7 +39,7 @@ internal sealed class ValidatorRpc(
         // This is the exit code of 'timeout'.
         if (identity.Problem?.StartsWith("exit code 124:", StringComparison.Ordinal) == true)
         {
-            return ValidatorStatus.NoAnswer($"it hangs, and left a question open for {shell.Seconds} s");
+            return ValidatorStatus.NoAnswer($"it hangs, and left a question open for {shell.Seconds} s") with { Hangs = true };
         }
 
         // A validator that starts has its sockets, and no RPC. Where nobody can tell, one may run.

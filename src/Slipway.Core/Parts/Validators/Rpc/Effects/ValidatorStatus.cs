@@ -44,6 +44,9 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
 
     public bool IsStarting { get; init; }
 
+    /// <summary>Its RPC takes a question, and does not answer it.</summary>
+    public bool Hangs { get; init; }
+
     /// <summary>This is a stage of <see cref="StartProgress"/>; null when the client does not tell.</summary>
     public string? StartStage { get; init; }
 

@@ -106,22 +106,20 @@ internal sealed class IdentitySwitch(
             return null;
         }
 
-        if (pair is not { Rival: { } rival, Claimants: [var holder, ..] })
-        {
-            await steps.RecordAsync(pair, cancellationToken);
-            if (pair is { Term: 0, Claimants: [{ Identity: null, Pod: not null } waiting] })
-            {
-                await steps.RefreshMountsAsync(waiting, cancellationToken);
-            }
-
-            return fault;
-        }
-
-        await ladder.EndAsync(pair, rival, pair.NewestTerm, new(), cancellationToken);
-        if (holder.Pod is { Phase: PodPhase.Running, ClientRuns: false })
+        await (
+            pair.Rival is { } rival
+                ? ladder.EndAsync(pair, rival, pair.NewestTerm, new(), cancellationToken)
+                : steps.RecordAsync(pair, cancellationToken)
+        );
+        switch (pair.Claimants)
         {
             // The rival has ended it, and kubelet's backoff may last for minutes.
-            await ladder.DeletePodAsync(holder, cancellationToken);
+            case [{ Pod: { Phase: PodPhase.Running, ClientRuns: false } } crashed, _]:
+                await ladder.DeletePodAsync(crashed, cancellationToken);
+                break;
+            case [{ Pod: not null } holder, ..] when pair.Term == 0:
+                await steps.RefreshMountsAsync(holder, cancellationToken);
+                break;
         }
 
         return fault;
