@@ -38,6 +38,8 @@ public sealed class MisfortunesTests
             "314",
             "324",
             "344",
+            "404",
+            "434",
             "474",
             "507"
         );

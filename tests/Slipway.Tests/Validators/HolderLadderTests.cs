@@ -1,17 +1,13 @@
 using System.Text.Json.Nodes;
-using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
-using Slipway.Core.Observing.Effects;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.Core.Validators.Effects;
 using Slipway.Rehearsal;
 using Slipway.Tests.Running;
-using Slipway.Tests.Spec;
 
 namespace Slipway.Tests.Validators;
 

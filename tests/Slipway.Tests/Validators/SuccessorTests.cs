@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;

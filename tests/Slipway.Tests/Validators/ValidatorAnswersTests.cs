@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text;
 using Slipway.Core.Validators;
-using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Tests.Validators;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;

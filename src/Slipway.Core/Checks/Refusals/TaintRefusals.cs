@@ -1,6 +1,5 @@
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.Core.Registration;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;

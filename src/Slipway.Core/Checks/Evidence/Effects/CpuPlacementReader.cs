@@ -1,7 +1,5 @@
-using System.Text.Json.Nodes;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Failures;
-using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Failures;
@@ -6,7 +5,6 @@ using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
-using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 using Slipway.MachineConfig.Versions;
 

@@ -1,6 +1,3 @@
-using System.Text.Json.Nodes;
-using Slipway.Core.Policies;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>These rules say when a validator that is down keeps another one from stopping. Each is given by its StatefulSet.</summary>

@@ -1,5 +1,4 @@
 using Slipway.Core.Observing;
-using Slipway.Core.Policies;
 
 namespace Slipway.Core.Validators;
 

@@ -1,5 +1,3 @@
-using Slipway.Core.Policies;
-
 namespace Slipway.Core.Validators;
 
 /// <summary>These are the folders that 'validator empty' empties, as the arguments in a StatefulSet name them.</summary>

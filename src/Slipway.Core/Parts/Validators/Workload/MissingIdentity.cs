@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Observing;
-using Slipway.Core.Policies;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Validators;

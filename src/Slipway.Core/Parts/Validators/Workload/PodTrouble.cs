@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
 using Slipway.Core.Observing;
-using Slipway.Core.Policies;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Validators;

@@ -1,9 +1,7 @@
 using Slipway.Core.Daemon;
 using Slipway.Core.Failures;
-using Slipway.Core.Journal;
 using Slipway.Core.Observing;
 using Slipway.Core.Operating;
-using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;

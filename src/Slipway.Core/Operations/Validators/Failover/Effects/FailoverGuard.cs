@@ -2,7 +2,6 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
-using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 

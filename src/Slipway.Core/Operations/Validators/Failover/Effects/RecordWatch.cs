@@ -1,7 +1,6 @@
 using Slipway.Core.Daemon;
 using Slipway.Core.Observing;
 using Slipway.Core.Operating;
-using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 using Slipway.Core.Validators;

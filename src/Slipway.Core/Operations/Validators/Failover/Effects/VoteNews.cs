@@ -1,4 +1,3 @@
-using Slipway.Core.Policies;
 using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 

@@ -1,6 +1,5 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Operating;
-using Slipway.Core.Policies;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Core.Timing;

@@ -1,6 +1,5 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;

@@ -1,9 +1,7 @@
-using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;

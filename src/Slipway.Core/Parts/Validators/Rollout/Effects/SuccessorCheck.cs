@@ -1,8 +1,6 @@
-using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
-using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;

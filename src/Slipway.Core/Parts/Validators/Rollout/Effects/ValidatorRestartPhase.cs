@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;

@@ -4,7 +4,6 @@ using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
 using Slipway.Core.Observing.Effects;
-using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;

@@ -1,9 +1,6 @@
-using System.Globalization;
-using System.Text.Json.Nodes;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
-using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 
 namespace Slipway.Core.Validators.Effects;

@@ -1,8 +1,6 @@
-using System.Text.Json.Nodes;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
-using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
-using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
 

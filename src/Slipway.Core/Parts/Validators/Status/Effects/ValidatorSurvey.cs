@@ -2,7 +2,6 @@ using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
-using Slipway.Core.Policies;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 

@@ -1,8 +1,3 @@
-using Slipway.Core.Doctor;
-using Slipway.Core.Failures;
-using Slipway.Core.Observing;
-using Slipway.Core.Policies;
-using Slipway.Core.Ports;
 using Slipway.Core.Refusals;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Reporting;

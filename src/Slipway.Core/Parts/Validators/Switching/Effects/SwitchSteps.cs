@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
-using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
