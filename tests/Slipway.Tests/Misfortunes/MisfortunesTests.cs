@@ -20,6 +20,7 @@ public sealed class MisfortunesTests
             "--only",
             "48",
             "76",
+            "128",
             "154",
             "168",
             "177",

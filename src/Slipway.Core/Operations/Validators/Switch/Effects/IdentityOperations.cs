@@ -281,18 +281,19 @@ internal static class IdentityOperations
             return usual;
         }
 
-        if (unfinished is null)
+        if (await FindHungHolderAsync(PairAccess.For(run), pair, unfinished ?? usual, cancellationToken) is { } hung)
         {
-            return await FindHungHolderAsync(PairAccess.For(run), pair, usual, cancellationToken) ?? usual;
+            return hung;
         }
 
         if (
-            pair.Voter?.Node != unfinished
+            unfinished is null
+            || pair.Voter?.Node != unfinished
             || await new SwitchHistory(run.Kubernetes).FindLastAsync(validator, cancellationToken) is not { } last
             || !last.IsOpenFailoverTo(unfinished)
         )
         {
-            return unfinished;
+            return unfinished ?? usual;
         }
 
         try
