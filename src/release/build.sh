@@ -26,14 +26,13 @@ bash bpf/build.sh artifacts/bpf >&2
 for project in src/Slipway.{Rehearsal,Agent}; do dotnet restore "$project" --locked-mode -v q -nodeReuse:false; done
 
 say "release: the rehearsal and the probe ..."
-dotnet publish src/Slipway.Rehearsal "${quiet[@]}" -r linux-x64 --self-contained -o "$folder"
+dotnet publish src/Slipway.Rehearsal "${quiet[@]}" -r linux-x64 --self-contained -p:RehearsalAsOneFile=true -o "$work/rehearsal"
 
 say "release: slipway ..."
 dotnet publish src/Slipway.Cli "${quiet[@]}" -r linux-x64 -o "$work/native"
-# The rehearsal brought a slipway that starts .NET. Only slipway.dll stays of it, which has the commands that the rehearsal runs.
-rm "$folder"/*.xml "$folder/slipway.runtimeconfig.json"
-mv "$work/native/slipway" "$folder"
-rm -r "$work/native"
+mkdir "$folder"
+mv "$work/native/slipway" "$work/rehearsal"/{slipway-rehearsal,slipway-probe,slipway.service,StandInChart} "$folder"
+rm -r "$work"/{native,rehearsal}
 
 say "release: the filter's extension ..."
 SLIPWAY="$folder/slipway" image/build.sh --to "$folder/slipway-xdp.tar" >&2
@@ -46,9 +45,9 @@ cp "$folder/slipway-xdp.tar" "$work/tool"
 say "release: the packages ..."
 # The agent's list stands for all three native programs: the other two link only a part of its static libraries.
 linked=src/Slipway.Agent/obj/linked.d
-for programs in "$folder" "$work/tool"; do
-  src/release/notices.sh "$programs/slipway-rehearsal.deps.json" "$linked" >"$programs/THIRD-PARTY-NOTICES.txt"
-done
+bundled=src/Slipway.Rehearsal/bin/Release/net10.0/linux-x64/slipway-rehearsal.deps.json
+src/release/notices.sh "$bundled" "$linked" >"$folder/THIRD-PARTY-NOTICES.txt"
+src/release/notices.sh "$work/tool/slipway-rehearsal.deps.json" "$linked" >"$work/tool/THIRD-PARTY-NOTICES.txt"
 for library in Slipway.{MachineConfig,Core,Talos}; do
   notices="$work/THIRD-PARTY-NOTICES.txt"
   src/release/notices.sh "src/$library/bin/Release/net10.0/$library.deps.json" >"$notices"

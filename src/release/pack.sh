@@ -10,12 +10,6 @@ work="$(mktemp -d "$release/pack.XXXXXX")"
 trap 'rm -rf "$work"' EXIT
 version="$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' "$here/../Directory.Build.props")"
 
-# The examples are named one by one: somebody who has tried one in place has a secrets.yaml beside them.
-add_manual() (
-  cd "$here/../.."
-  cp --parents README.md docs/{*.md,agave.Dockerfile,reference/*.md,pictures/*,examples/{lab,hosted,datacenter,jupiter}.yaml} "$release/$1"
-)
-
 complete_folder() (
   cd slipway
   mkdir -p completions
@@ -25,18 +19,17 @@ complete_folder() (
   # Files keep the modes that they had in NuGet's cache or in the checkout, and all users are to run the programs.
   find . -type d -exec chmod 755 {} +
   find . -type f -exec chmod 644 {} +
-  chmod 755 slipway slipway-rehearsal slipway-probe createdump
+  chmod 755 slipway slipway-rehearsal slipway-probe
   # shellcheck disable=SC2094  # find leaves that file out
   find . -type f ! -name SHA256SUMS -printf '%P\0' | LC_ALL=C sort -z | xargs -0 sha256sum >SHA256SUMS
 )
 
-# What the programs link, as dpkg works it out. The probe is static, and .NET loads two of its libraries only for tracers and debuggers.
+# What the programs link, as dpkg works it out. The probe is static.
 linked_packages() (
   cd "$work"
   mkdir debian
   : >debian/control
-  find deb/opt \( -name slipway -o -name slipway-rehearsal -o -name '*.so' \) -type f \
-    ! -name libcoreclrtraceptprovider.so ! -name libmscordbi.so -exec dpkg-shlibdeps -O --warnings=0 {} + | sed 's/^shlibs:Depends=//'
+  dpkg-shlibdeps -O --warnings=0 deb/opt/slipway/{slipway,slipway-rehearsal} | sed 's/^shlibs:Depends=//'
 )
 
 pack_deb() {
@@ -51,11 +44,11 @@ pack_deb() {
   install -Dm644 slipway/completions/_slipway "$root/usr/share/zsh/vendor-completions/_slipway"
   install -Dm644 slipway/completions/slipway.fish "$root/usr/share/fish/vendor_completions.d/slipway.fish"
   (cd "$root" && find opt usr -type f -print0 | LC_ALL=C sort -z | xargs -0 md5sum >DEBIAN/md5sums)
-  # For dpkg, 0.2.0~rc.1 comes before 0.2.0, as 0.2.0-rc.1 does for everyone else.
+  # For dpkg, 0.2.0~rc.1 comes before 0.2.0, as 0.2.0-rc.1 does for everyone else. GitHub would rename a file with a ~.
   local debian="${version/-/\~}"
   sed "s/@VERSION@/$debian/; s/@LINKED@/$linked/; s/@SIZE@/$(du -sk --apparent-size "$root" | cut -f 1)/" "$here/control" \
     >"$root/DEBIAN/control"
-  dpkg-deb --root-owner-group -Zzstd --build "$root" "slipway_${debian}_amd64.deb" >/dev/null
+  dpkg-deb --root-owner-group -Zzstd --build "$root" "slipway_${version}_amd64.deb" >/dev/null
 }
 
 pack_tool() {
@@ -64,8 +57,8 @@ pack_tool() {
   (cd "$work" && dotnet pack Slipway.nuspec --version "$version" --output "$release" -v q >&2)
 }
 
-add_manual slipway
-add_manual tool
+"$here/manual.sh" slipway
+"$here/manual.sh" tool
 complete_folder
 tar --sort=name --owner=0 --group=0 --numeric-owner -czf "slipway-$version-linux-x64.tar.gz" slipway
 pack_deb

@@ -1,8 +1,12 @@
+using System.Text.RegularExpressions;
+
 namespace Slipway.EndToEnd.Tests.Installing;
 
 [Trait("Needs", "release")]
-public sealed class TarballTests
+public sealed partial class TarballTests
 {
+    private static string Packed => Path.GetFullPath("slipway", Release.Folder);
+
     [Fact]
     public async Task Unpacked_anywhere_and_linked_it_rehearses_a_day_0_run()
     {
@@ -38,6 +42,27 @@ public sealed class TarballTests
         );
         await Release.RunAsync(folder, "bin/slipway extension check \"$1/slipway-xdp.tar\"; \"$1/slipway-probe\" --help", installed);
         await Release.AssertRehearsesAsync(folder, folder.At("bin", "slipway"));
+    }
+
+    [Fact]
+    public void The_top_folder_shows_the_programs_and_the_manual() =>
+        Assert.Equal(
+            "README.md SHA256SUMS StandInChart THIRD-PARTY-NOTICES.txt completions docs "
+                + "slipway slipway-probe slipway-rehearsal slipway-xdp.tar slipway.service",
+            string.Join(' ', Directory.GetFileSystemEntries(Packed).Select(Path.GetFileName).Order(StringComparer.Ordinal))
+        );
+
+    [Fact]
+    public void Every_link_of_the_manual_leads_to_a_file_of_the_package()
+    {
+        var links = (
+            from page in Directory.GetFiles(Packed, "*.md", SearchOption.AllDirectories)
+            from link in RelativeLink().Matches(File.ReadAllText(page))
+            select (Page: page, Target: Path.GetFullPath(link.Value, Path.GetDirectoryName(page)!))
+        ).ToList();
+
+        Assert.Contains(links, link => link.Target.EndsWith("talos-patches/10-cni-none.yaml", StringComparison.Ordinal));
+        Assert.DoesNotContain(links, link => !link.Target.StartsWith(Packed, StringComparison.Ordinal) || !Path.Exists(link.Target));
     }
 
     [Fact]
@@ -82,4 +107,7 @@ public sealed class TarballTests
             checkedFiles.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order()
         );
     }
+
+    [GeneratedRegex(@"(?<=\]\()[^)#:]+(?=[)#])")]
+    private static partial Regex RelativeLink();
 }
