@@ -12,6 +12,7 @@ declare -A NEEDS=(
   [helm-4]="helm check_helm_4()"
   [kubectl]="prepare_tool(kubectl)"
   [talosctl]="prepare_tool(talosctl)"
+  [sops]="prepare_tool(sops)"
   [actionlint]="prepare_tool(actionlint)"
   [shellcheck]="prepare_shellcheck()"
   [csharpier]="prepare_csharpier()"

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by prepare.sh: finds helm, kubectl, talosctl and actionlint, and fetches a missing one into .tools/bin.
+# Sourced by prepare.sh: finds helm, kubectl, talosctl, sops and actionlint, and fetches a missing one into .tools/bin.
 
 TOOLS="$SLIPWAY_ROOT/.tools/bin"
 
@@ -26,6 +26,11 @@ describe_tool() {
       query=(version --client --short) oldest=1.12 newest=1.12 version=1.12.6 package=talosctl
       url="https://github.com/siderolabs/talos/releases/download/v$version/talosctl-linux-$arch"
       sums="${url%/*}/sha256sum.txt" member=''
+      ;;
+    sops)
+      query=(--disable-version-check --version) oldest=3.10 newest='' version=3.13.1 package=go-sops
+      url="https://github.com/getsops/sops/releases/download/v$version/sops-v$version.linux.$arch"
+      sums="${url%/*}/sops-v$version.checksums.txt" member=''
       ;;
     actionlint)
       query=(-version) oldest=1.7 newest=1.7 version=1.7.12 package=actionlint
