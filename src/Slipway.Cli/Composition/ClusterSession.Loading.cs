@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Slipway.Cli.Commands;
+using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Access;
 using Slipway.Core.Failures;
@@ -15,6 +16,7 @@ using Slipway.Kubernetes;
 using Slipway.Kubernetes.Helm;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Yaml;
 using Slipway.Talos.Adapters;
 using Slipway.Talos.Connections;
 using Slipway.Talos.Pki;
@@ -49,7 +51,7 @@ public sealed partial record ClusterSession
 
         var now = request.Time.GetUtcNow();
         warnings.AddRange(UsedVersion.FindEnded(spec, request.File, now));
-        var own = ReadSecrets(spec.SecretsFile, files, warnings);
+        var own = ReadSecrets(spec.SecretsFile, files, request.Sops, warnings);
         // Without a secrets file generate new secrets; the first phase of a run saves them before they are used.
         var secrets = own ?? NewSecrets(spec, now, request.NewSecrets);
         var talosconfig = OperatorTalosconfig.Write(
@@ -122,7 +124,7 @@ public sealed partial record ClusterSession
 
         var (spec, files) = (readSpec(), new SpecFolder(request.File, request.Folder));
         var findings = new List<Diagnostic>();
-        var secrets = ReadSecrets(spec.SecretsFile, files, findings)
+        var secrets = ReadSecrets(spec.SecretsFile, files, request.Sops, findings)
             ?? throw new BadInputException([
                 .. ignored,
                 .. findings.Except(ignored),
@@ -155,7 +157,7 @@ public sealed partial record ClusterSession
         var (files, findings) = (new SpecFolder(request.File, request.Folder), read.Findings.ToList());
         var folder = new StateFolder(Path.Combine(request.StateFolder, read.Spec!.Name));
         FolderOwner.ThrowIfNotPrivate(folder.Path);
-        var secrets = ReadSecrets(read.Spec.SecretsFile, files, findings);
+        var secrets = ReadSecrets(read.Spec.SecretsFile, files, request.Sops, findings);
         var builder = new DesiredStateBuilder(ResetRecord.WithoutStale(read.Spec, new ResetFile(folder).Read()), files);
         var spec = builder.ReadNetworks(findings);
         if (secrets is null || findings.Exists(finding => finding.Severity == Severity.Error))
@@ -224,7 +226,7 @@ public sealed partial record ClusterSession
         ClientIdentity.MintKubernetesAdmin(secrets.Kubernetes, OperatorIdentity, now).Pair;
 
     /// <summary>Reads the secrets file; null when it is missing or has errors, which are added to the findings.</summary>
-    private static SecretsBundle? ReadSecrets(string name, SpecFolder files, List<Diagnostic> findings)
+    private static SecretsBundle? ReadSecrets(string name, SpecFolder files, Sops? sops, List<Diagnostic> findings)
     {
         var path = files.Resolve(name);
         if (!File.Exists(path))
@@ -233,8 +235,21 @@ public sealed partial record ClusterSession
         }
 
         var (content, readable) = SecretFiles.Read(path);
-        findings.AddRange(readable);
-        var (bundle, wrong) = SecretsYaml.Read(name, content.Reveal());
+        var text = content.Reveal();
+        if (!SopsFile.IsEncrypted(text))
+        {
+            findings.AddRange(readable);
+        }
+        else if (sops is null)
+        {
+            return null;
+        }
+        else
+        {
+            text = sops.Decrypt(path, text);
+        }
+
+        var (bundle, wrong) = SecretsYaml.Read(name, text);
         findings.AddRange(wrong);
         return bundle;
     }

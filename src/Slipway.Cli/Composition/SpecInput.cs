@@ -45,6 +45,9 @@ public sealed record SpecInput
     /// <inheritdoc cref="Core.Preparing.SpecFolder.OnFile"/>
     internal Action<string>? OnFile { get; init; }
 
+    /// <summary>Null leaves encrypted secrets unread, which only a check can afford.</summary>
+    internal Sops? Sops { get; init; } = new(Environment.GetEnvironmentVariable);
+
     /// <summary>True when no config is sent and no secrets are saved.</summary>
     public bool IsCheck { get; private init; }
 
@@ -61,20 +64,45 @@ public sealed record SpecInput
         var file = context.Settings.File ?? GlobalOptions.DefaultFile;
         if (context.Settings.File is null && !System.IO.File.Exists(context.FullPath(file)))
         {
-            throw TextFiles.Bad(file, "file not found", null, "name the spec with -f, or draft one with 'slipway init --nodes …'");
+            throw TextFiles.Bad(file, "file not found", null, $"name the spec with -f, or {SuggestNewSpec(context)}");
+        }
+
+        var text = await TextFiles.ReadAsync(context, file, cancellationToken);
+        if (MachineConfigFiles.IsConfig(text))
+        {
+            var hint =
+                context.Parsed.CommandResult.Command.Name == "validate"
+                    ? MachineConfigFiles.SuggestValidation(file)
+                    : $"'slipway config validate' checks such a file; if you have no spec, {SuggestNewSpec(context)}";
+            throw TextFiles.Bad(file, "this is a Talos machine config", "a cluster spec", hint);
         }
 
         var piped = file == TextFiles.StandardInput;
         return new SpecInput
         {
             File = piped ? "<stdin>" : file,
-            Text = await TextFiles.ReadAsync(context, file, cancellationToken),
+            Text = text,
             Folder = piped ? context.Environment.WorkingFolder : Path.GetDirectoryName(context.FullPath(file))!,
             StateFolder = StateFolders.Find(context).Path,
             Time = context.Environment.Time,
             RequestTimeout = RequestTimeoutSetting.Read(context),
             Proxy = ProxySettings.FromEnvironment(context.Environment.Variable),
+            Sops = new(context.Environment.Variable),
             Endpoints = AddressLists.ReadEndpoints(context),
         };
+    }
+
+    private static string SuggestNewSpec(CommandContext context)
+    {
+        const string Draft = "draft one with 'slipway init --nodes …'";
+        if (TalosconfigNodes.FindDefaultPath(context) is { } path)
+        {
+            return $"run 'slipway import' to write one for the cluster of {path}; for blank machines, {Draft}";
+        }
+
+        // 'talosctl gen config' leaves it here, without addresses.
+        return System.IO.File.Exists(context.FullPath("talosconfig"))
+            ? $"run 'slipway import --talosconfig talosconfig -n CONTROL-PLANE --dir cluster' to write one; for blank machines, {Draft}"
+            : Draft;
     }
 }

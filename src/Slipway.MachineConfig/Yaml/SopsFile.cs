@@ -6,9 +6,11 @@ namespace Slipway.MachineConfig.Yaml;
 /// <summary>Recognises files that SOPS has encrypted: their keys are readable and their values are not.</summary>
 internal static partial class SopsFile
 {
+    public static bool IsEncrypted(string text) => text.Contains("ENC[AES256_GCM,", StringComparison.Ordinal) && Section().IsMatch(text);
+
     /// <summary>The finding that tells how to decrypt the file; null when it is not encrypted.</summary>
     public static Diagnostic? Finding(string file, string text) =>
-        !text.Contains("ENC[AES256_GCM,", StringComparison.Ordinal) || !Section().IsMatch(text)
+        !IsEncrypted(text)
             ? null
             : Diagnostic.ForFile(
                 file,

@@ -19,6 +19,7 @@ internal static partial class VariableReference
         ),
         ("SLIPWAY_WEBHOOK_URL", "URL of the [webhook](../failover.md#get-messages) of `serve`, unless `--webhook-file` is given"),
         ("SLIPWAY_HELM", $"path of helm; {Search}"),
+        ("SLIPWAY_SOPS", $"path of sops; {Search}"),
         ("SLIPWAY_KUBECTL", $"path of kubectl, for `hubble ui`; {Search}"),
         ("SLIPWAY_CILIUM", $"path of Cilium's CLI, for `verify --connectivity-test`; {Search}"),
         ("SLIPWAY_IMAGER", "as `--imager` of `extension installer`: Talos' imager, docker or podman; else the first one found"),

@@ -39,6 +39,16 @@ public sealed class ImportCommandTests : IDisposable
         Assert.DoesNotContain("also used", said, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Encrypted_secrets_of_talhelper_are_named_without_being_decrypted()
+    {
+        Write("talsecret.sops.yaml", "cluster: ENC[AES256_GCM,data:x]\nsops: {}");
+
+        await ImportAsync(ExitCodes.Ok, Head + OneNode);
+
+        Assert.Contains("secrets: talsecret.sops.yaml", Read("cluster.yaml"), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("patches: ['machine: {env: {A: \"${WORD}\", B: \"$${KEPT}\"}}']", "patches/all.yaml")]
     [InlineData("patches: ['@env.yaml']", "patches/env-expanded.yaml")]

@@ -70,6 +70,7 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
 
         var path = context.FullPath(name);
         var wanted = context.Parsed.GetResult(_path) is { Implicit: false } ? null : await FindInSpecAsync(context, cancellationToken);
+        Sops.ThrowIfNewAndNamedEncrypted(path);
         SecretFiles.Create(path, yaml);
         var whose = from is null ? "a new cluster" : $"the cluster of {from}";
         context.Output.Write("Secrets", new GeneratedSecrets(path, bundle.ClusterId), $"{path}: secrets of {whose}, mode 0600");
@@ -120,7 +121,7 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
             );
         }
 
-        var (bundle, findings) = SecretsFromConfig.Read(from, await TextFiles.ReadAsync(context, from, cancellationToken));
+        var (bundle, findings) = SecretsFromConfig.Read(from, await MachineConfigFiles.ReadAsync(context, from, cancellationToken));
         return bundle ?? throw new BadInputException(findings);
     }
 
@@ -151,7 +152,8 @@ internal sealed class SecretsShowCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var name = context.Get(_file)!;
-        var (bundle, findings) = SecretsYaml.Read(name, await TextFiles.ReadAsync(context, name, cancellationToken));
+        var text = await TextFiles.ReadAsync(context, name, cancellationToken);
+        var (bundle, findings) = SecretsYaml.Read(name, new Sops(context.Environment.Variable).Decrypt(name, text));
         if (bundle is null)
         {
             throw new BadInputException(findings);

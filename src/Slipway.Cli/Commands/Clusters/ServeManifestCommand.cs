@@ -13,6 +13,7 @@ using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Cli.Commands.Clusters;
 
@@ -80,7 +81,18 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         };
         var name = context.Settings.File is null or TextFiles.StandardInput ? GlobalOptions.DefaultFile : Path.GetFileName(input.File);
         var nodes = ChosenNodes.Select(session.Spec, [], context.Get(_nodes) ?? []);
-        var manifest = new DaemonManifest(session.Spec, image, files.Read(name, input.Text), nodes)
+        var stored = files.Read(name, input.Text);
+        // The pods have neither sops nor its key.
+        var decrypted = stored
+            .Where(file => file.Source == session.Desired.SecretsPath && SopsFile.IsEncrypted(Encoding.UTF8.GetString(file.Content.Span)))
+            .Select(file => file with { Content = Encoding.UTF8.GetBytes(session.Desired.SecretsYaml.Reveal()) })
+            .FirstOrDefault();
+        var manifest = new DaemonManifest(
+            session.Spec,
+            image,
+            [.. stored.Select(file => file.Key == decrypted?.Key ? decrypted : file)],
+            nodes
+        )
         {
             IsKeyless = isKeyless,
             Arguments = [.. _failover.ListPodArguments(context)],
@@ -102,7 +114,7 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         }
 
         Print(context, manifest);
-        Advise(context, manifest, files.NodesWithArchive);
+        Advise(context, manifest, files.NodesWithArchive, decrypted);
         return ExitCodes.Ok;
     }
 
@@ -172,7 +184,7 @@ internal sealed class ServeManifestCommand : SlipwayCommand
             _ => "The daemon may read these objects, and no Secret.",
         };
 
-    private void Advise(CommandContext context, DaemonManifest manifest, IReadOnlyList<NodeSpec> withArchive)
+    private void Advise(CommandContext context, DaemonManifest manifest, IReadOnlyList<NodeSpec> withArchive, DaemonFile? decrypted)
     {
         var output = context.Output;
         if (manifest.IsKeyless)
@@ -211,7 +223,11 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         if (!context.Get(_withSecrets) && manifest.Files.Where(file => file.IsSecret).ToList() is [_, ..] secret)
         {
             output.Warn($"not printed, because they may hold secrets: {string.Join(", ", secret.Select(file => file.Path))}");
-            var sources = secret.Select(file => ShellText.Quote($"--from-file={file.Key}={file.Source}"));
+            var sources = secret.Select(file =>
+                file == decrypted
+                    ? $"--from-file={file.Key}=<(sops decrypt {ShellText.Quote(file.Source)})"
+                    : ShellText.Quote($"--from-file={file.Key}={file.Source}")
+            );
             output.Hint(
                 "add --with-secrets, or make the Secret yourself and again when one of them changes: "
                     + $"kubectl create secret generic {DaemonManifest.Name} -n {DaemonManifest.Namespace} {string.Join(' ', sources)}"

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Slipway.Cli.Composition;
+using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
 using Slipway.Core.Operating;
@@ -108,6 +109,7 @@ public sealed class UpCommand : SlipwayCommand
         }
 
         var secrets = session.Desired.SecretsPath;
+        Sops.ThrowIfNewAndNamedEncrypted(secrets);
         var hadSecrets = File.Exists(secrets);
         try
         {

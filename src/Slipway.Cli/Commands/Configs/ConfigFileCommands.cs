@@ -35,7 +35,7 @@ internal sealed class ConfigValidateCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var (name, talos) = (context.Get(_config)!, context.Get(_talos)!);
-        var text = await TextFiles.ReadAsync(context, name, cancellationToken);
+        var text = await MachineConfigFiles.ReadAsync(context, name, cancellationToken);
         var findings = TypedText.AddOddCharacters(name, text, ConfigValidator.Validate(name, text, talos));
         DiagnosticsView.WriteOrThrow(context.Output, findings);
         context.Output.Write("ConfigValidation", new Validation(name, talos, true, findings), console =>
@@ -82,7 +82,7 @@ internal sealed class ConfigDiffCommand : SlipwayCommand
     /// <summary>Parses the config once, so that errors name this file.</summary>
     internal static async Task<string> ReadAsync(CommandContext context, string name, CancellationToken cancellationToken)
     {
-        var text = await TextFiles.ReadAsync(context, name, cancellationToken);
+        var text = await MachineConfigFiles.ReadAsync(context, name, cancellationToken);
         var result = ConfigPatcher.Apply(name, text, []);
         return result.HasErrors ? throw new BadInputException(result.Findings) : text;
     }
@@ -151,7 +151,7 @@ internal sealed class ConfigPatchCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var name = context.Get(_base)!;
-        var config = await TextFiles.ReadAsync(context, name, cancellationToken);
+        var config = await MachineConfigFiles.ReadAsync(context, name, cancellationToken);
         var patches = new List<PatchSource>();
         foreach (var (given, index) in context.Get(_patches)!.Select((given, index) => (given, index)))
         {

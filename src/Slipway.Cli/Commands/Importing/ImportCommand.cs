@@ -186,6 +186,8 @@ internal sealed class ImportCommand : SlipwayCommand
             Folder = folder,
             StateFolder = Path.Combine(folder, ".slipway"),
             Time = context.Environment.Time,
+            // An import of files needs no key.
+            Sops = null,
         };
         try
         {

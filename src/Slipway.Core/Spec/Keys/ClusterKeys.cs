@@ -64,7 +64,7 @@ internal static class ClusterKeys
             .Key(
                 "secrets",
                 Text(MiscFormats.Path),
-                "Secrets file, in the format of 'talosctl gen secrets'. Created if missing. Keep it safe and out of git.",
+                "Secrets file, as from 'talosctl gen secrets'. Created if missing. Keep it out of git unless SOPS encrypts it.",
                 spec => spec.SecretsFile,
                 (spec, file) => spec with { SecretsFile = file }
             )

@@ -137,7 +137,6 @@ public sealed class ValidateCommandTests
     }
 
     [Theory]
-    [InlineData("secrets.yaml")]
     [InlineData("patch.yaml")]
     [InlineData("base.yaml")]
     [InlineData("cluster.yaml")]

@@ -27,12 +27,8 @@ internal static class TalhelperSpec
             .. groups.Where(group => entries.Exists(entry => entry.IsControlPlane == group.Key)).Select(group => group.Value),
             imageFactory,
         ]);
-        var secrets = draft.Folder.Read("talsecret.yaml") is not null ? "talsecret.yaml" : "secrets.yaml";
-        if (draft.Folder.Read("talsecret.sops.yaml") is not null)
-        {
-            draft.Output.Note("the cluster's secrets are encrypted: 'sops decrypt talsecret.sops.yaml > secrets.yaml'");
-        }
-
+        string[] secretFiles = ["talsecret.yaml", "talsecret.sops.yaml", "talsecret.yml", "talsecret.sops.yml"];
+        var secrets = Array.Find(secretFiles, file => draft.Folder.Read(file) is not null) ?? "secrets.yaml";
         return Tree.Map(
             ("name", Tree.Text(name is not null && draft.MissingVariables(name).Count > 0 ? name : SpecTree.ClusterName(name))),
             ("endpoint", draft.Required("endpoint", root.Text("endpoint"))),
