@@ -48,7 +48,8 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         )
         {
             using var output = new CliOutput(environment, GlobalSettings.FromBroken(args, environment), new Redactor());
-            return FailureReport.OfUsage(parsed).Write(output);
+            var report = FailureReport.OfUsage(parsed);
+            return (report with { Hint = new OptionHabits(parsed, environment.WorkingFolder).Suggest() ?? report.Hint }).Write(output);
         }
 
         var invocation = new InvocationConfiguration

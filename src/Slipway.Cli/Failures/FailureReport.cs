@@ -70,7 +70,7 @@ public sealed record FailureReport
                 (mistyped ?? (parsed.UnmatchedTokens is [var word, ..] ? word : null)) is { } written
                 && DidYouMean.Suggest(written.Split('=')[0], CommandNames.After(command)) is { } nearest
                     ? $"did you mean '{nearest}'?"
-                : parsed.UnmatchedTokens.FirstOrDefault(IsSpec) is { } file ? $"did you mean '{path} -f {ShellText.Quote(file)}'?"
+                : FindStraySpec(parsed) is { } file ? $"did you mean '{path} -f {ShellText.Quote(file)}'?"
                 : $"see '{path} --help'",
         };
     }
@@ -178,7 +178,13 @@ public sealed record FailureReport
         };
     }
 
-    private static bool IsSpec(string token) => Path.GetExtension(token) is ".yaml" or ".yml";
+    /// <summary>Finds a file that lacks only its -f. A command with arguments of its own may read no spec at all.</summary>
+    private static string? FindStraySpec(ParseResult parsed) =>
+        parsed.CommandResult.Command is SlipwayCommand { Arguments.Count: 0 }
+        && parsed.UnmatchedTokens is [[not '-', ..]] or ["-c" or "--config", _]
+        && Path.GetExtension(parsed.UnmatchedTokens[^1]) is ".yaml" or ".yml"
+            ? parsed.UnmatchedTokens[^1]
+            : null;
 
     private static string CommandPath(ParseResult parsed)
     {

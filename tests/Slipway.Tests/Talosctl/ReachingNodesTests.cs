@@ -27,8 +27,16 @@ public sealed class ReachingNodesTests : IAsyncDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
+    [Fact]
+    public async Task A_service_in_front_of_the_nodes_is_the_only_one_shown() =>
+        Assert.Matches(
+            @"^w1 +kubelet ",
+            Assert.Single((await _lab.SlipwayAsync("service", "kubelet", "-n", "w1")).Split('\n'), line => line is ['w', ..])
+        );
+
     [Theory]
     [InlineData("nodes -n w1,$w2", "w2 ")]
+    [InlineData("service ext-slipway-xdp restart -n w2", "restarted")]
     [InlineData("logs kubelet -n $w1", "kubelet")]
     [InlineData("service -n w1 --restart ext-slipway-xdp", "restarted")]
     [InlineData("service -n cp1,w1 -e https://$cp2:50000", "w1 ")]

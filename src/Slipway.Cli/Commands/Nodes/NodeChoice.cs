@@ -26,6 +26,8 @@ internal sealed class NodeChoice
 
     private bool _takesValidators;
 
+    private bool _takesService;
+
     private NodeChoice(Command command, string description, bool mustName, bool hasAll, bool isOne = false)
     {
         _mustName = mustName;
@@ -63,6 +65,16 @@ internal sealed class NodeChoice
         _nodes.Description = _nodes.Description?.Replace(Named, $"names of validators, or {Named}", StringComparison.Ordinal);
         return this;
     }
+
+    /// <summary>Lets <see cref="ServiceWords"/> stand in front of the nodes.</summary>
+    public NodeChoice AfterService()
+    {
+        _takesService = true;
+        return this;
+    }
+
+    public string[] ListArguments(CommandContext context) =>
+        [.. (context.Parsed.GetResult(_nodes)?.Tokens ?? []).Select(token => token.Value)];
 
     /// <exception cref="BadInputException">No node is named, or one that the spec does not have.</exception>
     public IReadOnlyList<NodeSpec> Select(CommandContext context, ClusterSession session, bool mustName = false) =>
@@ -124,10 +136,13 @@ internal sealed class NodeChoice
     }
 
     private string[] Given(CommandContext context, ClusterSpec spec) =>
-        _takesValidators ? ValidatorNames.ToNodes(spec, Given(context), "node") : Given(context);
+        _takesValidators ? ValidatorNames.ToNodes(spec, Given(context), "node") : Given(context, spec.Nodes);
 
-    private string[] Given(CommandContext context) =>
-        [.. (context.Parsed.GetResult(_nodes)?.Tokens ?? []).Select(token => token.Value), .. context.Get(_option) ?? []];
+    private string[] Given(CommandContext context, params IEnumerable<NodeSpec> known)
+    {
+        var arguments = ListArguments(context);
+        return [.. arguments.Skip(_takesService ? ServiceWords.Read(arguments, known).Count : 0), .. context.Get(_option) ?? []];
+    }
 }
 
 /// <param name="Owner">Closes the fleet.</param>

@@ -28,13 +28,14 @@ internal sealed class ServiceCommand : SlipwayCommand
     public ServiceCommand()
         : base("service", "Show the services of Talos on several nodes, or restart one")
     {
-        _nodes = NodeChoice.Either(this);
+        _nodes = NodeChoice.Either(this).AfterService();
         AddOptions([_restart, _start, _stop, .. _talosconfig.All]);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway service", "services that are not well come first"),
+        new("slipway service kubelet -n worker1", "one service; restart, start or stop may follow it"),
         new("slipway service worker1 worker2 --restart kubelet", "stops at the first node that refuses"),
     ];
 
@@ -48,6 +49,12 @@ internal sealed class ServiceCommand : SlipwayCommand
         }
             .Where(order => order.Item2 is not null)
             .ToList();
+        var arguments = _nodes.ListArguments(context);
+        if (ServiceWords.Read(arguments, []) is { Action: { } action } words)
+        {
+            orders.Add((action, words.Service));
+        }
+
         if (orders.Count > 1)
         {
             throw TextFiles.Bad("service", "more than one order", "one of --restart, --start and --stop");
@@ -56,11 +63,22 @@ internal sealed class ServiceCommand : SlipwayCommand
         if (orders is not [var (command, service)])
         {
             await using var opened = await _nodes.OpenAsync(context, _talosconfig, cancellationToken, mayShowConfigs: false);
-            return await ListAsync(context, opened.Fleet, opened.Nodes, cancellationToken);
+            return await ListAsync(
+                context,
+                opened.Fleet,
+                opened.Nodes,
+                ServiceWords.Read(arguments, opened.Nodes).Service,
+                cancellationToken
+            );
         }
 
         _talosconfig.ThrowIfGiven(context, "services are changed only with a spec, whose journal records it");
         await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        if (ServiceWords.Read(arguments, session.Spec.Nodes).Service is { } named && named != service)
+        {
+            throw TextFiles.Bad("service", $"both {named} and {service} are named", "one service");
+        }
+
         return await OrderAsync(context, session, _nodes.Select(context, session, mustName: true), command, service!, cancellationToken);
     }
 
@@ -86,11 +104,22 @@ internal sealed class ServiceCommand : SlipwayCommand
         CommandContext context,
         Core.Ports.ITalosFleet fleet,
         IReadOnlyList<NodeSpec> nodes,
+        string? only,
         CancellationToken cancellationToken
     )
     {
         var prompt = fleet is TalosFleet real ? await real.SurveyServicesAsync(nodes, cancellationToken) : null;
         var answers = await InParallel.SelectAsync(nodes, AskAsync, cancellationToken);
+        if (only is not null && answers.All(answer => answer is { Problem: null, Services: [] }))
+        {
+            throw TextFiles.Bad(
+                "service",
+                $"none of these nodes has the service '{only}'",
+                null,
+                "leave out its name to list all services"
+            );
+        }
+
         context.Output.Write("Services", new ServiceList(answers), console => Write(console, answers));
         foreach (var silent in answers.Where(answer => answer.Problem is not null))
         {
@@ -104,7 +133,7 @@ internal sealed class ServiceCommand : SlipwayCommand
             try
             {
                 var services = prompt?.GetValueOrDefault(node.Name) ?? await fleet.Node(node).ServicesAsync(token);
-                return new NodeServices(node.Name, services, null);
+                return new NodeServices(node.Name, [.. services.Where(service => only is null || service.Id == only)], null);
             }
             catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
             {

@@ -1,0 +1,25 @@
+using Slipway.Core.Spec;
+using Order = Slipway.Core.Ports.ServiceCommand;
+
+namespace Slipway.Cli.Commands.Nodes;
+
+/// <summary>The arguments of 'talosctl service', such as <c>kubelet restart</c>, in front of the names of nodes.</summary>
+/// <param name="Count">How many arguments they are.</param>
+internal sealed record ServiceWords(int Count, string? Service = null, Order? Action = null)
+{
+    private static readonly string[] s_services =
+        "apid auditd containerd cri dashboard etcd kubelet machined registryd syslogd trustd udevd".Split(' ');
+
+    /// <param name="nodes">A node that is named like a service stays a node, unless an action follows.</param>
+    public static ServiceWords Read(string[] arguments, IEnumerable<NodeSpec> nodes) =>
+        arguments switch
+        {
+            [var first, ..] when !s_services.Contains(first) && !first.StartsWith("ext-", StringComparison.Ordinal) => new(0),
+            [var service, "restart", ..] => new(2, service, Order.Restart),
+            [var service, "start", ..] => new(2, service, Order.Start),
+            [var service, "stop", ..] => new(2, service, Order.Stop),
+            [var service, "status", ..] => new(2, service),
+            [var service, ..] when !service.AsSpan().ContainsAny(".,") && nodes.All(node => node.Name != service) => new(1, service),
+            _ => new(0),
+        };
+}

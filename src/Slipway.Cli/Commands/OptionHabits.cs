@@ -1,0 +1,61 @@
+using System.CommandLine;
+using Slipway.Cli.Commands.Access;
+using Slipway.Cli.Commands.Configs;
+using Slipway.Cli.Input;
+using Slipway.Core.Files;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Cli.Commands;
+
+/// <summary>Hints for a refused command line whose options are those of talosctl or terraform.</summary>
+internal sealed class OptionHabits(ParseResult parsed, string folder)
+{
+    private readonly Command _command = parsed.CommandResult.Command;
+
+    private readonly List<string> _words =
+    [
+        .. parsed.Tokens.SelectMany(token => token.Value.StartsWith('-') ? token.Value.Split('=', 2) : [token.Value]),
+    ];
+
+    /// <summary>Returns null when the line shows no such habit.</summary>
+    public string? Suggest() =>
+        _command switch
+        {
+            not SlipwayCommand => null,
+            _ when _words.Exists(word => word is "--auto-approve" or "-auto-approve") => "did you mean '--yes'?",
+            { Name: "validate" } when FindConfig() is { } file => MachineConfigFiles.SuggestValidation(file, ValueOf("--talos-version")),
+            ConfigRedactCommand when ValueOf("-c", "--config", "-f", "--file") is { } file =>
+                $"did you mean 'slipway config redact {ShellText.Quote(file)}'?",
+            ConfigPatchCommand when FindOutputFile() is { } file =>
+                $"the result is printed: write '> {file}' instead, if that is a new file",
+            SecretsGenerateCommand when FindOutputFile() is { } file => $"did you mean '--output-file {file}'?",
+            _ when ValueOf("--talosconfig") is { } file && !CommandNames.After(_command).Contains("--talosconfig") =>
+                $"leave out --talosconfig; if the cluster has no spec yet, run 'slipway import --talosconfig {ShellText.Quote(file)}'",
+            _ => null,
+        };
+
+    private string? FindConfig() =>
+        // The error about a wrong version says more than a line that repeats it.
+        parsed.Errors.Any(error => error.SymbolResult is System.CommandLine.Parsing.OptionResult { Tokens.Count: > 0 })
+            ? null
+            : _words.Find(word => MachineConfigFiles.IsConfig(Peek(word) ?? "")) ?? FindUnreadConfig();
+
+    private string? FindUnreadConfig() =>
+        ValueOf("-c", "--config") is { } file && (_command is ConfigValidateCommand || Peek(file) is null) ? file : null;
+
+    private string? FindOutputFile() => ValueOf("-o", "--output") is { } file && Path.HasExtension(file) ? ShellText.Quote(file) : null;
+
+    private string? ValueOf(params string[] options) => _words.SkipWhile(word => !options.Contains(word)).ElementAtOrDefault(1);
+
+    private string? Peek(string file)
+    {
+        try
+        {
+            return RegularFile.IsInherited(file) ? null : RegularFile.ReadText(Path.Combine(folder, file));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+}
