@@ -99,7 +99,7 @@ public sealed class RehearsalHost : IAsyncDisposable
 
     /// <summary>
     /// For clients that live on another clock than the machines. A config's trial then lasts its length on their clock: the machines' time
-    /// may leap past its end before such a client has looked.
+    /// may leap past its end before such a client has looked. Their certificates last by their clock too.
     /// </summary>
     internal void ServeClientsOn(TimeProvider clock) => _simulation.ClientsClock = clock;
 
@@ -151,6 +151,22 @@ public sealed class RehearsalHost : IAsyncDisposable
         lock (_simulation.Gate)
         {
             _simulation.BeginPhase(phase, Machines);
+        }
+    }
+
+    /// <summary>Switches on the machine with this name or address, unless it runs.</summary>
+    /// <returns>Why it does not run now, or null.</returns>
+    internal string? SwitchOn(string name)
+    {
+        lock (_simulation.Gate)
+        {
+            if ((FindMachine(name) ?? Machines.FirstOrDefault(one => one.Info.Address.ToString() == name)) is not { } machine)
+            {
+                return $"there is no machine '{name}'; name one of {string.Join(", ", Machines.Take(20).Select(one => one.Info.Name))}";
+            }
+
+            machine.SwitchOn();
+            return machine.IsOff ? $"{name} does not boot; ledger.ndjson in the rehearsal's folder says why" : null;
         }
     }
 

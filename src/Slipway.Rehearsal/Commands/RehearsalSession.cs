@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Slipway.Cli;
 using Slipway.Cli.Composition;
+using Slipway.Core.Files;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.Talos.Pki;
@@ -36,8 +37,9 @@ internal sealed class RehearsalSession : IAsyncDisposable
         RehearsalHost? host = null;
         try
         {
-            var spec = own is null ? Path.Combine(folder, GlobalOptions.DefaultFile) : Path.Combine(own.Folder, Path.GetFileName(own.File));
-            string[] specs = options.OtherSpec is { } other ? [spec, other] : [spec];
+            var spec = Path.Combine(folder, GlobalOptions.DefaultFile);
+            var other = own is null ? options.OtherSpec : Path.Combine(own.Folder, Path.GetFileName(own.File));
+            string[] specs = other is null ? [spec] : [spec, other];
             host = await RehearsalHost.StartAsync(
                 options with
                 {
@@ -48,7 +50,10 @@ internal sealed class RehearsalSession : IAsyncDisposable
                     // The user's own installer cannot be looked into, so it is taken to be what the spec needs.
                     InstallerArguments =
                         own is not null || options.HasCpuLayout
-                            ? SpecInstallers.WantedArgumentsIn(spec)
+                            ? image =>
+                                specs
+                                    .Select(path => SpecInstallers.WantedArgumentsIn(path)(image))
+                                    .FirstOrDefault(found => found is not null)
                             : image =>
                                 specs.Select(path => SpecInstallers.ArgumentsIn(path)(image)).FirstOrDefault(found => found is not null),
                 },
@@ -66,6 +71,15 @@ internal sealed class RehearsalSession : IAsyncDisposable
                     NewSecrets = SecretsOptions.ThrowAway,
                 }
             );
+            if (own is not null)
+            {
+                var written = (own.Read ?? SpecReader.Read(own.File, own.Text)).Spec!;
+                PrivateFiles.Write(
+                    spec,
+                    new PlacedSpecText(own, folder).Write(WithChart(SpecPlacement.Place(written, host, folder), chart))
+                );
+            }
+
             cluster.Factory?.Dispose();
             cluster = cluster with
             {

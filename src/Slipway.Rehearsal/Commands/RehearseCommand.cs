@@ -61,6 +61,13 @@ internal sealed class RehearseCommand : SlipwayCommand
             };
         }
 
+        if (context.Get(_options.PowerOn) is { } machine)
+        {
+            await PowerSwitch.PressAsync(context.FullPath(context.Get(_options.Folder) ?? "."), machine, cancellationToken);
+            context.Output.Note($"{machine} is switched on");
+            return ExitCodes.Ok;
+        }
+
         if (context.Get(_options.Blank) && context.Get(_options.Verify))
         {
             throw TextFiles.Bad("--verify", "cannot be combined with --blank, which builds no cluster", null, "remove one of them");
@@ -169,9 +176,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested)
         {
             exitCode = FailureReport.Create(error, context, cancellationToken).Write(context.Output);
-            // A spec of the user's names other machines, and is not copied into the folder.
-            var next = context.Settings.File is null ? $"; next: slipway doctor -f {ShellText.Quote(SpecOf(session))}" : "";
-            context.Output.Note($"The machines stay as the run left them{next}");
+            context.Output.Note($"The machines stay as the run left them; next: slipway doctor -f {ShellText.Quote(SpecOf(session))}");
         }
 
         await StandAsync(context, session, cancellationToken);
@@ -247,6 +252,8 @@ internal sealed class RehearseCommand : SlipwayCommand
             SecretFiles.Create(practiceKey, Keypairs.Generate().Json);
         }
 
+        session.Host.ServeClientsOn(context.Environment.Time);
+        var power = PowerSwitch.ServeAsync(session.Host, session.Folder, cancellationToken);
         // One line, because scripts wait for it.
         context.Output.Note(
             context.Get(_options.Blank)
@@ -262,8 +269,12 @@ internal sealed class RehearseCommand : SlipwayCommand
             );
         }
 
-        session.Host.ServeClientsOn(context.Environment.Time);
-        await FlowAsync(context.Environment.Time, session.Host.Time, cancellationToken);
+        if (!context.Get(_options.Blank))
+        {
+            context.Output.Note($"  cd {ShellText.Quote(session.Folder)} && slipway status    # run Slipway's commands in that folder");
+        }
+
+        await Task.WhenAll(power, FlowAsync(context.Environment.Time, session.Host.Time, cancellationToken));
         return ExitCodes.Ok;
     }
 

@@ -106,8 +106,31 @@ internal sealed class RehearseOptions
             Description = "give the spec's validators made-up keys, and end with the criteria of success of 'slipway verify'",
         };
 
+    public Option<string?> PowerOn { get; } =
+        new(PowerSwitch.Option)
+        {
+            Description = "switch on a machine of the rehearsal that runs here or in --dir",
+            HelpName = "name|address",
+        };
+
     public IEnumerable<Option> All =>
-        [_controlPlanes, _workers, _talos, _kubernetes, _chart, _secrets, _faults, _kinds, _agent, _object, Folder, Keep, Blank, Verify];
+        [
+            _controlPlanes,
+            _workers,
+            _talos,
+            _kubernetes,
+            _chart,
+            _secrets,
+            _faults,
+            _kinds,
+            _agent,
+            _object,
+            Folder,
+            Keep,
+            Blank,
+            Verify,
+            PowerOn,
+        ];
 
     /// <exception cref="BadInputException">A version or a fault is none.</exception>
     public RehearsalOptions Rehearsal(CommandContext context, string folder) =>
@@ -173,7 +196,7 @@ internal sealed class RehearseOptions
             { } path => throw TextFiles.Bad("--chart", $"file not found: {path}", "a folder or .tgz file", null),
         };
 
-    /// <summary>The content of the file that is to be begun with; null when none is named.</summary>
+    /// <summary>The content of the file that is to be begun with, still encrypted if it was; null when none is named.</summary>
     /// <exception cref="SlipwayException">There is no such file, it cannot be read, or it holds no secrets of a cluster.</exception>
     public Sensitive? Secrets(CommandContext context)
     {
@@ -183,7 +206,7 @@ internal sealed class RehearseOptions
         }
 
         var (content, _) = SecretFiles.Read(context.FullPath(path));
-        SpecFolder.ThrowIfErrors(SecretsYaml.Read(path, content.Reveal()).Findings);
+        SpecFolder.ThrowIfErrors(SecretsYaml.Read(path, new Sops(context.Environment.Variable).Decrypt(path, content.Reveal())).Findings);
         return content;
     }
 

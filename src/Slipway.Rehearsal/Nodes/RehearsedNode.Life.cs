@@ -24,6 +24,21 @@ internal sealed partial class RehearsedNode
         }
     }
 
+    /// <summary>Boots a machine that is off or shutting down. Runs under the simulation lock.</summary>
+    public void SwitchOn()
+    {
+        if (Stage == MachineStage.ShuttingDown)
+        {
+            GoDown("shutdown", null);
+        }
+
+        if (IsOff)
+        {
+            _rebootRequested = false;
+            Boot();
+        }
+    }
+
     /// <summary>As if the plug was pulled, and put in again after a while.</summary>
     public void PowerCut(TimeSpan off)
     {

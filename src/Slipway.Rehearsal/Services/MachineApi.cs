@@ -45,7 +45,8 @@ internal sealed partial class MachineApi : MachineService.MachineServiceBase
         }
 
         var life = request.CrtTtl?.ToTimeSpan() ?? Duration.FromHours(8760);
-        var identity = ClientIdentity.MintForTalosconfig(ca, [.. request.Roles], life, node.Simulation.Clock.GetUtcNow());
+        var now = (node.Simulation.ClientsClock ?? node.Simulation.Clock).GetUtcNow();
+        var identity = ClientIdentity.MintForTalosconfig(ca, [.. request.Roles], life, now);
         var talosconfig = $"""
             context: {node.Active.ClusterName ?? "talos"}
             contexts:

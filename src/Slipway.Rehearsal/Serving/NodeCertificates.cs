@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Slipway.Core.Secrets;
 using Slipway.Rehearsal.Nodes;
 using Slipway.Talos.Pki;
@@ -42,13 +43,15 @@ internal sealed class NodeCertificates(RehearsedNode node)
         lock (_gate)
         {
             var now = node.Simulation.Clock.GetUtcNow();
+            // A fingerprint that an operator has noted lasts for twelve hours of the operator's time.
+            var ageTime = api == ApiPresence.Maintenance ? node.Simulation.ClientsClock?.GetUtcNow() ?? now : now;
             var isStruck =
                 _current is not null && !_renewedByFault && node.Simulation.FaultOn(FaultKind.NewKey, node.Info.Name) is not null;
-            if (_current is null || _generation != generation || now - _made > RenewAfter || isStruck)
+            if (_current is null || _generation != generation || ageTime - _made > RenewAfter || isStruck)
             {
                 _renewedByFault |= isStruck;
                 _current = Make(api, ca, now);
-                (_generation, _made) = (generation, now);
+                (_generation, _made) = (generation, ageTime);
             }
 
             return (_current, generation, api);
@@ -96,7 +99,21 @@ internal sealed class NodeCertificates(RehearsedNode node)
         return new BcTlsServerOptions
         {
             Identity = TlsIdentity.FromPem(pair, what),
-            ClientTrust = new ClientCertificateTrust(node.Active!.MachineCa!.Certificate, node.Simulation.Clock),
+            ClientTrust = new EitherClockTrust(node.Active!.MachineCa!.Certificate, node.Simulation),
         };
+    }
+
+    /// <summary>Accepts a certificate that is valid by the machines' clock or by the clients', which may be days behind.</summary>
+    private sealed class EitherClockTrust(string ca, SimulationState simulation) : IPeerTrust
+    {
+        private readonly ClientCertificateTrust _byMachines = new(ca, simulation.Clock);
+
+        public TlsFailedException? FindProblem(IReadOnlyList<X509Certificate2> chain, string host)
+        {
+            var problem = _byMachines.FindProblem(chain, host);
+            return problem is not null && simulation.ClientsClock is { } clock
+                ? new ClientCertificateTrust(ca, clock).FindProblem(chain, host)
+                : problem;
+        }
     }
 }
