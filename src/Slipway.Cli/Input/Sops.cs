@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using CliWrap;
 using CliWrap.Buffered;
+using Slipway.Cli.Output;
 using Slipway.Core.Failures;
 using Slipway.Kubernetes;
 using Slipway.MachineConfig.Diagnostics;
@@ -21,18 +22,12 @@ internal sealed partial class Sops(Func<string, string?> variable)
     /// <summary>Long enough to type a PIN or touch a hardware key.</summary>
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>Refuses to create plain secrets under a name that says that they are encrypted.</summary>
-    public static void ThrowIfNewAndNamedEncrypted(string path)
+    /// <summary>Warns about new secrets whose name says that they are encrypted.</summary>
+    public static void WarnIfNamedEncrypted(CliOutput output, string path)
     {
-        if (!File.Exists(path) && Path.GetExtension(Path.GetFileNameWithoutExtension(path)) is ".sops" or ".enc")
+        if (Path.GetExtension(Path.GetFileNameWithoutExtension(path)) is ".sops" or ".enc")
         {
-            var file = ShellText.Quote(path);
-            throw new SlipwayException(FailureReason.BadInput, $"{path} does not exist, and Slipway would write it unencrypted")
-            {
-                Hint =
-                    "restore the file, or for a new cluster run: slipway secrets generate --output-file - | "
-                    + $"sops encrypt --filename-override {file} --output {file} /dev/stdin",
-            };
+            output.Warn($"{path} is not encrypted yet; before you commit it, run: sops encrypt --in-place {ShellText.Quote(path)}");
         }
     }
 

@@ -70,8 +70,8 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
 
         var path = context.FullPath(name);
         var wanted = context.Parsed.GetResult(_path) is { Implicit: false } ? null : await FindInSpecAsync(context, cancellationToken);
-        Sops.ThrowIfNewAndNamedEncrypted(path);
         SecretFiles.Create(path, yaml);
+        Sops.WarnIfNamedEncrypted(context.Output, path);
         var whose = from is null ? "a new cluster" : $"the cluster of {from}";
         context.Output.Write("Secrets", new GeneratedSecrets(path, bundle.ClusterId), $"{path}: secrets of {whose}, mode 0600");
         context.Output.Hint("back up this file, and keep it secret: it holds all keys of the cluster");

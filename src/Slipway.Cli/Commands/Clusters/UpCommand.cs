@@ -109,7 +109,6 @@ public sealed class UpCommand : SlipwayCommand
         }
 
         var secrets = session.Desired.SecretsPath;
-        Sops.ThrowIfNewAndNamedEncrypted(secrets);
         var hadSecrets = File.Exists(secrets);
         try
         {
@@ -123,6 +122,7 @@ public sealed class UpCommand : SlipwayCommand
             if (!hadSecrets && File.Exists(secrets))
             {
                 context.Output.Message("note: ", "yellow", $"back up {secrets} now: it is new, and holds all keys of the cluster");
+                Sops.WarnIfNamedEncrypted(context.Output, secrets);
             }
         }
     }

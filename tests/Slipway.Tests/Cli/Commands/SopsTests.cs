@@ -72,15 +72,13 @@ public sealed class SopsTests : IDisposable
         Assert.Contains($"--from-file={Encrypted}=<(sops decrypt {_folder.At(Encrypted)})", without.Error, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("up --yes")]
-    [InlineData($"secrets generate --output-file {Encrypted}")]
-    public async Task No_plain_file_gets_the_name_of_an_encrypted_one(string command)
+    [Fact]
+    public async Task New_secrets_with_the_name_of_encrypted_ones_get_a_warning()
     {
-        await WriteSpecAsync();
+        var run = await RunAsync($"secrets generate --output-file {Encrypted}");
 
-        Assert.Contains("sops encrypt", (await RunAsync(command)).Error, StringComparison.Ordinal);
-        Assert.False(File.Exists(_folder.At(Encrypted)));
+        Assert.Equal(ExitCodes.Ok, run.ExitCode);
+        Assert.Contains($"sops encrypt --in-place {_folder.At(Encrypted)}", run.Error, StringComparison.Ordinal);
     }
 
     private static byte[] SshField(byte[] value)
