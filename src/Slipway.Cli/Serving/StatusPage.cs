@@ -225,7 +225,8 @@ internal sealed partial class StatusPage(StatusContent status, Redactor redactor
             report.Node,
             ValidatorsView.Health(report) + (report.Delinquent == true ? ", delinquent" : ""),
             Values(
-                ("slot", Number(report.Slot)),
+                // The nodes of a pair are asked at different moments, so two slots side by side would suggest a lag that is not there.
+                ("slot", Number(report.Role == ValidatorRoles.Spare ? null : report.Slot)),
                 ("behind", Number(report.SlotsBehind)),
                 ("pod", report.Pod?.State),
                 ("role", ValidatorsView.Role(report)),

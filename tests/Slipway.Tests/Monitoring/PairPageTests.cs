@@ -46,6 +46,17 @@ public sealed class PairPageTests
         Assert.DoesNotContain("changes nothing", page, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(ValidatorRoles.Holder, true)]
+    [InlineData(ValidatorRoles.Spare, false)]
+    public void Both_nodes_show_their_lag_and_only_the_holder_its_slot(string role, bool showsSlot)
+    {
+        var page = Render(s_holder with { Role = role, Slot = 240, SlotsBehind = 3 }, new(s_main, []));
+
+        Assert.Contains(">behind</dt><dd>3<", page, StringComparison.Ordinal);
+        Assert.Equal(showsSlot, page.Contains(">slot</dt>", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_daemon_without_keys_says_that_it_cannot_fail_over()
     {
