@@ -77,7 +77,7 @@ internal static class AgentMetrics
             text.Sample("slipway_xdp_packets_total", cell.Packets, Labels(cell));
         }
 
-        text.Family("slipway_xdp_bytes_total", "counter", "Bytes of whole frames, likewise.");
+        text.Family("slipway_xdp_bytes_total", "counter", "Bytes of whole frames, by role, group, verdict and reason.");
         foreach (var cell in status.Counters)
         {
             text.Sample("slipway_xdp_bytes_total", cell.Bytes, Labels(cell));
@@ -161,7 +161,7 @@ internal static class AgentMetrics
         }
 
         text.Single("slipway_xdp_peers", "gauge", "Addresses in the peer table.", tables.Peers);
-        text.Single("slipway_xdp_peers_overflow", "gauge", "Those that found their set full.", tables.Overflow);
+        text.Single("slipway_xdp_peers_overflow", "gauge", "Peers whose set in the table was full.", tables.Overflow);
         text.Single("slipway_xdp_peers_capacity", "gauge", "Addresses that there is room for.", tables.Capacity);
         text.Single("slipway_xdp_prefixes", "gauge", "Networks in the prefix table.", tables.Prefixes);
         text.Single("slipway_xdp_peers_generation", "gauge", "Counts the replacements of the peer table.", tables.Generation);

@@ -24,9 +24,7 @@ internal sealed partial class DaemonLeader(
 {
     private static readonly TimeSpan s_untilFit = TimeSpan.FromSeconds(1);
 
-    private readonly Gauge _leads = Metrics
-        .WithCustomRegistry(watcher.Metrics.Registry)
-        .CreateGauge("slipway_leader", "1 when this daemon is the one that repairs and fails over.");
+    private readonly Gauge _leads = CreateGauge(watcher.Metrics.Registry);
 
     /// <summary>The term in which a check found nothing left but this daemon's own node; null when the last check did not.</summary>
     private volatile Handover? _handover;
@@ -34,6 +32,9 @@ internal sealed partial class DaemonLeader(
     private bool _wasOnUnknownNode;
 
     public LeaderState State => leadership.State;
+
+    public static Gauge CreateGauge(CollectorRegistry registry) =>
+        Metrics.WithCustomRegistry(registry).CreateGauge("slipway_leader", "1 when this daemon is the one that repairs and fails over.");
 
     /// <summary>Passes a check on to the repairs, with the actions that this daemon must hold back.</summary>
     public async Task ReviewAsync(RunContext check, ClusterStatus seen, CancellationToken cancellationToken)

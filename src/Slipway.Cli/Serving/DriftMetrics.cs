@@ -39,7 +39,7 @@ internal sealed class DriftMetrics
             "Start of the last run of 'slipway up' from this machine.",
             later
         );
-        _lastRunSuccess = factory.CreateGauge("slipway_last_run_success", "0 when that run failed or was interrupted, else 1.", later);
+        _lastRunSuccess = factory.CreateGauge("slipway_last_run_success", "0 when the last 'up' failed or was interrupted, else 1.", later);
         _simulated = factory.CreateGauge("slipway_simulated", "1 when the cluster is simulated; absent for a real one.", later);
         Validators = new ValidatorMetrics(factory);
         Repairs = new RepairMetrics(factory);

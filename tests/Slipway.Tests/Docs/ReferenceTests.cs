@@ -27,23 +27,20 @@ public sealed partial class ReferenceTests
 
     [Theory]
     [MemberData(nameof(Pages))]
-    public void A_page_is_what_the_code_generates(string page)
-    {
-        var (path, generated) = (Path.Combine(SourceTree.Root, "docs", "reference", page), s_generators[page]());
-        if (Environment.GetEnvironmentVariable(WriteVariable) == "1")
-        {
-            // By a rename, because the tests of links read the page meanwhile.
-            File.WriteAllText(path + ".new", generated);
-            File.Move(path + ".new", path, overwrite: true);
-        }
+    public void A_page_is_what_the_code_generates(string page) => AssertCurrent(page, s_generators[page]());
 
-        var written = File.Exists(path) ? File.ReadAllText(path) : "";
-        string[] differences =
-        [
-            .. written.Split('\n').Except(generated.Split('\n')).Take(5).Select(line => $"- {line}"),
-            .. generated.Split('\n').Except(written.Split('\n')).Take(5).Select(line => $"+ {line}"),
-        ];
-        Assert.True(written == generated, $"docs/reference/{page} is out of date. Run: {WriteCommand}\n{string.Join('\n', differences)}");
+    [Fact]
+    public async Task The_page_of_metrics_is_what_the_code_generates_and_has_each_metric_that_the_sources_name()
+    {
+        var (page, sources) = (await MetricReference.GenerateAsync(), Path.Combine(SourceTree.Root, "src"));
+        var named = SourceTree
+            .Files(sources)
+            .SelectMany(file => MetricName().Matches(File.ReadAllText(Path.Combine(sources, file))))
+            .ToList();
+
+        AssertCurrent("metrics.md", page);
+        Assert.NotEmpty(named);
+        Assert.All(named, name => Assert.Contains($"\n| `{name.Value}` |", page, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -82,6 +79,25 @@ public sealed partial class ReferenceTests
         AssertDescribed(offered.Concat(VariableReference.FindPatchUses().Select(use => use.Key)), VariableReference.OfPatches);
     }
 
+    private static void AssertCurrent(string page, string generated)
+    {
+        var path = Path.Combine(SourceTree.Root, "docs", "reference", page);
+        if (Environment.GetEnvironmentVariable(WriteVariable) == "1")
+        {
+            // By a rename, because the tests of links read the page meanwhile.
+            File.WriteAllText(path + ".new", generated);
+            File.Move(path + ".new", path, overwrite: true);
+        }
+
+        var written = File.Exists(path) ? File.ReadAllText(path) : "";
+        string[] differences =
+        [
+            .. written.Split('\n').Except(generated.Split('\n')).Take(5).Select(line => $"- {line}"),
+            .. generated.Split('\n').Except(written.Split('\n')).Take(5).Select(line => $"+ {line}"),
+        ];
+        Assert.True(written == generated, $"docs/reference/{page} is out of date. Run: {WriteCommand}\n{string.Join('\n', differences)}");
+    }
+
     private static void AssertDescribed(IEnumerable<string> found, IEnumerable<(string Name, string Meaning)> described)
     {
         var (names, listed) = (found.ToHashSet(), described.Select(variable => variable.Name).ToHashSet());
@@ -99,4 +115,7 @@ public sealed partial class ReferenceTests
             """
     )]
     private static partial Regex EnvironmentVariable();
+
+    [GeneratedRegex("(?<=\")slipway_[a-z_]+(?=\")")]
+    private static partial Regex MetricName();
 }

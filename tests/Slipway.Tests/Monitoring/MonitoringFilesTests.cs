@@ -127,7 +127,7 @@ public sealed partial class MonitoringFilesTests
         );
     }
 
-    private static IEnumerable<YamlNode> Rules()
+    internal static IEnumerable<YamlNode> Rules()
     {
         var yaml = new YamlStream();
         yaml.Load(new StringReader(MonitoringFiles.All["prometheus/rules.yaml"]));
