@@ -9,8 +9,8 @@ using Slipway.Tests.Installers;
 namespace Slipway.EndToEnd.Tests.Init;
 
 /// <summary>
-/// Runs the commands and edits of docs/mainnet.md, in a shell, on the machines of 'rehearse --blank'. The README's path is a part of them,
-/// so one rehearsal proves both. Only the addresses differ, commands that ask get --yes, and a script stands in for Talos' imager.
+/// Runs the commands and edits of the manual's walkthroughs, in a shell, on the machines of 'rehearse --blank'. Only the addresses differ,
+/// commands that ask get --yes, and a script stands in for Talos' imager.
 /// </summary>
 public sealed class ReadmeTests : IDisposable
 {
@@ -27,34 +27,55 @@ public sealed class ReadmeTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void The_path_of_the_readme_has_three_commands_and_no_edit_and_is_a_part_of_the_mainnet_page()
+    public void The_example_of_the_readme_is_the_page_on_day_0()
     {
-        var path = ReadSteps("README.md");
-
-        Assert.Equal(3, path.Sum(step => Regex.Split(step.Text, @"[|;]|&&").Length));
-        Assert.DoesNotContain(path, step => step.IsEdit);
-        Assert.Equal(path, ReadSteps("mainnet.md").SkipWhile(step => step != path[0]).Take(path.Count));
+        Assert.NotEmpty(ReadSteps("README.md"));
+        Assert.Equal(ReadSteps("day-0.md"), ReadSteps("README.md"));
     }
 
     [Fact]
-    public async Task The_mainnet_page_leads_to_a_protected_voting_validator_and_through_a_switch_and_an_upgrade()
-    {
-        var (steps, lastOfReadme) = (ReadSteps("mainnet.md"), ReadSteps("README.md")[^1]);
-        using var rehearsal = SlipwayProcess.Launch(new(), "rehearse", "--blank", "--dir", Lab);
-        try
+    [Trait("Needs", "talosctl")]
+    public Task The_three_uses_build_a_cluster_bring_a_node_back_and_change_it_beside_talosctl() =>
+        RehearseAsync(async init =>
         {
-            var first = await rehearsal.StandardError.ReadLineAsync(Cancel).AsTask().WaitAsync(SlipwayProcess.Patience, Cancel);
-            var init = Regex.Match($"{first}", @"slipway init --nodes \S+");
-            Assert.True(init.Success, first);
-            await PrepareAsync();
+            var worker2 = Regex.Replace(init.Split(' ')[^1], @"\d+-", "");
+            var login = $"export TALOSCONFIG={Lab}/.slipway/solana/talosconfig";
+            File.CreateSymbolicLink(_folder.At("talosctl"), Tools.FindTalosctl());
 
+            var built = await ShellAsync(ReadScript("day-0.md"));
+            Assert.Matches("The XDP program handles packets +passed", built.Out);
+            Assert.Matches(@"\nworker1 +observe +\S+ +driver", await SlipwayAsync("xdp", "status"));
+
+            await ShellAsync([
+                login,
+                $"talosctl reset -n {worker2} --graceful=false --reboot --wait=false --system-labels-to-wipe STATE,EPHEMERAL",
+                $"until talosctl get disks --insecure -n {worker2}; do sleep 0.2; done",
+            ]);
+            var back = await ShellAsync([.. ReadScript("bring-a-node-back.md"), "slipway plan --detailed-exitcode"]);
+            Assert.Matches("(?s)worker2 was wiped.*slipway reprovision worker2", back.Out);
+
+            await ShellAsync([
+                login,
+                "mkdir ../no-spec; cd ../no-spec",
+                .. ReadScript("beside-talosctl.md"),
+                "grep -r vm.swappiness solana/patches",
+            ]);
+
+            IEnumerable<string> ReadScript(string page) =>
+                from step in ReadSteps(page)
+                let line = step.Text.Replace(Init, init, StringComparison.Ordinal).Replace("10.0.0.15", worker2, StringComparison.Ordinal)
+                select AllowExitCode(Approve(line));
+        });
+
+    [Fact]
+    public Task The_mainnet_page_leads_to_a_protected_voting_validator_and_through_a_switch_and_an_upgrade() =>
+        RehearseAsync(async init =>
+        {
             var holders = new List<string>();
-            foreach (var step in steps)
+            foreach (var step in ReadSteps("mainnet.md"))
             {
-                await (
-                    step.IsEdit ? EditAsync(step.Text.Split('\n')) : RunAsync(step.Text.Replace(Init, init.Value, StringComparison.Ordinal))
-                );
-                if (step == lastOfReadme || step.Text.StartsWith("slipway validator switch", StringComparison.Ordinal))
+                await (step.IsEdit ? EditAsync(step.Text.Split('\n')) : RunAsync(step.Text.Replace(Init, init, StringComparison.Ordinal)));
+                if (Regex.IsMatch(step.Text, "^slipway (up --identity|validator switch)"))
                 {
                     holders.Add(await FindHolderAsync());
                 }
@@ -67,6 +88,30 @@ public sealed class ReadmeTests : IDisposable
                 "kubectl --kubeconfig .slipway/solana/kubeconfig get pods -n validators -o 'jsonpath={.items[*].spec.containers[0].image}'",
             ]);
             Assert.Equal("registry.example/agave:v4.5.1 registry.example/agave:v4.5.1", images.Out);
+        });
+
+    private static string Approve(string command) => Regex.Replace(command, @"^slipway (up|reprovision|validator switch)\b.*", "$0 --yes");
+
+    private static string AllowExitCode(string command) =>
+        command.Split(' ') switch
+        {
+            // Neither the traffic of simulated pods nor a wiped node can be checked.
+            ["slipway", "verify" or "status"] => $"{command} || test $? = 5",
+            ["slipway", "config", "diff", ..] => $"{command} || test $? = 2",
+            _ => command,
+        };
+
+    /// <summary>Starts blank machines, and gives the walkthrough their 'slipway init'.</summary>
+    private async Task RehearseAsync(Func<string, Task> walkthrough)
+    {
+        using var rehearsal = SlipwayProcess.Launch(new(), "rehearse", "--blank", "--dir", Lab);
+        try
+        {
+            var first = await rehearsal.StandardError.ReadLineAsync(Cancel).AsTask().WaitAsync(SlipwayProcess.Patience, Cancel);
+            var init = Regex.Match($"{first}", @"slipway init --nodes \S+");
+            Assert.True(init.Success, first);
+            await PrepareAsync();
+            await walkthrough(init.Value);
         }
         finally
         {
@@ -94,7 +139,7 @@ public sealed class ReadmeTests : IDisposable
     {
         // This rehearsal runs in real time.
         command = Regex.Replace(command, @"^slipway up\b", "$0 --trial-time 1s");
-        var run = await ShellAsync([Regex.IsMatch(command, @"^slipway (up|validator switch)\b") ? $"{command} --yes" : command]);
+        var run = await ShellAsync([Approve(command)]);
 
         Assert.DoesNotMatch("warning: ", run.Out + run.Error);
     }

@@ -20,9 +20,11 @@ public sealed partial class MarkdownTests
     }
 
     [Fact]
-    public void The_readme_links_every_page()
+    public void The_index_of_the_manual_links_every_page()
     {
-        var linked = Links(Path.Combine(SourceTree.Root, "README.md")).Select(link => link.Split('#')[0]);
+        var linked = Links(Path.Combine(SourceTree.Root, "docs", "README.md"))
+            .Append("README.md")
+            .Select(link => $"docs/{link.Split('#')[0]}");
 
         AssertNone(s_files.Select(Name).Where(name => name.StartsWith("docs/", StringComparison.Ordinal)).Except(linked));
     }
