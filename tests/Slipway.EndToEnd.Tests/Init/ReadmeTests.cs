@@ -98,6 +98,8 @@ public sealed class ReadmeTests : IDisposable
             // Neither the traffic of simulated pods nor a wiped node can be checked.
             ["slipway", "verify" or "status"] => $"{command} || test $? = 5",
             ["slipway", "config", "diff", ..] => $"{command} || test $? = 2",
+            // A node does not tell from which file its installer came.
+            ["slipway", "import", ..] => $"{command} 2> import.log || (test $? = 1 && grep 'no other installer is set' import.log)",
             _ => command,
         };
 
