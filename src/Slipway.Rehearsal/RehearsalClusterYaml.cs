@@ -52,14 +52,16 @@ internal static class RehearsalClusterYaml
         text.Append("nodes:\n");
         foreach (var node in nodes)
         {
+            var serial = node.Serial.Length > 0 ? $", serial: {node.Serial}" : "";
+            var disk = node.DiskSerial.Length > 0 ? $"serial: {node.DiskSerial}" : $"disk: {node.DiskPath}";
             text.Append(
                 CultureInfo.InvariantCulture,
                 $$"""
                 - name: {{node.Name}}
                   address: {{node.Address}}
                   role: {{(node.Role == NodeRole.ControlPlane ? "controlplane" : "worker")}}
-                  identity: {uuid: {{node.Uuid}}, serial: {{node.Serial}}, mac: "{{node.Mac}}"}
-                  install: {serial: {{node.DiskSerial}}}
+                  identity: {uuid: {{node.Uuid}}{{serial}}, mac: "{{node.Mac}}"}
+                  install: {{{disk}}}
                   interface: {name: {{node.LinkName}}}
 
                 """
@@ -71,14 +73,14 @@ internal static class RehearsalClusterYaml
 
             if (node.Role == NodeRole.Worker)
             {
-                text.Append(
-                    CultureInfo.InvariantCulture,
-                    $$"""
-                      profile: agave
-                      disks: {ledger: {serial: {{node.DataDiskSerials[0]}} }, accounts: {serial: {{node.DataDiskSerials[1]}} } }
-
-                    """
-                );
+                text.Append("  profile: agave\n");
+                if (node.DataDiskSerials is [var ledger, var accounts, ..])
+                {
+                    text.Append(
+                        CultureInfo.InvariantCulture,
+                        $"  disks: {{ledger: {{serial: {ledger} }}, accounts: {{serial: {accounts} }} }}\n"
+                    );
+                }
             }
 
             if (node.MaintenanceFingerprint is { } fingerprint)

@@ -60,6 +60,7 @@ public sealed class RehearsalHost : IAsyncDisposable
                 )
             )
             {
+                FindNic = node => FindMachine(node)?.Info.Hardware.Links[0],
                 ForwardsDns = node => FindMachine(node)?.Active?.ForwardsDnsToHost == true,
             }
         );
@@ -249,13 +250,14 @@ public sealed class RehearsalHost : IAsyncDisposable
     private static MachineInfo PlateOf(RehearsalOptions options, LoopbackBlock block, int index)
     {
         var name = NameOf(options, index);
-        var hardware = MachineKind.Apply(options.Kinds, name, NodeHardware.Create(index)) with
+        var hardware = NodeHardware.Create(index) with
         {
             Bios = options.Bios.Contains(name),
             Hosted = options.Hosted?.Invoke(index) ?? [],
             Cores = options.Cores,
             Threads = 2 * options.Cores,
         };
+        hardware = MachineKind.Apply(options.Kinds, name, hardware);
         if (options.Faults.Any(fault => fault.Phase is null && fault.Strikes(FaultKind.WrongUuid, name)))
         {
             hardware = hardware.Swapped();
@@ -286,6 +288,7 @@ public sealed class RehearsalHost : IAsyncDisposable
             LinkName = label.Links[0].Name,
             Links = [.. label.Links.Select(link => (link.Name, link.Mac, link.PciAddress))],
             DiskSerial = label.Disks[0].Serial,
+            DiskPath = label.Disks[0].Path,
             DataDiskSerials = [.. label.Disks.Skip(1).Select(disk => disk.Serial)],
             NicFirmware = node.Info.Hardware.NicFirmware,
             SecureBoot = node.Info.Hardware.SecureBoot,

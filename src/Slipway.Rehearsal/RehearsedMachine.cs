@@ -33,6 +33,9 @@ public sealed record RehearsedMachine
     /// <summary>Serial number of the disk that is meant for the system.</summary>
     public required string DiskSerial { get; init; }
 
+    /// <summary>Device of the same disk, for one without a serial number.</summary>
+    internal string? DiskPath { get; init; }
+
     /// <summary>Serial numbers of the other disks.</summary>
     public required IReadOnlyList<string> DataDiskSerials { get; init; }
 

@@ -38,10 +38,13 @@ internal static class SpecPlacement
             Identity = new NodeIdentity
             {
                 Uuid = machine.Uuid,
-                Serial = machine.Serial,
+                Serial = machine.Serial.Length > 0 ? machine.Serial : null,
                 Mac = machine.Mac,
             },
-            Install = new InstallSpec { Serial = machine.DiskSerial, Wipe = node.Install.Wipe },
+            Install =
+                machine.DiskSerial.Length > 0
+                    ? new InstallSpec { Serial = machine.DiskSerial, Wipe = node.Install.Wipe }
+                    : new InstallSpec { Disk = machine.DiskPath, Wipe = node.Install.Wipe },
             // As many data disks as the machine has.
             Disks = node
                 .Disks.Zip(machine.DataDiskSerials)

@@ -50,8 +50,8 @@ internal static class ProcFiles
         files["/proc/version"] = $"Linux version {kernel} (gcc 14.2.0) #1 SMP PREEMPT_DYNAMIC\n";
         files["/proc/meminfo"] = string.Create(
             CultureInfo.InvariantCulture,
-            $"MemTotal:       {(node.Info.Hardware.MemoryMiB - 8192L) * 1024} kB\nMemFree:        "
-                + $"{(node.Info.Hardware.MemoryMiB - 16384L) * 1024} kB\n"
+            $"MemTotal:       {node.Info.Hardware.MemoryMiB * 1024L * 95 / 96} kB\nMemFree:        "
+                + $"{node.Info.Hardware.MemoryMiB * 1024L * 94 / 96} kB\n"
         );
         files["/proc/mounts"] = Mounts(node);
     }

@@ -44,11 +44,8 @@ internal static class SysFiles
         for (var queue = 0; queues != NodeLinks.DefaultQueues && queue < queues; queue++)
         {
             var cpus = new CpuSet(Enumerable.Range(0, NodeLinks.MostQueues).Where(cpu => cpu % queues == queue));
-            files[string.Create(CultureInfo.InvariantCulture, $"/sys/class/net/{link.Name}/queues/tx-{queue}/xps_cpus")] = node.Has(
-                Misconfiguration.SingleQueue
-            )
-                ? ""
-                : cpus.ToMask() + "\n";
+            files[string.Create(CultureInfo.InvariantCulture, $"/sys/class/net/{link.Name}/queues/tx-{queue}/xps_cpus")] =
+                link.IsVirtio || node.Has(Misconfiguration.SingleQueue) ? "" : cpus.ToMask() + "\n";
         }
     }
 
@@ -60,13 +57,16 @@ internal static class SysFiles
         files["/sys/devices/system/cpu/present"] = all;
         files["/sys/devices/system/cpu/possible"] = all;
         files["/sys/devices/system/cpu/isolated"] = IsolatedBy(Argument(node, "isolcpus")) + "\n";
-        files["/sys/devices/virtual/workqueue/cpumask"] = new string('f', threads / 4) + "\n";
+        files["/sys/devices/virtual/workqueue/cpumask"] = (threads < 4 ? $"{(1 << threads) - 1}" : new string('f', threads / 4)) + "\n";
         var governor = Argument(node, "cpufreq.default_governor") ?? "schedutil";
         for (var cpu = 0; cpu < threads; cpu++)
         {
             files[string.Create(CultureInfo.InvariantCulture, $"/sys/devices/system/cpu/cpu{cpu}/topology/core_id")] = "0\n";
-            files[string.Create(CultureInfo.InvariantCulture, $"/sys/devices/system/cpu/cpufreq/policy{cpu}/scaling_governor")] =
-                governor + "\n";
+            if (node.Info.Hardware.HasCpufreq)
+            {
+                files[string.Create(CultureInfo.InvariantCulture, $"/sys/devices/system/cpu/cpufreq/policy{cpu}/scaling_governor")] =
+                    governor + "\n";
+            }
         }
     }
 
@@ -128,9 +128,13 @@ internal static class SysFiles
         files[$"{root}/threaded"] = "0\n";
         files[$"{root}/gro_flush_timeout"] = "0\n";
         files[$"{root}/napi_defer_hard_irqs"] = "0\n";
-        files[$"{root}/device/numa_node"] = $"{node.Info.Hardware.NumaNodes - 1}\n";
-        files[$"{root}/device/sriov_totalvfs"] = "8\n";
-        files[$"{root}/device/sriov_numvfs"] = "0\n";
+        if (!link.IsVirtio)
+        {
+            files[$"{root}/device/numa_node"] = $"{node.Info.Hardware.NumaNodes - 1}\n";
+            files[$"{root}/device/sriov_totalvfs"] = "8\n";
+            files[$"{root}/device/sriov_numvfs"] = "0\n";
+        }
+
         if (node.Info.Hardware.HasIommu && Argument(node, "amd_iommu") != "off" && Argument(node, "iommu") != "off")
         {
             files[$"{root}/device/iommu_group/type"] = "DMA-FQ\n";

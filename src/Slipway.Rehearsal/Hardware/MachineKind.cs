@@ -19,6 +19,7 @@ internal sealed record MachineKind(string Name, string? Node = null)
             ["numa4"] = machine => machine with { NumaNodes = 4 },
             ["secure-boot"] = machine => machine with { SecureBoot = true },
             ["no-iommu"] = machine => machine with { HasIommu = false },
+            ["qemu"] = AsTalosctlMakesIt,
         };
 
     /// <summary>Gives a machine the kinds that are meant for it.</summary>
@@ -26,7 +27,30 @@ internal sealed record MachineKind(string Name, string? Node = null)
         kinds
             .Where(kind => (kind.Node ?? node) == node)
             .DistinctBy(kind => kind.Name)
+            // It replaces the disks that other kinds count on.
+            .OrderBy(kind => kind.Name == "qemu")
             .Aggregate(hardware, (machine, kind) => All[kind.Name](machine));
+
+    /// <summary>
+    /// A machine of 'talosctl cluster create qemu' in the size that './run real' asks for. Board and disk have no serial number, and the
+    /// NIC has one queue and no speed (Talos: pkg/provision/providers/qemu/launch.go).
+    /// </summary>
+    private static NodeHardware AsTalosctlMakesIt(NodeHardware machine) =>
+        machine with
+        {
+            Serial = "",
+            Product = "Standard PC (Q35 + ICH9, 2009)",
+            Processor = "pc-q35",
+            Cores = 2,
+            Threads = 2,
+            NumaNodes = 1,
+            MemoryMiB = 3072,
+            HasIommu = false,
+            HasCpufreq = false,
+            Arrays = [],
+            Disks = [new("vda", "", "", "", 20L << 30)],
+            Links = [new("enp0s2", machine.Links[0].Mac, "0000:00:02.0", SpeedMbit: 0) { Driver = "virtio_net" }],
+        };
 
     /// <summary>A hoster's Linux has a boot loader on each of two disks, and mirrors swap, /boot and / over them.</summary>
     private static NodeHardware WithMirroredLinux(NodeHardware machine)

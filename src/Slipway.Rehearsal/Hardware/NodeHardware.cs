@@ -33,6 +33,9 @@ internal sealed record NodeHardware
 
     public bool HasIommu { get; init; } = true;
 
+    /// <summary>False for a virtual machine, whose CPUs have no governor.</summary>
+    public bool HasCpufreq { get; init; } = true;
+
     /// <summary>The cores are divided evenly among this many NUMA nodes. The NICs are on the last.</summary>
     public int NumaNodes { get; init; } = 1;
 
@@ -93,8 +96,18 @@ internal sealed record DiskHardware(string Device, string Serial, string Wwid, s
 
     public string Path => "/dev/" + Device;
 
-    /// <summary>As udev names an NVMe disk.</summary>
-    public IReadOnlyList<string> Symlinks => [$"/dev/disk/by-id/nvme-{Wwid}", $"/dev/disk/by-id/nvme-{Model.Replace(' ', '_')}_{Serial}"];
+    public bool IsVirtio => Device.StartsWith("vd", StringComparison.Ordinal);
+
+    public string Transport => IsVirtio ? "virtio" : "nvme";
+
+    /// <summary>As udev names the disk.</summary>
+    public IReadOnlyList<string> Symlinks =>
+        IsVirtio
+            ? ["/dev/disk/by-path/pci-0000:00:07.0"]
+            : [$"/dev/disk/by-id/nvme-{Wwid}", $"/dev/disk/by-id/nvme-{Model.Replace(' ', '_')}_{Serial}"];
+
+    /// <summary>The kernel's name of a partition, without <c>/dev/</c>.</summary>
+    public string Partition(int number) => IsVirtio ? $"{Device}{number}" : $"{Device}p{number}";
 }
 
 /// <summary>A software RAID array that another system left. Devices are named without <c>/dev/</c>.</summary>
@@ -104,10 +117,13 @@ internal sealed record RaidArray(string Device, long Size, string Filesystem, IR
 }
 
 /// <param name="Mac">Permanent address, lower case.</param>
-/// <param name="SpeedMbit">Both ends' agreed speed.</param>
+/// <param name="SpeedMbit">Both ends' agreed speed; 0 for a NIC that reports none.</param>
 internal sealed record LinkHardware(string Name, string Mac, string PciAddress, int SpeedMbit)
 {
     public string Driver { get; init; } = "mlx5_core";
+
+    /// <summary>QEMU's NIC, with one queue and no SR-IOV.</summary>
+    public bool IsVirtio => Driver == "virtio_net";
 
     /// <summary>The channels and an XDP program share these.</summary>
     public int TxQueues { get; init; } = 128;

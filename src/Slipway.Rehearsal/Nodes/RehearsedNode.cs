@@ -84,8 +84,7 @@ internal sealed partial class RehearsedNode
     public bool IsControlPlane => _active is { IsControlPlane: true };
 
     /// <summary>Talos makes one up of the machine's id when the config names none.</summary>
-    public string Hostname =>
-        _active?.Hostname?.Split('.')[0] ?? $"talos-{Info.Hardware.Uuid[^3..]}-{Info.Hardware.Serial[^3..].ToLowerInvariant()}";
+    public string Hostname => _active?.Hostname?.Split('.')[0] ?? $"talos-{Info.Hardware.Uuid[^3..]}-{Info.Index % 1000:D3}";
 
     /// <summary>Its name in Kubernetes.</summary>
     internal string NodeName => (_active is { RegistersWithDomain: true, Hostname: { } whole } ? whole : Hostname).ToLowerInvariant();

@@ -64,7 +64,7 @@ internal static class NodeLinks
 
     public static int Queues(RehearsedNode node, string link)
     {
-        if (node.Has(Misconfiguration.SingleQueue) || node.IsNicInSafeMode)
+        if (node.Has(Misconfiguration.SingleQueue) || node.IsNicInSafeMode || node.Info.Hardware.Links[0].IsVirtio)
         {
             return 1;
         }

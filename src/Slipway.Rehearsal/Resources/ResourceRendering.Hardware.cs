@@ -15,7 +15,7 @@ internal static partial class ResourceRendering
             manufacturer: {hardware.Manufacturer}
             productName: {hardware.Product}
             version: "1.0A"
-            serialnumber: {hardware.Serial}
+            serialnumber: {OrEmpty(hardware.Serial)}
             uuid: {hardware.Uuid}
             wakeUpType: Power Switch
             skuNumber: ""
@@ -104,16 +104,19 @@ internal static partial class ResourceRendering
             sector_size: 512
             readonly: false
             cdrom: false
-            model: {disk.Model}
-            serial: {disk.Serial}
-            wwid: {disk.Wwid}
-            bus_path: /pci0000:c0/0000:c{index + 1}:00.0/nvme
+            model: {OrEmpty(disk.Model)}
+            serial: {OrEmpty(disk.Serial)}
+            wwid: {OrEmpty(disk.Wwid)}
+            bus_path: /pci0000:c0/0000:c{index + 1}:00.0/{disk.Transport}
             sub_system: /sys/class/block
-            transport: nvme
+            transport: {disk.Transport}
             symlinks:
                 - {string.Join("\n    - ", disk.Symlinks)}
 
             """;
+
+    /// <summary>Quotes an empty text, which YAML would read as null.</summary>
+    private static string OrEmpty(string text) => text.Length > 0 ? text : Quote(text);
 
     private static IEnumerable<ResourceBody> SystemDisks(RehearsedNode node) =>
         node.Disk.System is { } disk ? [new("system-disk", $"diskID: {disk.Device}\ndevPath: {disk.Path}\n")] : [];

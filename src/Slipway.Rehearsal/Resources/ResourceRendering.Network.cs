@@ -108,7 +108,7 @@ internal static partial class ResourceRendering
             vendor: Mellanox Technologies
             product: MT2894 Family [ConnectX-6 Lx]
             linkState: {Bool(up)}
-            speedMbit: {(up ? speed : UnknownSpeed)}
+            speedMbit: {(up && speed > 0 ? speed : UnknownSpeed)}
             port: DirectAttach
             duplex: {(up ? "Full" : "Unknown")}
 
@@ -159,7 +159,7 @@ internal static partial class ResourceRendering
                     features:
                     {string.Join('\n', NicFeatures.List(wanted).Select(feature => $"    {feature.Name}: {Quote(feature.Status)}"))}
                     channels:
-                        combined-max: {(node.IsNicInSafeMode ? 1 : NodeLinks.MostQueues)}
+                        combined-max: {(node.IsNicInSafeMode || link.IsVirtio ? 1 : NodeLinks.MostQueues)}
                         combined: {NodeLinks.Queues(node, link.Name)}
 
                     """

@@ -61,9 +61,10 @@ internal static partial class ResourceRendering
             _ => (1L << 30, "", (string[])[Mounted]),
         };
         var ids = SHA256.HashData(Encoding.UTF8.GetBytes(disk.Serial + label));
+        var path = $"/dev/{disk.Partition(number)}";
         return new(
             label,
-            $"{Located($"{disk.Path}p{number}")}mountLocation: {disk.Path}p{number}\nparentLocation: {disk.Path}\n"
+            $"{Located(path)}mountLocation: {path}\nparentLocation: {disk.Path}\n"
                 + $"partitionIndex: {number}\npartitionUUID: {new Guid(ids[..16])}\nsize: {size}\nprettySize: {PrettySize(size)}\n"
                 + (label == "META" ? "" : $"filesystem: xfs\nuuid: {new Guid(ids[16..])}\n{mount}")
         )

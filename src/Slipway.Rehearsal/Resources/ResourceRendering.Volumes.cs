@@ -15,8 +15,8 @@ internal static partial class ResourceRendering
                         .Select(
                             (label, index) =>
                                 new ResourceBody(
-                                    $"{disk.Device}p{index + 1}",
-                                    $"dev_path: {disk.Path}p{index + 1}\ntype: partition\nparent: {disk.Device}\nname: "
+                                    disk.Partition(index + 1),
+                                    $"dev_path: /dev/{disk.Partition(index + 1)}\ntype: partition\nparent: {disk.Device}\nname: "
                                         + $"{Quote(FilesystemOf(label))}\npartition_label: {Quote(label)}\n"
                                 )
                         )
@@ -45,7 +45,7 @@ internal static partial class ResourceRendering
                 .Select(
                     (name, index) =>
                         new ResourceBody(
-                            $"{disk.Device}p{index + 1}",
+                            disk.Partition(index + 1),
                             $"type: partition\n{name}partitionNumber: {index + 1}\ngeneration: 1\nparent: {disk.Device}\n"
                         )
                 )

@@ -32,8 +32,8 @@ internal sealed class StorageApi : StorageService.StorageServiceBase
                 Serial = disk.Serial,
                 Wwid = disk.Wwid,
                 Size = (ulong)disk.Size,
-                Type = Disk.Types.DiskType.Nvme,
-                BusPath = "/pci0000:c0/nvme",
+                Type = disk.IsVirtio ? Disk.Types.DiskType.Hdd : Disk.Types.DiskType.Nvme,
+                BusPath = $"/pci0000:c0/{disk.Transport}",
                 Subsystem = "/sys/class/block",
                 SystemDisk =
                     node.Disk.System is { } system

@@ -48,10 +48,10 @@ internal static class AgentStatusJson
                 {
                     ["enabled"] = true,
                     ["congestionControl"] = "cubic",
-                    ["devices"] = new JsonArray(AgentView.Device),
+                    ["devices"] = new JsonArray(agent.Device),
                 }
                 : new JsonObject { ["devices"] = null },
-            ["host-firewall"] = new JsonObject { ["mode"] = "Enabled", ["devices"] = new JsonArray(AgentView.Device) },
+            ["host-firewall"] = new JsonObject { ["mode"] = "Enabled", ["devices"] = new JsonArray(agent.Device) },
             ["controllers"] = new JsonArray(),
         };
     }
@@ -78,8 +78,8 @@ internal static class AgentStatusJson
         return new JsonObject
         {
             ["mode"] = replaces ? "True" : "False",
-            ["devices"] = new[] { AgentView.Device }.ToJsonArray(),
-            ["deviceList"] = new JsonArray(new JsonObject { ["name"] = AgentView.Device, ["ip"] = new JsonArray(agent.Address) }),
+            ["devices"] = new[] { agent.Device }.ToJsonArray(),
+            ["deviceList"] = new JsonArray(new JsonObject { ["name"] = agent.Device, ["ip"] = new JsonArray(agent.Address) }),
             ["features"] = new JsonObject
             {
                 ["socketLB"] = new JsonObject { ["enabled"] = replaces },

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Kubernetes.Controllers;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Resources;
@@ -10,9 +11,6 @@ namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 /// <summary>The state of the agent in a pod: its configuration, the other nodes, and which policies are about its own.</summary>
 internal sealed class AgentView
 {
-    /// <summary>The NIC that carries a rehearsed node's traffic.</summary>
-    public const string Device = "enp1s0f0np0";
-
     /// <summary>Measured with real agents: policies hold this much later than the agent calls itself ready.</summary>
     private static readonly TimeSpan s_compiling = TimeSpan.FromSeconds(15);
 
@@ -43,6 +41,11 @@ internal sealed class AgentView
         var tag = $"{pod.Items("spec", "containers").FirstOrDefault().Text("image")}".Split('@')[0].Split(':')[^1];
         Minor = tag.Split('.') is [_, var minor, ..] && int.TryParse(minor, CultureInfo.InvariantCulture, out var number) ? number : 0;
     }
+
+    /// <summary>The NIC that carries the node's traffic; null for a Node without a machine.</summary>
+    public LinkHardware? Nic { get; init; }
+
+    public string Device => Nic?.Name ?? "enp1s0f0np0";
 
     public DateTimeOffset Now { get; }
 

@@ -8,6 +8,7 @@ using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Flows;
 using Slipway.Core.Policies;
 using Slipway.Core.Validators;
+using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
@@ -40,6 +41,9 @@ internal sealed class CiliumAgents(
     /// <summary>Tells whether Talos on a node has CoreDNS ask the node's own resolver.</summary>
     public Func<string, bool> ForwardsDns { get; init; } = _ => false;
 
+    /// <summary>Finds the main NIC of a node.</summary>
+    public Func<string, LinkHardware?> FindNic { get; init; } = _ => null;
+
     public async Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken) =>
         CheckedCommands.FindRefusal(command.Arguments)
         ?? command.Container switch
@@ -70,6 +74,7 @@ internal sealed class CiliumAgents(
     {
         var agent = new AgentView(store, time, has, pod)
         {
+            Nic = FindNic(pod.Text("spec", "nodeName") ?? ""),
             IsTried = trials.IsOn(pod.Text("metadata", "name") ?? ""),
             IsOpened = trials.IsOpened(pod.Text("metadata", "name") ?? ""),
             IsCompiling = trials.IsCompiling(pod.Text("metadata", "name") ?? ""),
@@ -236,12 +241,15 @@ internal sealed class CiliumAgents(
     private static string Queues(AgentView agent)
     {
         var kind = agent.Has(Misconfiguration.NoFairQueue) || agent.Config("enable-bandwidth-manager") != "true" ? "pfifo_fast" : "fq";
-        return $"""
-            qdisc noqueue 0: dev lo root refcnt 2
-            qdisc mq 8001: dev {AgentView.Device} root
-            qdisc {kind} 0: dev {AgentView.Device} parent 8001:1
-            qdisc {kind} 0: dev {AgentView.Device} parent 8001:2
+        // A NIC with one queue has no mq above it.
+        return agent.Nic is { IsVirtio: true }
+            ? $"qdisc noqueue 0: dev lo root refcnt 2\nqdisc {kind} 8001: dev {agent.Device} root refcnt 2\n"
+            : $"""
+                qdisc noqueue 0: dev lo root refcnt 2
+                qdisc mq 8001: dev {agent.Device} root
+                qdisc {kind} 0: dev {agent.Device} parent 8001:1
+                qdisc {kind} 0: dev {agent.Device} parent 8001:2
 
-            """;
+                """;
     }
 }
