@@ -33,6 +33,11 @@ internal static class SriovChecks
     private static Verdict JudgeReadiness(NodeSubject subject, LinkObservation nic)
     {
         var file = subject.File(Offered(nic));
+        if (file.IsAbsent && nic.Driver == "virtio_net")
+        {
+            return NotApplicable("a virtual machine's virtio NIC has no SR-IOV to turn on", nic.Name);
+        }
+
         if (file.IsAbsent || file.Text == "0")
         {
             return NotReady("no virtual functions", "turn SR-IOV on in the firmware of the machine and of the NIC, or use another NIC");
