@@ -226,7 +226,7 @@ internal sealed partial class StatusPage(StatusContent status, Redactor redactor
             ValidatorsView.Health(report) + (report.Delinquent == true ? ", delinquent" : ""),
             Values(
                 // The nodes of a pair are asked at different moments, so two slots side by side would suggest a lag that is not there.
-                ("slot", Number(report.Role == ValidatorRoles.Spare ? null : report.Slot)),
+                ("slot", Number(report is { Role: ValidatorRoles.Spare, SlotsBehind: not null } ? null : report.Slot)),
                 ("behind", Number(report.SlotsBehind)),
                 ("pod", report.Pod?.State),
                 ("role", ValidatorsView.Role(report)),
