@@ -39,7 +39,9 @@ internal static class RehearsalClusterYaml
 
         if (options.Filter)
         {
-            var cpus = options.HasCpuLayout ? $", cpus: {CpuLayout}" : "";
+            // The layout is for 64 CPUs.
+            var fits = !options.Kinds.Any(kind => kind.Name is "qemu" or "cpus192");
+            var cpus = options.HasCpuLayout && fits ? $", cpus: {CpuLayout}" : "";
             // No validator runs here to name the stakes, and a real agent must not ask any other host.
             var stake = options.Agent is null ? "https://rpc.example" : "http://127.0.0.1:8899";
             text.Append(

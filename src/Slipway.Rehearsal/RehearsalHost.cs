@@ -276,6 +276,11 @@ public sealed class RehearsalHost : IAsyncDisposable
     private static RehearsedMachine Describe(RehearsedNode node, NodeCertificates certificates, int index)
     {
         var label = NodeHardware.Create(index);
+        if (node.Info.Hardware.Links[0].IsVirtio)
+        {
+            label = MachineKind.AsTalosctlMakesIt(label);
+        }
+
         return new RehearsedMachine
         {
             Name = node.Info.Name,

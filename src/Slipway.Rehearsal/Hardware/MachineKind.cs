@@ -35,7 +35,7 @@ internal sealed record MachineKind(string Name, string? Node = null)
     /// A machine of 'talosctl cluster create qemu' in the size that './run real' asks for. Board and disk have no serial number, and the
     /// NIC has one queue and no speed (Talos: pkg/provision/providers/qemu/launch.go).
     /// </summary>
-    private static NodeHardware AsTalosctlMakesIt(NodeHardware machine) =>
+    public static NodeHardware AsTalosctlMakesIt(NodeHardware machine) =>
         machine with
         {
             Serial = "",

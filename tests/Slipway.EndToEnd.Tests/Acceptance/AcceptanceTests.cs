@@ -50,6 +50,14 @@ public sealed class AcceptanceTests : IDisposable
         Assert.Equal(["init", "installer"], ListSteps(run, "(ok|FAILED)"));
     }
 
+    [Fact]
+    public async Task The_rehearsals_own_spec_fits_such_machines_too()
+    {
+        var run = await RehearsedRun.SmallAsync("--machine", "w1=qemu", "--machine", "cp1=cpus192");
+
+        Assert.True(run.Process.ExitCode == 0, run.Process.Error);
+    }
+
     private static string[] ListSteps(SlipwayProcess run, string outcome) =>
         [.. Regex.Matches(run.Out, $@"(?m)^(\w+) .* {outcome}\b").Select(match => match.Groups[1].Value)];
 
