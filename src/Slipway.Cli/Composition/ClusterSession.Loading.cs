@@ -51,7 +51,7 @@ public sealed partial record ClusterSession
 
         var now = request.Time.GetUtcNow();
         warnings.AddRange(UsedVersion.FindEnded(spec, request.File, now));
-        var own = ReadSecrets(spec.SecretsFile, files, request.Sops, warnings);
+        var own = ReadSecrets(spec.SecretsFile, files, request.Sops, warnings, out var isEncrypted);
         // Without a secrets file generate new secrets; the first phase of a run saves them before they are used.
         var secrets = own ?? NewSecrets(spec, now, request.NewSecrets);
         var talosconfig = OperatorTalosconfig.Write(
@@ -65,7 +65,17 @@ public sealed partial record ClusterSession
             IsCheck = request.IsCheck,
         };
         var desired = builder.Build(secrets, talosconfig, KubernetesAdmin(secrets, now), warnings);
-        return Connect(request, desired with { Text = new(request.Text) }, secrets, warnings, [.. builder.Texts]);
+        return Connect(
+            request,
+            desired with
+            {
+                Text = new(request.Text),
+                HasEncryptedSecrets = isEncrypted,
+            },
+            secrets,
+            warnings,
+            [.. builder.Texts]
+        );
     }
 
     /// <summary>
@@ -124,7 +134,7 @@ public sealed partial record ClusterSession
 
         var (spec, files) = (readSpec(), new SpecFolder(request.File, request.Folder));
         var findings = new List<Diagnostic>();
-        var secrets = ReadSecrets(spec.SecretsFile, files, request.Sops, findings)
+        var secrets = ReadSecrets(spec.SecretsFile, files, request.Sops, findings, out _)
             ?? throw new BadInputException([
                 .. ignored,
                 .. findings.Except(ignored),
@@ -157,7 +167,7 @@ public sealed partial record ClusterSession
         var (files, findings) = (new SpecFolder(request.File, request.Folder), read.Findings.ToList());
         var folder = new StateFolder(Path.Combine(request.StateFolder, read.Spec!.Name));
         FolderOwner.ThrowIfNotPrivate(folder.Path);
-        var secrets = ReadSecrets(read.Spec.SecretsFile, files, request.Sops, findings);
+        var secrets = ReadSecrets(read.Spec.SecretsFile, files, request.Sops, findings, out _);
         var builder = new DesiredStateBuilder(ResetRecord.WithoutStale(read.Spec, new ResetFile(folder).Read()), files);
         var spec = builder.ReadNetworks(findings);
         if (secrets is null || findings.Exists(finding => finding.Severity == Severity.Error))
@@ -226,8 +236,9 @@ public sealed partial record ClusterSession
         ClientIdentity.MintKubernetesAdmin(secrets.Kubernetes, OperatorIdentity, now).Pair;
 
     /// <summary>Reads the secrets file; null when it is missing or has errors, which are added to the findings.</summary>
-    private static SecretsBundle? ReadSecrets(string name, SpecFolder files, Sops? sops, List<Diagnostic> findings)
+    private static SecretsBundle? ReadSecrets(string name, SpecFolder files, Sops? sops, List<Diagnostic> findings, out bool isEncrypted)
     {
+        isEncrypted = false;
         var path = files.Resolve(name);
         if (!File.Exists(path))
         {
@@ -236,21 +247,14 @@ public sealed partial record ClusterSession
 
         var (content, readable) = SecretFiles.Read(path);
         var text = content.Reveal();
-        if (!SopsFile.IsEncrypted(text))
-        {
-            findings.AddRange(readable);
-        }
-        else if (sops is null)
+        isEncrypted = SopsFile.IsEncrypted(text);
+        if (isEncrypted && sops is null)
         {
             return null;
         }
-        else
-        {
-            text = sops.Decrypt(path, text);
-        }
 
-        var (bundle, wrong) = SecretsYaml.Read(name, text);
-        findings.AddRange(wrong);
+        var (bundle, wrong) = SecretsYaml.Read(name, sops?.Decrypt(path, text) ?? text);
+        findings.AddRange(isEncrypted ? wrong : [.. readable, .. wrong]);
         return bundle;
     }
 

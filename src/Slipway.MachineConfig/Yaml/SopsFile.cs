@@ -20,6 +20,6 @@ internal static partial class SopsFile
             );
 
     /// <summary>The indentation has no line breaks, or many blank lines would take quadratic time.</summary>
-    [GeneratedRegex(@"^[ \t{]*""?sops""?\s*:", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
+    [GeneratedRegex(@"^[ \t{]*""?sops""?\s*:|, ?""sops"":", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
     private static partial Regex Section();
 }

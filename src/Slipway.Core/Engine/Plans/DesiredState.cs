@@ -71,6 +71,9 @@ public sealed record DesiredState
     /// <summary>Its content, made for this run when the file is not there yet.</summary>
     public required Sensitive SecretsYaml { get; init; }
 
+    /// <summary>Whether SOPS encrypts that file. No other file may then hold its keys in plain text.</summary>
+    internal bool HasEncryptedSecrets { get; init; }
+
     /// <summary>As if the spec did not name these nodes. Policies and Cilium's values still know them.</summary>
     internal DesiredState Without(IReadOnlyList<NodeSpec> nodes) =>
         this with

@@ -35,11 +35,11 @@ public static class FormerFiles
     private const string Continued = "continued-run";
 
     /// <param name="seen">The node before the first change.</param>
-    internal static void KeepConfig(EffectRecorder effects, NodeObservation seen)
+    internal static void KeepConfig(EffectRecorder effects, DesiredState desired, NodeObservation seen)
     {
         if (seen is { Mode: NodeMode.Configured, Config: { } config })
         {
-            effects.KeepFormer($"{Configs}/{seen.Name}.yaml", config);
+            effects.KeepFormer($"{Configs}/{seen.Name}.yaml", SealedConfig.Seal(desired, seen.Name, config));
             effects.KeepFormer($"{Machines}/{seen.Name}", new Sensitive(seen.Uuid ?? ""));
         }
     }

@@ -3,6 +3,8 @@ using System.Security.Cryptography;
 using System.Text;
 using CliWrap.Buffered;
 using Slipway.Cli;
+using Slipway.Rehearsal;
+using Slipway.Rehearsal.Commands;
 using Slipway.Tests.Pki;
 
 namespace Slipway.Tests.Cli.Commands;
@@ -40,6 +42,38 @@ public sealed class SopsTests : IDisposable
         Assert.All(Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories), file =>
             Assert.DoesNotContain(Token, File.ReadAllText(file), StringComparison.Ordinal)
         );
+    }
+
+    [Fact]
+    [Trait("Needs", "helm")]
+    public async Task A_change_can_be_undone_though_no_file_has_the_secrets()
+    {
+        await EncryptAsync();
+        File.Delete(_folder.At("cluster.yaml"));
+        var options = new RehearsalOptions
+        {
+            Time = VirtualClock.Leaping(),
+            ControlPlanes = 1,
+            Workers = 1,
+            Talos = new(1, 13, 9),
+            Kubernetes = new(1, 34, 1),
+        };
+        await using var session = await RehearsalSession.StartAsync(options, _folder.Path, null, null, Cancel);
+        session.Host.ServeClientsOn(TimeProvider.System);
+        File.Move(_folder.At(Encrypted), _folder.At("secrets.yaml"), overwrite: true);
+        var changed = _folder.Read("cluster.yaml") + "\npatches: {controlPlane: [{machine: {nodeLabels: {changed: here}}}]}\n";
+        await File.WriteAllTextAsync(_folder.At("changed.yaml"), changed, Cancel);
+
+        string[] lines = ["up --yes", "up --yes -f changed.yaml", "rollback --yes", "plan --detailed-exitcode"];
+        foreach (var line in lines)
+        {
+            var run = await CliRun.StartAsync(TimeProvider.System, _variables, _folder.Path, "", line.Split(' '));
+            Assert.True(run.ExitCode == ExitCodes.Ok, line + run.Out + run.Error);
+        }
+
+        var files = Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories);
+        Assert.Contains(files, file => file.EndsWith("former/configs/cp1.yaml", StringComparison.Ordinal));
+        Assert.DoesNotContain(files, file => File.ReadAllText(file).Contains(Token, StringComparison.Ordinal));
     }
 
     [Theory]

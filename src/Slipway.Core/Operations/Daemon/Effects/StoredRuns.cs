@@ -8,7 +8,7 @@ using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
-using Slipway.Core.Secrets;
+using Slipway.Core.Running;
 
 namespace Slipway.Core.Daemon.Effects;
 
@@ -27,7 +27,7 @@ public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFold
     private const string Records = "slipway-node-records";
     private const string Key = "files";
 
-    private readonly SealedFiles _seal = new(SecretsYaml.Read(desired.SecretsPath, desired.SecretsYaml.Reveal()).Item1!);
+    private readonly SealedFiles _seal = SealedFiles.For(desired);
     private readonly Dictionary<string, List<SealedFile>> _saved = [];
 
     private IEnumerable<string> RecordFiles => [folder.UpgradeRecord, folder.ValidatorRecord, folder.ResetRecord];

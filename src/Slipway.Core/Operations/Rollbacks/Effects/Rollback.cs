@@ -42,6 +42,10 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             };
         }
 
+        former = former with
+        {
+            Configs = former.Configs.ToDictionary(pair => pair.Key, pair => SealedConfig.Open(run.Desired, pair.Key, pair.Value)),
+        };
         await DayZero.Gatherer(run).ObserveAllAsync(cancellationToken);
         var (now, seen) = (run.Wanted, run.Facts.Snapshot());
         // Policies of the former state may be none of the spec's.

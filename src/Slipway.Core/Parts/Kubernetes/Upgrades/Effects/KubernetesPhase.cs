@@ -125,7 +125,7 @@ internal sealed class KubernetesPhase(
         }
 
         var config = KubernetesImages.Replace(ConfigPlanner.Start(seen, desired.Configs[node.Name])!, changes);
-        FormerFiles.KeepConfig(effects, seen);
+        FormerFiles.KeepConfig(effects, desired, seen);
         effects.Keep($"configs/{node.Name}.kubernetes.yaml", ConfigRedactor.Redact(config));
         await effects.EffectAsync(action, async () =>
         {

@@ -201,7 +201,7 @@ internal sealed class NodeConfigurer(
     /// <summary>Keeps what a node had and gets, for whoever wonders later. The secrets have one home, and it is not here.</summary>
     private void Record(NodeSpec node, NodeObservation before, Sensitive wanted)
     {
-        FormerFiles.KeepConfig(effects, before);
+        FormerFiles.KeepConfig(effects, desired, before);
         Keep($"{node.Name}.before.yaml", before.Config);
         Keep($"{node.Name}.after.yaml", wanted);
         if (before.Mode != NodeMode.Maintenance || ImageDifferences.BootsArchive(desired.Spec, node, before, latest.Local))

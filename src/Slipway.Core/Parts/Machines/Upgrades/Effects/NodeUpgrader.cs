@@ -103,7 +103,7 @@ internal sealed partial class NodeUpgrader(
         var (node, before) = (upgrade.Node, upgrade.Before);
         if (before is { Config: { } live, ActiveConfig: null } && ServiceDocuments.AddNew(live, desired.Configs[node.Name]) is { } config)
         {
-            FormerFiles.KeepConfig(effects, before);
+            FormerFiles.KeepConfig(effects, desired, before);
             var apply = new ApplyRequest(config, ApplyMode.NoReboot, Maintenance: false);
             await RequestAsync(upgrade, () => effects.StepAsync(node.Name, $"add {ServiceDocuments.Kind}", SendAsync), cancellationToken);
 

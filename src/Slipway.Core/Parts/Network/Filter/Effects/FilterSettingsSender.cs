@@ -34,7 +34,7 @@ internal sealed class FilterSettingsSender(
         await ForEachAsync(plan.Actions.Where(action => action.Kind == ActionKind.Update).Select(action => action.Target), (node, _) =>
         {
             var (before, config) = nodes[node.Name];
-            FormerFiles.KeepConfig(effects, before);
+            FormerFiles.KeepConfig(effects, desired, before);
             var request = new ApplyRequest(config, ApplyMode.NoReboot, Maintenance: false);
             return effects.EffectAsync(plan.Actions.First(action => action.Target == node.Name), () =>
                 fleet.Node(node).ApplyConfigurationAsync(request, CancellationToken.None)

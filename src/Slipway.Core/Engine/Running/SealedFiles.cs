@@ -1,9 +1,10 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
+using Slipway.Core.Planning;
 using Slipway.Core.Secrets;
 
-namespace Slipway.Core.Daemon.Effects;
+namespace Slipway.Core.Running;
 
 /// <param name="Name">Relative to its folder.</param>
 internal sealed record SealedFile(string Name, string Text, DateTime Written);
@@ -24,6 +25,8 @@ internal sealed class SealedFiles(SecretsBundle secrets)
         32,
         info: "slipway sealed files 1"u8.ToArray()
     );
+
+    public static SealedFiles For(DesiredState desired) => new(SecretsYaml.Read(desired.SecretsPath, desired.SecretsYaml.Reveal()).Item1!);
 
     /// <param name="name">Needed to open it, so that one pack cannot pass for another.</param>
     public byte[] Seal(string name, IReadOnlyList<SealedFile> files)
