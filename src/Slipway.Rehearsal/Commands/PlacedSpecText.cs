@@ -43,7 +43,7 @@ internal sealed class PlacedSpecText(SpecInput own, string folder)
         Set(identity, "uuid", node.Identity.Uuid);
         Set(identity, "serial", node.Identity.Serial);
         Set(identity, "mac", node.Identity.Mac);
-        PlaceDisk(Section(written, "install"), node.Install.Serial);
+        PlaceDisk(Section(written, "install"), node.Install.Serial, node.Install.Disk);
         if (written.Find("disks") is YamlMappingNode disks)
         {
             written.Children["disks"] = Tree.Map(
@@ -55,11 +55,11 @@ internal sealed class PlacedSpecText(SpecInput own, string folder)
         PlaceLink(written.Find("privateInterface"), node.PrivateInterface);
     }
 
-    private static YamlMappingNode PlaceDisk(YamlMappingNode disk, string? serial)
+    private static YamlMappingNode PlaceDisk(YamlMappingNode disk, string? serial, string? device = null)
     {
         Set(disk, "serial", serial);
         Set(disk, "wwid", null);
-        Set(disk, "disk", null);
+        Set(disk, "disk", device);
         return disk;
     }
 
@@ -107,8 +107,13 @@ internal sealed class PlacedSpecText(SpecInput own, string folder)
             _ => false,
         };
 
-    private string Rebase(string path) =>
-        RegularFile.IsInherited(path) ? path : Path.GetRelativePath(folder, UserPaths.Resolve(path, own.Folder));
+    /// <summary>A path that leaves the folder is absolute, because a symbolic link may lead to the folder.</summary>
+    private string Rebase(string path)
+    {
+        var full = RegularFile.IsInherited(path) ? path : UserPaths.Resolve(path, own.Folder);
+        var relative = Path.GetRelativePath(folder, full);
+        return relative.StartsWith("..", StringComparison.Ordinal) ? full : relative;
+    }
 
     private static YamlMappingNode Section(YamlMappingNode map, string key) =>
         (YamlMappingNode)(map.Children[key] = map.Find(key) as YamlMappingNode ?? []);

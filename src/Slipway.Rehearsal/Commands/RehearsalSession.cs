@@ -73,6 +73,10 @@ internal sealed class RehearsalSession : IAsyncDisposable
             );
             if (own is not null)
             {
+                PrivateFiles.Write(
+                    Path.Combine(folder, StateFolders.PracticeMark),
+                    "Slipway ignores --state-dir and SLIPWAY_STATE_DIR here.\n"
+                );
                 var written = (own.Read ?? SpecReader.Read(own.File, own.Text)).Spec!;
                 PrivateFiles.Write(
                     spec,

@@ -272,6 +272,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         if (!context.Get(_options.Blank))
         {
             context.Output.Note($"  cd {ShellText.Quote(session.Folder)} && slipway status    # run Slipway's commands in that folder");
+            context.Output.Note($"  slipway rehearse {PowerSwitch.Option} NODE    # there, after a shutdown");
         }
 
         await Task.WhenAll(power, FlowAsync(context.Environment.Time, session.Host.Time, cancellationToken));

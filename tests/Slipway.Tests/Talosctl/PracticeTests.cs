@@ -38,6 +38,8 @@ public sealed class PracticeTests : IDisposable
         await using var kept = ClusterSession.Load(Read(_folder.At("cluster.yaml")));
 
         Assert.Equal(Describe(session.Cluster), Describe(kept));
+        Assert.True(File.Exists(_folder.At(StateFolders.PracticeMark)));
+        Assert.DoesNotContain("../", _folder.Read("cluster.yaml"), StringComparison.Ordinal);
 
         static string Describe(ClusterSession cluster) =>
             string.Concat(
@@ -47,7 +49,7 @@ public sealed class PracticeTests : IDisposable
 
     [Fact]
     [Trait("Needs", "helm")]
-    public async Task Machines_whose_clock_is_weeks_ahead_can_be_used()
+    public async Task Machines_whose_clock_is_weeks_ahead_can_be_used_and_leave_the_real_state_alone()
     {
         File.Delete(_folder.At("secrets.yaml"));
         var options = CreateOptions(VirtualClock.Leaping());
@@ -55,9 +57,12 @@ public sealed class PracticeTests : IDisposable
         session.Host.ServeClientsOn(TimeProvider.System);
         await Task.Delay(TimeSpan.FromDays(40), options.Time, Cancel);
 
-        var up = await RunAsync("up --yes");
+        await File.WriteAllTextAsync(_folder.At(StateFolders.PracticeMark), "", Cancel);
+
+        var up = await RunAsync("up --yes --state-dir real");
 
         Assert.True(up.ExitCode == ExitCodes.Ok, up.Out + up.Error);
+        Assert.False(Directory.Exists(_folder.At("real")));
     }
 
     [Fact]
