@@ -28,6 +28,12 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         // Patches are given as @file; the parser must not read that as a response file.
         var configuration = new ParserConfiguration { ResponseFileTokenReplacer = null };
         var parsed = Root.Parse(args, configuration);
+        if (parsed.Errors.Count > 0)
+        {
+            args = OptionHabits.MoveTargetsLast(args);
+            parsed = Root.Parse(args, configuration);
+        }
+
         if (parsed.CommandResult.Command is FollowCommand logs)
         {
             parsed = Root.Parse(logs.ExpandFollow(args, environment.WorkingFolder), configuration);

@@ -36,7 +36,8 @@ internal static class CommandNames
             (RootCommand, "gen") => "did you mean 'slipway secrets generate', or 'slipway config render --node NODE'?",
             (RootCommand, "machineconfig" or "patch" or "edit") =>
                 "'slipway config patch FILE -p PATCH' patches a file; for a node, add the patch to the spec and run 'slipway up'",
-            (RootCommand, "get" or "dashboard" or "shutdown") => $"use 'talosctl {word}'; 'slipway talosconfig' gives it access",
+            (RootCommand, "get" or "dashboard" or "shutdown") =>
+                $"use 'talosctl {word}'; with a spec, 'slipway talosconfig' gives it access",
             ({ Name: "etcd" }, "members") => "did you mean 'slipway etcd status'?",
             _ => null,
         };

@@ -17,11 +17,31 @@ internal sealed class OptionHabits(ParseResult parsed, string folder)
         .. parsed.Tokens.SelectMany(token => token.Value.StartsWith('-') ? token.Value.Split('=', 2) : [token.Value]),
     ];
 
+    /// <summary>Moves options such as -n from before the command, where talosctl takes them too, to its other options.</summary>
+    public static IReadOnlyList<string> MoveTargetsLast(IReadOnlyList<string> args)
+    {
+        var count = 0;
+        while (
+            count < args.Count
+            && args[count].Split('=', 2) is ["-n" or "--nodes" or "-e" or "--endpoints" or "--talosconfig" or "--context", ..] option
+        )
+        {
+            count += option.Length == 1 ? 2 : 1;
+        }
+
+        var command = args.Skip(count).TakeWhile(word => word != "--").ToList();
+        return [.. command, .. args.Take(count), .. args.Skip(count + command.Count)];
+    }
+
     /// <summary>Returns null when the line shows no such habit.</summary>
     public string? Suggest() =>
         _command switch
         {
+            // The parser takes the second word of 'gen secrets' for the command.
+            _ when _words is ["gen", ..] => CommandNames.SuggestForHabit(parsed.RootCommandResult.Command, "gen"),
             not SlipwayCommand => null,
+            { Name: "status" } when _words[0] == "status" && ValueOf("-n", "--nodes") is { } nodes =>
+                $"did you mean 'slipway doctor -n {ShellText.Quote(nodes)}'?",
             _ when _words.Exists(word => word is "--auto-approve" or "-auto-approve") => "did you mean '--yes'?",
             { Name: "validate" } when FindConfig() is { } file => MachineConfigFiles.SuggestValidation(file, ValueOf("--talos-version")),
             ConfigRedactCommand when ValueOf("-c", "--config", "-f", "--file") is { } file =>

@@ -61,6 +61,16 @@ public sealed class TalosctlHabitsTests : IDisposable
         Assert.Contains(hint, run.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("gen secrets", "'slipway secrets generate'")]
+    [InlineData("gen config demo https://127.0.0.1:6443", "'slipway config render")]
+    [InlineData("-n val-1 health", "'slipway status'")]
+    [InlineData("status -n val-1", "'slipway doctor -n val-1'")]
+    [InlineData("-n nobody service kubelet", "no node 'nobody'")]
+    [InlineData("--nodes=nobody logs kubelet", "no node 'nobody'")]
+    public async Task The_order_of_talosctl_is_understood(string line, string answer) =>
+        Assert.Contains(answer, (await _folder.Run(line.Split(' '))).Error, StringComparison.Ordinal);
+
     [Fact]
     public void A_node_that_is_named_like_a_service_stays_a_node()
     {
