@@ -3,11 +3,13 @@
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/prepare.sh"
 
+usage="usage: ./run real [--cilium 1.16|newest]"
 case "$*" in
   "" | "--cilium newest") versions=() ;;
   # The oldest Kubernetes of Talos 1.13. An older Talos would need a registry for the installer.
   "--cilium 1.16") versions=(--cilium v1.16.19 -- --kubernetes-version v1.31.14) ;;
-  *) die "usage: ./run real [--cilium 1.16|newest]" "docs/acceptance.md says what it does" ;;
+  -h | --help) echo "$usage" && exit ;;
+  *) die "$usage" "docs/acceptance.md says what it does" ;;
 esac
 
 # talosctl takes the network's first address for this computer, and numbers the machines from the second.
@@ -30,15 +32,23 @@ list_lacks() {
   PATH="$PATH:/usr/sbin" is_installed iptables || echo "iptables; on Debian: apt-get install iptables"
   grep -w avx2 /proc/cpuinfo | grep -w sha_ni >/dev/null ||
     echo "CPU: a validator's node needs x86-64 with avx2 and sha_ni; use a computer with AMD Zen, Intel Ice Lake or later"
+  [[ -n ${SLIPWAY:-} ]] || is_installed dotnet || echo "dotnet: put the .NET 10 SDK on root's PATH, or name a built release in SLIPWAY"
   [[ -z ${SLIPWAY:-} ]] || is_installed "$SLIPWAY" || echo "slipway: there is no $SLIPWAY; unset SLIPWAY to have the release built"
 }
 
+# give_back: what root has built and logged in the checkout would stop its owner's next build.
+give_back() { [[ -z ${SUDO_UID:-} ]] || chown -R --from=root --reference="$SLIPWAY_ROOT" "$SLIPWAY_ROOT"; }
+
+# exempt_pods -I|-D: with docker's br_netfilter, talosctl's NAT would also take packets from a node to another node's pods.
+exempt_pods() { PATH="$PATH:/usr/sbin" iptables -t nat "$1" POSTROUTING -s "$network" -d 10.244.0.0/16 -j ACCEPT; }
+
 remove_machines() {
+  exempt_pods -D 2>/dev/null || true
   [[ -d $state ]] || return 0
   cp "$state"/*.log "$folder/machines" 2>/dev/null || true
   say "removing the machines ..."
   "$SLIPWAY_TALOSCTL" cluster destroy "${cluster[@]}" >&2 ||
-    die "talosctl could not remove the machines" "end the processes that $state/*.pid name, and delete that folder"
+    die "talosctl could not remove the machines" "end the processes that $state/*.pid name, and delete that folder and their bridge"
 }
 
 # talosctl does not wait for blank machines. They get new fingerprints when their clocks are first set, so two looks must agree.
@@ -50,11 +60,13 @@ await_machines() {
     before="$now"
     sleep 20
   done
-  die "timed out after 10 min waiting for: $machines in maintenance mode" "read their consoles in $folder/machines"
+  die "timed out after 10 min waiting for: $machines in maintenance mode" "read their consoles in $folder/machines" \
+    "a firewall on this computer must let them reach its DHCP and DNS"
 }
 
 mapfile -t lacks < <(list_lacks)
 ((${#lacks[@]} == 0)) || die "./run real lacks:" "${lacks[@]}"
+trap give_back EXIT
 require helm talosctl
 [[ ! -e $state ]] || die "$state holds the machines of another run" \
   "if that run has ended, remove them: $(printf '%q ' "$SLIPWAY_TALOSCTL" cluster destroy "${cluster[@]}")"
@@ -68,13 +80,14 @@ export SLIPWAY
 folder="$SLIPWAY_ROOT/artifacts/real/$(date +%Y%m%d-%H%M%S)"
 mkdir -p "$folder/machines"
 cd "$folder"
-trap remove_machines EXIT
+trap 'remove_machines; give_back' EXIT
 # talosctl writes configs into its working folder; nothing uses them. The rehearsal's kind of machine 'qemu' has the same sizes.
 env -C machines "$SLIPWAY_TALOSCTL" cluster create qemu "${cluster[@]}" --presets iso,maintenance --talos-version v1.13.9 \
   --cidr "$network" --controlplanes 1 --workers 2 --cpus-controlplanes 2 --cpus-workers 2 \
   --memory-controlplanes 3GiB --memory-workers 3GiB --disks virtio:20GiB --talosconfig-destination "$folder/machines/talosconfig" \
   --image-factory-url "${SLIPWAY_ISO_FACTORY:-https://factory.talos.dev/}" >&2 ||
   die "talosctl could not make the machines" "its reason is above; it needs the internet, and UEFI firmware (on Debian: ovmf)"
+exempt_pods -I
 say "waiting for the machines to boot ..."
 await_machines
 # No question is needed: these disks were made a moment ago.

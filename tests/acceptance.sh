@@ -25,10 +25,13 @@ while (($#)); do
   esac
   shift || usage 2
 done
-[[ -n $nodes && $cilium =~ ^(v[0-9][0-9a-z.-]*)?$ ]] || usage 2
+[[ -n $nodes ]] || usage 2
+[[ $cilium =~ ^(v[0-9][0-9a-z.-]*)?$ ]] || fail "--cilium takes a full version, as in: --cilium v1.16.19 -- --kubernetes-version v1.31.14"
 slipway="$(command -v "${SLIPWAY:-slipway}")" || fail "${SLIPWAY:-slipway} is missing; install the release, or name the program in SLIPWAY"
 slipway="$(realpath -s "$slipway")"
-[[ ! -e $folder/cluster.yaml ]] || fail "$folder has a cluster.yaml already; name a new folder with --dir"
+for file in cluster.yaml secrets.yaml; do
+  [[ ! -s $folder/$file ]] || fail "$folder has a $file already; name a new folder with --dir"
+done
 mkdir -p "$folder"
 cd "$folder"
 # These may belong to a cluster that matters.
@@ -102,20 +105,27 @@ step_drift() {
 
 step_wipe() {
   "$slipway" reprovision worker1 --yes --delete-emptydir-data
-  "$slipway" verify
+  # The other nodes' agents report their last round of probes, in which worker1 may still have been down.
+  local deadline=$((SECONDS + 300))
+  until "$slipway" verify; do
+    ((SECONDS < deadline)) || fail "verify has not passed within 5 min"
+    sleep 20
+  done
 }
 
 step_plan() { is_converged; }
 
 # step NAME DESCRIPTION [ARGUMENT...]: runs step_NAME into NAME.log, and ends the script if it fails.
 step() {
-  local start=$SECONDS code
+  local start=$SECONDS code=0
   printf '%-10s %-52s ' "$1" "$2"
-  # In a condition, bash would ignore -e within the step.
-  set +e
-  (set -e && "step_$1" "${@:3}") >"$1.log" 2>&1 </dev/null
-  code=$?
-  set -e
+  # The step gets a process group, so that a signal to this script ends all of it.
+  trap 'kill -- "-$!"; wait; exit 130' INT TERM HUP
+  set -m
+  "step_$1" "${@:3}" >"$1.log" 2>&1 </dev/null &
+  set +m
+  wait $! || code=$?
+  trap - INT TERM HUP
   ((code != 0)) || { echo "ok ($((SECONDS - start)) s)" && return; }
   echo FAILED
   tail -n 30 "$1.log" >&2

@@ -48,7 +48,7 @@ jobs:
         with:
           name: deb
       - run: sudo apt-get update && sudo apt-get install -y qemu-system-x86 ovmf ./slipway_*.deb
-      - run: sudo SLIPWAY=slipway ./run real --cilium ${{ matrix.cilium }}
+      - run: sudo SLIPWAY=slipway timeout 80m ./run real --cilium ${{ matrix.cilium }}
       - if: always()
         run: sudo chown -R "$USER" .
       - if: always()

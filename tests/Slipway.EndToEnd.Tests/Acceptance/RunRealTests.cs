@@ -89,10 +89,13 @@ public sealed class RunRealTests : IDisposable
     {
         Write("tests/acceptance.sh", $"shift 3; echo \"$*\" >>~/calls; exit {result}");
 
+        Write("iptables", "echo $3 >>~/rules");
+
         var run = await RunAsync($"./run real {flags}");
 
         Assert.True(run.ExitCode == result, run.Error);
         Assert.Equal(["create", "discover", "discover", passed, "destroy"], Calls);
+        Assert.Equal("-I\n-D\n", await File.ReadAllTextAsync(_folder.At("rules"), TestContext.Current.CancellationToken));
         Assert.Single(Directory.GetFiles(_folder.At("artifacts"), "console.log", SearchOption.AllDirectories));
     }
 
@@ -103,6 +106,17 @@ public sealed class RunRealTests : IDisposable
 
         Assert.Contains("holds the machines of another run", run.Error, StringComparison.Ordinal);
         Assert.Empty(Calls);
+    }
+
+    [Fact]
+    public async Task A_signal_to_the_acceptance_script_ends_its_step()
+    {
+        Write("slipway", "trap 'echo ended >~/ends; exit' TERM; /bin/sleep 600 & echo >~/starts; wait");
+
+        var run = await RunAsync("mkfifo starts ends; tests/acceptance.sh 127.0.0.1 & cat starts; kill $!; cat ends >calls; wait $!");
+
+        Assert.Equal(130, run.ExitCode);
+        Assert.Equal(["ended"], Calls);
     }
 
     private void Write(string name, string script) => Executables.Write(_folder.At(name), $"#!/bin/sh\n{script}\n");

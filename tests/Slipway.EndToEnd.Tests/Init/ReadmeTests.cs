@@ -95,7 +95,7 @@ public sealed class ReadmeTests : IDisposable
     private static string AllowExitCode(string command) =>
         command.Split(' ') switch
         {
-            // Neither the traffic of simulated pods nor a wiped node can be checked.
+            // Neither a flow log without refused traffic nor a wiped node can be checked.
             ["slipway", "verify" or "status"] => $"{command} || test $? = 5",
             ["slipway", "config", "diff", ..] => $"{command} || test $? = 2",
             // A node does not tell from which file its installer came.

@@ -49,7 +49,7 @@ public sealed class ReleaseWorkflowTests
 
     private static IEnumerable<YamlMappingNode> Steps(string job)
     {
-        using var text = File.OpenText(Path.Combine(Repository.Root, ".github", "workflows", "release.yml"));
+        using var text = File.OpenText(Path.Combine(AppContext.BaseDirectory, "release.yml"));
         var yaml = new YamlStream();
         yaml.Load(text);
         return ((YamlSequenceNode)yaml.Documents[0].RootNode["jobs"][job]["steps"]).Cast<YamlMappingNode>();
