@@ -31,13 +31,13 @@ internal static class AgentMetrics
         text.Single(
             "slipway_xdp_config_findings",
             "gauge",
-            "What is wrong with the configuration file that is there now; the last good one stays in force.",
+            "Findings in the configuration file; the last valid file stays in force.",
             status.Config.Findings.Count
         );
-        text.Single("slipway_xdp_problems", "gauge", "What the status calls a problem now.", status.Problems.Count);
+        text.Single("slipway_xdp_problems", "gauge", "Problems that the agent reports.", status.Problems.Count);
         if (status.HeartbeatAgeSeconds is { } age)
         {
-            text.Single("slipway_xdp_heartbeat_age_seconds", "gauge", "Since the program heard of the agent.", age);
+            text.Single("slipway_xdp_heartbeat_age_seconds", "gauge", "Age of the agent's last heartbeat.", age);
         }
 
         Guard(text, status);
@@ -149,8 +149,8 @@ internal static class AgentMetrics
         text.Family("slipway_xdp_stake_addresses", "gauge", "Addresses in the stake table.")
             .Sample("slipway_xdp_stake_addresses", stake.Staked, ("group", "staked"))
             .Sample("slipway_xdp_stake_addresses", stake.Known, ("group", "known"));
-        text.Single("slipway_xdp_stake_refreshes_total", "counter", "Good answers.", stake.Refreshes);
-        text.Single("slipway_xdp_stake_failures_total", "counter", "Attempts without a good answer.", stake.Failures);
+        text.Single("slipway_xdp_stake_refreshes_total", "counter", "Successful refreshes of the stake table.", stake.Refreshes);
+        text.Single("slipway_xdp_stake_failures_total", "counter", "Failed refreshes of the stake table.", stake.Failures);
     }
 
     private static void Tables(PrometheusText text, TableStatus? tables)

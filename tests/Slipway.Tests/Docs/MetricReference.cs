@@ -28,6 +28,7 @@ internal static partial class MetricReference
             .Add("`slipway serve` has them at `127.0.0.1:9469/metrics`. Those of a validator have the label `node`.")
             .AddTable(columns, DescribeMetrics(Encoding.UTF8.GetString(served.ToArray())))
             .Add("The label `kind` of `slipway_drift` is `pending`, `problem`, `unknown`, `leftover` or `edited`.")
+            .Add("`slipway_node_ready` has the label `node`, `slipway_failovers_total` `pair`, and `slipway_repair_runs_total` `result`.")
             .Add("The label `reason` of `slipway_repairs_held` is `operator`, `policy`, `window`, `stopped`, or else `waiting`.")
             .Add("## Metrics of the packet filter")
             .Add("The filter's agent has them on port 9967 of its node.")
