@@ -61,7 +61,8 @@ public sealed partial class TarballTests
             select (Page: page, Target: Path.GetFullPath(link.Value, Path.GetDirectoryName(page)!))
         ).ToList();
 
-        Assert.Contains(links, link => link.Target.EndsWith("talos-patches/10-cni-none.yaml", StringComparison.Ordinal));
+        Assert.Contains(links, link => link.Target.EndsWith("tests/acceptance.sh", StringComparison.Ordinal));
+        Assert.True(File.Exists(Path.Combine(Packed, "docs/source/talos-patches/10-cni-none.yaml")));
         Assert.DoesNotContain(links, link => !link.Target.StartsWith(Packed, StringComparison.Ordinal) || !Path.Exists(link.Target));
     }
 
