@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the release into artifacts/release: the folder slipway, that folder as a tarball and a .deb, the NuGet packages of the .NET tool
-# and the libraries, and SHA256SUMS. As root on Debian 12 it installs the compilers that it misses; otherwise it names them.
+# and the libraries, and SHA256SUMS. As root on Debian it installs the compilers that it misses; otherwise it names them.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/../../.ci/prepare.sh"
 [[ $# == 0 ]] || die "src/release/build.sh takes no arguments" "it writes the release to artifacts/release"
