@@ -27,6 +27,14 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         Prepare();
         // Patches are given as @file; the parser must not read that as a response file.
         var configuration = new ParserConfiguration { ResponseFileTokenReplacer = null };
+        if (args is ["help", ..])
+        {
+            // An unknown command is left as it is, so that it gets its usual error and suggestion.
+            args = [.. args.Skip(1).TakeWhile(word => !word.StartsWith('-'))];
+            var isUnknown = Root.Parse(args, configuration) is { UnmatchedTokens.Count: > 0, CommandResult.Command: not SlipwayCommand };
+            args = isUnknown ? args : [.. args, "--help"];
+        }
+
         var parsed = Root.Parse(args, configuration);
         if (parsed.Errors.Count > 0)
         {

@@ -10,6 +10,17 @@ public sealed class HelpPageTests
 {
     private readonly RootCommand _root = CommandTree.Build(new RehearseCommand());
 
+    [Theory]
+    [InlineData]
+    [InlineData("up")]
+    [InlineData("etcd", "restore")]
+    public async Task Help_before_a_command_prints_its_page(params string[] command)
+    {
+        var run = await CliRun.StartAsync(["help", .. command]);
+
+        Assert.Equal((0, (await CliRun.StartAsync([.. command, "--help"])).Out), (run.ExitCode, run.Out));
+    }
+
     [Fact]
     public async Task Every_command_is_listed_once_under_a_group_and_the_everyday_ones_come_first()
     {
