@@ -69,6 +69,8 @@ public sealed class UpCommand : SlipwayCommand
         new("slipway up -f cluster.yaml --node worker1", "try a change on one node first"),
     ];
 
+    public override bool GivesAdvice => true;
+
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var isDryRun = context.Get(_dryRun);
