@@ -48,7 +48,6 @@ public sealed class NetworkFitTests
     [InlineData("10.0.1.11/24|10.0.2.21/24 10.0.2.1", Vxlan, "", "cp1 (10.0.1.11) has no route to w1 (10.0.2.21)")]
     [InlineData("203.0.113.11/31 203.0.113.10|10.0.2.21/24 10.0.2.1", Vxlan, "", "do not know that private address")]
     [InlineData(Lan, DualStack, "", "gives cp1 no IPv6 address")]
-    [InlineData("2001:db8::11/64 2001:db8::1|2001:db8::21/64 2001:db8::1", "", "", "gives cp1 no IPv4 address")]
     [InlineData(Leases, $"{Vxlan}, mtu: 1300, {DualStack}", "", "leave pods an MTU of 1250")]
     [InlineData(
         Racks,
@@ -61,6 +60,14 @@ public sealed class NetworkFitTests
     [InlineData(Lan, Vxlan, "values: {ipam: {mode: cluster-pool, operator: {clusterPoolIPv4PodCIDRList: [10.244.0.0/16]}}}", "")]
     public async Task Validate_names_the_one_thing_that_does_not_fit(string links, string network, string cilium, string expected) =>
         AssertOnly(expected, await ValidateAsync(Text(links, network, cilium)));
+
+    /// <summary>With policies, the host firewall would be a second finding.</summary>
+    [Fact]
+    public async Task Nodes_with_only_IPv6_do_not_fit_pods_with_IPv4() =>
+        AssertOnly(
+            "gives cp1 no IPv4 address",
+            await ValidateAsync(Text("2001:db8::11/64 2001:db8::1|2001:db8::21/64 2001:db8::1") + "\npolicies: {enabled: false}")
+        );
 
     [Fact]
     public async Task The_finding_stands_at_the_key_to_change() =>

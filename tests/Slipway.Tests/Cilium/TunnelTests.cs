@@ -75,6 +75,17 @@ public sealed class TunnelTests
     }
 
     [Theory]
+    [InlineData("version: v1.16.19, masquerade: iptables", true)]
+    [InlineData("version: v1.16.19, masquerade: ebpf", false)]
+    [InlineData("version: v1.18.12, masquerade: iptables", false)]
+    public void DSR_by_Geneve_needs_NAT_in_eBPF_before_Cilium_1_18(string cilium, bool isWarned)
+    {
+        var spec = Read("tunnel: geneve", cilium + ", values: {loadBalancer: {mode: dsr}}");
+
+        Assert.Equal(isWarned, CiliumValues.Check(spec, "").Any(finding => finding.Hint == "set 'masquerade: ebpf' under cilium"));
+    }
+
+    [Theory]
     [InlineData("tunnel: none", "", "", 1500)]
     [InlineData("tunnel: none", "values: {tunnelProtocol: geneve}", "", 1500)]
     [InlineData("tunnel: none", "values: {tunnelProtocol: geneve, loadBalancer: {dsrDispatch: geneve}}", "6081", 1500)]

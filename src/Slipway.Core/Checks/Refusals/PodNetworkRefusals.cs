@@ -1,14 +1,31 @@
 using Slipway.Core.Cilium;
+using Slipway.Core.Fit;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 
 namespace Slipway.Core.Refusals;
 
-/// <summary>Refuses what takes the network away from running pods: another kind of network, or a second one beside it.</summary>
+/// <summary>Refuses what takes the network away from pods or nodes, such as another kind of network, or a second one.</summary>
 internal static class PodNetworkRefusals
 {
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        [.. Outages(desired, observed), .. OwnerRules.FindRefusals(desired, observed.Cluster), .. SecondNetwork(desired, observed.Cluster)];
+        [
+            .. Outages(desired, observed),
+            .. OwnerRules.FindRefusals(desired, observed.Cluster),
+            .. SecondNetwork(desired, observed.Cluster),
+            .. CutOffNodes(desired, observed),
+        ];
+
+    /// <summary>A cluster that already runs with such values is reached in some other way, and must stay manageable.</summary>
+    private static IEnumerable<ChangeRefusal> CutOffNodes(DesiredState desired, ObservedState observed) =>
+        HostFamilyFit.Find(desired.Spec, new(desired.CiliumValues)) is { IsFatal: true } cut
+        && (
+            observed.Cluster.RunningRelease is not { } running
+            || HostFamilyFit.Find(desired.Spec, new(running.Values)) is not { IsFatal: true }
+        )
+        && CiliumPlanner.Plan(desired, observed).Count > 0
+            ? [new([], cut.Message, cut.Expected, "values that cut the nodes off", cut.Hint)]
+            : [];
 
     private static IEnumerable<ChangeRefusal> Outages(DesiredState desired, ObservedState observed) =>
         desired.AllowsPodNetworkOutage

@@ -58,6 +58,13 @@ public sealed class DesiredStateBuilder(ClusterSpec spec, SpecFolder folder)
         );
         findings.AddRange(ofValues.Select(finding => deferred.Contains(finding) ? finding with { Severity = Severity.Warning } : finding));
         findings.AddRange(NetworkFit.Check(spec, folder.File));
+        if (HostFamilyFit.Find(spec, new ValueReader(values ?? [])) is { } cut)
+        {
+            // The spec must keep opening for all other commands. 'up' refuses to give Cilium these values.
+            var severity = IsCheck && cut.IsFatal ? Severity.Error : Severity.Warning;
+            findings.Add(NetworkFit.ToFinding(spec, folder.File, cut) with { Severity = severity, IsAdvice = !cut.IsFatal });
+        }
+
         findings.AddRange(PolicySet.Check(spec, folder.File));
         findings.AddRange(FilterRules.CheckValidators(spec, folder.File));
         findings.AddRange(FilterRules.CheckQuarantine(spec, folder.File));

@@ -3,6 +3,7 @@ using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
 using Slipway.Core.Filter;
+using Slipway.Core.Fit;
 using Slipway.Core.Guard;
 using Slipway.Core.Identity;
 using Slipway.Core.Observing;
@@ -32,9 +33,11 @@ public static class Planner
         FirewallRefusals.Warnings,
         ConfigWarnings.Find,
         TaintPlanner.Warnings,
+        TaintPlanner.WarnWithoutWorkers,
         FirewallWarnings.Find,
         FirewallPlanner.Warnings,
         CiliumPlanner.Warnings,
+        HostFamilyFit.WarnAboutLeases,
         OwnerRules.Warnings,
         HubbleCertificates.Warnings,
         FilterSettings.Warnings,

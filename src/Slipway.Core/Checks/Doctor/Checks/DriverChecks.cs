@@ -1,5 +1,4 @@
 using Slipway.Core.Cilium;
-using Slipway.Core.Configs.Final;
 using Slipway.Core.Observing;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -98,7 +97,7 @@ internal static class DriverChecks
         if (
             subject.Spec is { } spec
             && CiliumXdp.Find(spec.Cilium) is { } cilium
-            && (cilium.DetectsDevices || CiliumDeviceRules.Selects(cilium.Devices, FindBond(subject, nic) ?? nic.Name))
+            && (cilium.DetectsDevices || CiliumDevices.Selects(cilium.Devices, FindBond(subject, nic) ?? nic.Name))
         )
         {
             yield return new(cilium.Program, cilium.IsRequired, $"set {cilium.Key} to disabled");

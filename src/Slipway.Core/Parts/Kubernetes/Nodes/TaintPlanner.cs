@@ -1,8 +1,12 @@
+using Slipway.Core.Cilium;
 using Slipway.Core.Doctor;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Documents;
+using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Registration;
 
@@ -30,6 +34,28 @@ internal static class TaintPlanner
         where taint.IsTransient
         select $"{node.Name}: no run sets the taint {taint}, which Kubernetes or Cilium removes; "
             + "while its Node lacks it, it gets no labels. Move it to the kubelet's registerWithTaints";
+
+    /// <summary>Warns about a cluster in which no node takes Hubble's pods.</summary>
+    public static IEnumerable<string> WarnWithoutWorkers(DesiredState desired, ObservedState observed)
+    {
+        var values = new ValueReader(desired.CiliumValues);
+        var needsRoom = values.Flag("hubble/relay/enabled") && values.Node("hubble/relay/tolerations") is null;
+        if (needsRoom && !desired.WholeSpec.Workers.Any() && desired.Configs.Values.All(TaintsControlPlane))
+        {
+            yield return "there is no worker, and the control planes' taint keeps pods away, such as Hubble's relay and UI; "
+                + "set 'allowSchedulingOnControlPlanes: true' in the spec, or add a worker";
+        }
+    }
+
+    /// <summary>From Talos 1.14 on the taint stands in a document. Without that document, Talos adds it unless a flag is set.</summary>
+    private static bool TaintsControlPlane(Sensitive config)
+    {
+        var documents = MachineConfigText.Parse("config", config.Reveal(), new List<Diagnostic>());
+        var cluster = documents.FirstOrDefault(document => document.IsLegacy)?.Root.Find("cluster") as YamlMappingNode;
+        return documents.Any(document => document.Kind == "KubeNodeConfig")
+            ? ReadAll(config).Any(taint => taint.Key == "node-role.kubernetes.io/control-plane")
+            : !Scalars.IsTrue(cluster?.Find("allowSchedulingOnControlPlanes") ?? cluster?.Find("allowSchedulingOnMasters"));
+    }
 
     /// <summary>Most configs have none, and are not parsed for this.</summary>
     private static IReadOnlyList<NodeTaint> ReadAll(Sensitive? config) =>

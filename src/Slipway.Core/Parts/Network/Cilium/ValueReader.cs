@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -34,6 +35,15 @@ internal sealed class ValueReader(JsonObject values)
             { } node when node.GetValueKind() == JsonValueKind.False => false,
             { } node when node.GetValueKind() == JsonValueKind.String && bool.TryParse(node.GetValue<string>(), out var flag) => flag,
             _ => otherwise,
+        };
+
+    /// <summary>The address family that the host firewall drops, because it is off for the pods; null for none.</summary>
+    public AddressFamily? DroppedFamily =>
+        (Flag("hostFirewall/enabled"), Flag("ipv4/enabled", true), Flag("ipv6/enabled")) switch
+        {
+            (true, true, false) => AddressFamily.InterNetworkV6,
+            (true, false, true) => AddressFamily.InterNetwork,
+            _ => null,
         };
 
     /// <summary>Encryption that is on without a type is IPsec.</summary>

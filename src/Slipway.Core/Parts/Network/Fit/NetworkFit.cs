@@ -54,7 +54,7 @@ public static class NetworkFit
         ];
     }
 
-    private static Diagnostic ToFinding(ClusterSpec spec, string file, NetworkProblem problem)
+    internal static Diagnostic ToFinding(ClusterSpec spec, string file, NetworkProblem problem)
     {
         var (line, column) = spec.Places.TryGetValue(problem.Key, out var own)
             ? own

@@ -29,6 +29,7 @@ internal static class AgentRules
         RoutingRules.TunnelUnderlay,
         RoutingRules.TunnelPort,
         RoutingRules.DsrTransport,
+        RoutingRules.GeneveReplies,
         RoutingRules.MasqueradeInEbpf,
         RoutingRules.MasqueradeInIptables,
         RoutingRules.NoConntrackRules,

@@ -117,6 +117,26 @@ internal static class RoutingRules
         }
     }
 
+    /// <summary>Warns about a fault that Cilium mended while it worked on 1.18 (cilium/cilium#37937).</summary>
+    public static void GeneveReplies(ValueReader values, ClusterSpec spec, ValueFindings findings)
+    {
+        if (
+            values.Text("loadBalancer/mode") is "dsr" or "hybrid"
+            && values.Text("loadBalancer/dsrDispatch") == "geneve"
+            && MasqueradesInIptables(values)
+            && !spec.Cilium.Version.IsAtLeast(1, 18)
+        )
+        {
+            findings.Warning(
+                "loadBalancer/dsrDispatch",
+                $"with DSR by Geneve and NAT in iptables, Cilium {spec.Cilium.Version.Line} may send replies "
+                    + "from the wrong address (cilium/cilium#32189)",
+                "NAT in eBPF, or Cilium 1.18 or later",
+                "set 'masquerade: ebpf' under cilium"
+            );
+        }
+    }
+
     public static void MasqueradeInEbpf(ValueReader values, ClusterSpec spec, ValueFindings findings)
     {
         if (!values.Flag("bpf/masquerade"))

@@ -24,7 +24,7 @@ internal static class AccelerationRules
         var addressed = network.Links.Where(link => link.Name != "lo" && (link.Addresses.Count > 0 || link.UsesDhcp));
         foreach (var link in network.HasKubeSpan ? addressed.Append(s_kubeSpan) : addressed)
         {
-            var isNamed = xdp.Devices.Count > 0 && CiliumDeviceRules.Selects(xdp.Devices, link.Name);
+            var isNamed = xdp.Devices.Count > 0 && CiliumDevices.Selects(xdp.Devices, link.Name);
             if (!(isNamed || xdp.DetectsDevices) || FindObstacle(link, xdp, request.Spec) is not { } obstacle)
             {
                 continue;

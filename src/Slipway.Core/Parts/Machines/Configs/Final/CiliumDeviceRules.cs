@@ -19,7 +19,11 @@ internal static class CiliumDeviceRules
             return;
         }
 
-        foreach (var link in network.Links.Where(link => link is { IsSelected: false, HasCable: true } && !Selects(devices, link.Name)))
+        foreach (
+            var link in network.Links.Where(link =>
+                link is { IsSelected: false, HasCable: true } && !CiliumDevices.Selects(devices, link.Name)
+            )
+        )
         {
             var lack = $"Cilium's devices ({string.Join(", ", devices)}) lack {link.Name}";
             var hint = $"add {link.Name}, or remove {Key} to let Cilium find all links";
@@ -68,7 +72,7 @@ internal static class CiliumDeviceRules
     private static bool IsCutVlan(NetworkLink link, IReadOnlyList<string> devices, ValueReader values) =>
         link is { Kind: LinkKind.Vlan, Lower: [var parent] }
         && (link.Addresses.Count > 0 || link.UsesDhcp)
-        && Selects(devices, parent)
+        && CiliumDevices.Selects(devices, parent)
         && !values.Words("bpf/vlanBypass").Any(id => id == "0" || id == $"{link.VlanId}");
 
     private static bool CarriesCluster(NodeNetwork network, NetworkLink link, NodeSpec node) =>
@@ -83,17 +87,10 @@ internal static class CiliumDeviceRules
         || link.Addresses.Any(own => own is { IsGlobal: true, IsPrivate: false })
         || (
             link.Dhcp4
-            && !network.Links.Any(other => HasDefaultRoute(other) || (other.Dhcp4 && (other.IsSelected || Selects(devices, other.Name))))
+            && !network.Links.Any(other =>
+                HasDefaultRoute(other) || (other.Dhcp4 && (other.IsSelected || CiliumDevices.Selects(devices, other.Name)))
+            )
         );
 
     private static bool HasDefaultRoute(NetworkLink link) => link.Routes.Any(route => route.IsDefault);
-
-    /// <summary>The first pattern that fits decides: <c>+</c> ends a prefix, <c>!</c> excludes (Cilium: pkg/datapath/tables).</summary>
-    public static bool Selects(IEnumerable<string> patterns, string name) =>
-        patterns.FirstOrDefault(pattern =>
-            pattern.TrimStart('!') is var own && (own.EndsWith('+') ? name.StartsWith(own[..^1], StringComparison.Ordinal) : own == name)
-        )
-            is { } found
-            ? !found.StartsWith('!')
-            : patterns.All(pattern => pattern.StartsWith('!'));
 }
