@@ -8,7 +8,7 @@
 #           with isolcpus, irqaffinity and kubelet's reservation.
 #           Not here: interrupt affinities (/proc/irq is out of a machine config's reach; irqaffinity= sets their default at boot
 #           and the XDP agent moves them). Nothing pins NAPI threads: the kernel's scheduler places them.
-# Where     Nodes whose profile has cpus, nic or two sizes of huge pages.
+# Where     Nodes whose profile has cpus, nic or two sizes of huge pages, and those whose interface has rpsCpus.
 # Since     machine.sysfs in every version; SysfsConfig from Talos 1.14. Talos merges the two and the document wins.
 # Source    Linux: Documentation/networking/scaling.rst, Documentation/core-api/workqueue.rst; Talos: pkg/machinery/kernel/kernel.go
 # Check     The files read back from /sys on the node: KernelParamStatus only repeats what Talos wrote. mlx5 and ice replace

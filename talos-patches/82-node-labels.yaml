@@ -1,6 +1,7 @@
 # Labels and taints of the Kubernetes node
 #
 # What      The labels and taints that cluster.yaml gives the node, and on validators' nodes slipway/role=validator.
+#           With allowSchedulingOnControlPlanes, control planes lose their own taint.
 # Why       The policies on validators find their nodes by that label, and a taint keeps other pods off them. Kubernetes
 #           refuses a worker's change of its own taints, so a run sets them on its Node: see docs/nodes.md, "Taints".
 # Where     Nodes that have some.
@@ -35,3 +36,21 @@ patch:
   - apiVersion: v1alpha1
     kind: KubeNodeConfig
     taints: ${taints}
+---
+when: {style: classic, role: controlplane, scheduling: anywhere}
+patch:
+  - cluster:
+      allowSchedulingOnControlPlanes: true
+---
+# Only a key that exists can be deleted, and a base config may lack this one.
+when: {style: documents, role: controlplane, scheduling: anywhere}
+patch:
+  - apiVersion: v1alpha1
+    kind: KubeNodeConfig
+    taints: {node-role.kubernetes.io/control-plane: NoSchedule}
+---
+when: {style: documents, role: controlplane, scheduling: anywhere}
+patch:
+  - apiVersion: v1alpha1
+    kind: KubeNodeConfig
+    taints: {node-role.kubernetes.io/control-plane: {$patch: delete}}

@@ -23,6 +23,21 @@ internal static class Choice
         return option;
     }
 
+    /// <summary>An option that is null unless it is given.</summary>
+    public static Option<T?> Optional<T>(string name, string description)
+        where T : struct, Enum
+    {
+        var option = new Option<T?>(name)
+        {
+            Description = description,
+            HelpName = string.Join('|', FormatAll<T>()),
+            CustomParser = result => Parse<T>(name, result),
+        };
+        option.CompletionSources.Clear();
+        option.CompletionSources.Add([.. FormatAll<T>()]);
+        return option;
+    }
+
     public static Argument<T> Argument<T>(string name, string description)
         where T : struct, Enum
     {

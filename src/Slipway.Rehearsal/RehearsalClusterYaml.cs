@@ -32,6 +32,11 @@ internal static class RehearsalClusterYaml
 
             """
         );
+        if (options.Workers == 0)
+        {
+            text.Append("allowSchedulingOnControlPlanes: true\n");
+        }
+
         if (options.OpensGossip)
         {
             text.Append("policies: {gossip: 8000-8030}\n");
@@ -55,6 +60,7 @@ internal static class RehearsalClusterYaml
         foreach (var node in nodes)
         {
             var serial = node.Serial.Length > 0 ? $", serial: {node.Serial}" : "";
+            var rps = options.Kinds.Any(kind => kind.Name == "qemu" && (kind.Node ?? node.Name) == node.Name) ? ", rpsCpus: 0-1" : "";
             var disk = node.DiskSerial.Length > 0 ? $"serial: {node.DiskSerial}" : $"disk: {node.DiskPath}";
             text.Append(
                 CultureInfo.InvariantCulture,
@@ -64,7 +70,7 @@ internal static class RehearsalClusterYaml
                   role: {{(node.Role == NodeRole.ControlPlane ? "controlplane" : "worker")}}
                   identity: {uuid: {{node.Uuid}}{{serial}}, mac: "{{node.Mac}}"}
                   install: {{{disk}}}
-                  interface: {name: {{node.LinkName}}}
+                  interface: {name: {{node.LinkName}}{{rps}}}
 
                 """
             );

@@ -6,6 +6,8 @@ using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Proxies;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
+using Slipway.MachineConfig.Diagnostics;
 using Slipway.Talos.Adapters;
 using Slipway.Talos.Connections;
 using Slipway.Talos.Pki;
@@ -18,6 +20,8 @@ internal static class MaintenanceSurvey
     private const int AtOnce = 32;
 
     private const string NumaNodes = "/sys/devices/system/node";
+
+    private static readonly TimeSpan s_bootTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>One result for each address, in the same order; each named by its address.</summary>
     public static async Task<IReadOnlyList<SurveyedMachine>> RunAsync(
@@ -46,6 +50,38 @@ internal static class MaintenanceSurvey
             seen[index] = await RunAsync(fleet.Node(TalosconfigNodes.NodeAt(addresses[index])), token)
         );
         return seen;
+    }
+
+    /// <summary>Asks the silent ones again for a short while, because they may still be booting.</summary>
+    public static async Task<IReadOnlyList<SurveyedMachine>> AwaitSilentAsync(
+        IReadOnlyList<SurveyedMachine> machines,
+        CommandContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        if (ListSilent() is [_, ..] first)
+        {
+            context.Output.Note($"waiting up to {s_bootTimeout.TotalSeconds} s for {ShortList.Names(first, 3)} to answer");
+            await foreach (var _ in context.Environment.Time.AttemptsAsync(s_bootTimeout, TimeSpan.FromSeconds(3), cancellationToken))
+            {
+                var again = await RunAsync(ListSilent(), context, cancellationToken);
+                machines = [.. machines.Select(old => again.FirstOrDefault(machine => machine.Seen.Name == old.Seen.Name) ?? old)];
+                if (ListSilent() is [])
+                {
+                    break;
+                }
+            }
+        }
+
+        return machines;
+
+        List<string> ListSilent() =>
+            [
+                .. machines
+                    .Select(machine => machine.Seen)
+                    .Where(seen => seen.Failure is { IsOfOtherCluster: false })
+                    .Select(seen => seen.Name),
+            ];
     }
 
     public static void ThrowIfEndpointsAreGiven(CommandContext context)

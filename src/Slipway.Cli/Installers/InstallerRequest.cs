@@ -48,7 +48,7 @@ internal sealed record InstallerRequest
         [
             $"baseProfileName: {(Image.SecureBoot ? "secureboot-installer" : "installer")}",
             "arch: amd64",
-            "platform: metal",
+            $"platform: {Image.Platform}",
             $"version: {Image.Talos}",
         ];
         if (Image.KernelArguments.Count > 0)

@@ -24,6 +24,9 @@ public sealed record ClusterSpec
     /// <summary>The operator knows that the endpoint is the address of one control plane among several.</summary>
     public bool AllowSingleEndpoint { get; init; }
 
+    /// <summary>Control planes get no taint, so that any pod may run there.</summary>
+    internal bool AllowsSchedulingOnControlPlanes { get; init; }
+
     /// <summary>Runs may apply the minor after the last known one of Talos, Kubernetes and Cilium.</summary>
     internal bool AllowsNewerVersions { get; init; }
 

@@ -40,6 +40,9 @@ public sealed record InterfaceSpec : ILinkAddressing
     /// <summary>Null when the interface is a NIC of the machine.</summary>
     public BondSpec? Bond { get; init; }
 
+    /// <summary>The CPUs that take the packets of a NIC with one queue; null leaves them to the CPU of its interrupt.</summary>
+    internal CpuSet? RpsCpus { get; init; }
+
     /// <summary>
     /// The NICs beneath, as far as the spec names them: a member that is known by its MAC or PCI address has no name here.
     /// </summary>

@@ -50,6 +50,9 @@ public sealed record NodeSpec
     /// <summary>Whether it boots with Secure Boot; null for the cluster's setting.</summary>
     public bool? SecureBoot { get; init; }
 
+    /// <summary>The Talos platform of the installers that Slipway chooses or builds for it.</summary>
+    internal string Platform { get; init; } = TalosPlatforms.Metal;
+
     public InterfaceSpec? Interface { get; init; }
 
     /// <summary>A second network, for the cluster's own traffic. With the name of <see cref="Interface"/>, a VLAN on that link.</summary>

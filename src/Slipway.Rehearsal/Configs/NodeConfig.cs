@@ -119,7 +119,9 @@ internal sealed class NodeConfig
             .Concat(_main.TextsAt("cluster", "network", "serviceSubnets"))
             .FirstOrDefault();
 
-    public bool AllowsSchedulingOnControlPlanes => _main.FlagAt("cluster", "allowSchedulingOnControlPlanes");
+    /// <summary>Beside a KubeNodeConfig, Talos adds no taint of its own (controllers/k8s/node_taint_spec.go).</summary>
+    public bool AllowsSchedulingOnControlPlanes =>
+        _main.FlagAt("cluster", "allowSchedulingOnControlPlanes") || DocumentsOf("KubeNodeConfig").Any();
 
     public IReadOnlyDictionary<string, string> NodeLabels =>
         Merge(_main.MapAt("machine", "nodeLabels"), Document("KubeNodeConfig").MapAt("labels"));

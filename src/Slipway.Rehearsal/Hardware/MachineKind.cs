@@ -19,6 +19,13 @@ internal sealed record MachineKind(string Name, string? Node = null)
             ["numa4"] = machine => machine with { NumaNodes = 4 },
             ["secure-boot"] = machine => machine with { SecureBoot = true },
             ["no-iommu"] = machine => machine with { HasIommu = false },
+            ["usb"] = machine =>
+                machine with
+                {
+                    Disks = [.. machine.Disks, new("sda", "", "", "Flash Drive", 30_765_219_840) { OldSignature = "iso9660" }],
+                },
+            ["nocloud"] = machine => machine with { Medium = new("nocloud", new() { Extensions = ["siderolabs/qemu-guest-agent"] }) },
+            ["hosted"] = WithHostersNetwork,
             ["qemu"] = AsTalosctlMakesIt,
         };
 
@@ -51,6 +58,25 @@ internal sealed record MachineKind(string Name, string? Node = null)
             Disks = [new("vda", "", "", "", 20L << 30)],
             Links = [new("enp0s2", machine.Links[0].Mac, "0000:00:02.0", SpeedMbit: 0) { Driver = "virtio_net" }],
         };
+
+    /// <summary>A bond has a public address behind a router, and carries a private VLAN that all machines share.</summary>
+    private static NodeHardware WithHostersNetwork(NodeHardware machine)
+    {
+        var host = 11 + (Convert.ToInt32(machine.Links[0].Mac[^2..], 16) % 240);
+        return machine with
+        {
+            Hosted =
+            [
+                new("bond0")
+                {
+                    Members = [.. machine.Links.Select(link => link.Name)],
+                    Addresses = [$"203.0.113.{host}/32"],
+                    Routes = [("198.51.100.1/32", null), ("", "198.51.100.1")],
+                },
+                new("bond0.4000") { Mtu = 1400, Addresses = [$"10.7.0.{host}/24"] },
+            ],
+        };
+    }
 
     /// <summary>A hoster's Linux has a boot loader on each of two disks, and mirrors swap, /boot and / over them.</summary>
     private static NodeHardware WithMirroredLinux(NodeHardware machine)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Slipway.Core.Doctor;
+using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 
 namespace Slipway.Rehearsal.Hardware;
@@ -30,6 +31,9 @@ internal sealed record NodeHardware
 
     /// <summary>The firmware starts only a signed system.</summary>
     public bool SecureBoot { get; init; }
+
+    /// <summary>The image factory's image that it boots while it is blank; null for Talos' plain one.</summary>
+    public FactoryMedium? Medium { get; init; }
 
     public bool HasIommu { get; init; } = true;
 
@@ -98,7 +102,13 @@ internal sealed record DiskHardware(string Device, string Serial, string Wwid, s
 
     public bool IsVirtio => Device.StartsWith("vd", StringComparison.Ordinal);
 
-    public string Transport => IsVirtio ? "virtio" : "nvme";
+    public string Transport =>
+        Device[..2] switch
+        {
+            "vd" => "virtio",
+            "sd" => "usb",
+            _ => "nvme",
+        };
 
     /// <summary>As udev names the disk.</summary>
     public IReadOnlyList<string> Symlinks =>
@@ -109,6 +119,9 @@ internal sealed record DiskHardware(string Device, string Serial, string Wwid, s
     /// <summary>The kernel's name of a partition, without <c>/dev/</c>.</summary>
     public string Partition(int number) => IsVirtio ? $"{Device}{number}" : $"{Device}p{number}";
 }
+
+/// <summary>A boot medium from an image factory.</summary>
+internal sealed record FactoryMedium(string Platform, Schematic Schematic);
 
 /// <summary>A software RAID array that another system left. Devices are named without <c>/dev/</c>.</summary>
 internal sealed record RaidArray(string Device, long Size, string Filesystem, IReadOnlyList<string> Members)

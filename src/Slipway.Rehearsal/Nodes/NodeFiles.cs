@@ -1,3 +1,4 @@
+using Slipway.Core.Installers;
 using Slipway.Rehearsal.Files;
 
 namespace Slipway.Rehearsal.Nodes;
@@ -27,9 +28,10 @@ internal static class NodeFiles
             ' ',
             TalosKernel
                 .Arguments(node.Traits.Version)
+                .Concat(NodeImage.PlatformIn(node.Booted.Image ?? "") is { } platform ? [$"talos.platform={platform}"] : [])
                 .Concat(node.Booted.Arguments)
                 .GroupBy(argument => argument.Split('=')[0])
-                .SelectMany(same => same)
+                .SelectMany(same => same.Key == "talos.platform" ? same.TakeLast(1) : same)
         );
 
     /// <summary>Null for what is not there.</summary>

@@ -233,7 +233,12 @@ internal sealed partial class RehearsedNode
 
     /// <summary>Schematic of the image that runs; null when no image factory made it.</summary>
     public (string Id, Schematic Schematic)? BootedSchematic =>
-        Booted.Image is { } image && NodeImage.IdIn(image) is { } id && SchematicOf(image) is { } schematic ? (id, schematic) : null;
+        Booted.Image switch
+        {
+            null when Info.Hardware.Medium is { } medium => (medium.Schematic.Id, medium.Schematic),
+            { } image when NodeImage.IdIn(image) is { } id && SchematicOf(image) is { } schematic => (id, schematic),
+            _ => null,
+        };
 
     /// <summary>Whether the image that runs is more than the stock one, and so may carry extensions.</summary>
     private bool HasOwnImage => Booted.Image is { } image && !image.Contains("siderolabs/installer:", StringComparison.Ordinal);

@@ -18,10 +18,19 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>An ISO has a systemd-boot of its own.</summary>
-    private NodeDisk LoadMedium() =>
-        Has(Misconfiguration.BootsFromIso)
+    private NodeDisk LoadMedium()
+    {
+        NodeDisk plain = Has(Misconfiguration.BootsFromIso)
             ? new() { Arguments = ["talos.halt_if_installed=1"], Entry = EntryFor(Info.Talos, null) }
             : new() { Arguments = ["initrd=initramfs-amd64.xz"] };
+        return Info.Hardware.Medium is var (platform, schematic)
+            ? plain with
+            {
+                Arguments = [$"talos.platform={platform}", .. plain.Arguments],
+                Extensions = [.. schematic.Extensions.Select(extension => extension.Split('/')[^1])],
+            }
+            : plain;
+    }
 
     /// <summary>
     /// An image that does not start costs a boot more: the next one is from the former entry (Talos: bootloader, Revert).

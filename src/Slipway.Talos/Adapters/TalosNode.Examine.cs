@@ -70,6 +70,7 @@ internal sealed partial class TalosNode
                     KubernetesLabels = await facts.KubernetesLabelsAsync(cancellationToken),
                     Chains = await facts.ChainsAsync(cancellationToken),
                     Security = await facts.SecurityAsync(cancellationToken),
+                    BootedImage = connection.IsMaintenance ? await new BootFacts(connection).ReadAsync(cancellationToken) : null,
                 };
             },
             cancellationToken

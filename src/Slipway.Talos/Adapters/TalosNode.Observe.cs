@@ -250,6 +250,7 @@ internal sealed partial class TalosNode
     private static DiskObservation Complete(DiskObservation disk, CosiResource resource) =>
         disk with
         {
+            IsUsb = disk.IsUsb || resource.Text("transport") == "usb",
             Symlinks = resource.Texts("symlinks"),
             Members = [.. resource.Texts("secondary_disks").Distinct().Select(id => $"/dev/{id}")],
         };

@@ -24,7 +24,10 @@ public sealed class HardwareApi(TalosConnection connection)
                 disk.Size,
                 disk.SystemDisk,
                 disk.Readonly || disk.Type == Wire.Storage.Disk.Types.DiskType.Cd
-            )),
+            )
+            {
+                IsUsb = disk.BusPath.Contains("/usb", StringComparison.Ordinal),
+            }),
         ];
     }
 

@@ -85,8 +85,8 @@ public static class GoodSpecs
             address: cp3.prod.example.org
             role: controlplane
             install: {disk: /dev/nvme0n1}
-            interface: {name: eth0, addresses: ["2001:db8::13/64"], gateway6: "fe80::1"}
-            privateInterface: {name: eth1, addresses: [10.0.7.13/24], routes: [{destination: 10.0.8.0/24, gateway: 10.0.7.1}]}
+            interface: {name: eth0, rpsCpus: 0-1, addresses: ["2001:db8::13/64"], gateway6: "fe80::1"}
+            privateInterface: {name: eth1, rpsCpus: 0, addresses: [10.0.7.13/24], routes: [{destination: 10.0.8.0/24, gateway: 10.0.7.1}]}
             talos:
               version: v1.11.6
               kernelArgs: [iommu=pt]
@@ -105,6 +105,8 @@ public static class GoodSpecs
               vlan: {id: 100, addresses: [10.0.0.21/24], gateway: 10.0.0.1}
             taints: {dedicated: NoExecute}
             profile: epyc
+            talos: {platform: nocloud}
+        allowSchedulingOnControlPlanes: true
         validators:
           - name: main
             image: registry.prod.internal/agave:v4.5.0

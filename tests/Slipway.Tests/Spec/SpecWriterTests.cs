@@ -377,7 +377,12 @@ public sealed class SpecWriterTests
     {
         var seen = Observed("w1") with { Mode = mode, Cores = cores, Threads = cores, Disks = [Small, Large with { Content = content }] };
 
-        var gaps = DraftValidator.FindGaps(Draft([Node("10.0.0.21", NodeRole.Worker, seen)]));
+        var gaps = DraftGaps.Find(
+            Draft([Node("10.0.0.21", NodeRole.Worker, seen)]) with
+            {
+                Validator = new("agave", PublicCluster.Find("testnet")!, "", []),
+            }
+        );
 
         Assert.Contains(expected, Assert.Single(gaps).Message, StringComparison.Ordinal);
     }
@@ -409,6 +414,55 @@ public sealed class SpecWriterTests
         var text = SpecWriter.Write(Draft([Node("10.0.0.11", NodeRole.ControlPlane, Observed("cp1"))]));
 
         Assert.Null(SpecReader.Read("cluster.yaml", text).Spec!.Xdp.Stake);
+    }
+
+    [Fact]
+    public void A_disk_on_USB_or_with_an_ISO_is_the_last_choice()
+    {
+        var (usb, iso) = (Stick with { Size = 32_000_000_000, IsUsb = true }, Stick with { Size = 30_000_000_000, Content = "iso9660" });
+
+        Assert.Equal(Large, InstallDiskGuess.Choose([iso, usb, Large]));
+        Assert.Equal(usb, InstallDiskGuess.Choose([iso, usb]));
+    }
+
+    [Fact]
+    public void A_small_machine_has_two_CPUs_for_packets()
+    {
+        var worker = Node("10.0.0.21", NodeRole.Worker, Observed("w1") with { Cores = 4, Threads = 4 }) with
+        {
+            Client = ValidatorClient.Agave,
+        };
+
+        var text = SpecWriter.Write(Draft([Node("10.0.0.11", NodeRole.ControlPlane, Observed("cp1")), worker]));
+
+        Assert.Equal("0-1", $"{SpecReader.Read("cluster.yaml", text).Spec!.Nodes[1].Layout!.Cpus!.Network}");
+    }
+
+    [Fact]
+    public void Arguments_of_the_booted_image_are_kept_without_secrets_also_for_a_further_node()
+    {
+        string[] arguments = ["net.ifnames=0", "console=ttyS0,115200", "ip=dhcp", "isolcpus=2", "vendor.token=abc"];
+        var boot = new BootObservation
+        {
+            Cmdline = "talos.platform=hcloud",
+            SchematicId = "1",
+            Schematic = new() { KernelArguments = arguments },
+        };
+        var node = Node("10.0.0.11", NodeRole.ControlPlane, Observed("cp1")) with { Detail = new() { BootedImage = boot } };
+
+        var spec = SpecReader.Read("cluster.yaml", SpecWriter.Write(Draft([node]))).Spec!;
+
+        Assert.Equal(arguments[..2], spec.Nodes[0].KernelArgs);
+        Assert.Equal(["the kernel argument vendor.token"], DraftImage.Read(node).Lost);
+        Assert.Matches("(?s)platform: hcloud.*net.ifnames=0", NodeDraft.Write(spec, [node], profile: null));
+    }
+
+    [Fact]
+    public void Machines_that_are_reached_by_IPv6_get_pods_with_IPv6()
+    {
+        var text = SpecWriter.Write(Draft([Node("2001:db8::11", NodeRole.ControlPlane, Observed("cp1"))]));
+
+        Assert.Equal(["10.244.0.0/16", "fd00:10:244::/48"], SpecReader.Read("cluster.yaml", text).Spec!.Network.PodCidrs);
     }
 
     private static SpecDraft Draft(IReadOnlyList<DraftNode> nodes) =>

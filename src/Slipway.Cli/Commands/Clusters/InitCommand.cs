@@ -1,13 +1,17 @@
 using System.CommandLine;
 using System.Net.Sockets;
+using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
+using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
+using Slipway.Core.Preparing;
 using Slipway.Core.Proxies;
 using Slipway.Core.Proxies.Effects;
 using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
 using Slipway.Core.Spec.Formats;
+using Slipway.Core.Validators;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Cli.Commands.Clusters;
@@ -24,7 +28,7 @@ internal sealed class InitCommand : SlipwayCommand
     private readonly Option<int?> _controlPlanes = new("--control-planes")
     {
         Description =
-            "number of control planes (default 3, or 1 with fewer than 3 machines); 0 prints only entries for workers to add to a cluster",
+            "number of control planes (default 3, or 1 if the machines are too few); 0 prints only entries for workers to add to a cluster",
         HelpName = "number",
     };
 
@@ -48,6 +52,8 @@ internal sealed class InitCommand : SlipwayCommand
         HelpName = "cidr,…",
     };
 
+    private readonly InitChoices _choices = new();
+
     private readonly InitVersions _versions = new();
 
     private readonly InitValidator _validator = new();
@@ -55,13 +61,26 @@ internal sealed class InitCommand : SlipwayCommand
     public InitCommand()
         : base("init", "Inspect machines in maintenance mode and print a commented cluster.yaml for them")
     {
-        AddOptions([_nodes, _controlPlanes, _name, _endpoint, _operators, .. _validator.Options, .. _versions.Options]);
+        AddOptions([
+            _nodes,
+            _controlPlanes,
+            _name,
+            _endpoint,
+            _operators,
+            .. _choices.Options,
+            .. _validator.Options,
+            .. _versions.Options,
+        ]);
         Arguments.Add(_validator.Arguments);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
         new("slipway init --nodes 10.0.0.11-13,10.0.0.21 > cluster.yaml", "three control planes and one worker"),
+        new(
+            "slipway init --nodes 10.0.0.11-15 --filter observe --cilium-version 1.16 --mtu 9000 --masquerade none > cluster.yaml",
+            "with the packet filter, an older Cilium, jumbo frames and no NAT"
+        ),
         new(
             "slipway init --nodes 203.0.113.11-15 --operator-cidrs 198.51.100.7 --image registry.example/agave:v4.5.0 "
                 + "--cluster testnet --vote-account ADDRESS > cluster.yaml",
@@ -82,7 +101,10 @@ internal sealed class InitCommand : SlipwayCommand
             throw TextFiles.Bad(_endpoint.Name, $"'{PlainText.Escape(typed)}' is not an API endpoint", expected);
         }
 
-        var controlPlanes = context.Get(_controlPlanes) ?? (addresses.Count < 3 ? 1 : 3);
+        var validator = _validator.Read(context);
+        var client = _choices.ReadClient(context, hasValidator: validator is not null);
+        var leastWorkers = client is null ? 0 : 1;
+        var controlPlanes = context.Get(_controlPlanes) ?? (addresses.Count < 3 + leastWorkers ? 1 : 3);
         if (controlPlanes != 0 && (controlPlanes < 1 || controlPlanes > addresses.Count || controlPlanes % 2 == 0))
         {
             throw new SlipwayException(FailureReason.BadInput, $"{controlPlanes} control planes of {addresses.Count} nodes")
@@ -92,39 +114,23 @@ internal sealed class InitCommand : SlipwayCommand
             };
         }
 
-        var validator = _validator.Read(context);
-        if (validator is not null && controlPlanes == 0)
+        if (
+            controlPlanes == 0
+            && _choices.Options.Concat(_validator.Options).FirstOrDefault(option => context.Parsed.GetResult(option) is not null)
+                is { } unused
+        )
         {
             throw TextFiles.Bad(
                 _controlPlanes.Name,
                 "0 prints only nodes",
                 null,
-                "leave out the validator's options, and add it under 'validators'"
+                $"leave out {unused.Name} and its like, and set them in the cluster's spec"
             );
         }
 
         var operators = ReadOperators(context);
-        var machines = await MaintenanceSurvey.RunAsync(addresses, context, cancellationToken);
+        var machines = await SurveyAsync(context, addresses, cancellationToken);
         var seen = machines.Select(machine => machine.Seen).ToList();
-        foreach (var node in seen.Where(node => node.Mode != NodeMode.Maintenance))
-        {
-            context.Output.Warn(
-                node.Mode == NodeMode.Configured
-                    ? $"{node.Name} is already configured, so its hardware cannot be read"
-                    : $"{node.Name} did not answer as a machine in maintenance mode: {node.Failure?.Message}"
-            );
-        }
-
-        if (seen.All(node => node.Mode == NodeMode.Unreachable))
-        {
-            throw new SlipwayException(FailureReason.Unreachable, "none of the nodes answered")
-            {
-                Expected = "machines in maintenance mode, reachable on port 50000",
-                Found = seen[0].Failure?.Message,
-                Hint = "boot them from a Talos image; their consoles show the address and 'maintenance'. Slow ones need --request-timeout",
-            };
-        }
-
         var nodes = machines
             .Select(
                 (machine, index) =>
@@ -139,6 +145,7 @@ internal sealed class InitCommand : SlipwayCommand
                     }
             )
             .ToList();
+        nodes.ForEach(node => WarnAboutLosses(context, node));
         if (controlPlanes == 0)
         {
             context.Output.Text(SpecWriter.WriteNodes(await NameAsAdditionsAsync(context, nodes, cancellationToken)));
@@ -160,17 +167,17 @@ internal sealed class InitCommand : SlipwayCommand
             Validator = validator,
         };
         var candidate = DraftVirtualIp.Choose(draft);
-        draft = draft with
+        draft = _choices.Apply(context, draft, client) with
         {
             IsEndpointTaken = candidate is not null && await IsTakenAsync(new Uri(draft.Endpoint!), proxy, cancellationToken),
         };
-        if (validator is null)
+        if (client is null)
         {
             context.Output.Text(SpecWriter.Write(draft));
         }
         else
         {
-            await InitValidator.PrintAsync(context, draft, cancellationToken);
+            await PrintIfWholeAsync(context, draft, cancellationToken);
         }
 
         if (candidate is not null)
@@ -199,6 +206,63 @@ internal sealed class InitCommand : SlipwayCommand
         }
 
         return ExitCodes.Ok;
+    }
+
+    private static async Task<IReadOnlyList<SurveyedMachine>> SurveyAsync(
+        CommandContext context,
+        IReadOnlyList<string> addresses,
+        CancellationToken cancellationToken
+    )
+    {
+        var machines = await MaintenanceSurvey.RunAsync(addresses, context, cancellationToken);
+        var isAnyThere = machines.Any(machine => machine.Seen.Mode != NodeMode.Unreachable);
+        machines = isAnyThere ? await MaintenanceSurvey.AwaitSilentAsync(machines, context, cancellationToken) : machines;
+        foreach (var node in machines.Select(machine => machine.Seen).Where(node => node.Mode != NodeMode.Maintenance))
+        {
+            context.Output.Warn(
+                node.Mode == NodeMode.Configured
+                    ? $"{node.Name} is already configured, so its hardware cannot be read"
+                    : $"{node.Name} did not answer as a machine in maintenance mode: {node.Failure?.Message}"
+            );
+        }
+
+        return isAnyThere
+            ? machines
+            : throw new SlipwayException(FailureReason.Unreachable, "none of the nodes answered")
+            {
+                Expected = "machines in maintenance mode, reachable on port 50000",
+                Found = machines[0].Seen.Failure?.Message,
+                Hint = "boot them from a Talos image; their consoles show the address and 'maintenance'. Slow ones need --request-timeout",
+            };
+    }
+
+    private static void WarnAboutLosses(CommandContext context, DraftNode node)
+    {
+        if (DraftImage.Read(node).Lost is [_, ..] lost)
+        {
+            context.Output.Warn(
+                $"{node.Address} booted with {PlainText.Escape(string.Join(", ", lost))}, which the spec does not keep; "
+                    + "if the node needs that, add it or your own installer under the node's 'talos'"
+            );
+        }
+    }
+
+    /// <summary>Prints the spec only if it has no gap and no error.</summary>
+    private static async Task PrintIfWholeAsync(CommandContext context, SpecDraft draft, CancellationToken cancellationToken)
+    {
+        SpecFolder.ThrowIfErrors([.. DraftGaps.Find(draft)]);
+        var text = SpecWriter.Write(draft);
+        var (spec, findings) = SpecReader.ReadForInstallers("init", text);
+        var all = findings.Where(finding => !finding.IsAdvice).Concat(spec is null ? [] : SpecValidatorFindings.Check(spec, "init"));
+        DiagnosticsView.WriteOrThrow(context.Output, [.. all.Select(InitValidator.ForCommandLine)]);
+        context.Output.Text(text);
+        if (spec!.Validators is [var validator])
+        {
+            await KeyFiles.KeepOutOfGitAsync(context, context.Environment.WorkingFolder, [], cancellationToken);
+            context.Output.Hint($"the validator gets {string.Join(" and ", validator.Nodes)}");
+        }
+
+        context.Output.Hint(SpecWriter.DescribeNextSteps(draft));
     }
 
     private static string? WithUsualPort(string? endpoint) =>

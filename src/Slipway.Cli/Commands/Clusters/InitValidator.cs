@@ -1,9 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
-using Slipway.Cli.Output.Views;
-using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
 using Slipway.Core.Spec.Drafting;
 using Slipway.Core.Validators;
@@ -36,19 +33,6 @@ internal sealed class InitValidator
         new("arguments") { Description = "further arguments of the validator, after '--'", Arity = ArgumentArity.ZeroOrMore };
 
     public IReadOnlyList<Option<string?>> Options => [_image, _cluster, _voteAccount];
-
-    /// <summary>Prints the spec only if it has no gap and no error.</summary>
-    public static async Task PrintAsync(CommandContext context, SpecDraft draft, CancellationToken cancellationToken)
-    {
-        SpecFolder.ThrowIfErrors([.. DraftValidator.FindGaps(draft)]);
-        var text = SpecWriter.Write(draft);
-        var (spec, findings) = SpecReader.ReadForInstallers("init", text);
-        var all = findings.Where(finding => !finding.IsAdvice).Concat(spec is null ? [] : SpecValidatorFindings.Check(spec, "init"));
-        DiagnosticsView.WriteOrThrow(context.Output, [.. all.Select(ForCommandLine)]);
-        context.Output.Text(text);
-        await KeyFiles.KeepOutOfGitAsync(context, context.Environment.WorkingFolder, [], cancellationToken);
-        context.Output.Hint($"the validator gets {string.Join(" and ", spec!.Validators[0].Nodes)}. {SpecWriter.DescribeNextSteps(draft)}");
-    }
 
     /// <returns>Null when no validator is asked for.</returns>
     public DraftValidator? Read(CommandContext context)
@@ -90,7 +74,7 @@ internal sealed class InitValidator
     }
 
     /// <summary>Points a finding to the command line, because a draft with errors is not printed.</summary>
-    private static Diagnostic ForCommandLine(Diagnostic finding)
+    public static Diagnostic ForCommandLine(Diagnostic finding)
     {
         var source = finding.Path.Split('.', '[') switch
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Slipway.Core.Cilium;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec.Drafting;
@@ -27,6 +28,15 @@ internal sealed class InitVersions
         "Kubernetes version (default: the newest one that fits Talos and Cilium)"
     );
 
+    private readonly Option<WantedCilium?> _cilium = ValueOption.Parsed(
+        "--cilium-version",
+        "1.16",
+        "Cilium line or version; Kubernetes is chosen to fit. Neither can be downgraded later (default: the newest)",
+        WantedCilium.Parse,
+        word =>
+            $"--cilium-version: '{word}' is not a known line or version; expected {VersionTable.Known.Cilium.Range}, as in 1.16 or v1.16.19"
+    );
+
     private readonly Option<string?> _registry = ValueOption.Parsed(
         "--registry",
         "host[:port]",
@@ -38,7 +48,7 @@ internal sealed class InitVersions
 
     private readonly Option<bool> _offline = new("--offline") { Description = "ask no registry; take the patches that Slipway knows" };
 
-    public IEnumerable<Option> Options => [_talos, _kubernetes, _registry, _offline];
+    public IEnumerable<Option> Options => [_talos, _kubernetes, _cilium, _registry, _offline];
 
     public async Task<(ReleaseVersion Talos, ReleaseVersion Kubernetes, ReleaseVersion Cilium)> ChooseAsync(
         CommandContext context,
@@ -50,7 +60,20 @@ internal sealed class InitVersions
         var runs = machines.Select(machine => machine.Talos).OfType<ReleaseVersion>().ToList();
         var supported = runs.FindAll(version => TalosRelease.ForVersion(version) is not null);
         var talos = context.Get(_talos) ?? DraftVersions.ChooseTalos(supported.Max() ?? runs.Max() ?? VersionOption.DefaultTalos);
-        var kubernetes = context.Get(_kubernetes) ?? DraftVersions.ChooseKubernetes(supported.Append(talos).Min()!);
+        var wanted = context.Get(_cilium);
+        var fitting = wanted is null
+            ? DraftVersions.ChooseKubernetes(supported.Append(talos).Min()!)
+            : DraftVersions.ChooseKubernetes([.. supported, talos], wanted.Version);
+        var kubernetes = context.Get(_kubernetes) ?? fitting;
+        var cilium = wanted?.Version ?? DraftVersions.ChooseCilium(kubernetes);
+        if (CiliumRelease.ForVersion(cilium) is { } release && kubernetes == fitting && release.WasTestedOn(kubernetes) == false)
+        {
+            context.Output.Hint(
+                $"Cilium {cilium.Line} was tested with Kubernetes {release.TestedRange}; "
+                    + $"{kubernetes.Line} is the nearest that the machines' Talos takes"
+            );
+        }
+
         var mirror = context.Get(_registry);
         var isOffline = context.Get(_offline) || (mirror is null && machines.Any(machine => machine.IsRehearsed));
 
@@ -60,7 +83,7 @@ internal sealed class InitVersions
         var chosen = await Task.WhenAll(
             ChoosePatchAsync(table.Talos, s_talos, talos, isNamed: context.Get(_talos) is not null),
             ChoosePatchAsync(table.Kubernetes, s_kubernetes, kubernetes, isNamed: context.Get(_kubernetes) is not null),
-            ChoosePatchAsync(table.Cilium, s_cilium, DraftVersions.ChooseCilium(kubernetes), isNamed: false)
+            ChoosePatchAsync(table.Cilium, s_cilium, cilium, isNamed: wanted is { IsExact: true })
         );
         foreach (var same in chosen.Where(choice => choice.Doubt is not null).GroupBy(choice => choice.Doubt))
         {
@@ -135,6 +158,23 @@ internal sealed class InitVersions
 
         bool IsUnfit(ReleaseVersion? runs) =>
             runs is not null && runs.Line != talos.Line && (runs < talos || TalosRelease.ForVersion(runs) is null);
+    }
+
+    /// <param name="IsExact">False when only a line was named, whose newest patch is wanted.</param>
+    private sealed record WantedCilium(ReleaseVersion Version, bool IsExact)
+    {
+        public static WantedCilium? Parse(string word)
+        {
+            var known = VersionTable.Known.Cilium;
+            if (ReleaseVersion.TryParse(word, out var exact))
+            {
+                return known.Find(exact) is null ? null : new(exact, IsExact: true);
+            }
+
+            return ReleaseVersion.TryParse($"{word}.0", out var first) && known.Find(first)?.Newest is { } newest
+                ? new(newest, IsExact: false)
+                : null;
+        }
     }
 
     /// <param name="Doubt">Why a newer patch may exist; null when a registry or the operator has decided.</param>

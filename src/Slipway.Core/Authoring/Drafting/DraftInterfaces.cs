@@ -55,7 +55,13 @@ internal static class DraftInterfaces
         if (isMain && machine.IsPrivate)
         {
             // network.mtu is that of the private network.
-            lines.Append(6, string.Create(CultureInfo.InvariantCulture, $"mtu: {Math.Clamp(lower.Mtu, 1280, 9216)}"));
+            var mtu = Math.Max(lower.Mtu, machine.FindLeastMtu(lower.Name));
+            lines.Append(6, string.Create(CultureInfo.InvariantCulture, $"mtu: {Math.Clamp(mtu, 1280, 9216)}"));
+        }
+
+        if (DraftNic.ChooseRpsCpus(machine, link) is { } cpus)
+        {
+            lines.Append(6, $"rpsCpus: \"{cpus}\" # the NIC has one queue, so the kernel spreads its packets over these CPUs");
         }
 
         if (lower.Bond is { } bond && (isMain || !machine.Main!.Lower.Append(machine.Main.Name).Contains(lower.Name)))

@@ -29,9 +29,9 @@ internal sealed record DraftNetwork(DraftNode Node, NetworkLink? Main, NetworkLi
         return [.. found.Select(machine => isShared ? MakePrivate(machine) : machine)];
     }
 
-    /// <summary>The smallest MTU of the cluster's links is the only one that is known to work.</summary>
+    /// <summary>Takes the MTU that was asked for. Without one, only the smallest of the cluster's links is known to work.</summary>
     public static int ChooseMtu(IEnumerable<DraftNetwork> machines) =>
-        Math.Clamp(machines.Min(machine => machine.Cluster?.Mtu) ?? 1500, 1280, 9216);
+        Math.Clamp(machines.Min(machine => machine.Node.WantedMtu ?? machine.Cluster?.Mtu) ?? 1500, 1280, 9216);
 
     /// <summary>The address on a link that the cluster would use: IPv4, as the draft's pods have.</summary>
     public static Cidr? Ipv4(NetworkLink? link) => link?.Addresses.FirstOrDefault(own => !own.IsIpv6);
@@ -43,6 +43,9 @@ internal sealed record DraftNetwork(DraftNode Node, NetworkLink? Main, NetworkLi
         // An interface of the spec has DHCP or static addresses, not both.
         return Ipv4(link) is { } first && !own.Contains(first) ? [] : own;
     }
+
+    /// <summary>The MTU that a link needs to carry the private VLAN at the MTU that was asked for; 0 if it carries none.</summary>
+    public int FindLeastMtu(string link) => IsPrivate && Second!.Lower.Contains(link) ? Node.WantedMtu ?? 0 : 0;
 
     public LinkObservation? Seen(string name) => Node.Observation.Links.FirstOrDefault(link => link.Name == name);
 

@@ -8,6 +8,9 @@ namespace Slipway.Core.Spec.Drafting;
 /// <param name="XdpRefusal">Why a driver would refuse the packet filter; null when none is known to.</param>
 internal sealed record DraftNic(string Description, int? MostQueues, string? XdpRefusal)
 {
+    /// <summary>The CPU of a queue's interrupt cannot keep many more than this busy.</summary>
+    private const int MostRpsCpus = 4;
+
     /// <param name="mtu">The MTU that the draft gives the interface.</param>
     public static DraftNic Read(DraftNetwork machine, int mtu)
     {
@@ -16,14 +19,7 @@ internal sealed record DraftNic(string Description, int? MostQueues, string? Xdp
             return new("not selected", null, null);
         }
 
-        var links = machine.Node.Observation.Links;
-        List<LinkObservation> hops = [machine.Seen(machine.Main.Name)!];
-        for (var i = 0; i < hops.Count; i++)
-        {
-            hops.AddRange([.. links.Where(hops[i].RestsOn).Except(hops)]);
-        }
-
-        var nics = hops.FindAll(hop => !links.Any(hop.RestsOn));
+        var nics = FindNics(machine, machine.Main);
         var drivers = nics.Select(nic => NicDriver.Find(nic.Driver)).OfType<NicDriver>().ToList();
 
         // In safe mode, as on a blank machine, a NIC reports one queue however many it has.
@@ -33,5 +29,31 @@ internal sealed record DraftNic(string Description, int? MostQueues, string? Xdp
         var setup = new NicSetup(mtu, machine.Node.Observation.Threads ?? 0);
         var refusal = drivers.SelectMany(driver => driver.FindXdpRefusals(setup, XdpProgram.WithFragments)).FirstOrDefault()?.Reason;
         return most > 0 ? new($"{names}, up to {most} queues", most, refusal) : new(names, null, refusal);
+    }
+
+    /// <summary>Chooses CPUs for the packets of a link that has one receive queue; null for any other link.</summary>
+    public static CpuSet? ChooseRpsCpus(DraftNetwork machine, NetworkLink link)
+    {
+        return machine.Node.Observation.Threads is > 1 and { } threads && FindNics(machine, link).Exists(HasOneQueue)
+            ? new CpuSet(Enumerable.Range(0, Math.Min(threads, MostRpsCpus)))
+            : null;
+
+        // Drivers that know only one queue, such as e1000 and r8169, report no channels at all.
+        bool HasOneQueue(LinkObservation nic) =>
+            NicDriver.Find(nic.Driver)?.Otherwise != WithoutFirmware.SafeMode
+            && machine.Node.Detail.Ethernets.FirstOrDefault(status => status.Link == nic.Name)?.Channels is { } channels
+            && channels.GetValueOrDefault("combined") + channels.GetValueOrDefault("rx") <= 1;
+    }
+
+    private static List<LinkObservation> FindNics(DraftNetwork machine, NetworkLink link)
+    {
+        var links = machine.Node.Observation.Links;
+        List<LinkObservation> hops = [machine.Seen(link.Name)!];
+        for (var i = 0; i < hops.Count; i++)
+        {
+            hops.AddRange([.. links.Where(hops[i].RestsOn).Except(hops)]);
+        }
+
+        return hops.FindAll(hop => !links.Any(hop.RestsOn));
     }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Slipway.Core.Doctor;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec.Formats;
 using Slipway.MachineConfig.Formats;
@@ -19,11 +18,11 @@ internal static class DraftNodes
     /// <summary>The ledger grows most.</summary>
     private static readonly string[] s_volumes = ["ledger", "accounts", "snapshots"];
 
-    /// <param name="profiles">The profile proposed for each node, as a comment.</param>
+    /// <param name="profiles">The profile proposed for each node.</param>
     /// <param name="others">Nodes that the spec has already.</param>
     /// <param name="profile">The profile for every node; null for none.</param>
     /// <param name="explain">False in a file that explains its keys already, or that does not.</param>
-    /// <param name="validators">These nodes get their proposed profile and data disks as settings.</param>
+    /// <param name="validators">These nodes get their proposed data disks as settings.</param>
     public static void Write(
         DraftLines lines,
         IReadOnlyList<DraftNode> nodes,
@@ -47,35 +46,29 @@ internal static class DraftNodes
             }
 
             lines.Append(4, nodes[i].Role == NodeRole.ControlPlane ? "role: controlplane" : "role: worker");
-            WriteIdentity(lines, marks.Identify(nodes[i].Observation, nodes[i].Address), isFirst: explain && i == 0);
-            WriteInstall(lines, nodes[i].Observation.Disks, marks, isFirst: explain && i == 0);
-            // A spec that exists may name an installer, which these keys would describe wrongly. Its plan asks for what is missing.
-            if (others.Count == 0)
+            if (!nodes[i].WasSeen)
             {
-                WriteImage(lines, nodes[i]);
+                lines.Comment(
+                    4,
+                    "This machine did not answer in maintenance mode. Run 'slipway init' again once it does, or name its disk here."
+                );
+                lines.Append(4, $"install: {{disk: {UnknownDisk}}}");
+                continue;
             }
 
+            WriteIdentity(lines, marks.Identify(nodes[i].Observation, nodes[i].Address), isFirst: explain && i == 0);
+            WriteInstall(lines, nodes[i].Observation.Disks, marks, isFirst: explain && i == 0);
+            var image = DraftImage.Read(nodes[i]);
+            (others.Count == 0 ? image : image.LimitTo(others)).Write(lines);
             DraftInterfaces.Write(lines, networks[i], explain && i == 0);
-            var isValidator = validators?.Contains(nodes[i]) == true;
-            WriteDataDisks(lines, nodes[i], marks, isValidator);
+            WriteDataDisks(lines, nodes[i], marks, isValidator: validators?.Contains(nodes[i]) == true);
             if (profile is not null)
             {
                 lines.Text(4, "profile", profile);
             }
-            else if (profiles.TryGetValue(nodes[i], out var proposed))
+            else if (explain && nodes[i].Role == NodeRole.Worker)
             {
-                lines.Append(4, $"{(isValidator ? "" : "#")}profile: {proposed.Name}");
-            }
-            else if (explain && nodes[i] is { Role: NodeRole.Worker, MissingCpuFlags: [_, ..] flags })
-            {
-                lines.Comment(4, $"No profile is proposed: the CPU lacks {string.Join(" and ", flags)}, which a validator needs.");
-            }
-            else if (explain && nodes[i] is { Role: NodeRole.Worker, Observation.Cores: < ProfileProposal.LeastCores })
-            {
-                lines.Comment(
-                    4,
-                    $"No profile is proposed: a validator with CPUs of its own needs at least {ProfileProposal.LeastCores} cores."
-                );
+                WriteProfile(lines, nodes[i], profiles.GetValueOrDefault(nodes[i]));
             }
 
             WriteFingerprint(lines, marks.Fingerprint(nodes[i].Observation), isFirst: explain && i == 0);
@@ -132,28 +125,27 @@ internal static class DraftNodes
         }
     }
 
-    private static void WriteImage(DraftLines lines, DraftNode node)
+    private static void WriteProfile(DraftLines lines, DraftNode node, DraftProfile? proposed)
     {
-        var seen = node.Observation;
-        var extensions = seen.Links.SelectMany(link => NicDriver.Find(link.Driver)?.Extensions ?? []).Distinct().ToList();
-        if (extensions.Count > 0 || seen.SecureBoot == true || node.Talos is not null)
+        if (node.Client is { } client)
         {
-            lines.Append(4, "talos:");
+            // A client's built-in profile divides no CPUs, so it fits any machine.
+            lines.Text(4, "profile", proposed?.Name ?? client.Text());
         }
-
-        if (node.Talos is { } talos)
+        else if (proposed is not null)
         {
-            lines.Append(6, $"version: {talos} # the machine booted an older line of Talos than the cluster's");
+            lines.Append(4, $"#profile: {proposed.Name}");
         }
-
-        if (extensions.Count > 0)
+        else if (node.MissingCpuFlags is [_, ..] flags)
         {
-            lines.Append(6, $"extensions: [{string.Join(", ", extensions)}] # firmware for the NICs");
+            lines.Comment(4, $"No profile is proposed: the CPU lacks {string.Join(" and ", flags)}, which a validator needs.");
         }
-
-        if (seen.SecureBoot == true)
+        else if (node.Observation.Cores < ProfileProposal.LeastCores)
         {
-            lines.Append(6, "secureBoot: true # the machine booted with Secure Boot, so it needs a signed installer");
+            lines.Comment(
+                4,
+                $"No profile is proposed: a validator with CPUs of its own needs at least {ProfileProposal.LeastCores} cores."
+            );
         }
     }
 
@@ -183,8 +175,9 @@ internal static class DraftNodes
         Excerpt.Clean(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{disk.Device}, {disk.Size / 1e9:0.#} GB, {DescribeModel(disk)}, serial {disk.Serial ?? "unknown"}, wwid "
-                    + $"{disk.Wwid ?? "unknown"}{(disk.Content is { Length: > 0 } content ? $", holds {content}" : "")}"
+                $"{disk.Device}, {disk.Size / 1e9:0.#} GB, {DescribeModel(disk)}{(disk.IsUsb ? " on USB" : "")}, "
+                    + $"serial {disk.Serial ?? "unknown"}, wwid {disk.Wwid ?? "unknown"}"
+                    + $"{(disk.Content is { Length: > 0 } content ? $", holds {content}" : "")}"
             ),
             300
         );
@@ -200,7 +193,7 @@ internal static class DraftNodes
         [
             .. node
                 .Observation.Disks.Where(disk =>
-                    disk != system && disk is { ReadOnly: false, Size: >= SmallestDataDisk, Content: null or "" }
+                    disk != system && disk is { ReadOnly: false, IsUsb: false, Size: >= SmallestDataDisk, Content: null or "" }
                 )
                 .Where(disk => !disk.IsArray && DiskArrays.FindOn([disk], node.Observation.Disks).Count == 0)
                 .OrderByDescending(disk => disk.Size)

@@ -7,7 +7,7 @@ internal sealed record DraftProfile(string Name, ProfileProposal Proposal, Draft
 
 /// <summary>
 /// Proposes a profile for each kind of worker that was seen. A layout changes kernel arguments and kubelet, so a node has it only when
-/// the operator has asked for a validator, or has removed the '#' before the node's 'profile'.
+/// the operator has asked for one, or has removed the '#' before the node's 'profile'.
 /// </summary>
 internal static class DraftProfiles
 {
@@ -20,7 +20,8 @@ internal static class DraftProfiles
         var mtu = DraftNetwork.ChooseMtu(machines);
         foreach (var machine in machines.Where(machine => machine.Node is { Role: NodeRole.Worker, MissingCpuFlags.Count: 0 }))
         {
-            var (node, nic) = (machine.Node, DraftNic.Read(machine, machine.IsPrivate ? machine.Main?.Mtu ?? mtu : mtu));
+            var ofMain = machine is { IsPrivate: true, Main: { } main } ? Math.Max(main.Mtu ?? mtu, machine.FindLeastMtu(main.Name)) : mtu;
+            var (node, nic) = (machine.Node, DraftNic.Read(machine, ofMain));
             if (ProfileProposal.Suggest(node, nic) is not { } proposal)
             {
                 continue;
@@ -73,7 +74,7 @@ internal static class DraftProfiles
             }
 
             lines.Append(0, $"{mark}  {name}:");
-            foreach (var line in proposal.Lines())
+            foreach (var line in proposal.Lines(node.Client ?? ValidatorClient.Agave))
             {
                 lines.Append(0, $"{mark}    {line}");
             }

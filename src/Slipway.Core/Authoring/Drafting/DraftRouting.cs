@@ -19,13 +19,12 @@ internal static class DraftRouting
         }
     }
 
-    public static void WriteCilium(DraftLines lines, IReadOnlyList<DraftNode> nodes)
+    public static void WriteCilium(DraftLines lines, IReadOnlyList<DraftNode> nodes, MasqueradeProfile masquerade)
     {
         var machines = DraftNetwork.Choose(nodes, []);
         var hasTunnel = FindApart(machines.Select(machine => machine.Cluster)) is not null;
         lines.Explain(2, "cilium", "masquerade");
-        // The default, none, works only behind a router that was set up for the pods' range.
-        lines.Append(2, "masquerade: ebpf");
+        lines.Append(2, $"masquerade: {masquerade.ToString().ToLowerInvariant()}");
         lines.Explain(2, "cilium", "hostRouting");
         lines.Append(2, "hostRouting: auto");
         if (!hasTunnel && FindApart(machines.Select(machine => machine.Main)) is not null)

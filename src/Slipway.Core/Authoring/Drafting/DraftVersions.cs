@@ -32,6 +32,15 @@ internal static class DraftVersions
             ?? Table.Kubernetes.Last.Newest!;
     }
 
+    /// <summary>The newest that this Cilium was tested with. If Talos takes none of those, the nearest that it takes.</summary>
+    public static ReleaseVersion ChooseKubernetes(IReadOnlyList<ReleaseVersion> talos, ReleaseVersion cilium)
+    {
+        var all = Table.Kubernetes.Lines.Select(line => line.Newest!).ToList();
+        var newestTested = all.FindLast(kubernetes => Table.Cilium.Find(cilium)?.Kubernetes?.Holds(kubernetes) == true) ?? all[^1];
+        var taken = all.FindAll(kubernetes => talos.All(version => TalosRelease.Assume(version).Supports(kubernetes)));
+        return taken.FindLast(kubernetes => kubernetes <= newestTested) ?? taken.FirstOrDefault() ?? ChooseKubernetes(talos.Min()!);
+    }
+
     public static ReleaseVersion ChooseCilium(ReleaseVersion kubernetes) => (FindTestedCilium(kubernetes) ?? Table.Cilium.Last).Newest!;
 
     private static KnownLine? FindTestedCilium(ReleaseVersion kubernetes) =>

@@ -14,10 +14,15 @@ internal static class InstallDiskGuess
     /// <summary>Null when the node shows no disk that can be written.</summary>
     public static DiskObservation? Choose(IReadOnlyList<DiskObservation> disks)
     {
-        var candidates = disks.Where(disk => disk is { ReadOnly: false, IsArray: false }).ToList();
+        // A disk with an ISO is the boot medium, and one on USB may be. Either is taken only if there is no other.
+        var candidates = disks
+            .Where(disk => disk is { ReadOnly: false, IsArray: false })
+            .GroupBy(disk => (HasIso: disk.Content?.Contains("iso9660", StringComparison.Ordinal) == true, disk.IsUsb))
+            .MinBy(kind => kind.Key)
+            ?.ToList()
+            ?? [];
         // Where Talos is on an array, it calls the members system disks too.
         return disks.Where(disk => disk is { ReadOnly: false, IsSystemDisk: true }).MaxBy(disk => disk.IsArray)
-            ?? (candidates.Count == 1 ? candidates[0] : null)
             ?? candidates.Where(disk => disk.Size >= Smallest).MinBy(disk => disk.Size)
             ?? candidates.MaxBy(disk => disk.Size);
     }

@@ -50,9 +50,15 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
 
         ProfileProposal Divide(List<int> usable, int share)
         {
-            var network = Whole(usable.Skip(share).Take(share));
+            var (housekeeping, network) = (Whole(usable.Take(share)), Whole(usable.Skip(share).Take(share)));
+            if (network.Count == 1)
+            {
+                // One CPU must not take all packets, so both share both tasks.
+                housekeeping = network = housekeeping.Union(network);
+            }
+
             int? queues = nic.MostQueues is { } most ? Math.Min(most, network.Count) : null;
-            return new(Whole(usable.Take(share)), network, Whole(usable.Skip(2 * share)), NumaNode: null, queues)
+            return new(housekeeping, network, Whole(usable.Skip(2 * share)), NumaNode: null, queues)
             {
                 XdpRefusal = nic.XdpRefusal,
                 NumaNodeCount = Math.Max(1, node.NumaNodes.Count),
@@ -63,9 +69,9 @@ internal sealed record ProfileProposal(CpuSet Housekeeping, CpuSet Network, CpuS
     }
 
     /// <summary>The keys of a profile, each line without its indentation.</summary>
-    public IEnumerable<string> Lines()
+    public IEnumerable<string> Lines(ValidatorClient client)
     {
-        yield return "client: agave";
+        yield return $"client: {client.Text()}";
         if (XdpRefusal is not null)
         {
             yield return $"xdpSlot: tcx # {XdpRefusal}, so the packet filter needs more CPU";

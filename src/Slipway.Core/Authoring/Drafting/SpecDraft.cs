@@ -30,7 +30,12 @@ public sealed record SpecDraft
 
     public required IReadOnlyList<DraftNode> Nodes { get; init; }
 
-    /// <summary>Null for a draft in which data disks and profiles are only proposals.</summary>
+    internal FilterMode Filter { get; init; }
+
+    /// <summary>The spec's own default, none, works only behind a router that was set up for the pods' range.</summary>
+    internal MasqueradeProfile Masquerade { get; init; } = MasqueradeProfile.Ebpf;
+
+    /// <summary>Null for a draft in which data disks are only proposals.</summary>
     internal DraftValidator? Validator { get; init; }
 }
 
@@ -56,6 +61,15 @@ public sealed record DraftNode
 
     /// <summary>The node's own version; null for that of the cluster.</summary>
     internal ReleaseVersion? Talos { get; init; }
+
+    /// <summary>The client that the node gets a profile for; null when a profile is only proposed.</summary>
+    internal ValidatorClient? Client { get; init; }
+
+    /// <summary>The MTU that was asked for between the nodes; null keeps that of the links.</summary>
+    internal int? WantedMtu { get; init; }
+
+    /// <summary>False for a machine that told nothing about itself: it was silent, or belongs to a cluster already.</summary>
+    internal bool WasSeen => Observation.Mode != NodeMode.Unreachable;
 
     /// <summary>The flags that a validator needs and that the CPU is known to lack.</summary>
     internal IReadOnlyList<string> MissingCpuFlags => Detail.Processor is { } cpu ? [.. ValidatorHardware.CpuFlags.Except(cpu.Flags)] : [];

@@ -55,24 +55,29 @@ public static class SpecWriter
         lines.Explain(0, "secrets");
         lines.Default(0, "secrets");
         lines.Blank();
+        if (draft.Nodes.All(node => node.Role == NodeRole.ControlPlane))
+        {
+            lines.Explain(0, "allowSchedulingOnControlPlanes");
+            lines.Append(0, "allowSchedulingOnControlPlanes: true");
+            lines.Blank();
+        }
+
         lines.Explain(0, "nodes");
         WriteNodes(lines, draft.Nodes, draft.Validator is null ? [] : DraftValidator.ChooseNodes(draft.Nodes), isAddition: false);
         lines.Blank();
-        WritePlatform(
-            lines,
-            draft.Cilium ?? DraftVersions.ChooseCilium(draft.Kubernetes),
-            draft.Nodes,
-            isProtected: draft.Validator is not null
-        );
+        WritePlatform(lines, draft);
         draft.Validator?.Write(lines, draft.Nodes);
         return lines.ToString();
     }
 
-    internal static string DescribeNextSteps(SpecDraft draft) =>
-        draft.Validator is null
-            ? "Review it, then run: slipway up"
-            : $"Run 'slipway extension installer{(NeedsRegistry(draft) ? " --push REGISTRY/NAME" : "")}', then "
-                + "'slipway up --identity FILE', and check the disks in its plan";
+    internal static string DescribeNextSteps(SpecDraft draft)
+    {
+        var up = draft.Validator is null ? "slipway up" : "slipway up --identity FILE";
+        var installer = $"slipway extension installer{(NeedsRegistry(draft) ? " --push REGISTRY/NAME" : "")}";
+        return draft.Filter == FilterMode.Off
+            ? $"Review it, then run: {up}"
+            : $"Run '{installer}', then '{up}', and check the disks in its plan";
+    }
 
     /// <summary>Only the entries of nodes, for a cluster.yaml that is there already.</summary>
     public static string WriteNodes(IReadOnlyList<DraftNode> nodes)
@@ -92,7 +97,7 @@ public static class SpecWriter
     }
 
     private static bool NeedsRegistry(SpecDraft draft) =>
-        DraftValidator.ChooseNodes(draft.Nodes).Any(node => !(node.Talos ?? draft.Talos).IsAtLeast(1, 13));
+        draft.Nodes.Any(node => node.Client is not null && !(node.Talos ?? draft.Talos).IsAtLeast(1, 13));
 
     private static bool IsSimulated(IReadOnlyList<DraftNode> nodes) => nodes.Any(node => node.Observation.IsRehearsed);
 
@@ -122,6 +127,14 @@ public static class SpecWriter
         lines.Explain(0, "network");
         lines.Append(0, "network:");
         lines.Explain(2, "network", "podCIDRs");
+        if (draft.Nodes.Any(node => node.Address.Contains(':', StringComparison.Ordinal)))
+        {
+            lines.Comment(2, "The nodes are reached by IPv6, which Cilium's host firewall passes only if the pods have it too.");
+            var hasIpv4 = draft.Nodes.SelectMany(NetworksOf).Any(own => own is { IsIpv6: false, IsGlobal: true });
+            pods = (hasIpv4 ? $"{pods}, " : "") + YamlOutput.Quote(NetworkSpec.UsualIpv6PodCidr);
+            services = (hasIpv4 ? $"{services}, " : "") + YamlOutput.Quote(NetworkSpec.UsualIpv6ServiceCidr);
+        }
+
         lines.Append(2, $"podCIDRs: [{pods}]");
         lines.Explain(2, "network", "serviceCIDRs");
         lines.Append(2, $"serviceCIDRs: [{services}]");
@@ -162,8 +175,10 @@ public static class SpecWriter
         }
     }
 
-    private static void WritePlatform(DraftLines lines, ReleaseVersion version, IReadOnlyList<DraftNode> nodes, bool isProtected)
+    private static void WritePlatform(DraftLines lines, SpecDraft draft)
     {
+        var (nodes, isProtected) = (draft.Nodes, draft.Validator is not null);
+        var version = draft.Cilium ?? DraftVersions.ChooseCilium(draft.Kubernetes);
         lines.Explain(0, "cilium");
         lines.Append(0, "cilium:");
         var cilium = CiliumRelease.ForVersion(version)!;
@@ -175,7 +190,7 @@ public static class SpecWriter
             lines.Append(2, "chart: {standIn: true}");
         }
 
-        DraftRouting.WriteCilium(lines, nodes);
+        DraftRouting.WriteCilium(lines, nodes, draft.Masquerade);
         lines.Explain(2, "cilium", "acceleration");
         lines.Default(2, "cilium", "acceleration");
         lines.Blank();
@@ -193,7 +208,7 @@ public static class SpecWriter
         lines.Blank();
         lines.Append(0, "xdp:");
         lines.Explain(2, "xdp", "mode");
-        lines.Append(2, isProtected ? "mode: guard" : "mode: off");
+        lines.Append(2, $"mode: {draft.Filter.ToString().ToLowerInvariant()}");
         lines.Comment(2, "The filter learns who has stake from the validator on its own node.");
         const string Stake = "stake: {rpc: \"http://127.0.0.1:8899\"}";
         lines.Append(2, isProtected ? Stake : $"#{Stake} # once a validator runs there");

@@ -40,6 +40,9 @@ public sealed record NodeDetail
 
     public SecurityObservation? Security { get; init; }
 
+    /// <summary>The image that a machine in maintenance mode runs, also from a boot medium; null for a configured node.</summary>
+    internal BootObservation? BootedImage { get; init; }
+
     /// <summary>Null when none runs on the node.</summary>
     public KubePrismObservation? KubePrism { get; init; }
 

@@ -186,6 +186,8 @@ public sealed record DiskObservation(
     /// <summary>Its other names, such as <c>/dev/disk/by-id/nvme-eui.0025</c>.</summary>
     public IReadOnlyList<string> Symlinks { get; init; } = [];
 
+    internal bool IsUsb { get; init; }
+
     /// <summary>The devices that a RAID array or a device-mapper volume is made of. A partition counts as its disk.</summary>
     internal IReadOnlyList<string> Members { get; init; } = [];
 

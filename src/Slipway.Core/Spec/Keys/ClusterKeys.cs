@@ -38,6 +38,13 @@ internal static class ClusterKeys
                 spec => spec.AllowSingleEndpoint,
                 (spec, allow) => spec with { AllowSingleEndpoint = allow }
             )
+            .Key(
+                "allowSchedulingOnControlPlanes",
+                Flag,
+                "Let any pod run on control planes, by removing their taint. A cluster without workers needs this.",
+                spec => spec.AllowsSchedulingOnControlPlanes,
+                (spec, allow) => spec with { AllowsSchedulingOnControlPlanes = allow }
+            )
             .Section("talos", TalosKeys.OfCluster, "Talos Linux version and installer.", required: true)
             .Section("kubernetes", Kubernetes(), "Kubernetes version.", required: true)
             .Key(

@@ -35,6 +35,12 @@ internal static class InterfaceKeys
                 (link, addresses) => link with { Addresses = addresses }
             )
             .Key("routes", List(Route(), most: 64), Routes, (link, routes) => link with { Routes = routes })
+            .Key(
+                "rpsCpus",
+                CpuKeys.Cpus(),
+                "Spreads the packets of a NIC with one queue over these CPUs (RPS). A profile with 'cpus' uses its network CPUs instead.",
+                (link, cpus) => link with { RpsCpus = cpus }
+            )
             .Key("bond", Bond(), "Combines several NICs into one link with this name.", (link, bond) => link with { Bond = bond })
             .Key("vlan", vlanKeys, "A tagged VLAN on the link, used for the node's addresses.", (link, vlan) => link with { Vlan = vlan });
 

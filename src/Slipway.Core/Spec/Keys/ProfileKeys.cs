@@ -193,7 +193,7 @@ internal static class CpuKeys
                 (layout, whole) => layout with { WholeCores = whole }
             );
 
-    private static KeyType<CpuSet> Cpus() => Text(LayoutFormats.Cpus, CpuSet.Parse, anyScalar: true);
+    public static KeyType<CpuSet> Cpus() => Text(LayoutFormats.Cpus, CpuSet.Parse, anyScalar: true);
 
     private static (string Word, FrequencyDriver Driver) Driver(string vendor, string mode) =>
         ($"{vendor}-{mode}", new FrequencyDriver(vendor, mode));

@@ -99,6 +99,13 @@ internal static class TalosKeys
                 "Kernel arguments for this node, in addition to those of its profile. With your own installer, list those that it has.",
                 (node, arguments) => node with { KernelArgs = arguments }
             )
+            .Key(
+                "platform",
+                Choice(TalosPlatforms.All),
+                "Platform of the installer that Slipway chooses or builds. On a cloud's platform, Talos gets its network from the cloud.",
+                node => node.Platform,
+                (node, platform) => node with { Platform = platform }
+            )
             .Key("secureBoot", Flag, "Whether this node boots with Secure Boot; the default is talos.secureBoot.", (node, secureBoot) =>
                 node with
                 {

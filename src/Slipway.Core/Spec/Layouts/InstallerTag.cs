@@ -13,7 +13,7 @@ namespace Slipway.Core.Installers;
 /// It tells without a registry that the installer has the filter, and whether the spec has changed since it was built.
 /// </summary>
 /// <param name="Filter">Version of the filter's extension; null when the command could not look into it.</param>
-/// <param name="Settings">Checksum of the kernel arguments, extensions and Secure Boot that the spec asked for.</param>
+/// <param name="Settings">Checksum of the kernel arguments, extensions, Secure Boot and platform that the spec asked for.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record InstallerTag(ReleaseVersion Talos, ReleaseVersion? Filter, string Settings)
 {
@@ -24,6 +24,8 @@ public sealed partial record InstallerTag(ReleaseVersion Talos, ReleaseVersion? 
     public static InstallerTag For(NodeImage image, ReleaseVersion? filter)
     {
         var settings = $"{string.Join(' ', image.KernelArguments)}\n{string.Join(' ', image.ListedExtensions)}\n{image.SecureBoot}";
+        // Metal adds nothing, so that the names of existing installers stay valid.
+        settings += image.Platform == TalosPlatforms.Metal ? "" : $"\n{image.Platform}";
         var checksum = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(settings)))[..8];
         return new InstallerTag(image.Talos, filter is { PreRelease: "" } ? filter : null, checksum);
     }
@@ -40,7 +42,9 @@ public sealed partial record InstallerTag(ReleaseVersion Talos, ReleaseVersion? 
         let image = NodeImage.Select(spec, node)
         let tag = Find(image.Name)
         where tag is not null && tag != For(image, tag.Filter)
-        let cause = tag.Talos != image.Talos ? $"Talos {tag.Talos}" : "other extensions, kernel arguments or Secure Boot settings"
+        let cause = tag.Talos != image.Talos
+            ? $"Talos {tag.Talos}"
+            : "other extensions, kernel arguments or Secure Boot settings, or another platform"
         group node.Name by (image.Name, cause) into same
         select $"the installer {same.Key.Name} of {ShortList.Names([.. same], 3)} was built for {same.Key.cause}";
 

@@ -41,6 +41,8 @@ public sealed partial record NodeImage
 
     public bool SecureBoot { get; init; }
 
+    internal string Platform { get; init; } = TalosPlatforms.Metal;
+
     /// <summary>True when <see cref="Reference"/> is signed for Secure Boot. Of the operator's own, only the spec can say so.</summary>
     internal bool HasSignedReference => IsOwn ? SecureBoot : NamesSecureBoot(Reference);
 
@@ -77,6 +79,7 @@ public sealed partial record NodeImage
             Reference = "",
             Talos = talos,
             SecureBoot = node.SecureBoot ?? spec.SecureBoot,
+            Platform = node.Platform,
             ListedExtensions = extensions,
             Extensions = [.. extensions.Select(extension => extension[(extension.IndexOf('/', StringComparison.Ordinal) + 1)..])],
             KernelArguments = layout.KernelArguments,
@@ -127,7 +130,7 @@ public sealed partial record NodeImage
 
     /// <summary>From 1.14 on there is no ready-made installer any more; before, the stock one does where nothing is added to it.</summary>
     private static NodeImage FromFactory(ClusterSpec spec, NodeImage image, Schematic schematic) =>
-        schematic.IsEmpty && !image.SecureBoot && !image.Talos.IsAtLeast(1, 14)
+        schematic.IsEmpty && image is { SecureBoot: false, Platform: TalosPlatforms.Metal } && !image.Talos.IsAtLeast(1, 14)
             ? image with
             {
                 Reference = TalosRelease.DefaultInstaller(image.Talos),
@@ -135,7 +138,8 @@ public sealed partial record NodeImage
             }
             : image with
             {
-                Reference = $"{spec.ImageFactory}/metal-installer{(image.SecureBoot ? "-secureboot" : "")}/{schematic.Id}:{image.Talos}",
+                Reference =
+                    $"{spec.ImageFactory}/{image.Platform}-installer{(image.SecureBoot ? "-secureboot" : "")}/{schematic.Id}:{image.Talos}",
                 Schematic = schematic,
                 ReferenceSchematic = schematic,
                 SchematicId = schematic.Id,
@@ -162,6 +166,10 @@ public sealed partial record NodeImage
     public static string? IdIn(string reference) =>
         FactoryPattern().Match(reference) is { Success: true } match ? match.Groups["id"].Value : null;
 
+    /// <summary>The platform in an image factory's reference, or null.</summary>
+    internal static string? PlatformIn(string reference) =>
+        FactoryPattern().Match(reference).Groups["platform"] is { Success: true } named ? named.Value : null;
+
     /// <summary>True for an image factory's reference to an installer that is signed for Secure Boot.</summary>
     internal static bool NamesSecureBoot(string reference) => reference.Contains("installer-secureboot/", StringComparison.Ordinal);
 
@@ -171,6 +179,6 @@ public sealed partial record NodeImage
     private static bool IsOwnReference(string reference) =>
         IdIn(reference) is null && Images.Repository(reference) != Images.PlainInstaller;
 
-    [GeneratedRegex("/(?:[a-z0-9]+-)?installer(?:-secureboot)?/(?<id>[0-9a-f]{64})[:@]", RegexOptions.CultureInvariant)]
+    [GeneratedRegex("/(?:(?<platform>[a-z0-9-]+)-)?installer(?:-secureboot)?/(?<id>[0-9a-f]{64})[:@]", RegexOptions.CultureInvariant)]
     private static partial Regex FactoryPattern();
 }

@@ -34,11 +34,12 @@ public sealed record NodeLayout
             ? None with
             {
                 KernelArguments = node.KernelArgs,
+                Sysfs = SysfsSettings.Create(node),
             }
             : new NodeLayout
             {
                 KernelArguments = [.. ListArguments(profile).Union(node.KernelArgs)],
-                Sysfs = SysfsSettings.Create(profile, node.Interface),
+                Sysfs = SysfsSettings.Create(node),
                 // The network CPUs too: a pod with CPUs of its own must not get one that interrupts are steered to.
                 ReservedCpus = profile.Cpus is { } cpus ? cpus.Housekeeping.Union(cpus.Network) : null,
                 AgentCpus = profile.Cpus?.Network,

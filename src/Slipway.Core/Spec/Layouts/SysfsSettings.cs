@@ -4,15 +4,28 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Layouts;
 
 /// <summary>
-/// A profile's settings under /sys: masks of workqueues, packet steering (Linux:
+/// A node's settings under /sys: masks of workqueues, packet steering (Linux:
 /// Documentation/networking/scaling.rst), packet processing threads, the smaller huge pages. Interrupt affinities are not
 /// here: they live under /proc/irq, where no machine config reaches; the XDP agent sets them.
 /// </summary>
 internal static class SysfsSettings
 {
-    public static IReadOnlyDictionary<string, string> Create(ProfileSpec profile, InterfaceSpec? link)
+    public static IReadOnlyDictionary<string, string> Create(NodeSpec node)
     {
         var settings = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var link in node.Interfaces.Where(link => link.RpsCpus is not null))
+        {
+            foreach (var nic in link.Nics)
+            {
+                settings[RpsKey(nic)] = (node.Layout?.Cpus?.Network ?? link.RpsCpus!).ToMask();
+            }
+        }
+
+        if (node.Layout is not { } profile)
+        {
+            return settings;
+        }
+
         if (profile.Cpus is { } cpus)
         {
             settings["devices.virtual.workqueue.cpumask"] = cpus.Housekeeping.ToMask();
@@ -23,7 +36,7 @@ internal static class SysfsSettings
             settings["kernel.mm.hugepages.hugepages-2048kB.nr_hugepages"] = pages.Huge.ToString(CultureInfo.InvariantCulture);
         }
 
-        foreach (var nic in link?.Nics ?? [])
+        foreach (var nic in node.Interface?.Nics ?? [])
         {
             foreach (var (key, value) in OfNic(profile, nic))
             {
@@ -65,7 +78,7 @@ internal static class SysfsSettings
         {
             // One queue is one CPU's interrupt; software spreads its packets, after XDP. There is no choice of a TX queue,
             // and the kernel refuses xps_cpus (net/core/net-sysfs.c, xps_cpus_store).
-            yield return (Key(link, "queues", "rx-0", "rps_cpus"), cpus.Network.ToMask());
+            yield return (RpsKey(link), cpus.Network.ToMask());
             yield break;
         }
 
@@ -77,6 +90,8 @@ internal static class SysfsSettings
             yield return (Key(link, "queues", string.Create(CultureInfo.InvariantCulture, $"tx-{queue}"), "xps_cpus"), senders.ToMask());
         }
     }
+
+    private static string RpsKey(string link) => Key(link, "queues", "rx-0", "rps_cpus");
 
     /// <summary>Talos turns dots into slashes, unless a slash comes first (Talos: pkg/machinery/kernel/kernel.go, Path).</summary>
     private static string Key(string link, params IEnumerable<string> below)

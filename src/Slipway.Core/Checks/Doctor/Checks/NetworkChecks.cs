@@ -274,7 +274,14 @@ internal static class NetworkChecks
             return Pass("2 or more, or RPS", $"1, with RPS on {cpus} CPUs", nic.Name);
         }
 
-        const string fix = "distribute packets with RPS (a CPU layout does this), or use a NIC with more queues";
+        if (subject.Seen.Threads == 1)
+        {
+            return NotApplicable("the machine has one CPU", nic.Name);
+        }
+
+        var fix = subject.Node.Layout?.Cpus is { Network.Count: 1 }
+            ? "give the profile two network CPUs, and the NIC two queues or RPS"
+            : "spread the packets with RPS: add 'rpsCpus: 0-1' to the node's interface, and run 'slipway up'";
         return PassIf(count > 1, "2 or more", $"{count}", fix, nic.Name, Outcome.Warning);
     }
 

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Doctor;
 using Slipway.Core.Installers;
@@ -18,7 +17,7 @@ namespace Slipway.Core.Upgrades;
 /// A new image loses nothing unasked: compares all that a machine booted with to what its next image has. Of an installer that the operator
 /// made, only what the spec lists is known.
 /// </summary>
-internal static partial class ImageLosses
+internal static class ImageLosses
 {
     private const string Platform = "talos.platform";
 
@@ -84,6 +83,11 @@ internal static partial class ImageLosses
                 "kernel argument",
                 FindArguments(spec, node, image, grub, boot),
                 (grub.IgnoresImage ? $"GRUB ignores an image's arguments: first apply a patch with {UsesImage}: true; then " : "")
+                    + (
+                        boot.Platform is { } platform && platform != image.Platform
+                            ? $"set 'platform: {platform}' in the node's talos; "
+                            : ""
+                    )
                     + "add kernel arguments to kernelArgs of the profile or of the node's talos (and to your own installer); list those "
                     + "that may be removed in talos.dropKernelArgs, by their names without '=' and a value"
             ),
@@ -107,11 +111,10 @@ internal static partial class ImageLosses
     public static IEnumerable<string> FindAddedArguments(BootObservation boot)
     {
         var words = boot.Cmdline?.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) ?? [];
-        var platform = Array.Find(words, word => NameOf(word) == Platform);
         // Other platforms have arguments of their own, which stay with the platform.
-        var added = platform is null or $"{Platform}=metal"
+        var added = boot.Platform is null or TalosPlatforms.Metal
             ? words.Except(s_defaults).Where(word => !s_ofLoader.Contains(NameOf(word)))
-            : [platform];
+            : [$"{Platform}={boot.Platform}"];
         return (boot.Schematic?.KernelArguments ?? []).Union(added);
     }
 
@@ -141,7 +144,7 @@ internal static partial class ImageLosses
             .. grub.Kept,
         ];
         var names = kept.Select(NameOf).ToHashSet(StringComparer.Ordinal);
-        var platform = image.Archive is null ? $"{Platform}={FactoryPlatform().Match(image.Reference).Groups[1].Value}" : null;
+        var platform = $"{Platform}={(image is { Archive: null, IsOwn: false } ? NodeImage.PlatformIn(image.Reference) : image.Platform)}";
         return
         [
             .. FindAddedArguments(boot)
@@ -191,9 +194,6 @@ internal static partial class ImageLosses
         && (!ValidatorNodes.Contains(node) || (section == "cpus" && node.Layout?.Cpus is not null));
 
     private static string NameOf(string argument) => argument.Split('=')[0];
-
-    [GeneratedRegex("/([a-z0-9-]+)-installer(?:-secureboot)?/[0-9a-f]{64}[:@]", RegexOptions.CultureInvariant)]
-    private static partial Regex FactoryPlatform();
 
     /// <param name="Kept">Arguments that the installer writes into the entry itself.</param>
     /// <param name="IgnoresImage">From Talos 1.13 on, such an entry gets its arguments neither from the image nor from the config.</param>

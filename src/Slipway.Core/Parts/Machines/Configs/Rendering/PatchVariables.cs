@@ -29,6 +29,7 @@ internal static class PatchVariables
             // The policies on validators find their nodes by a label, so a validator has to carry it.
             ["labels"] = ValidatorNodes.LabelsOf(request.Node).Count > 0 ? "some" : "none",
             ["taints"] = request.Node.Taints.Count > 0 ? "some" : "none",
+            ["scheduling"] = request.Spec.AllowsSchedulingOnControlPlanes ? "anywhere" : "workers",
             ["firewall"] = TalosFirewall.IsOn(request.Spec, request.Node) ? "on" : "off",
             ["cpus"] = layout.ReservedCpus is null ? "shared" : "divided",
             ["cores"] = profile?.Cpus is { WholeCores: true } ? "whole" : "any",

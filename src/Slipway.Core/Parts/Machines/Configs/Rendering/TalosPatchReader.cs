@@ -29,6 +29,7 @@ internal static class TalosPatchReader
         "private",
         "labels",
         "taints",
+        "scheduling",
         "cpus",
         "cores",
         "sysfs",

@@ -1,0 +1,63 @@
+using Slipway.Core.Observing;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Spec.Drafting;
+
+/// <summary>Finds what keeps a draft with the filter, a profile or a validator from running without an edit.</summary>
+internal static class DraftGaps
+{
+    public static IEnumerable<Diagnostic> Find(SpecDraft draft)
+    {
+        if (draft.OperatorCidrs.Count == 0)
+        {
+            yield return Diagnostic.ForFile(
+                "--operator-cidrs",
+                "NAT or a proxy hides the address that the machines see of you",
+                "the networks that you administer from"
+            );
+        }
+
+        var (subject, flags) = draft.Validator is null
+            ? ("the filter's profile", "--filter and --profile")
+            : ("a validator", "--image, --cluster and --vote-account");
+        if (draft.Nodes.All(node => node.Role != NodeRole.Worker))
+        {
+            yield return Diagnostic.ForFile(
+                "--nodes",
+                $"{subject} needs a worker",
+                "more machines than --control-planes",
+                $"add a machine, or leave out {flags}"
+            );
+        }
+
+        var validators = draft.Validator is null ? [] : DraftValidator.ChooseNodes(draft.Nodes);
+        var profiles = DraftProfiles.Propose(draft.Nodes);
+        var marks = new MachineMarks([.. draft.Nodes.Select(node => node.Observation)], []);
+        foreach (var node in draft.Nodes)
+        {
+            if (FindGap(node) is { } gap)
+            {
+                yield return Diagnostic.ForFile(
+                    node.Address,
+                    gap,
+                    hint: $"mend or replace the machine, or leave out {flags}, and finish the draft by hand"
+                );
+            }
+        }
+
+        string? FindGap(DraftNode node) =>
+            node switch
+            {
+                { Observation.Mode: not NodeMode.Maintenance } => "the machine does not answer in maintenance mode",
+                _ when InstallDiskGuess.Choose(node.Observation.Disks) is null => "the machine has no writable disk",
+                { Client: not null, MissingCpuFlags: [_, ..] missing } =>
+                    $"the CPU lacks {string.Join(" and ", missing)}, which a validator needs; a virtual machine needs the CPU type 'host'",
+                _ when !validators.Contains(node) => null,
+                _ when !profiles.ContainsKey(node) =>
+                    $"the machine has fewer than {ProfileProposal.LeastCores} cores, or their layout is unknown",
+                _ when DraftNodes.ProposeDataDisks(node, marks).Count == 0 =>
+                    "the machine has no disk for the ledger: an empty one of 250 GB or more, with a serial number or WWID",
+                _ => null,
+            };
+    }
+}
