@@ -6,8 +6,7 @@ set -euo pipefail
 usage="usage: ./run real [--cilium 1.16|newest]"
 case "$*" in
   "" | "--cilium newest") versions=() ;;
-  # The oldest Kubernetes of Talos 1.13. An older Talos would need a registry for the installer.
-  "--cilium 1.16") versions=(--cilium v1.16.19 -- --kubernetes-version v1.31.14) ;;
+  "--cilium 1.16") versions=(--cilium 1.16) ;;
   -h | --help) echo "$usage" && exit ;;
   *) die "$usage" "docs/acceptance.md says what it does" ;;
 esac

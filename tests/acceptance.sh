@@ -26,7 +26,6 @@ while (($#)); do
   shift || usage 2
 done
 [[ -n $nodes ]] || usage 2
-[[ $cilium =~ ^(v[0-9][0-9a-z.-]*)?$ ]] || fail "--cilium takes a full version, as in: --cilium v1.16.19 -- --kubernetes-version v1.31.14"
 slipway="$(command -v "${SLIPWAY:-slipway}")" || fail "${SLIPWAY:-slipway} is missing; install the release, or name the program in SLIPWAY"
 slipway="$(realpath -s "$slipway")"
 for file in cluster.yaml secrets.yaml; do
@@ -57,16 +56,8 @@ await_daemon() {
 }
 
 step_init() {
-  "$slipway" init --nodes "$nodes" --name acceptance --control-planes 1 "$@" >cluster.yaml
-  grep -q 'name: worker1$' cluster.yaml || fail "there is no worker; give the addresses of at least two machines"
-  # Policies and filter guard only validators' nodes. This profile marks one, and needs neither a validator nor many CPUs.
-  edit 's/^( +)- name: worker1$/&\n\1  profile: agave\n\1  labels: {acceptance: wanted}/; s/^  mode: off$/  mode: observe/'
-  # A virtio NIC has one queue by default, and 'verify' wants packets on several CPUs.
-  local rps='patches: [{machine: {sysfs: {class.net.\2.queues.rx-0.rps_cpus: "3"}}}]'
-  edit -z "s/( +)interface:\n +# virtio_net[^\n]*\n +name: (\w+)\n/\1$rps\n&/g"
-  [[ -z $cilium ]] || edit "/^cilium:/,/^  version:/ s/^  version: .*/  version: $cilium/"
-  printf '\ndaemon: {policy: repair}\n' >>cluster.yaml
-  "$slipway" validate
+  "$slipway" init --nodes "$nodes" --name acceptance --control-planes 1 --filter observe \
+    ${cilium:+--cilium-version "$cilium"} "$@" >cluster.yaml
 }
 
 step_installer() {
@@ -79,15 +70,19 @@ step_up() {
   "$slipway" xdp status --node worker1
 }
 
+step_verify() { "$slipway" verify; }
+
 step_policies() {
   edit 's/^  audit: true$/  audit: false/'
   expect_difference
   "$slipway" up --yes
+  "$slipway" verify --html verify.html
 }
 
-step_verify() { "$slipway" verify --html verify.html; }
-
 step_drift() {
+  printf '\ndaemon: {policy: repair}\n' >>cluster.yaml
+  edit 's/^( +)- name: worker1$/&\n\1  labels: {acceptance: wanted}/'
+  "$slipway" up --yes
   # An address of its own, because another daemon may run on this computer.
   "$slipway" serve --listen "127.253.$(($$ / 256 % 256)).$(($$ % 256)):9469" >daemon.log 2>&1 &
   daemon=$!
@@ -105,12 +100,7 @@ step_drift() {
 
 step_wipe() {
   "$slipway" reprovision worker1 --yes --delete-emptydir-data
-  # The other nodes' agents report their last round of probes, in which worker1 may still have been down.
-  local deadline=$((SECONDS + 300))
-  until "$slipway" verify; do
-    ((SECONDS < deadline)) || fail "verify has not passed within 5 min"
-    sleep 20
-  done
+  "$slipway" verify
 }
 
 step_plan() { is_converged; }
@@ -143,8 +133,8 @@ if [[ $answer != yes ]]; then
   [[ $answer == yes ]] || fail "no machine was changed; run this again with a new folder, and answer yes or add --yes"
 fi
 step up "install Talos, Kubernetes, Cilium and the filter"
-step policies "enforce the network policies"
 step verify "check network, policies and filter"
+step policies "enforce the network policies, and verify again"
 step drift "change a node, and see the daemon repair it"
 step wipe "wipe a worker, bring it back, and verify again"
 step plan "find nothing left to change"

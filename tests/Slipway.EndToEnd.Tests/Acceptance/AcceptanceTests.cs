@@ -20,21 +20,17 @@ public sealed class AcceptanceTests : IDisposable
         var run = await AcceptAsync("yes\n", ["--workers", "2"]);
 
         Assert.True(run.ExitCode == 0, run.Out + run.Error);
-        Assert.Equal(["init", "installer", "up", "policies", "verify", "drift", "wipe", "plan"], ListSteps(run, "ok"));
+        Assert.Equal(["init", "installer", "up", "verify", "policies", "drift", "wipe", "plan"], ListSteps(run, "ok"));
         Assert.Matches(@"\nworker1 +observe +enp0s2 +driver", Read("up.log"));
     }
 
     [Fact]
     public async Task A_fault_ends_the_run_at_its_step_with_a_support_bundle()
     {
-        var run = await AcceptAsync(
-            "",
-            ["--workers", "1", "--fault", "misconfig:kube-proxy-rules@w1"],
-            ["--yes", "--cilium", "v1.16.19", "--", "--kubernetes-version", "v1.31.14"]
-        );
+        var run = await AcceptAsync("", ["--workers", "1", "--fault", "misconfig:kube-proxy-rules@w1"], ["--yes", "--cilium", "1.16"]);
 
         Assert.True(run.ExitCode == 1 && ListSteps(run, "FAILED") is ["verify"], run.Out + run.Error);
-        Assert.Equal(["init", "installer", "up", "policies"], ListSteps(run, "ok"));
+        Assert.Equal(["init", "installer", "up"], ListSteps(run, "ok"));
         Assert.Matches("FAIL .*iptables", Read("verify.log"));
         Assert.Matches(@"(?s)version: v1\.31\.14.*version: v1\.16\.19", Read("cluster.yaml"));
         Assert.True(File.Exists(_folder.At("support.tar.gz")), Read("support.log"));

@@ -84,7 +84,7 @@ public sealed class RunRealTests : IDisposable
 
     [Theory]
     [InlineData(0, "", "10.55.0.2-4")]
-    [InlineData(1, "--cilium 1.16", "10.55.0.2-4 --cilium v1.16.19 -- --kubernetes-version v1.31.14")]
+    [InlineData(1, "--cilium 1.16", "10.55.0.2-4 --cilium 1.16")]
     public async Task The_machines_are_removed_after_any_result_and_their_consoles_are_kept(int result, string flags, string passed)
     {
         Write("tests/acceptance.sh", $"shift 3; echo \"$*\" >>~/calls; exit {result}");

@@ -33,6 +33,32 @@ public sealed class ReadmeTests : IDisposable
         Assert.Equal(ReadSteps("day-0.md"), ReadSteps("README.md"));
     }
 
+    [Theory]
+    [InlineData("qemu", true)]
+    [InlineData("hosted raid bnxt numa4 usb", false)]
+    public Task The_four_commands_of_the_readme_end_with_0_and_the_cluster_that_was_asked_for(string kinds, bool hasChoices) =>
+        RehearseAsync(
+            async init =>
+            {
+                var commands = ReadSteps("README.md").ConvertAll(step => step.Text);
+                Assert.Equal(["init", "extension", "up", "verify"], commands.Select(command => command.Split(' ')[1]));
+                if (hasChoices)
+                {
+                    commands[0] = Commands(Regex.Match(ReadPage("README.md"), "slipway init .*--cilium-version.*").Value).Single().Text;
+                }
+
+                await ShellAsync(commands.Select(command => Approve(command.Replace(Init, init, StringComparison.Ordinal))));
+
+                var running = await ShellAsync([
+                    "export KUBECONFIG=.slipway/solana/kubeconfig",
+                    "kubectl -n kube-system get daemonset cilium -o 'jsonpath={.spec.template.spec.containers[0].image} '",
+                    "kubectl -n kube-system get configmap cilium-config -o 'jsonpath={.data.mtu} {.data.enable-bpf-masquerade}'",
+                ]);
+                Assert.Matches(hasChoices ? @":1\.16\.\S+ 9000 false$" : @":1\.20\.\S+ 1400 true$", running.Out);
+            },
+            ["--control-planes", "1", "--workers", "1", .. kinds.Split(' ').Select(kind => $"--machine={kind}")]
+        );
+
     [Fact]
     [Trait("Needs", "talosctl")]
     public Task The_three_uses_build_a_cluster_bring_a_node_back_and_change_it_beside_talosctl() =>
@@ -95,8 +121,8 @@ public sealed class ReadmeTests : IDisposable
     private static string AllowExitCode(string command) =>
         command.Split(' ') switch
         {
-            // Neither a flow log without refused traffic nor a wiped node can be checked.
-            ["slipway", "verify" or "status"] => $"{command} || test $? = 5",
+            // A wiped node cannot be checked.
+            ["slipway", "status"] => $"{command} || test $? = 5",
             ["slipway", "config", "diff", ..] => $"{command} || test $? = 2",
             // A node does not tell from which file its installer came.
             ["slipway", "import", ..] => $"{command} 2> import.log || (test $? = 1 && grep 'no other installer is set' import.log)",
@@ -104,9 +130,9 @@ public sealed class ReadmeTests : IDisposable
         };
 
     /// <summary>Starts blank machines, and gives the walkthrough their 'slipway init'.</summary>
-    private async Task RehearseAsync(Func<string, Task> walkthrough)
+    private async Task RehearseAsync(Func<string, Task> walkthrough, params string[] machines)
     {
-        using var rehearsal = SlipwayProcess.Launch(new(), "rehearse", "--blank", "--dir", Lab);
+        using var rehearsal = SlipwayProcess.Launch(new(), ["rehearse", "--blank", "--dir", Lab, .. machines]);
         try
         {
             var first = await rehearsal.StandardError.ReadLineAsync(Cancel).AsTask().WaitAsync(SlipwayProcess.Patience, Cancel);
@@ -122,11 +148,13 @@ public sealed class ReadmeTests : IDisposable
         }
     }
 
+    private static string ReadPage(string page) => File.ReadAllText(Path.Combine(AppContext.BaseDirectory, page));
+
     /// <summary>Each line of the page's sh blocks, and each diff block.</summary>
     private static List<Step> ReadSteps(string page) =>
         [
             .. Regex
-                .Matches(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, page)), @"(?s)```(sh|diff)\n(.*?)\n```")
+                .Matches(ReadPage(page), @"(?s)```(sh|diff)\n(.*?)\n```")
                 .SelectMany(block =>
                     block.Groups[1].Value == "diff" ? [new Step(block.Groups[2].Value, IsEdit: true)] : Commands(block.Groups[2].Value)
                 ),
@@ -226,6 +254,8 @@ public sealed class ReadmeTests : IDisposable
             Variables = new Dictionary<string, string>
             {
                 ["PATH"] = $"{_folder.Path}:{Environment.GetEnvironmentVariable("PATH")}",
+                // A plain build has no probe, and simulated pods take any file for it.
+                ["SLIPWAY_PROBE"] = Path.Combine(Lab, "cluster.yaml"),
                 [Imager.Variable] = StandInImager.Write(_folder.Path),
             },
         };
