@@ -19,6 +19,9 @@ public sealed record NodeSpec
     /// <summary>IP address or DNS name of its Talos API, without a port.</summary>
     public required string Address { get; init; }
 
+    /// <summary>Where its machine answers while it is blank, if not at <see cref="Address"/>: its DHCP lease. No config has it.</summary>
+    internal string? MaintenanceAddress { get; init; }
+
     /// <summary>50000 on every real node.</summary>
     public int Port { get; init; } = 50000;
 

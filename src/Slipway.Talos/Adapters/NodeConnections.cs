@@ -33,6 +33,23 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
     /// <summary>Connection type that worked last; tried first.</summary>
     public bool LastWasMaintenance { get; set; }
 
+    /// <summary>Where calls in maintenance mode go; null for the node's address. The cluster's certificate never goes there.</summary>
+    public string? Lease
+    {
+        get;
+        set
+        {
+            lock (_gate)
+            {
+                if (field != value)
+                {
+                    _maintenance?.Dispose();
+                    (field, _maintenance, LastWasMaintenance) = (value, null, value is not null);
+                }
+            }
+        }
+    }
+
     public static TalosTarget ToTarget(NodeSpec node) =>
         new()
         {
@@ -68,7 +85,11 @@ internal sealed class NodeConnections(NodeSpec node, ClientCredentials credentia
 
     /// <summary>Connects to a machine in maintenance mode, only if it has this key. The caller must dispose the connection.</summary>
     /// <param name="fingerprint">Null to accept any machine.</param>
-    public TalosConnection ToOwnerOf(string? fingerprint) => channels.Connect(_target, TalosCredentials.Maintenance(fingerprint));
+    public TalosConnection ToOwnerOf(string? fingerprint) => ToBlank(Lease ?? node.Address, fingerprint);
+
+    /// <inheritdoc cref="ToOwnerOf"/>
+    public TalosConnection ToBlank(string host, string? fingerprint) =>
+        channels.Connect(_target with { Host = host }, TalosCredentials.Maintenance(fingerprint));
 
     /// <summary>Connects to a configured node that proved to have the Talos CA's key. The caller must dispose the connection.</summary>
     /// <exception cref="Core.Failures.SlipwayException">Unsafe: the node does not have the key.</exception>

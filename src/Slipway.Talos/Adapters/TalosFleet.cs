@@ -13,7 +13,7 @@ namespace Slipway.Talos.Adapters;
 public sealed class TalosFleet : ITalosFleet
 {
     // A name may stand for another machine within one command: 'node replace' gives it another address, a wipe another fingerprint.
-    private readonly ConcurrentDictionary<(string Name, string Address, int Port, string? Fingerprint), TalosNode> _nodes = new();
+    private readonly ConcurrentDictionary<Machine, TalosNode> _nodes = new();
     private readonly ClientCredentials _credentials;
     private readonly TalosChannelFactory _channels;
 
@@ -30,7 +30,7 @@ public sealed class TalosFleet : ITalosFleet
     public TalosEndpoints Endpoints { get; init; } = TalosEndpoints.None;
 
     public ITalosNode Node(NodeSpec node) =>
-        _nodes.GetOrAdd((node.Name, node.Address, node.Port, node.MaintenanceFingerprint), _ => new TalosNode(
+        _nodes.GetOrAdd(Machine.From(node), _ => new TalosNode(
             node,
             new NodeConnections(node, _credentials, _channels, new RouteFinder(Endpoints, _credentials, _channels))
         ));
@@ -49,5 +49,18 @@ public sealed class TalosFleet : ITalosFleet
         }
 
         return ValueTask.CompletedTask;
+    }
+
+    /// <summary>All that decides which machine a node's calls reach. At a lease its marks count too.</summary>
+    private sealed record Machine(string Name, string Address, int Port, string? Fingerprint, (string, NodeIdentity, InstallSpec)? Lease)
+    {
+        public static Machine From(NodeSpec node) =>
+            new(
+                node.Name,
+                node.Address,
+                node.Port,
+                node.MaintenanceFingerprint,
+                node.MaintenanceAddress is { } lease ? (lease, node.Identity, node.Install) : null
+            );
     }
 }

@@ -1,5 +1,6 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Filter;
+using Slipway.Core.Identity;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.MachineConfig;
@@ -17,6 +18,44 @@ internal sealed partial class TalosNode
     private Sensitive? _readable;
 
     public async Task<NodeObservation> ObserveAsync(ObservationDepth depth, CancellationToken cancellationToken)
+    {
+        // Each look at a silent address costs a timeout, so a machine that was at its lease is asked there first.
+        var leased = connections.Lease is { } last ? await ObserveLeaseAsync(last, cancellationToken) : null;
+        if (leased is not { IsBlank: true })
+        {
+            connections.Lease = null;
+            var seen = await ObserveAddressAsync(depth, cancellationToken);
+            if (!seen.IsSilent || Spec.MaintenanceAddress is not { } lease)
+            {
+                return seen;
+            }
+
+            leased ??= await ObserveLeaseAsync(lease, cancellationToken);
+            if (!leased.IsBlank)
+            {
+                return seen with { OtherAtLease = leased.OtherAtLease };
+            }
+        }
+
+        (connections.Lease, connections.LastWasMaintenance) = (leased.Lease, true);
+        return leased;
+    }
+
+    /// <summary>Always in full, because only its marks tell whose machine answers.</summary>
+    private async Task<NodeObservation> ObserveLeaseAsync(string lease, CancellationToken cancellationToken)
+    {
+        using var anybody = connections.ToBlank(lease, fingerprint: null);
+        try
+        {
+            return LeasedMachine.Judge(Spec, await ObserveAsync(anybody, ObservationDepth.Full, cancellationToken));
+        }
+        catch (SlipwayException error)
+        {
+            return Away(error);
+        }
+    }
+
+    private async Task<NodeObservation> ObserveAddressAsync(ObservationDepth depth, CancellationToken cancellationToken)
     {
         SlipwayException? first = null;
         foreach (var maintenance in new[] { connections.LastWasMaintenance, !connections.LastWasMaintenance })

@@ -72,6 +72,7 @@ public static class GoodSpecs
                 miimon: 50
             labels: {example.org/role: control, zone: "", rack: 12}
             taints: {example.org/reserved: "etcd:NoSchedule"}
+            maintenanceAddress: 10.0.0.143
             maintenanceFingerprint: DPEVy4oUQG3rjFBbH4lYGQFFXmUXJ4tXqXIKfWfZB2c=
             patches:
               - ./patches/cp1.yaml

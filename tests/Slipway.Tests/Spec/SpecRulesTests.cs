@@ -79,7 +79,7 @@ public sealed class SpecRulesTests
     [InlineData(
         "ledger: {serial: S5GXNX0T100001}",
         "ledger: {serial: \"0042\"}",
-        "error: nodes[3].disks.ledger.serial: disk '0042' is also used by the same node (line 80); expected another disk"
+        "error: nodes[3].disks.ledger.serial: disk '0042' is also used by the same node (line 81); expected another disk"
     )]
     [InlineData(
         "ledger: {serial: S5GXNX0T100001}",

@@ -59,6 +59,7 @@ public static class ChangeRefusals
                     .Concat(EtcdVersions.Find(desired, observed))
                     .Concat(KubeletRefusals.Find(desired, observed))
                     .Concat(AddressRefusals.Find(desired, observed))
+                    .Concat(LeaseRefusals.Find(desired, observed))
                     .Concat(FirewallRefusals.Find(desired, observed))
                     .Concat(NetworkRefusals.Find(desired, observed))
                     .Concat(EndpointRefusals.FindUnraised(desired, observed))

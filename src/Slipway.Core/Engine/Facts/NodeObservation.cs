@@ -52,6 +52,12 @@ public sealed record NodeObservation
     /// <summary>The endpoint that forwarded the calls; null when the node answered at its own address.</summary>
     public string? Endpoint { get; init; }
 
+    /// <summary>The node's maintenanceAddress, when its blank machine answered there and not at the node's address.</summary>
+    internal string? Lease { get; init; }
+
+    /// <summary>On a silent node: how a blank machine at its maintenanceAddress differs from the node's.</summary>
+    internal string? OtherAtLease { get; init; }
+
     public ReleaseVersion? Talos { get; init; }
 
     public string? Uuid { get; init; }

@@ -45,11 +45,12 @@ internal static partial class ArrayRules
             return Rescue;
         }
 
+        var at = seen.Lease ?? node.Address;
         var commands = arrays
             .Select(array => array.IsRaid ? (Kind: "md", Name: array.Device) : (Kind: "vg", Name: FindVolumeGroup(array)!))
             .Concat(disks.Select(disk => (Kind: "disk", Name: disk.Device.Split('/')[^1])))
             .Distinct()
-            .Select(wipe => $"'talosctl wipe {wipe.Kind} {ShellText.Quote(wipe.Name)}{(isBlank ? " --insecure" : "")} -n {node.Address}'");
+            .Select(wipe => $"'talosctl wipe {wipe.Kind} {ShellText.Quote(wipe.Name)}{(isBlank ? " --insecure" : "")} -n {at}'");
         return $"run {string.Join(", then ", commands)}{(arrays.Count > 0 ? $" with talosctl 1.14 or later, or {Rescue}" : "")}";
     }
 

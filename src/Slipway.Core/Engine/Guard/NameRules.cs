@@ -29,6 +29,8 @@ internal static class NameRules
 
         var registered = observed.Cluster.Nodes?.FirstOrDefault(known => known.Name == node.Name);
         var (uuid, addresses) = (FindUuid(registered?.SystemUuid), registered?.InternalAddresses ?? []);
+        // A machine at a lease does not show that the node's address is free. One that is not confirmed gets nothing anyway.
+        var at = seen is { Mode: NodeMode.Maintenance, Lease: { } lease } ? lease : node.Address;
         var hasSameUuid = HasSameUuid(registered, node, seen);
         var isWiped = seen.IsBlank && observed.Local.Wiped.Contains(node.Name);
         var isElsewhere = addresses.Count > 0 && !isWiped && !IsHere(addresses.Contains);
@@ -61,14 +63,14 @@ internal static class NameRules
 
         // Cheap boards share UUIDs, and an entry keeps its private address for the next machine: neither is proof alone.
         bool IsHere(Func<string, bool> isAt) =>
-            isAt(node.Address)
+            isAt(at)
             || seen.Links.SelectMany(link => link.Addresses).Any(address => isAt(address.Split('/')[0]))
             || (hasSameUuid == true && NodeAddresses.List(node).Any(isAt));
 
         ChangeRefusal Refuse(string found, string otherwise) =>
             new(
                 [node.Name],
-                $"the machine at {node.Address} is {(seen.IsBlank ? "blank" : seen.Hostname)}, but {node.Name} {found}",
+                $"the machine at {at} is {(seen.IsBlank ? "blank" : seen.Hostname)}, but {node.Name} {found}",
                 $"{node.Name} at {node.Address}",
                 $"{node.Name} {found}",
                 $"correct the address of {node.Name} in the spec: 'kubectl get nodes -o wide' shows it. A further machine needs a name of "

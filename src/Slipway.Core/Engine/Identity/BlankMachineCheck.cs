@@ -43,7 +43,7 @@ public static partial class BlankMachineCheck
             : cluster.NodeFor(node) is not null
                 ? "it was a node of this cluster before: either it was wiped, or another machine has its address"
             : null;
-        return reason is null ? null : new UnprovenMachine(node, found, reason);
+        return reason is null ? null : new UnprovenMachine(node, found, reason) { Address = seen.Machine.Lease ?? node.Address };
     }
 
     public static IReadOnlyList<UnprovenMachine> Find(ClusterSpec spec, IEnumerable<NodeSpec> nodes, ObservedState observed)
@@ -77,6 +77,8 @@ public static partial class BlankMachineCheck
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UnprovenMachine(NodeSpec Node, string Fingerprint, string Reason)
 {
-    public override string ToString() =>
-        $"{Node.Name} ({Node.Address}) is in maintenance mode with the fingerprint {Fingerprint}, and {Reason}";
+    /// <summary>Where the machine answered.</summary>
+    internal string Address { get; init; } = Node.Address;
+
+    public override string ToString() => $"{Node.Name} ({Address}) is in maintenance mode with the fingerprint {Fingerprint}, and {Reason}";
 }

@@ -205,7 +205,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
                 Problem =
                     $"{node.Name} is down: it does not answer at {node.Address}, and Kubernetes has lost it"
                     + (registered!.IsCordonedByUs ? " since a run drained it" : ""),
-                Fix = $"start {node.Name}; {fixes.WayOut}",
+                Fix = WithLease($"start {node.Name}; {fixes.WayOut}"),
             };
         }
 
@@ -216,10 +216,12 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             Fix = (maySeemSlow, EtcdBootstrap.HasHappened(fixes.Spec, observed) == true || observed.Local.IsDayZero) switch
             {
                 (true, _) => LateAnswer.Hint,
-                (_, true) => $"check the console and the network of {node.Name}; {fixes.WayOut}",
-                _ => $"check the console and the network of {node.Name}, and its address in the spec",
+                (_, true) => WithLease($"check the console and the network of {node.Name}; {fixes.WayOut}"),
+                _ => WithLease($"check the console and the network of {node.Name}, and its address in the spec"),
             },
         };
+
+        string WithLease(string step) => LeasedMachine.AddStep(step, fixes.Spec, node, seen);
     }
 
     private static NodeCondition ForElsewhere(

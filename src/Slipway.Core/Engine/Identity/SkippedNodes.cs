@@ -63,8 +63,13 @@ internal static class SkippedNodes
             Expected = "every node answers on its Talos API",
             Found = ShortList.Sentences([.. skipped.Select(DescribeFound)], MostNames),
             Hint = isFirstRun
-                ? "run the same command again: a worker that has its config from an earlier run is silent until a control plane runs. "
-                    + "If it stays silent, check the machine's console and the network"
+                ? LeasedMachine.AddStep(
+                    "run the same command again: a worker that has its config from an earlier run is silent until a control plane runs. "
+                        + "If it stays silent, check the machine's console and the network",
+                    desired.WholeSpec,
+                    skipped[0].Node,
+                    observed.Nodes[skipped[0].Node.Name]
+                )
                 : string.Join("; ", skipped.Take(MostNames).Select(DescribeFix)),
         };
 

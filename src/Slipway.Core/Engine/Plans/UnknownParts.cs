@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Etcd;
+using Slipway.Core.Identity;
 using Slipway.Core.Planning;
 using Slipway.Core.Secrets;
 
@@ -63,7 +64,10 @@ public static class UnknownParts
 
             if (seen is null or { Mode: NodeMode.Unreachable })
             {
-                yield return new UnknownPart(node.Name, seen?.Failure?.Message ?? NoAnswer);
+                yield return new UnknownPart(
+                    node.Name,
+                    LeasedMachine.AddStep(seen?.Failure?.Message ?? NoAnswer, desired.Spec, node, seen)
+                );
             }
             else if (seen is { Mode: NodeMode.Configured, Config: null })
             {

@@ -48,7 +48,8 @@ internal sealed class InstallWatch(ITalosFleet fleet, RunLog log, RunClock clock
     /// <summary>Before a blank machine gets its config. Returns when the stream is open, or cannot be opened.</summary>
     public async Task BeginAsync(NodeSpec node, NodeObservation blank, CancellationToken cancellationToken)
     {
-        if (blank.Talos?.IsAtLeast(1, 13) == true)
+        // A lease ends with the apply and closes no connection: a stream there would hang, and keep the next one from being opened.
+        if (blank.Talos?.IsAtLeast(1, 13) == true && blank.Lease is null)
         {
             var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             Start(node, Handover, opened);

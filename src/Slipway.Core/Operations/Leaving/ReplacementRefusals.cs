@@ -41,7 +41,8 @@ internal static class ReplacementRefusals
                     string.Join(", ", has),
                     string.Join(", ", link.Addresses),
                     $"write the new machine's addresses and gateways into the interface or the patches of {dead.Name}, and run this again; "
-                        + $"'slipway init --nodes {address}' prints them"
+                        + $"'slipway init --nodes {address}' prints them. "
+                        + $"If the machine shall take over {dead.Address}, set 'maintenanceAddress: {address}' instead"
                 )
                 : null;
     }

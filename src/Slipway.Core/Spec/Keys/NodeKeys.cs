@@ -89,6 +89,13 @@ internal static class NodeKeys
                 (node, profile) => node with { Profile = profile }
             )
             .Key(
+                "maintenanceAddress",
+                Text(AddressFormats.Host, IpText.Canonical),
+                "Address of the machine in maintenance mode, such as its DHCP lease, if its config gives it another one. Slipway "
+                    + "installs it there and continues at 'address'.",
+                (node, address) => node with { MaintenanceAddress = address }
+            )
+            .Key(
                 "maintenanceFingerprint",
                 Text(MiscFormats.Fingerprint),
                 "Fingerprint of the node in maintenance mode, copied from its console (base64 of SHA-256). Required for "

@@ -40,15 +40,17 @@ internal static class LinkRules
             SpecNetworks.WithVlan(node.Find("interface")).Any(link => link.ItemsOf("addresses").Count > 0)
             && node.Find("address") is { } at
             && IpText.TryParse(at.Text, out var address)
-            && !IPAddress.IsLoopback(address)
+            && (!IPAddress.IsLoopback(address) || own.Exists(entry => IPAddress.IsLoopback(entry.Cidr.Address)))
             && own.All(entry => !entry.Cidr.Address.Equals(address))
         )
         {
+            var wanted = own.Select(entry => entry.Cidr).MaxBy(cidr => (cidr.Network.Contains(address), !cidr.IsIpv6));
             findings.Warning(
                 at,
                 $"the node's address is {address}, but its interface would have {string.Join(", ", own.Select(entry => entry.Cidr))}",
                 "the same address in both places",
                 "the node would become unreachable at this address, unless a router uses NAT"
+                    + (wanted is null ? "" : $"; {LostAddress.DescribeSteps(at.Text, wanted.Address)}")
             );
         }
     }

@@ -127,6 +127,24 @@ internal static class NodeRules
         }
     }
 
+    /// <summary>A lease passes from machine to machine, so only its marks tell that the one there is the node's.</summary>
+    public static void CheckMaintenanceAddress(SpecValue root, SpecFindings findings)
+    {
+        foreach (var node in root.ItemsOf("nodes"))
+        {
+            var hasMarks = node.Find("identity")?.Entries.Count > 0 || node.Find("install", "disk") is null;
+            if (!hasMarks && node.Find("maintenanceAddress") is { } lease)
+            {
+                findings.Error(
+                    lease,
+                    $"DHCP may give {lease.Text} to another machine, and nothing tells this node's machine from it",
+                    "an identity, or an install disk by serial or wwid",
+                    $"add the identity that 'slipway init --nodes {lease.Text}' prints"
+                );
+            }
+        }
+    }
+
     /// <summary>Raising talos.version upgrades no node that has a version of its own, as earlier imports wrote for each.</summary>
     public static void CheckOwnVersions(SpecValue root, SpecFindings findings)
     {

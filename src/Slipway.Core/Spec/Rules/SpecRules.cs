@@ -25,6 +25,7 @@ internal static class SpecRules
         NodeRules.CheckControlPlaneCount,
         NodeRules.CheckUnique,
         NodeRules.CheckWipe,
+        NodeRules.CheckMaintenanceAddress,
         NodeRules.CheckOwnVersions,
         NodeRules.CheckSecureBoot,
         Placeholders.CheckDisks,

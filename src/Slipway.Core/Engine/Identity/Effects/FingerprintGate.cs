@@ -61,7 +61,7 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
         }
 
         var names = string.Join(", ", unproven.Select(machine => machine.Node.Name));
-        var reasons = unproven.GroupBy(machine => machine.Reason, machine => $"{machine.Node.Name} ({machine.Node.Address})");
+        var reasons = unproven.GroupBy(machine => machine.Reason, machine => $"{machine.Node.Name} ({machine.Address})");
         // Only that command takes a wiped control plane's old member out of etcd.
         var command = conditions is [{ State: NodeState.Wiped, CanBeSpared: true }] ? $"reprovision {names}" : "up";
         return new SlipwayException(

@@ -121,15 +121,18 @@ public static class NodeOperations
         async (readOnly, cancellationToken) =>
         {
             var node = Find(readOnly, name);
-            var at = address ?? node.Address;
-            var (old, seen) = await ObserveMachinesAsync(readOnly.Ports.Fleet, node, at, cancellationToken);
+            var old = await readOnly.Ports.Fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
+            var at = address ?? old.Lease ?? node.Address;
+            var seen = await ObserveSuccessorAsync(readOnly.Ports.Fleet, node, old, at, cancellationToken);
+            // A blank machine at the node's lease takes over the node's address.
+            var final = at == node.MaintenanceAddress && seen.Mode != NodeMode.Configured ? node.Address : at;
             if (
                 old.Mode == NodeMode.Configured
                 && NodeIdentityCheck.Mismatches(node, old).Count == 0
                 && !DataLossRules.IsCalledOtherwise(node, old)
             )
             {
-                return KeepLiving(node, at);
+                return KeepLiving(node, final);
             }
 
             if (DataLossRules.IsCalledOtherwise(node, seen))
@@ -146,7 +149,9 @@ public static class NodeOperations
             }
 
             var hasMoved = seen.Mode == NodeMode.Configured && DataLossRules.FindOtherMachine(readOnly.Desired.Spec, node, seen) is null;
-            var keys = NodeDraft.ForMachine(readOnly.Desired.Spec, node, at, seen).Where(key => !hasMoved || key.Key == "address");
+            var keys = NodeDraft
+                .ForMachine(readOnly.Desired.Spec, node, at, seen)
+                .Where(key => key.Key == "address" ? final == at : !hasMoved);
             var text = NodeStanzas.Changed(source.File, source.Text, name, [.. keys])
                 ?? throw Bad(
                     source.File,
@@ -159,7 +164,7 @@ public static class NodeOperations
             var leaving = new LeavingRun([departure], GoesOn: true, source.Edit(text, $"name the machine at {at} as {name}"));
             var wanted = await source.Build(spec);
             var network = wanted.Spec.NetworkOf(wanted.Spec.Nodes.First(other => other.Name == name));
-            if (ReplacementRefusals.Find(node, network, at, seen) is { } refusal)
+            if (ReplacementRefusals.Find(node, network, final, seen) is { } refusal)
             {
                 throw LeavingRun.Refuse(refusal);
             }
@@ -289,19 +294,19 @@ public static class NodeOperations
                 Hint = $"nothing was changed. {BlankMachineCheck.KeyRenewal}. If they match, add --trust-fingerprint {confirmation}",
             };
 
-    /// <summary>Looks at the machine in the spec and at the one that takes its place, whatever keys this one has by now.</summary>
-    private static async Task<(NodeObservation Old, NodeObservation New)> ObserveMachinesAsync(
+    /// <summary>Looks at the machine that takes the place of the old one, whatever keys it has by now.</summary>
+    private static async Task<NodeObservation> ObserveSuccessorAsync(
         ITalosFleet fleet,
         NodeSpec node,
+        NodeObservation old,
         string address,
         CancellationToken cancellationToken
     )
     {
-        var old = await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
         var machine = node with { Name = address, Address = address, Identity = new NodeIdentity(), MaintenanceFingerprint = null };
-        var seen = await fleet.Node(machine).ObserveAsync(ObservationDepth.Full, cancellationToken);
+        var seen = await fleet.Node(machine with { MaintenanceAddress = null }).ObserveAsync(ObservationDepth.Full, cancellationToken);
         return seen.Mode != NodeMode.Unreachable || old.Mode == NodeMode.Configured
-            ? (old, seen)
+            ? seen
             : throw new SlipwayException(FailureReason.Unreachable, $"no machine answers at {address}")
             {
                 Node = node.Name,

@@ -47,7 +47,9 @@ internal sealed class WipeWayBack(UpgradeMarks marks, ITalosFleet fleet, IFacts 
                 Node = error.Node,
                 Expected = error.Expected,
                 Found = error.Found,
-                Hint = $"the machine's console shows whether it has an address. {WipedNetwork.WayOn(node)}",
+                Hint =
+                    "the machine's console shows whether it has an address. If it has a DHCP lease, set that as the node's "
+                    + $"maintenanceAddress in the spec. {WipedNetwork.WayOn(node)}",
             };
         }
     }

@@ -146,7 +146,13 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
             known.InsertRange(0, await machine.DiscoveredControlPlanesAsync(cancellationToken));
             if (known.Contains(name))
             {
-                var node = witness with { Name = name, Identity = new NodeIdentity(), MaintenanceFingerprint = null };
+                var node = witness with
+                {
+                    Name = name,
+                    Identity = new NodeIdentity(),
+                    MaintenanceFingerprint = null,
+                    MaintenanceAddress = null,
+                };
                 foreach (var address in await machine.DiscoveredAddressesAsync(name, cancellationToken))
                 {
                     node = node with { Address = address };

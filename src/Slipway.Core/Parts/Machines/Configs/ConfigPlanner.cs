@@ -112,7 +112,7 @@ public static class ConfigPlanner
             Kind = ActionKind.Create,
             Cost = ActionCost.Install,
             Summary = $"install Talos {desired.Spec.TalosOf(node)} as {NodeIdentityCheck.TalosName(node.Role)} on {DiskName(node, seen)}",
-            Consequences = [$"{DiskInFull(node, seen)}: {effect}", .. TakenSpace(node, seen, volumes)],
+            Consequences = [$"{DiskInFull(node, seen)}: {effect}", .. TakenSpace(node, seen, volumes), .. DescribeMove(node, seen)],
             Disks = PlannedDisk.ForConfig(node, seen, volumes),
             Loss = InstallDisk.Find(node.Install, seen.Disks) is null
                 ? $"all data on the {DiskInFull(node, seen)}, which was not seen"
@@ -120,6 +120,9 @@ public static class ConfigPlanner
             Machine = PlannedMachine.From(seen),
         };
     }
+
+    private static IEnumerable<string> DescribeMove(NodeSpec node, NodeObservation seen) =>
+        seen.Lease is { } lease ? [$"gets its config at {lease}, and answers at {node.Address} from then on"] : [];
 
     private static IEnumerable<string> TakenSpace(NodeSpec node, NodeObservation seen, IEnumerable<string> volumes) =>
         PlannedDisk.FindPatched(node, seen, volumes).Select(volume => $"{volume} takes space on a disk that its diskSelector matches");

@@ -34,11 +34,17 @@ internal sealed class FinalNetworks
         }
 
         var own = new List<Diagnostic>();
-        var read = request.ReadBase ?? Generated(request);
-        var documents = NodeRenderer.Patch(read, request, new SourceMap(read.Places), own);
+        var documents = Patch(request, own);
         var errors = own.FindAll(finding => finding.Severity == Severity.Error);
         findings.AddRange(errors);
         return errors.Count > 0 ? declared : NodeNetworkReader.Read(documents, request.Node.Address);
+    }
+
+    /// <summary>Returns the node's patched config, with placeholders for its secrets.</summary>
+    public IReadOnlyList<ConfigDocument> Patch(RenderRequest request, List<Diagnostic> findings)
+    {
+        var read = request.ReadBase ?? Generated(request);
+        return NodeRenderer.Patch(read, request, new SourceMap(read.Places), findings);
     }
 
     /// <summary>Reads Talos' firewall from the node's patched config. Returns null when the patches do not apply.</summary>

@@ -36,6 +36,17 @@ internal static class AddressRules
     {
         var network = NodeNetworkReader.Read(config.Documents, request.Node.Address);
         var own = IpText.TryParse(request.Node.Address, out var address) ? address : null;
+        if (LostAddress.Find(request.Node, network) is { Link.Place: { } place } lost)
+        {
+            // The spec's own rule warns of the addresses under 'interface'.
+            if (request.Node.Interface is not ({ Addresses.Count: > 0 } or { Vlan.Addresses.Count: > 0 }))
+            {
+                config.Warning(place, lost.Link.Name, lost.Problem, hint: lost.Fix);
+            }
+
+            return;
+        }
+
         // DHCPv6 is of no use to a node that is reached by IPv4.
         var asks = network.Links.Any(link => link.Dhcp4 || (link.Dhcp6 && own?.AddressFamily != AddressFamily.InterNetwork));
         if (asks || FindCause(config, network) is not { } cause)
@@ -68,7 +79,7 @@ internal static class AddressRules
                 cause.At,
                 cause.Path,
                 $"{cause.Message}, and no link has the address {request.Node.Address}: {request.Node.Name} may become unreachable",
-                hint: hint
+                hint: addresses is [var first, ..] ? $"{hint}; {LostAddress.DescribeSteps(request.Node.Address, first.Address)}" : hint
             );
         }
     }

@@ -1,0 +1,65 @@
+using Slipway.Core.Configs;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Yaml;
+
+namespace Slipway.Core.Identity;
+
+/// <summary>
+/// Decides what a blank machine at the maintenanceAddress says about a silent node. DHCP hands a former lease to other machines, so one
+/// without the node's marks says nothing: the node may be rebooting, or voting behind a broken link.
+/// </summary>
+internal static class LeasedMachine
+{
+    /// <summary>Returns the node's observation: that of the machine if it is the node's, and else a silent one.</summary>
+    public static NodeObservation Judge(NodeSpec node, NodeObservation blank)
+    {
+        var unseen = new NodeObservation { Name = node.Name, Mode = NodeMode.Unreachable };
+        if (FindForeignMark(node, blank) is { } mark)
+        {
+            return unseen with { OtherAtLease = $"expected {mark.Mark} {mark.Expected}, found {Excerpt.Clean(mark.Found, 200)}" };
+        }
+
+        if (node.MaintenanceFingerprint is { } pinned && pinned != blank.Fingerprint)
+        {
+            var message = $"{node.Name} ({node.MaintenanceAddress}): the certificate's fingerprint is {blank.Fingerprint}, not {pinned}";
+            blank = unseen with { Fingerprint = blank.Fingerprint, Failure = new(FailureReason.UntrustedPeer, message) };
+        }
+
+        return blank with
+        {
+            Lease = node.MaintenanceAddress,
+        };
+    }
+
+    /// <summary>Adds the step for a silent node whose machine may wait at a lease. The text of any other node stays as it is.</summary>
+    public static string AddStep(string text, ClusterSpec spec, NodeSpec node, NodeObservation? seen)
+    {
+        var isStatic = NetworkSettings.ParseRange(node.Address) is { } own && spec.NetworkOf(node).LinkWith(own.Address) is not null;
+        if (seen is not { IsSilent: true } || !(isStatic || node.MaintenanceAddress is not null))
+        {
+            return text;
+        }
+
+        var found = (node.MaintenanceAddress, seen.OtherAtLease) switch
+        {
+            (null, _) => "",
+            (var lease, null) => $"no blank machine answers at {lease}; ",
+            var (lease, mark) => $"another machine answers at {lease} ({mark}); ",
+        };
+        return $"{text}; {found}if {node.Name} waits in maintenance mode at another address, such as a DHCP lease, set that as its "
+            + "maintenanceAddress in the spec ('slipway discover' finds it)";
+    }
+
+    private static IdentityMismatch? FindForeignMark(NodeSpec node, NodeObservation blank)
+    {
+        if (!node.Identity.IsEmpty)
+        {
+            return NodeIdentityCheck.Mismatches(node, blank) is [var first, ..] ? first : null;
+        }
+
+        var hasDisk = node.Install.Disk is null && InstallDisk.Find(node.Install, blank.Disks) is not null;
+        return hasDisk ? null : new("the disk with", InstallDisk.Describe(node.Install), "no such disk");
+    }
+}

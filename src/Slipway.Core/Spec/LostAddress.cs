@@ -1,0 +1,26 @@
+using System.Net;
+using Slipway.MachineConfig.Formats;
+
+namespace Slipway.Core.Spec;
+
+/// <summary>A node's address that its config replaces by a static one of the same network, so that no NAT explains the two.</summary>
+internal sealed record LostAddress(NodeSpec Node, NetworkLink Link, IPAddress Static)
+{
+    public string Problem => $"{Node.Name} would stop answering at {Node.Address}, because its config gives it {Static} instead";
+
+    public string Fix => $"{DescribeSteps(Node.Address, Static)}. To keep both addresses, give the link both";
+
+    public static LostAddress? Find(NodeSpec node, NodeNetwork network) =>
+        IpText.TryParse(node.Address, out var reached) && network.LinkWith(reached) is null && !network.Links.Any(link => link.Dhcp4)
+            ? (
+                from link in network.Links
+                from own in link.Addresses
+                // IPv6 addresses from router advertisements stay beside static ones.
+                where link.HasCable && !own.IsIpv6 && own.Network.Contains(reached)
+                select new LostAddress(node, link, own.Address)
+            ).FirstOrDefault()
+            : null;
+
+    public static string DescribeSteps(string lease, IPAddress wanted) =>
+        $"to install the machine at {lease} and continue at {wanted}, set 'address: {wanted}' and 'maintenanceAddress: {lease}'";
+}
