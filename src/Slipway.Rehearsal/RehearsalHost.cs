@@ -70,6 +70,7 @@ public sealed class RehearsalHost : IAsyncDisposable
         _simulation = new SimulationState(options.Time, _ledger, _faults, () => kubernetes, options.Factory, options.Installers)
         {
             InstallerArguments = options.InstallerArguments,
+            InstallerFilter = options.InstallerFilter,
             Manifests = options.Manifests,
             Identities = identities,
             Agents = options.Agent is { } agent ? new NodeAgents(agent) : null,
@@ -119,7 +120,7 @@ public sealed class RehearsalHost : IAsyncDisposable
     public static async Task<RehearsalHost> StartAsync(RehearsalOptions options, CancellationToken cancellationToken)
     {
         Check(options);
-        var block = LoopbackBlock.Claim(options.ControlPlanes + options.Workers, options.AddressBlock);
+        var block = LoopbackBlock.Claim(options.ControlPlanes + options.Workers + options.Leased.Length, options.AddressBlock);
         RehearsalHost? rehearsal = null;
         try
         {
@@ -258,6 +259,7 @@ public sealed class RehearsalHost : IAsyncDisposable
             Threads = 2 * options.Cores,
         };
         hardware = MachineKind.Apply(options.Kinds, name, hardware);
+        hardware = options.Equip?.Invoke(name, hardware) ?? hardware;
         if (options.Faults.Any(fault => fault.Phase is null && fault.Strikes(FaultKind.WrongUuid, name)))
         {
             hardware = hardware.Swapped();
@@ -270,21 +272,28 @@ public sealed class RehearsalHost : IAsyncDisposable
             options.Site?.AddressOf(index) ?? block.Node(index),
             hardware,
             options.TalosByNode.GetValueOrDefault(name, options.Talos)
-        );
+        )
+        {
+            Static = Array.IndexOf(options.Leased, name) is >= 0 and var at
+                ? block.Node(options.ControlPlanes + options.Workers + at)
+                : null,
+        };
     }
 
     private static RehearsedMachine Describe(RehearsedNode node, NodeCertificates certificates, int index)
     {
         var label = NodeHardware.Create(index);
-        if (node.Info.Hardware.Links[0].IsVirtio)
+        if (node.Info.Hardware.Disks[0].IsVirtio)
         {
             label = MachineKind.AsTalosctlMakesIt(label);
         }
 
+        label = label with { Links = node.Info.Hardware.Links };
         return new RehearsedMachine
         {
             Name = node.Info.Name,
             Address = node.Info.Address,
+            Static = node.Info.Static,
             Role = node.Info.Role,
             Talos = node.Info.Talos,
             Uuid = label.Uuid,

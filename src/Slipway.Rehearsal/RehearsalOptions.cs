@@ -31,6 +31,12 @@ public sealed record RehearsalOptions
     /// <summary>The network that a hoster gives to each blank machine, by the machine's index.</summary>
     internal Func<int, IReadOnlyList<HostedLink>>? Hosted { get; init; }
 
+    /// <summary>Names of the machines that leave their lease for a second loopback address when they get a static one.</summary>
+    internal string[] Leased { get; init; } = [];
+
+    /// <summary>Changes the hardware of the machine with this name, after <see cref="Kinds"/>.</summary>
+    internal Func<string, NodeHardware, NodeHardware>? Equip { get; init; }
+
     /// <summary>The ways in which machines differ from a new one.</summary>
     internal IReadOnlyList<MachineKind> Kinds { get; init; } = [];
 
@@ -51,6 +57,9 @@ public sealed record RehearsalOptions
 
     /// <summary>The kernel arguments in such an installer; null for none.</summary>
     public Func<string, IReadOnlyList<string>?>? InstallerArguments { get; init; }
+
+    /// <summary>The version of the filter in such an installer; null where its reference tells it, or for that of this Slipway.</summary>
+    internal Func<string, ReleaseVersion?>? InstallerFilter { get; init; }
 
     /// <summary>Objects that an operator would create with kubectl. Kubernetes has them from its start.</summary>
     internal IReadOnlyList<Manifest> Manifests { get; init; } = [];

@@ -12,6 +12,9 @@ public sealed record RehearsedMachine
     /// <summary>Address of the Talos API, on port 50000.</summary>
     public required IPAddress Address { get; init; }
 
+    /// <inheritdoc cref="Nodes.MachineInfo.Static"/>
+    internal IPAddress? Static { get; init; }
+
     public required NodeRole Role { get; init; }
 
     public required ReleaseVersion Talos { get; init; }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Slipway.Core.Files;
 using Slipway.Core.Installers;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig.Versions;
 
 namespace Slipway.Rehearsal;
 
@@ -19,12 +20,17 @@ public static class SpecInstallers
     /// <summary>The same, as if every installer had been built for the spec.</summary>
     internal static Func<string, IReadOnlyList<string>?> WantedArgumentsIn(string path) => image => Find(path, image)?.KernelArguments;
 
-    private static NodeImage? Find(string path, string image) =>
+    /// <summary>The version of the filter in the installer's name, or else the one that the spec asks for.</summary>
+    internal static ReleaseVersion? FindFilter(string path, string image) =>
+        Find(path, image) is { } known ? InstallerTag.Find(known.Name)?.Filter ?? known.FilterVersion : null;
+
+    internal static IEnumerable<NodeImage> ReadAll(string path) =>
         File.Exists(path) && SpecReader.Read(path, File.ReadAllText(path)).Spec is { } spec
-            ? spec
-                .Nodes.Select(node => NodeImage.Select(spec, node))
-                .FirstOrDefault(known => Is(known, image, Path.GetDirectoryName(path)!))
-            : null;
+            ? spec.Nodes.Select(node => NodeImage.Select(spec, node))
+            : [];
+
+    private static NodeImage? Find(string path, string image) =>
+        ReadAll(path).FirstOrDefault(known => Is(known, image, Path.GetDirectoryName(path)!));
 
     private static bool Is(NodeImage known, string image, string folder)
     {
@@ -48,10 +54,20 @@ public static class SpecSchematics
 {
     /// <param name="path">A cluster.yaml; while it cannot be read, nothing is known.</param>
     public static Func<string, Schematic?> In(string path) =>
-        id =>
-            File.Exists(path) && SpecReader.Read(path, File.ReadAllText(path)).Spec is { } spec
-                ? spec
-                    .Nodes.Select(node => NodeImage.Select(spec, node).ReferenceSchematic)
-                    .FirstOrDefault(schematic => schematic?.Id == id)
-                : null;
+        id => SpecInstallers.ReadAll(path).Select(image => image.ReferenceSchematic).FirstOrDefault(schematic => schematic?.Id == id);
+
+    /// <summary>A schematic that the spec names only by its id cannot be read. It is taken to have all that its nodes need.</summary>
+    internal static Schematic? Assume(string path, string id) =>
+        SpecInstallers.ReadAll(path).Where(image => NodeImage.IdIn(image.Reference) == id).ToList() is [_, ..] images
+            ? new Schematic
+            {
+                KernelArguments = [.. images.SelectMany(image => image.KernelArguments).Distinct()],
+                Extensions =
+                [
+                    .. images
+                        .SelectMany(image => image.ListedExtensions.Concat(image.Archive is null ? image.Extensions : []))
+                        .DistinctBy(name => name.Split('/')[^1]),
+                ],
+            }
+            : null;
 }

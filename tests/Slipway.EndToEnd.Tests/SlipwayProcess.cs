@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using Slipway.Cli;
 using Slipway.Rehearsal.Commands;
 
@@ -74,6 +75,27 @@ internal sealed record SlipwayProcess(int ExitCode, string Out, string Error)
     public static async Task<SlipwayProcess> InMemoryAsync(TimeProvider time, StringWriter output, string folder, params string[] args)
     {
         using var error = new StringWriter();
+        return await RunHereAsync(time, output, error, folder, args, CancellationToken.None);
+    }
+
+    /// <summary>Runs a command in this process, and presses Ctrl-C at its first line of progress once that is due.</summary>
+    public static async Task<SlipwayProcess> InterruptAsync(Func<bool> isDue, string folder, params string[] args)
+    {
+        using var interrupt = new CancellationTokenSource();
+        using var output = new StringWriter();
+        using var error = new InterruptingWriter(isDue, interrupt);
+        return await RunHereAsync(TimeProvider.System, output, error, folder, args, interrupt.Token);
+    }
+
+    private static async Task<SlipwayProcess> RunHereAsync(
+        TimeProvider time,
+        StringWriter output,
+        StringWriter error,
+        string folder,
+        string[] args,
+        CancellationToken interrupt
+    )
+    {
         var environment = new CliEnvironment
         {
             In = TextReader.Null,
@@ -85,7 +107,8 @@ internal sealed record SlipwayProcess(int ExitCode, string Out, string Error)
         };
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         patience.CancelAfter(Patience);
-        var code = await new CliApplication(environment, new RehearseCommand()).RunAsync(args, patience.Token);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, interrupt);
+        var code = await new CliApplication(environment, new RehearseCommand()).RunAsync(args, either.Token);
         return patience.IsCancellationRequested
             ? throw new TimeoutException($"slipway {string.Join(' ', args)} did not end in time; it wrote:\n{output}\n{error}")
             : new SlipwayProcess(code, output.ToString(), error.ToString());
@@ -113,6 +136,19 @@ internal sealed record SlipwayProcess(int ExitCode, string Out, string Error)
         }
 
         return Process.Start(info) ?? throw new InvalidOperationException($"{start.Program} did not start");
+    }
+
+    private sealed class InterruptingWriter(Func<bool> isDue, CancellationTokenSource interrupt)
+        : StringWriter(CultureInfo.InvariantCulture)
+    {
+        public override void Write(string? value)
+        {
+            base.Write(value);
+            if (isDue())
+            {
+                _ = interrupt.CancelAsync();
+            }
+        }
     }
 
     internal sealed record Start

@@ -35,15 +35,7 @@ internal sealed class VirtualIps
         var documents = (node.Active?.DocumentsOf("Layer2VIPConfig") ?? []).Select(document =>
             (Address: document.TextAt("name"), Link: NodeLinks.Resolve(node, document.TextAt("link")))
         );
-        // A selector is taken to mean the link with the cable.
-        var old = NodeLinks
-            .Settings(node)
-            .Select(link =>
-                (
-                    Address: link.Settings.TextAt("vip", "ip"),
-                    Link: (string?)(link.Settings.At("deviceSelector") is null ? link.Name : node.Info.Hardware.Links[0].Name)
-                )
-            );
+        var old = NodeLinks.Settings(node).Select(link => (Address: link.Settings.TextAt("vip", "ip"), Link: (string?)link.Name));
         foreach (var (text, link) in documents.Concat(old))
         {
             if (IPAddress.TryParse(text, out var address) && link is not null && NodeLinks.Names(node).Contains(link))

@@ -37,6 +37,7 @@ internal sealed class PlacedSpecText(SpecInput own, string folder)
     private static void Place(YamlMappingNode written, NodeSpec node)
     {
         Set(written, "address", node.Address);
+        Set(written, "maintenanceAddress", node.MaintenanceAddress);
         Set(written, "port", null);
         Set(written, "maintenanceFingerprint", node.MaintenanceFingerprint);
         var identity = Section(written, "identity");
@@ -50,9 +51,6 @@ internal sealed class PlacedSpecText(SpecInput own, string folder)
                 node.Disks.Select(disk => (disk.Key, (YamlNode?)PlaceDisk(Section(disks, disk.Key), disk.Value.Serial)))
             );
         }
-
-        PlaceLink(written.Find("interface"), node.Interface);
-        PlaceLink(written.Find("privateInterface"), node.PrivateInterface);
     }
 
     private static YamlMappingNode PlaceDisk(YamlMappingNode disk, string? serial, string? device = null)
@@ -61,29 +59,6 @@ internal sealed class PlacedSpecText(SpecInput own, string folder)
         Set(disk, "wwid", null);
         Set(disk, "disk", device);
         return disk;
-    }
-
-    private static void PlaceLink(YamlNode? written, InterfaceSpec? link)
-    {
-        if (written is not YamlMappingNode map || link is null)
-        {
-            return;
-        }
-
-        Set(map, "name", link.Name);
-        if (link.Bond is { } bond)
-        {
-            Section(map, "bond").Children["members"] = Tree.List(bond.Members.Select(WriteMember));
-        }
-    }
-
-    private static YamlMappingNode WriteMember(BondMember member)
-    {
-        var map = new YamlMappingNode();
-        Set(map, "name", member.Name);
-        Set(map, "mac", member.Mac);
-        Set(map, "pci", member.Pci);
-        return map;
     }
 
     /// <summary>Copies a value with its paths rebased. An alias becomes a value of its own, so that each node can differ.</summary>

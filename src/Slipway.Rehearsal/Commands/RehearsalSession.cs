@@ -40,12 +40,18 @@ internal sealed class RehearsalSession : IAsyncDisposable
             var spec = Path.Combine(folder, GlobalOptions.DefaultFile);
             var other = own is null ? options.OtherSpec : Path.Combine(own.Folder, Path.GetFileName(own.File));
             string[] specs = other is null ? [spec] : [spec, other];
+            options = own is null ? options : SpecMachines.Fit(options, own);
             host = await RehearsalHost.StartAsync(
                 options with
                 {
                     // The endpoint of the user's spec is in another network.
                     HasLoadBalancer = options.HasLoadBalancer || own is not null,
-                    Factory = id => specs.Select(path => SpecSchematics.In(path)(id)).FirstOrDefault(found => found is not null),
+                    Factory = id =>
+                        specs
+                            .Select(path => SpecSchematics.In(path)(id) ?? SpecSchematics.Assume(path, id))
+                            .FirstOrDefault(found => found is not null),
+                    InstallerFilter = image =>
+                        specs.Select(path => SpecInstallers.FindFilter(path, image)).FirstOrDefault(found => found is not null),
                     Installers = image => specs.Select(path => SpecInstallers.In(path)(image)).FirstOrDefault(found => found is not null),
                     // The user's own installer cannot be looked into, so it is taken to be what the spec needs.
                     InstallerArguments =

@@ -119,6 +119,12 @@ internal sealed class RehearseCommand : SlipwayCommand
         // Rehearsed machines reach each other whatever the spec says, so the real network is judged before they take its place.
         var described = new DesiredStateBuilder(spec.Spec!, new SpecFolder(own.File, own.Folder)).ReadNetworks([]);
         SpecFolder.ThrowIfErrors([.. NetworkFit.CheckNewCluster(described, own.File)]);
+        SpecFolder.ThrowIfErrors([
+            .. from node in described.Nodes
+            let lost = LostAddress.Find(node, described.NetworkOf(node))
+            where lost is not null
+            select Diagnostic.ForFile(own.File, lost.Problem, hint: lost.Fix),
+        ]);
         if (secrets is not null && !SpecPlacement.TakesSecrets(spec.Spec!))
         {
             throw TextFiles.Bad(

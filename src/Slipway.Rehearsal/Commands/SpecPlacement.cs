@@ -33,14 +33,10 @@ internal static class SpecPlacement
     private static NodeSpec Place(NodeSpec node, RehearsedMachine machine) =>
         node with
         {
-            Address = machine.Address.ToString(),
+            Address = (machine.Static ?? machine.Address).ToString(),
+            MaintenanceAddress = machine.Static is null ? null : machine.Address.ToString(),
             Port = 50000,
-            Identity = new NodeIdentity
-            {
-                Uuid = machine.Uuid,
-                Serial = machine.Serial.Length > 0 ? machine.Serial : null,
-                Mac = machine.Mac,
-            },
+            Identity = new NodeIdentity { Uuid = machine.Uuid, Serial = machine.Serial.Length > 0 ? machine.Serial : null },
             Install =
                 machine.DiskSerial.Length > 0
                     ? new InstallSpec { Serial = machine.DiskSerial, Wipe = node.Install.Wipe }
@@ -49,36 +45,8 @@ internal static class SpecPlacement
             Disks = node
                 .Disks.Zip(machine.DataDiskSerials)
                 .ToDictionary(pair => pair.First.Key, pair => pair.First.Value with { Serial = pair.Second, Wwid = null, Disk = null }),
-            Interface = node.Interface is { } link ? Place(link, MainNics(node, machine)) : null,
-            PrivateInterface = PlacePrivate(node, machine),
             MaintenanceFingerprint = machine.MaintenanceFingerprint,
         };
-
-    /// <summary>A private link of its own gets the machine's last NIC.</summary>
-    private static IReadOnlyList<(string Name, string Mac, string Pci)> MainNics(NodeSpec node, RehearsedMachine machine) =>
-        node.PrivateInterface is { } second && second.Name != node.Interface?.Name ? [.. machine.Links.SkipLast(1)] : machine.Links;
-
-    private static InterfaceSpec? PlacePrivate(NodeSpec node, RehearsedMachine machine) =>
-        node.PrivateInterface is not { } link ? null
-        : link.Name != node.Interface?.Name ? Place(link, [machine.Links[^1]])
-        : link with { Name = Place(node.Interface, machine.Links).Name };
-
-    /// <summary>A bond keeps its name, and as many of its members as there are NICs.</summary>
-    private static InterfaceSpec Place(InterfaceSpec link, IReadOnlyList<(string Name, string Mac, string Pci)> nics) =>
-        link.Bond is { } bond
-            ? link with
-            {
-                Bond = bond with { Members = [.. bond.Members.Zip(nics, Place)] },
-            }
-            : link with
-            {
-                Name = nics[0].Name,
-            };
-
-    private static BondMember Place(BondMember member, (string Name, string Mac, string Pci) nic) =>
-        member.Name is not null ? new BondMember(nic.Name, null, null)
-        : member.Mac is not null ? new BondMember(null, nic.Mac, null)
-        : new BondMember(null, null, nic.Pci);
 
     /// <summary>A rehearsal needs no network: a chart that would have to be fetched is stood in for.</summary>
     private static ChartSource AtHand(ChartSource chart) =>

@@ -50,6 +50,20 @@ internal static partial class InstallTargets
         );
     }
 
+    /// <summary>Adds a disk that the expression finds, unless the machine has one.</summary>
+    public static NodeHardware Provide(NodeHardware hardware, string expression)
+    {
+        var (terms, number) = (Equality().Matches(expression), hardware.Disks.Count);
+        var device = FindValue("dev_path")?.Split('/')[^1] ?? $"nvme{number}n2";
+        var disk = new DiskHardware(device, FindValue("serial") ?? $"DATA{number}", FindValue("wwid") ?? "", "Data disk", 4L << 40)
+        {
+            Aliases = [.. Symlink().Matches(expression).Select(term => term.Groups[1].Value)],
+        };
+        return ByExpression(expression, hardware) is null ? hardware with { Disks = [.. hardware.Disks, disk] } : hardware;
+
+        string? FindValue(string field) => terms.FirstOrDefault(term => term.Groups[1].Value == field)?.Groups[2].Value;
+    }
+
     /// <summary>Talos matches these with shell-like wildcards.</summary>
     private static bool Matches(string? pattern, string value) =>
         pattern is null || System.IO.Enumeration.FileSystemName.MatchesSimpleExpression(pattern, value, ignoreCase: false);

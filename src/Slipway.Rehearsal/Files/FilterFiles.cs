@@ -14,7 +14,7 @@ namespace Slipway.Rehearsal.Files;
 internal static class FilterFiles
 {
     /// <summary>Version of the extension and its agent.</summary>
-    public static string Version => FilterExtension.Version;
+    public static string FindVersion(RehearsedNode node) => node.Booted.Filter?.ToString()[1..] ?? FilterExtension.Version;
 
     public static void Add(RehearsedNode node, IDictionary<string, string> files)
     {
@@ -43,7 +43,7 @@ internal static class FilterFiles
         return new JsonObject
         {
             ["schema"] = 1,
-            ["version"] = Version,
+            ["version"] = FindVersion(node),
             ["writtenAt"] = now + node.ClockError,
             ["startedAt"] = agent.StartedAt + node.ClockError,
             ["everySeconds"] = 5,

@@ -110,11 +110,14 @@ internal sealed record DiskHardware(string Device, string Serial, string Wwid, s
             _ => "nvme",
         };
 
+    /// <summary>Further symlinks, by which a config names the disk.</summary>
+    public IReadOnlyList<string> Aliases { get; init; } = [];
+
     /// <summary>As udev names the disk.</summary>
     public IReadOnlyList<string> Symlinks =>
         IsVirtio
-            ? ["/dev/disk/by-path/pci-0000:00:07.0"]
-            : [$"/dev/disk/by-id/nvme-{Wwid}", $"/dev/disk/by-id/nvme-{Model.Replace(' ', '_')}_{Serial}"];
+            ? ["/dev/disk/by-path/pci-0000:00:07.0", .. Aliases]
+            : [$"/dev/disk/by-id/nvme-{Wwid}", $"/dev/disk/by-id/nvme-{Model.Replace(' ', '_')}_{Serial}", .. Aliases];
 
     /// <summary>The kernel's name of a partition, without <c>/dev/</c>.</summary>
     public string Partition(int number) => IsVirtio ? $"{Device}{number}" : $"{Device}p{number}";
@@ -134,6 +137,8 @@ internal sealed record RaidArray(string Device, long Size, string Filesystem, IR
 internal sealed record LinkHardware(string Name, string Mac, string PciAddress, int SpeedMbit)
 {
     public string Driver { get; init; } = "mlx5_core";
+
+    public string PciId { get; init; } = "15B3:101F";
 
     /// <summary>QEMU's NIC, with one queue and no SR-IOV.</summary>
     public bool IsVirtio => Driver == "virtio_net";

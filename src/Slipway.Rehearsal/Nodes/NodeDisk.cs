@@ -18,6 +18,9 @@ internal sealed record NodeDisk
     /// <summary>Names of the extensions in the image; null when it is from elsewhere and nobody said.</summary>
     public IReadOnlyList<string>? Extensions { get; init; }
 
+    /// <summary>Version of the filter in the image; null for that of this Slipway.</summary>
+    public ReleaseVersion? Filter { get; init; }
+
     /// <summary>systemd-boot's entry for the image.</summary>
     public string? Entry { get; init; }
 

@@ -41,6 +41,7 @@ internal sealed partial class RehearsedNode
     private void InstallThenReboot(NodeConfig config)
     {
         _active = config;
+        TakeAddress();
         ConfigChanged();
         SetStage(MachineStage.Installing);
         // 1.13 goes on answering, under the cluster's certificates; before, nothing answers until the next boot.
@@ -247,6 +248,9 @@ internal sealed partial class RehearsedNode
         SchematicOf(image) is { } schematic
             ? [.. schematic.Extensions.Select(extension => extension[(extension.IndexOf('/', StringComparison.Ordinal) + 1)..])]
             : _simulation.ExtensionsOf(_imported.GetValueOrDefault(image, image));
+
+    private ReleaseVersion? FilterIn(string image) =>
+        _simulation.InstallerFilter?.Invoke(_imported.GetValueOrDefault(image, image)) ?? InstallerTag.Find(image)?.Filter;
 
     private void StartExtensionServices()
     {

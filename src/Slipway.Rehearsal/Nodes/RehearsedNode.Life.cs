@@ -183,6 +183,7 @@ internal sealed partial class RehearsedNode
 
     private void EnterMaintenance()
     {
+        TakeAddress();
         TimeSynced = true;
         if (Traits.MaintenanceIsReader)
         {
@@ -205,6 +206,7 @@ internal sealed partial class RehearsedNode
     private void StartWith(NodeConfig config)
     {
         _active = config;
+        TakeAddress();
         if (Traits.AppliesWithoutReboot && _disk.IsInstalled && (config.Install ?? config.UnattendedInstall) is not null)
         {
             Install = InstallPhase.Installed;

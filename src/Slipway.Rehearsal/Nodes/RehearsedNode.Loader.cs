@@ -47,6 +47,7 @@ internal sealed partial class RehearsedNode
                 Talos = former.Talos,
                 Arguments = former.Arguments,
                 Extensions = former.Extensions,
+                Filter = former.Filter,
                 Previous = null,
             };
         }

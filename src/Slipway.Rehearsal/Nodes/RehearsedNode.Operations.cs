@@ -95,6 +95,7 @@ internal sealed partial class RehearsedNode
                 Entry = previous.Entry,
                 Arguments = previous.Arguments,
                 Extensions = previous.Extensions,
+                Filter = previous.Filter,
                 // The entries change places, so the next rollback goes back.
                 Previous = _disk with
                 {
@@ -317,6 +318,7 @@ internal sealed partial class RehearsedNode
             Talos = VersionOf(image),
             Arguments = ArgumentsOf(image, config),
             Extensions = Has(Misconfiguration.ExtensionsDropped) ? [] : ExtensionsIn(image),
+            Filter = FilterIn(image),
             Previous = _disk with { Previous = null },
         };
         Write(LedgerKind.Upgraded, image);
@@ -334,6 +336,7 @@ internal sealed partial class RehearsedNode
             Talos = VersionOf(image) ?? Traits.Version,
             Arguments = ArgumentsOf(image, config),
             Extensions = ExtensionsIn(image),
+            Filter = FilterIn(image),
             Config = (config ?? Persistent)?.Text,
         };
         Write(LedgerKind.Installed, image);
@@ -344,7 +347,8 @@ internal sealed partial class RehearsedNode
 
     private void Wipe(IReadOnlyList<string> labels)
     {
-        _wayIn = WayIn.FindNeeded(this);
+        // A machine that came from a lease has a DHCP server.
+        _wayIn = Info.Address.Equals(Info.Lease) ? WayIn.FindNeeded(this) : null;
         _disk =
             labels.Count == 0
                 ? new NodeDisk()

@@ -3,6 +3,7 @@ using System.Text;
 using Slipway.Rehearsal.Clusters;
 using Slipway.Rehearsal.Configs;
 using Slipway.Rehearsal.Hardware;
+using Slipway.Rehearsal.Resources;
 
 namespace Slipway.Rehearsal.Nodes;
 
@@ -39,6 +40,9 @@ internal sealed partial class RehearsedNode
 
     /// <summary>Raised under the world's lock when connections to the node must die: handlers return at once.</summary>
     public event Action<RehearsedNode>? ApiChanged;
+
+    /// <summary>Raised under the world's lock when the machine has taken another address.</summary>
+    public event Action<RehearsedNode>? Moved;
 
     public SimulationState Simulation => _simulation;
 
@@ -132,6 +136,17 @@ internal sealed partial class RehearsedNode
     }
 
     private void Write(LedgerKind kind, string detail = "") => _simulation.Ledger.Write(Info.Name, kind, detail);
+
+    /// <summary>Whenever Talos loads a config or finds none, and so before the installer is pulled.</summary>
+    private void TakeAddress()
+    {
+        var address = NodeAddressing.FindAddress(this);
+        if (!address.Equals(Info.Address))
+        {
+            Info = Info with { Address = address };
+            Moved?.Invoke(this);
+        }
+    }
 
     private void SetApi(ApiPresence api)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Slipway.Core.Installers;
 using Slipway.Core.Policies;
+using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal.Agents;
 using Slipway.Rehearsal.Clusters;
 using Slipway.Rehearsal.Kubernetes.Containers;
@@ -60,6 +61,9 @@ internal sealed class SimulationState(
     public IReadOnlyList<string>? ExtensionsOf(string image) => installers?.Invoke(image);
 
     public Func<string, IReadOnlyList<string>?>? InstallerArguments { get; init; }
+
+    /// <inheritdoc cref="RehearsalOptions.InstallerFilter"/>
+    public Func<string, ReleaseVersion?>? InstallerFilter { get; init; }
 
     /// <inheritdoc cref="RehearsalOptions.Manifests"/>
     public IReadOnlyList<Manifest> Manifests { get; init; } = [];

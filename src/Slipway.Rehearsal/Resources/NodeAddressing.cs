@@ -51,6 +51,23 @@ internal static class NodeAddressing
             : NodeLinks.Vlans(node).FirstOrDefault(vlan => vlan.Parent == bond).Name ?? bond;
     }
 
+    /// <summary>Where the machine answers with the network that it has now. A link with static addresses gives up its lease.</summary>
+    public static IPAddress FindAddress(RehearsedNode node)
+    {
+        var (info, links, main) = (node.Info, Links(node), FindMainLink(node));
+        var hasDhcp = links.Any(link => link.Name == main && link.IsLeased);
+        var own = links
+            .SelectMany(link => link.Addresses)
+            .Select(text => IPAddress.TryParse(text.Split('/')[0], out var address) ? address : IPAddress.None)
+            .ToList();
+        if (info.Static is { } standIn && (own.Count > 0 || main != info.Hardware.Links[0].Name))
+        {
+            return standIn;
+        }
+
+        return hasDhcp || own.Contains(info.Lease) ? info.Lease : own.Find(IPAddress.IsLoopback) ?? info.Lease;
+    }
+
     /// <summary>Linux refuses a route whose gateway is not on the link (net/ipv4/fib_semantics.c, fib_check_nh).</summary>
     public static IEnumerable<(string Destination, string? Gateway)> Routes(HostedLink link)
     {

@@ -16,7 +16,7 @@ internal static class NodeLinks
     /// <summary>As many as the NIC has interrupt vectors.</summary>
     public const int MostQueues = 63;
 
-    private static readonly string[] KindsWithMtu = ["LinkConfig", "VLANConfig", "BondConfig"];
+    private static readonly string[] KindsWithMtu = ["LinkConfig", "VLANConfig", "BondConfig", "BridgeConfig"];
 
     /// <summary>As a document or the old interfaces list asks for it by the link's name; 1500 when nobody does.</summary>
     public static int Mtu(RehearsedNode node, string link)
@@ -39,11 +39,12 @@ internal static class NodeLinks
             .Concat(Hosted(node).Where(hosted => hosted.Name == link).Select(hosted => hosted.Mtu))
             .FirstOrDefault(mtu => mtu > 0);
 
-    /// <summary>All links that exist: NICs, bonds and VLANs.</summary>
+    /// <summary>All links that exist: NICs, bonds, bridges and VLANs.</summary>
     public static IEnumerable<string> Names(RehearsedNode node) =>
         node
             .Info.Hardware.Links.Select(link => link.Name)
             .Concat(Bonds(node).Select(bond => bond.Name))
+            .Concat(Bridges(node).Select(bridge => bridge.Name))
             .Concat(Vlans(node).Select(vlan => vlan.Name));
 
     /// <summary>The documents and the items of the old interfaces list, each with the name of its link.</summary>
@@ -52,8 +53,8 @@ internal static class NodeLinks
             .. KindsWithMtu
                 .SelectMany(kind => node.Active?.DocumentsOf(kind) ?? [])
                 .Select(document => (Resolve(node, document.TextAt("name")) ?? "", (YamlNode)document)),
-            .. Interfaces(node).Select(item => (item.TextAt("interface") ?? "", item)),
-            .. Interfaces(node).SelectMany(item => OldVlans(item).Select(vlan => (OldVlanName(item, vlan), vlan))),
+            .. Interfaces(node),
+            .. Interfaces(node).SelectMany(item => OldVlans(item.Settings).Select(vlan => (OldVlanName(item.Name, vlan), vlan))),
         ];
 
     /// <summary>The link's EthernetConfig, if the NIC follows it.</summary>
@@ -86,7 +87,7 @@ internal static class NodeLinks
             ),
             .. Interfaces(node)
                 .SelectMany(item =>
-                    OldVlans(item).Select(vlan => (OldVlanName(item, vlan), item.TextAt("interface") ?? "", vlan.TextAt("vlanId")))
+                    OldVlans(item.Settings).Select(vlan => (OldVlanName(item.Name, vlan), item.Name, vlan.TextAt("vlanId")))
                 ),
             .. Hosted(node)
                 .Select(link =>
@@ -105,21 +106,16 @@ internal static class NodeLinks
             .Concat(Hosted(node).Where(link => link.Members.Count > 0).Select(link => (link.Name, link.Members)))
             .Concat(
                 Interfaces(node)
-                    .Where(item => item.At("bond") is not null)
-                    .Select(item =>
-                        (
-                            item.TextAt("interface") ?? "",
-                            Known(
-                                item.ItemsAt("bond", "interfaces")
-                                    .Select(link => ((YamlScalarNode)link).Value)
-                                    .Concat(
-                                        item.ItemsAt("bond", "deviceSelectors")
-                                            .Select(selector => Find(node, selector.TextAt("permanentAddr"), selector.TextAt("busPath")))
-                                    )
-                            )
-                        )
-                    )
+                    .Where(item => item.Settings.At("bond") is not null)
+                    .Select(item => (item.Name, OldMembers(node, item.Settings.At("bond"))))
             );
+
+    /// <summary>Bridges and their ports.</summary>
+    public static IEnumerable<(string Name, IReadOnlyList<string> Members)> Bridges(RehearsedNode node) =>
+        from link in Settings(node)
+        where link.Settings.TextAt("kind") == "BridgeConfig" || link.Settings.At("bridge") is not null
+        let ports = link.Settings.TextsAt("links").Concat(link.Settings.TextsAt("bridge", "interfaces"))
+        select (link.Name, Known(ports.Select(port => Resolve(node, port))));
 
     /// <summary>Hosters bond by LACP.</summary>
     public static string BondMode(RehearsedNode node, string name)
@@ -133,29 +129,29 @@ internal static class NodeLinks
 
     private static IReadOnlyList<string> Known(IEnumerable<string?> names) => [.. names.OfType<string>()];
 
-    /// <summary>The link behind an alias, as far as its selector is one of the two that Slipway writes; else the name itself.</summary>
-    public static string? Resolve(RehearsedNode node, string? name)
-    {
-        var match = node
-            .Active?.DocumentsOf("LinkAliasConfig")
-            .FirstOrDefault(document => document.TextAt("name") == name)
-            .TextAt("selector", "match");
-        var mark = match?.Split('"') is [_, var quoted, _] ? quoted : null;
-        return mark is null ? name : Find(node, mark, mark);
-    }
+    /// <summary>The link behind an alias; else the name itself.</summary>
+    public static string? Resolve(RehearsedNode node, string? name) =>
+        LinkAlias.Find(node.Active?.DocumentsOf("LinkAliasConfig") ?? [], name ?? "") is { } alias
+            ? alias.Resolve(node.Info.Hardware.Links)
+            : name;
 
-    private static string? Find(RehearsedNode node, string? mac, string? bus) =>
-        node.Info.Hardware.Links.FirstOrDefault(link => link.Mac == mac || link.PciAddress == bus)?.Name;
+    private static IEnumerable<string> FindSelected(RehearsedNode node, YamlNode selector) =>
+        node.Info.Hardware.Links.Where(new NicSelector([.. selector.MapAt()]).Matches).Select(nic => nic.Name);
 
-    private static IEnumerable<YamlNode> Interfaces(RehearsedNode node) =>
-        node.Active?.Main.At("machine", "network", "interfaces") as YamlSequenceNode ?? [];
+    /// <summary>An item with a selector counts once for each NIC that it finds.</summary>
+    private static IEnumerable<(string Name, YamlNode Settings)> Interfaces(RehearsedNode node) =>
+        from item in node.Active?.Main.ItemsAt("machine", "network", "interfaces") ?? []
+        from name in item.At("deviceSelector") is { } selector ? FindSelected(node, selector) : [item.TextAt("interface") ?? ""]
+        select (name, item);
+
+    private static IReadOnlyList<string> OldMembers(RehearsedNode node, YamlNode? bond) =>
+        [.. bond.TextsAt("interfaces").Union(bond.ItemsAt("deviceSelectors").SelectMany(selector => FindSelected(node, selector)))];
 
     private static IReadOnlyList<HostedLink> Hosted(RehearsedNode node) => node.Active is null ? NodeAddressing.Blank(node) : [];
 
     /// <summary>Talos: pkg/machinery/nethelpers/vlan.go.</summary>
-    private static string OldVlanName(YamlNode item, YamlNode vlan)
+    private static string OldVlanName(string parent, YamlNode vlan)
     {
-        var parent = item.TextAt("interface") ?? "";
         var stem =
             parent.Length <= 10 ? parent : parent[..4] + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(parent)))[..6];
         return $"{stem}.{vlan.TextAt("vlanId")}";

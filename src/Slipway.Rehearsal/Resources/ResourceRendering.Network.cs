@@ -47,22 +47,26 @@ internal static partial class ResourceRendering
         );
         var hardware = node.Info.Hardware.Links;
         var bonds = NodeLinks.Bonds(node).ToList();
-        var indices = hardware
-            .Select(link => link.Name)
-            .Concat(bonds.Select(bond => bond.Name))
-            .Concat(NodeLinks.Vlans(node).Select(vlan => vlan.Name))
+        var bridges = NodeLinks.Bridges(node).ToList();
+        var indices = NodeLinks
+            .Names(node)
             .Distinct()
             .Select((name, at) => (name, Index: at + 2))
             .ToDictionary(pair => pair.name, pair => pair.Index);
         foreach (var link in hardware)
         {
-            var bond = bonds.FirstOrDefault(bond => bond.Members?.Contains(link.Name) == true).Name;
-            yield return new(link.Name, Physical(node, link, indices[link.Name], bond is null ? 0 : indices[bond]));
+            var master = bonds.Concat(bridges).FirstOrDefault(bond => bond.Members?.Contains(link.Name) == true).Name;
+            yield return new(link.Name, Physical(node, link, indices[link.Name], master is null ? 0 : indices[master]));
         }
 
         foreach (var (name, _) in bonds)
         {
             yield return new(name, Virtual(node, name, "bond", indices[name], 0) + BondMaster(node, name));
+        }
+
+        foreach (var (name, _) in bridges)
+        {
+            yield return new(name, Virtual(node, name, "bridge", indices[name], 0));
         }
 
         foreach (var (name, parent, id) in NodeLinks.Vlans(node).DistinctBy(vlan => vlan.Name))
@@ -99,7 +103,7 @@ internal static partial class ResourceRendering
             kind: ""
             slaveKind: ""
             busPath: {link.PciAddress}
-            pciID: "15B3:101F"
+            pciID: "{link.PciId}"
             driver: {node.DriverOf(link).Name}
             driverVersion: 6.12.0-talos
             firmwareVersion: 26.39.1002 (MT_0000000547)

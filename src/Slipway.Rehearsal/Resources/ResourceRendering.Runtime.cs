@@ -66,7 +66,7 @@ internal static partial class ResourceRendering
     {
         var talos = node.Traits.Version.ToString()[1..];
         var all = node.ExtensionNames.Select(name =>
-            Extension(name, name == FilterExtension.Name ? FilterFiles.Version : talos, "rehearsal")
+            Extension(name, name == FilterExtension.Name ? FilterFiles.FindVersion(node) : talos, "rehearsal")
         );
         if (node.BootedSchematic is { } booted)
         {

@@ -1,4 +1,6 @@
+using System.Net;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,17 +12,33 @@ using Slipway.Rehearsal.Services;
 
 namespace Slipway.Rehearsal.Serving;
 
-/// <summary>One Kestrel for all nodes: a listener each, one set of services for all, no thread of anybody's own.</summary>
+/// <summary>
+/// One Kestrel for all nodes: a listener each, one set of services for all, no thread of anybody's own. A running Kestrel takes no further
+/// listener, so an address that a machine takes later gets another.
+/// </summary>
 internal sealed class TalosHost : IAsyncDisposable
 {
     /// <summary>Talos' own limit in both directions.</summary>
     private const int MaxMessage = 32 * 1024 * 1024;
 
-    private readonly WebApplication _app;
+    private readonly List<(RehearsedNode Node, NodeTls Tls)> _machines;
+    private readonly CallFaultsState _faults;
+    private readonly IRehearsalSite? _site;
+    private readonly HashSet<IPAddress> _addresses;
+    private readonly List<Task<WebApplication?>> _apps = [];
+    private readonly Lock _gate = new();
+    private bool _isStopped;
 
-    private TalosHost(WebApplication app)
+    private TalosHost(IEnumerable<(RehearsedNode Node, NodeCertificates Certificates)> nodes, FaultsState faults, IRehearsalSite? site)
     {
-        _app = app;
+        _machines = [.. nodes.Select(pair => (pair.Node, new NodeTls(pair.Node, pair.Certificates)))];
+        _addresses = [.. _machines.SelectMany(pair => new[] { pair.Node.Info.Address, pair.Node.Info.Static }).OfType<IPAddress>()];
+        (_faults, _site) = (new CallFaultsState(faults), site);
+        foreach (var (node, tls) in _machines)
+        {
+            node.ApiChanged += _ => tls.EndAll();
+            node.Moved += Follow;
+        }
     }
 
     public static async Task<TalosHost> StartAsync(
@@ -29,6 +47,56 @@ internal sealed class TalosHost : IAsyncDisposable
         IRehearsalSite? site,
         CancellationToken cancellationToken
     )
+    {
+        var host = new TalosHost(nodes, faults, site);
+        host._apps.Add(Task.FromResult<WebApplication?>(await host.ListenAsync([.. host._addresses], cancellationToken)));
+        return host;
+    }
+
+    /// <summary>Time stands still until the machine's new address is served.</summary>
+    private void Follow(RehearsedNode node)
+    {
+        var address = node.Info.Address;
+        lock (_gate)
+        {
+            if (!_isStopped && _addresses.Add(address))
+            {
+                var busy = node.Simulation.Clock.Busy();
+                _apps.Add(Task.Run(() => TryListenAsync(busy)));
+            }
+        }
+
+        async Task<WebApplication?> TryListenAsync(IDisposable busy)
+        {
+            try
+            {
+                return await ListenAsync([address], CancellationToken.None);
+            }
+            catch (IOException error)
+            {
+                node.Simulation.Ledger.Write(node.Info.Name, LedgerKind.Fault, $"does not answer at {address}: {error.Message}");
+                return null;
+            }
+            finally
+            {
+                busy.Dispose();
+            }
+        }
+    }
+
+    /// <summary>Hands a connection to the machine that has the address now.</summary>
+    private Task HandleAsync(IPAddress address, ConnectionContext connection, ConnectionDelegate next)
+    {
+        if (_machines.Find(pair => pair.Node.Api != ApiPresence.Away && pair.Node.Info.Address.Equals(address)).Tls is { } tls)
+        {
+            return tls.HandleAsync(connection, next);
+        }
+
+        connection.Abort();
+        return Task.CompletedTask;
+    }
+
+    private async Task<WebApplication> ListenAsync(IReadOnlyList<IPAddress> addresses, CancellationToken cancellationToken)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder
@@ -42,24 +110,22 @@ internal sealed class TalosHost : IAsyncDisposable
                 kestrel.Limits.MinRequestBodyDataRate = null;
                 kestrel.Limits.MinResponseDataRate = null;
                 kestrel.Limits.Http2.MaxStreamsPerConnection = 1000;
-                foreach (var (node, certificates) in nodes)
+                foreach (var address in addresses)
                 {
-                    var tls = new NodeTls(node, certificates);
-                    node.ApiChanged += _ => tls.EndAll();
-                    kestrel.Listen(node.Info.Address, LoopbackBlock.TalosPort, listen =>
+                    kestrel.Listen(address, LoopbackBlock.TalosPort, listen =>
                     {
                         listen.Protocols = HttpProtocols.Http2;
-                        listen.Use(next => connection => tls.HandleAsync(connection, next));
+                        listen.Use(next => connection => HandleAsync(address, connection, next));
                     });
                 }
             });
-        if (site is not null)
+        if (_site is { } site)
         {
             builder.WebHost.UseSockets(sockets => sockets.CreateBoundListenSocket = site.Bind);
         }
 
         builder.Services.AddRoutingCore();
-        builder.Services.AddSingleton(new CallFaultsState(faults));
+        builder.Services.AddSingleton(_faults);
         builder.Services.AddSingleton<CallGate>();
         builder.Services.AddGrpc(grpc =>
         {
@@ -91,7 +157,7 @@ internal sealed class TalosHost : IAsyncDisposable
         try
         {
             await app.StartAsync(cancellationToken);
-            return new TalosHost(app);
+            return app;
         }
         catch
         {
@@ -102,8 +168,16 @@ internal sealed class TalosHost : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // Completes whatever the caller's mood is: sockets must not outlive the rehearsal.
-        await _app.StopAsync(CancellationToken.None);
-        await _app.DisposeAsync();
+        lock (_gate)
+        {
+            _isStopped = true;
+        }
+
+        foreach (var app in (await Task.WhenAll(_apps)).OfType<WebApplication>())
+        {
+            // Completes whatever the caller's mood is: sockets must not outlive the rehearsal.
+            await app.StopAsync(CancellationToken.None);
+            await app.DisposeAsync();
+        }
     }
 }

@@ -46,6 +46,56 @@ public sealed class OwnSpecTests : IDisposable
     }
 
     [Fact]
+    public async Task The_machines_have_the_installers_NICs_disks_and_leases_that_the_spec_names()
+    {
+        await WriteAsync(
+            "cluster.yaml",
+            $$$$"""
+            name: prod
+            endpoint: https://10.0.0.10:6443
+            talos: {version: v1.13.9, installer: 'factory.talos.dev/metal-installer/{{{{new string('a', 64)}}}}:v1.13.9'}
+            kubernetes: {version: v1.34.1}
+            network: {operatorCIDRs: [192.0.2.0/24], mtu: 1500}
+            nodes:
+              - name: cp1
+                address: 10.0.0.11
+                maintenanceAddress: 10.0.0.143
+                role: controlplane
+                install: {serial: S1}
+                patches:
+                  - machine:
+                      network:
+                        interfaces:
+                          - {interface: eth5, addresses: [10.5.0.11/24]}
+                          - {deviceSelector: {hardwareAddr: "02:00:00:00:00:11"}, addresses: [10.0.0.11/24]}
+                          - {deviceSelector: {driver: igb, pciID: "8086:*"}, vlans: [{vlanId: 6, addresses: [10.6.0.11/24]}]}
+                          - interface: bond0
+                            bond: {mode: active-backup, deviceSelectors: [{permanentAddr: "0c:42:*"}, {busPath: "0000:81:00.1"}]}
+                            addresses: [10.7.0.11/24]
+              - name: w1
+                address: 10.0.0.21
+                role: worker
+                install: {serial: S2}
+                talos: {installer: 'registry.example/installer:v1.13.9-xdp0.3.1-dd576108'}
+                patches:
+                  - {apiVersion: v1alpha1, kind: LinkAliasConfig, name: lan, selector: {match: 'glob("02:*", mac(link.permanent_addr))'}}
+                  - {apiVersion: v1alpha1, kind: LinkConfig, name: lan, addresses: [{address: 10.0.0.21/24}]}
+                  - {apiVersion: v1alpha1, kind: BridgeConfig, name: br0, links: [eno2], addresses: [{address: 10.5.0.21/24}]}
+                  - apiVersion: v1alpha1
+                    kind: UserVolumeConfig
+                    name: data
+                    provisioning: {diskSelector: {match: 'disk.serial == "X1"'}, minSize: 10GB}
+            """
+        );
+
+        var run = await RehearseAsync();
+
+        Assert.True(run.ExitCode == 0, run.Error);
+        // The leases are .1 and .2.
+        Assert.Matches(@"cp1 +127\S+\.3 ", run.Out);
+    }
+
+    [Fact]
     public async Task A_mistake_in_a_patch_is_told_before_anything_is_started()
     {
         await WriteAsync("bad.yaml", "machine:\n  kubelet: [not, a, map]\n");

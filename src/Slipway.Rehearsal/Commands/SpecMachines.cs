@@ -1,0 +1,71 @@
+using Slipway.Cli.Composition;
+using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Preparing;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Documents;
+using Slipway.Rehearsal.Configs;
+using Slipway.Rehearsal.Hardware;
+
+namespace Slipway.Rehearsal.Commands;
+
+/// <summary>Gives rehearsed machines the leases, NICs and disks that a user's spec, patches and base configs speak of.</summary>
+internal static class SpecMachines
+{
+    /// <summary>Mistakes in the files are left to the loading of the cluster, which reports them.</summary>
+    public static RehearsalOptions Fit(RehearsalOptions options, SpecInput own)
+    {
+        if ((own.Read ?? SpecReader.Read(own.File, own.Text)).Spec is not { } spec)
+        {
+            return options;
+        }
+
+        var (folder, networks) = (new SpecFolder(own.File, own.Folder), new FinalNetworks());
+        var requests = new DesiredStateBuilder(spec, folder)
+            .Requests(folder.ReadBaseConfigs(spec, []), [])
+            .ToDictionary(request => request.Node.Name);
+        return options with
+        {
+            Leased = [.. spec.Nodes.Where(node => (node.MaintenanceAddress ?? node.Address) != node.Address).Select(node => node.Name)],
+            Equip = (name, stock) =>
+                requests.TryGetValue(name, out var request) ? Equip(stock, request.Node, networks.Patch(request, [])) : stock,
+        };
+    }
+
+    /// <summary>The volumes under the node's <c>disks</c> need no further disk: <see cref="SpecPlacement"/> moves them.</summary>
+    private static NodeHardware Equip(NodeHardware stock, NodeSpec node, IReadOnlyList<ConfigDocument> documents) =>
+        documents
+            .Where(document => document.Kind == "UserVolumeConfig" && !node.Disks.ContainsKey(document.Name ?? ""))
+            .Select(volume => volume.Root.TextAt("provisioning", "diskSelector", "match") ?? "")
+            .Aggregate(stock with { Links = NicSelector.Fit(stock.Links, FindNics(node, documents)) }, InstallTargets.Provide);
+
+    /// <summary>The NIC that has the cable comes first.</summary>
+    private static List<NicSelector> FindNics(NodeSpec node, IReadOnlyList<ConfigDocument> documents)
+    {
+        var network = NodeNetworkReader.Read(documents, node.Address);
+        var aliases = documents.Where(document => document.Kind == "LinkAliasConfig").Select(document => document.Root).ToList();
+        var links = network.Links.OrderByDescending(link => (link.Name == node.Interface?.Name, HasAddress(link), LeadsOut(link)));
+        var tuned = documents.Where(document => document.Kind == "EthernetConfig").Select(document => document.Name).OfType<string>();
+        var isOnOtherNic =
+            network.Links.Count > 0 && network.Settings.HasDefaultDhcp && !network.Links.Any(link => HasAddress(link) || LeadsOut(link));
+        var visited = new HashSet<string>();
+        List<NicSelector> named = [.. links.Select(link => link.Name).Concat(tuned).SelectMany(FindBelow)];
+        return isOnOtherNic && node.Interface is null ? [new([]), .. named] : named;
+
+        bool HasAddress(NetworkLink link) => link.Addresses.Any(own => $"{own.Address}" == node.Address);
+
+        static bool LeadsOut(NetworkLink link) => link.UsesDhcp || link.Routes.Any(route => route.IsDefault);
+
+        IEnumerable<NicSelector> FindBelow(string name) =>
+            network.Links.FirstOrDefault(link => link.Name == name) switch
+            {
+                _ when name.Length == 0 || !visited.Add(name) => [],
+                { Kind: not LinkKind.Nic } upper =>
+                [
+                    .. upper.Lower.SelectMany(FindBelow),
+                    .. upper.Place.ItemsAt("bond", "deviceSelectors").Select(selector => new NicSelector([.. selector.MapAt()])),
+                ],
+                { Place: var item } when item.At("deviceSelector") is { } selector => [new([.. selector.MapAt()])],
+                _ => [LinkAlias.Find(aliases, name)?.Needed ?? new([new("name", name)])],
+            };
+    }
+}

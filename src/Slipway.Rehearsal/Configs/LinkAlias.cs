@@ -1,0 +1,29 @@
+using System.Globalization;
+using Slipway.Rehearsal.Hardware;
+using YamlDotNet.RepresentationModel;
+
+namespace Slipway.Rehearsal.Configs;
+
+/// <summary>A name that a LinkAliasConfig gives to a NIC.</summary>
+/// <param name="Number">From 0: an alias that ends with <c>%d</c> numbers all NICs that it finds.</param>
+internal sealed record LinkAlias(List<NicSelector> Alternatives, int Number)
+{
+    /// <summary>What a machine needs so that the name exists.</summary>
+    public NicSelector Needed => Number < Alternatives.Count ? Alternatives[Number] : Alternatives[0] with { Count = Number + 1 };
+
+    /// <summary>Null for a name that is no alias.</summary>
+    public static LinkAlias? Find(IEnumerable<YamlNode> aliases, string name)
+    {
+        var stem = name.TrimEnd("0123456789".ToCharArray());
+        var isNumbered = byte.TryParse(name.AsSpan(stem.Length), CultureInfo.InvariantCulture, out var number);
+        return (
+            from alias in aliases
+            let own = alias.TextAt("name")
+            where own == name || (isNumbered && own == $"{stem}%d")
+            select new LinkAlias(NicSelector.Parse(alias.TextAt("selector", "match") ?? ""), own == name ? 0 : number)
+        ).FirstOrDefault();
+    }
+
+    public string? Resolve(IEnumerable<LinkHardware> nics) =>
+        nics.Where(nic => Alternatives.Exists(selector => selector.Matches(nic))).ElementAtOrDefault(Number)?.Name;
+}
