@@ -71,6 +71,7 @@ public sealed class RehearsalHost : IAsyncDisposable
         {
             InstallerArguments = options.InstallerArguments,
             InstallerFilter = options.InstallerFilter,
+            AssumesServices = options.AssumesServices,
             Manifests = options.Manifests,
             Identities = identities,
             Agents = options.Agent is { } agent ? new NodeAgents(agent) : null,

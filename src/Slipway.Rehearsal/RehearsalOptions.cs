@@ -61,6 +61,9 @@ public sealed record RehearsalOptions
     /// <summary>The version of the filter in such an installer; null where its reference tells it, or for that of this Slipway.</summary>
     internal Func<string, ReleaseVersion?>? InstallerFilter { get; init; }
 
+    /// <summary>Whether an installer that cannot be looked into has the extension of each ExtensionServiceConfig.</summary>
+    internal bool AssumesServices { get; init; }
+
     /// <summary>Objects that an operator would create with kubectl. Kubernetes has them from its start.</summary>
     internal IReadOnlyList<Manifest> Manifests { get; init; } = [];
 

@@ -46,6 +46,7 @@ internal sealed class RehearsalSession : IAsyncDisposable
                 {
                     // The endpoint of the user's spec is in another network.
                     HasLoadBalancer = options.HasLoadBalancer || own is not null,
+                    AssumesServices = own is not null,
                     Factory = id =>
                         specs
                             .Select(path => SpecSchematics.In(path)(id) ?? SpecSchematics.Assume(path, id))

@@ -1,3 +1,4 @@
+using Slipway.Core.Filter;
 using Slipway.Core.Installers;
 using Slipway.MachineConfig.Versions;
 using Slipway.Rehearsal.Configs;
@@ -242,9 +243,25 @@ internal sealed partial class RehearsedNode
         };
 
     /// <summary>Whether the image that runs is more than the stock one, and so may carry extensions.</summary>
-    private bool HasOwnImage => Booted.Image is { } image && !image.Contains("siderolabs/installer:", StringComparison.Ordinal);
+    private bool HasOwnImage => Booted.Image is { } image && !IsStock(image);
 
-    private IReadOnlyList<string>? ExtensionsIn(string image) =>
+    private IReadOnlyList<string>? ExtensionsIn(string image) => ListedIn(image) is { } listed ? [.. listed.Union(AssumedIn(image))] : null;
+
+    /// <summary>A user's own image is taken to have the services that the config speaks of. Of the filter, the spec tells.</summary>
+    private IEnumerable<string> AssumedIn(string image)
+    {
+        var isKnown = SchematicOf(image) is { } schematic ? schematic.Id == NodeImage.IdIn(image) : IsStock(image);
+        return _simulation.AssumesServices && (!isKnown || _imported.ContainsKey(image))
+            ? ConfiguredServices.Except([FilterExtension.Name])
+            : [];
+    }
+
+    private static bool IsStock(string image) => image.Contains("siderolabs/installer:", StringComparison.Ordinal);
+
+    private IEnumerable<string> ConfiguredServices =>
+        _active?.DocumentsOf("ExtensionServiceConfig").Select(document => document.TextAt("name")).OfType<string>() ?? [];
+
+    private IReadOnlyList<string>? ListedIn(string image) =>
         SchematicOf(image) is { } schematic
             ? [.. schematic.Extensions.Select(extension => extension[(extension.IndexOf('/', StringComparison.Ordinal) + 1)..])]
             : _simulation.ExtensionsOf(_imported.GetValueOrDefault(image, image));
@@ -289,13 +306,6 @@ internal sealed partial class RehearsedNode
     public IReadOnlyList<string> ExtensionNames =>
         Has(Misconfiguration.NoExtension) ? []
         : Booted.Extensions is { } extensions ? extensions
-        : HasOwnImage && _active is { } config
-            ?
-            [
-                .. config
-                    .DocumentsOf("ExtensionServiceConfig")
-                    .Select(document => document.TextAt("name") ?? "")
-                    .Where(name => name.Length > 0),
-            ]
+        : HasOwnImage ? [.. ConfiguredServices]
         : [];
 }

@@ -65,6 +65,9 @@ internal sealed class SimulationState(
     /// <inheritdoc cref="RehearsalOptions.InstallerFilter"/>
     public Func<string, ReleaseVersion?>? InstallerFilter { get; init; }
 
+    /// <inheritdoc cref="RehearsalOptions.AssumesServices"/>
+    public bool AssumesServices { get; init; }
+
     /// <inheritdoc cref="RehearsalOptions.Manifests"/>
     public IReadOnlyList<Manifest> Manifests { get; init; } = [];
 

@@ -56,6 +56,7 @@ public sealed class OwnSpecTests : IDisposable
             talos: {version: v1.13.9, installer: 'factory.talos.dev/metal-installer/{{{{new string('a', 64)}}}}:v1.13.9'}
             kubernetes: {version: v1.34.1}
             network: {operatorCIDRs: [192.0.2.0/24], mtu: 1500}
+            patches: {all: [{apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: nut-client, environment: [A=b]}]}
             nodes:
               - name: cp1
                 address: 10.0.0.11
