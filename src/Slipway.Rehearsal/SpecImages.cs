@@ -15,10 +15,11 @@ public static class SpecInstallers
 
     /// <summary>The kernel arguments of those that 'slipway extension installer' built and named; others have none.</summary>
     public static Func<string, IReadOnlyList<string>?> ArgumentsIn(string path) =>
-        image => Find(path, image) is { IsBuiltHere: true } known ? known.KernelArguments : null;
+        image => Find(path, image) is { IsBuiltHere: true } known ? ListArguments(known) : null;
 
     /// <summary>The same, as if every installer had been built for the spec.</summary>
-    internal static Func<string, IReadOnlyList<string>?> WantedArgumentsIn(string path) => image => Find(path, image)?.KernelArguments;
+    internal static Func<string, IReadOnlyList<string>?> WantedArgumentsIn(string path) =>
+        image => Find(path, image) is { } known ? ListArguments(known) : null;
 
     /// <summary>The version of the filter in the installer's name, or else the one that the spec asks for.</summary>
     internal static ReleaseVersion? FindFilter(string path, string image) =>
@@ -28,6 +29,9 @@ public static class SpecInstallers
         File.Exists(path) && SpecReader.Read(path, File.ReadAllText(path)).Spec is { } spec
             ? spec.Nodes.Select(node => NodeImage.Select(spec, node))
             : [];
+
+    private static IReadOnlyList<string> ListArguments(NodeImage image) =>
+        image.Platform == TalosPlatforms.Metal ? image.KernelArguments : [$"talos.platform={image.Platform}", .. image.KernelArguments];
 
     private static NodeImage? Find(string path, string image) =>
         ReadAll(path).FirstOrDefault(known => Is(known, image, Path.GetDirectoryName(path)!));
