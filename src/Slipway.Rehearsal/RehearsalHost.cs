@@ -60,7 +60,7 @@ public sealed class RehearsalHost : IAsyncDisposable
                 )
             )
             {
-                FindNic = node => FindMachine(node)?.Info.Hardware.Links[0],
+                FindLinks = node => FindMachine(node) is { } machine ? HostLink.List(machine) : [],
                 ForwardsDns = node => FindMachine(node)?.Active?.ForwardsDnsToHost == true,
             }
         );

@@ -23,7 +23,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
     private readonly List<Action> _waitingForTrustd = [];
     private readonly Dictionary<RehearsedNode, ReleaseVersion?> _apiServers = [];
     private readonly Dictionary<string, RehearsedNode> _kubelets = [];
-    private readonly Dictionary<string, (ReleaseVersion? Version, string Marks)> _registered = [];
+    private readonly Dictionary<string, (ReleaseVersion? Version, string Marks, IPAddress Address)> _registered = [];
     private readonly Dictionary<RehearsedNode, DateTimeOffset> _stoppedApiServers = [];
     private EtcdState? _etcd;
     private IRehearsedKubernetes? _kubernetes;
@@ -229,16 +229,17 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         }
 
         var version = StaticPodSettings.VersionOf(config.KubeletImage);
-        if (_kubelets.GetValueOrDefault(node.NodeName) != node || _registered[node.NodeName] != (version, ListMarks(config)))
+        var address = KubeletAddress.Choose(node);
+        if (_kubelets.GetValueOrDefault(node.NodeName) != node || !_registered[node.NodeName].Equals((version, ListMarks(config), address)))
         {
             var isNew = _kubelets.GetValueOrDefault(node.NodeName) != node;
             _kubelets[node.NodeName] = node;
-            _registered[node.NodeName] = (version, ListMarks(config));
+            _registered[node.NodeName] = (version, ListMarks(config), address);
             _kubernetes?.Register(
                 new RehearsedKubelet
                 {
                     Name = node.NodeName,
-                    Address = node.Info.Address,
+                    Address = address,
                     ControlPlane = node.IsControlPlane,
                     AllowScheduling = config.AllowsSchedulingOnControlPlanes,
                     Labels = config.NodeLabels,

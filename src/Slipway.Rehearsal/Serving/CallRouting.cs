@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Slipway.Rehearsal.Clusters;
 using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Serving;
@@ -92,5 +93,8 @@ internal static class CallRouting
         ];
 
     private static bool Is(RehearsedNode node, string name) =>
-        name == node.Info.Address.ToString() || name == node.Hostname || name is "localhost" or "127.0.0.1";
+        name == node.Info.Address.ToString()
+        || name == node.Hostname
+        || name is "localhost" or "127.0.0.1"
+        || name == $"{KubeletAddress.Choose(node)}";
 }

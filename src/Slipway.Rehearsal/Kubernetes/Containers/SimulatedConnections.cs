@@ -71,12 +71,22 @@ internal sealed class SimulatedConnections(KubernetesStore store, TimeProvider t
     private bool Judge(JsonObject pod, NetworkEnd destination, IPEndPoint target)
     {
         var verdict = Simulation().Judge(End(pod), destination, target.Port);
+        var isEgress = verdict.Reason.StartsWith("egress", StringComparison.Ordinal);
+        var node = isEgress ? pod.Text("spec", "nodeName") : destination.On;
         _judged.Enqueue(
             new JudgedConnection(time.GetUtcNow(), pod.Text("status", "podIP") ?? "", $"{target.Address}", target.Port)
             {
                 Pod = (pod.Text("metadata", "namespace") ?? "", pod.Text("metadata", "name") ?? ""),
                 SourcePort = 40_001 + (_judged.Count % 20_000),
                 IsAllowed = verdict.Outcome == PolicyOutcome.Allowed,
+                IsEgress = isEgress,
+                JudgedOn = verdict is { Outcome: PolicyOutcome.Allowed, Policy: null } ? null : node,
+                Entity = destination.Kind switch
+                {
+                    EndKind.Node => destination.On == node ? "host" : "remote-node",
+                    EndKind.Outside => "world",
+                    _ => null,
+                },
             }
         );
         return verdict.GetsThrough;
@@ -140,6 +150,14 @@ internal sealed record JudgedConnection(DateTimeOffset Time, string Source, stri
 {
     /// <summary>Null when it came from outside.</summary>
     public (string Namespace, string Name)? Pod { get; init; }
+
+    /// <summary>The node whose agent gave the verdict; null when no policy is about the connection.</summary>
+    public string? JudgedOn { get; init; }
+
+    public bool IsEgress { get; init; }
+
+    /// <summary>That agent's reserved identity for the destination; null for a pod.</summary>
+    public string? Entity { get; init; } = "host";
 
     public int SourcePort { get; init; } = 40_000;
 

@@ -17,6 +17,9 @@ data:
   enable-bandwidth-manager: {{ (.Values.bandwidthManager | default dict).enabled | default false | quote }}
   bpf-lb-mode: {{ dig "loadBalancer" "mode" "snat" .Values.AsMap | quote }}
   enable-hubble: {{ dig "hubble" "enabled" true .Values.AsMap | quote }}
+  {{- if dig "hubble" "export" "static" "enabled" false .Values.AsMap }}
+  hubble-export-file-path: {{ .Values.hubble.export.static.filePath | default "/var/run/cilium/hubble/events.log" | quote }}
+  {{- end }}
   enable-health-checking: {{ dig "healthChecking" true .Values.AsMap | quote }}
   enable-host-firewall: {{ dig "hostFirewall" "enabled" false .Values.AsMap | quote }}
   enable-ipv4: {{ dig "ipv4" "enabled" true .Values.AsMap | quote }}

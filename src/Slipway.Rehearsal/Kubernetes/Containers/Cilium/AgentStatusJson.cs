@@ -48,10 +48,10 @@ internal static class AgentStatusJson
                 {
                     ["enabled"] = true,
                     ["congestionControl"] = "cubic",
-                    ["devices"] = new JsonArray(agent.Device),
+                    ["devices"] = agent.Devices.ToJsonArray(),
                 }
                 : new JsonObject { ["devices"] = null },
-            ["host-firewall"] = new JsonObject { ["mode"] = "Enabled", ["devices"] = new JsonArray(agent.Device) },
+            ["host-firewall"] = new JsonObject { ["mode"] = "Enabled", ["devices"] = agent.Devices.ToJsonArray() },
             ["controllers"] = new JsonArray(),
         };
     }
@@ -78,8 +78,8 @@ internal static class AgentStatusJson
         return new JsonObject
         {
             ["mode"] = replaces ? "True" : "False",
-            ["devices"] = new[] { agent.Device }.ToJsonArray(),
-            ["deviceList"] = new JsonArray(new JsonObject { ["name"] = agent.Device, ["ip"] = new JsonArray(agent.Address) }),
+            ["devices"] = agent.Devices.ToJsonArray(),
+            ["deviceList"] = new JsonArray([.. agent.Devices.Select(device => new JsonObject { ["name"] = device })]),
             ["features"] = new JsonObject
             {
                 ["socketLB"] = new JsonObject { ["enabled"] = replaces },

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Kubernetes.Controllers;
 using Slipway.Rehearsal.Kubernetes.Json;
 using Slipway.Rehearsal.Kubernetes.Resources;
@@ -13,6 +12,9 @@ internal sealed class AgentView
 {
     /// <summary>Measured with real agents: policies hold this much later than the agent calls itself ready.</summary>
     private static readonly TimeSpan s_compiling = TimeSpan.FromSeconds(15);
+
+    /// <summary>An agent takes up a new node with its next round of probes, and shows the results a minute after that.</summary>
+    private static readonly TimeSpan s_probing = TimeSpan.FromMinutes(2);
 
     private readonly Func<Misconfiguration, string, bool> _has;
     private readonly JsonObject _config;
@@ -42,10 +44,10 @@ internal sealed class AgentView
         Minor = tag.Split('.') is [_, var minor, ..] && int.TryParse(minor, CultureInfo.InvariantCulture, out var number) ? number : 0;
     }
 
-    /// <summary>The NIC that carries the node's traffic; null for a Node without a machine.</summary>
-    public LinkHardware? Nic { get; init; }
+    /// <summary>Empty for a Node without a machine.</summary>
+    public IReadOnlyList<HostLink> Links { get; init; } = [];
 
-    public string Device => Nic?.Name ?? "enp1s0f0np0";
+    public IEnumerable<string> Devices => Links.Where(link => link.IsDevice).Select(link => link.Name);
 
     public DateTimeOffset Now { get; }
 
@@ -107,6 +109,15 @@ internal sealed class AgentView
     public bool NodeHas(Misconfiguration misconfiguration, string node) => _has(misconfiguration, node);
 
     public string? Config(string key) => _config.Text(key);
+
+    /// <summary>How long the agent's health report still fails a node that joined after the agent's start.</summary>
+    public TimeSpan TimeToProbe(StoredObject node)
+    {
+        var age = Now - DateTimeOffset.Parse(node.Json.Text("metadata", "creationTimestamp")!, CultureInfo.InvariantCulture);
+        return node.Name != Node && age.TotalSeconds < SecondsUp && age < s_probing ? s_probing - age : TimeSpan.Zero;
+    }
+
+    public bool Reaches(StoredObject node) => IsReady(node) && TimeToProbe(node) == TimeSpan.Zero;
 
     public static bool IsReady(StoredObject node) => Conditions.IsTrue(node.Json, "Ready");
 

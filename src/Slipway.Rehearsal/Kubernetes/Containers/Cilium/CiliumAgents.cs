@@ -8,7 +8,6 @@ using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Flows;
 using Slipway.Core.Policies;
 using Slipway.Core.Validators;
-using Slipway.Rehearsal.Hardware;
 using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
@@ -30,6 +29,8 @@ internal sealed class CiliumAgents(
 {
     private const string Agent = "cilium-agent";
 
+    private const string LogSetting = "hubble-export-file-path";
+
     /// <summary>Talos' firewall admits so many pings a second, from all senders together.</summary>
     private const int AdmittedPings = 5;
 
@@ -41,8 +42,8 @@ internal sealed class CiliumAgents(
     /// <summary>Tells whether Talos on a node has CoreDNS ask the node's own resolver.</summary>
     public Func<string, bool> ForwardsDns { get; init; } = _ => false;
 
-    /// <summary>Finds the main NIC of a node.</summary>
-    public Func<string, LinkHardware?> FindNic { get; init; } = _ => null;
+    /// <summary>Finds the links of a node's machine.</summary>
+    public Func<string, IReadOnlyList<HostLink>> FindLinks { get; init; } = _ => [];
 
     public async Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken) =>
         CheckedCommands.FindRefusal(command.Arguments)
@@ -74,18 +75,22 @@ internal sealed class CiliumAgents(
     {
         var agent = new AgentView(store, time, has, pod)
         {
-            Nic = FindNic(pod.Text("spec", "nodeName") ?? ""),
+            Links = FindLinks(pod.Text("spec", "nodeName") ?? ""),
             IsTried = trials.IsOn(pod.Text("metadata", "name") ?? ""),
             IsOpened = trials.IsOpened(pod.Text("metadata", "name") ?? ""),
             IsCompiling = trials.IsCompiling(pod.Text("metadata", "name") ?? ""),
         };
-        if (agent.TimeToForce > TimeSpan.Zero)
-        {
-            // Time leaps only to what somebody waits for, and whoever asks now waits for this.
-            time.CreateTimer(_ => { }, null, agent.TimeToForce, Timeout.InfiniteTimeSpan);
-        }
-
+        Await(agent.TimeToForce);
         return agent;
+    }
+
+    /// <summary>Time leaps only to what somebody waits for, and whoever asks now waits for this.</summary>
+    private void Await(TimeSpan span)
+    {
+        if (span > TimeSpan.Zero)
+        {
+            time.CreateTimer(_ => { }, null, span, Timeout.InfiniteTimeSpan);
+        }
     }
 
     private CommandAnswer? Run(AgentView agent, string[] words) =>
@@ -106,6 +111,11 @@ internal sealed class CiliumAgents(
                 0,
                 HubbleJson.End(agent, oldest: words[4] == "--first")
             ),
+            ["bash", "-c", _, FlowLogFile.Name, var file, ..] when file != agent.Config(LogSetting) => new(
+                3,
+                "",
+                $"the agent writes no flows to {file}\n"
+            ),
             ["bash", "-c", _, FlowLogFile.Name, _, _, var seconds, ..] => new CommandAnswer(
                 0,
                 HubbleJson.Log(agent, _connections.Judged, long.Parse(seconds, CultureInfo.InvariantCulture))
@@ -113,8 +123,7 @@ internal sealed class CiliumAgents(
             ["hubble", "observe", ..] => Flows(agent, attempt => !attempt.IsAllowed),
             ["iptables-save", ..] => new CommandAnswer(0, Iptables(agent)),
             ["tc", "qdisc", "show", ..] => new CommandAnswer(0, Queues(agent)),
-            // A made-up size of what Hubble has written.
-            ["stat", "-c", "%s", _] => new CommandAnswer(0, string.Create(CultureInfo.InvariantCulture, $"{agent.SecondsUp * 400}\n")),
+            ["stat", "-c", "%s", var file] => MeasureLog(agent, file),
             // An agent shares its node's network, and so reaches what listens there on the loopback address.
             _ => validators.Rpc.Run(agent.Node, words) ?? trials.Run(agent.Node, agent.Pod, words),
         };
@@ -139,23 +148,33 @@ internal sealed class CiliumAgents(
     private CommandAnswer Flows(AgentView agent, Func<JudgedConnection, bool> filter) =>
         new(0, HubbleJson.Observe(agent, _connections.Judged, filter));
 
+    /// <summary>Output of <c>stat</c>. The agent creates the file with the first refused flow.</summary>
+    private CommandAnswer MeasureLog(AgentView agent, string file) =>
+        file == agent.Config(LogSetting)
+        && HubbleJson.Observe(agent, _connections.Judged, attempt => !attempt.IsAllowed).Length is > 0 and var size
+            ? new(0, $"{size}\n")
+            : new(1, "", $"stat: cannot statx '{file}': No such file or directory\n");
+
     private static CommandAnswer Json(JsonNode answer) => new(0, answer.ToJsonString(JsonAccess.Output) + "\n");
 
-    /// <summary><c>cilium-health status -o json</c>: nodes that are ready answer.</summary>
-    private JsonObject Health(AgentView agent) =>
-        new()
+    /// <summary><c>cilium-health status -o json</c>: the results of the last round of probes.</summary>
+    private JsonObject Health(AgentView agent)
+    {
+        Await(agent.Nodes.Select(agent.TimeToProbe).DefaultIfEmpty().Max());
+        return new()
         {
             ["local"] = new JsonObject { ["name"] = $"{agent.ClusterName}/{agent.Node}" },
             ["nodes"] = new JsonArray([
                 .. agent.Nodes.Select(node => new JsonObject
                 {
                     ["name"] = $"{agent.ClusterName}/{node.Name}",
-                    ["host"] = HealthPlace(AgentView.IsReady(node), LosesPing(agent, node.Name)),
-                    ["health-endpoint"] = HealthPlace(AgentView.IsReady(node), losesPing: false),
+                    ["host"] = HealthPlace(agent.Reaches(node), LosesPing(agent, node.Name)),
+                    ["health-endpoint"] = HealthPlace(agent.Reaches(node), losesPing: false),
                 }),
             ]),
             ["timestamp"] = agent.Now.Timestamp(),
         };
+    }
 
     /// <summary>All agents ping in the same second, in the order of their nodes' names.</summary>
     private bool LosesPing(AgentView agent, string target) =>
@@ -237,19 +256,28 @@ internal sealed class CiliumAgents(
             """;
     }
 
-    /// <summary>Output of <c>tc</c>.</summary>
+    /// <summary>Output of <c>tc</c>. From Cilium 1.20 on, a bond's members get fq in its place (cilium/cilium#45370).</summary>
     private static string Queues(AgentView agent)
     {
-        var kind = agent.Has(Misconfiguration.NoFairQueue) || agent.Config("enable-bandwidth-manager") != "true" ? "pfifo_fast" : "fq";
-        // A NIC with one queue has no mq above it.
-        return agent.Nic is { IsVirtio: true }
-            ? $"qdisc noqueue 0: dev lo root refcnt 2\nqdisc {kind} 8001: dev {agent.Device} root refcnt 2\n"
-            : $"""
-                qdisc noqueue 0: dev lo root refcnt 2
-                qdisc mq 8001: dev {agent.Device} root
-                qdisc {kind} 0: dev {agent.Device} parent 8001:1
-                qdisc {kind} 0: dev {agent.Device} parent 8001:2
+        var paces = !agent.Has(Misconfiguration.NoFairQueue) && agent.Config("enable-bandwidth-manager") == "true";
+        var paced = agent
+            .Links.Where(link => paces && link.IsDevice)
+            .SelectMany(link => agent.Minor >= 20 && link.Members.Count > 0 ? link.Members : [link.Name])
+            .ToHashSet();
+        return string.Concat(agent.Links.Select(Describe).Prepend("qdisc noqueue 0: dev lo root refcnt 2\n"));
 
-                """;
+        string Describe(HostLink link)
+        {
+            var kind = paced.Contains(link.Name) ? "fq" : "pfifo_fast";
+            return link switch
+            {
+                { IsVirtual: true } when !paced.Contains(link.Name) => $"qdisc noqueue 0: dev {link.Name} root refcnt 2\n",
+                { Queues: 1 } => $"qdisc {kind} 8001: dev {link.Name} root refcnt 2\n",
+                _ => $"qdisc mq 8001: dev {link.Name} root\n"
+                    + string.Concat(
+                        Enumerable.Range(1, link.Queues).Select(queue => $"qdisc {kind} 0: dev {link.Name} parent 8001:{queue:x}\n")
+                    ),
+            };
+        }
     }
 }

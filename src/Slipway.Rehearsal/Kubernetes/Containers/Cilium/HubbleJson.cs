@@ -37,14 +37,13 @@ internal static class HubbleJson
     {
         JudgedConnection[] strangers =
             agent.SecondsUp < 60 ? [] : [new(agent.Now.AddSeconds(-(agent.SecondsUp % 60)), "192.0.2.100", agent.Address, 8899)];
-        return agent.Enforcement == "none"
-            ? ""
-            : string.Concat(
-                strangers
-                    .Concat(attempts.Where(attempt => attempt.Destination == agent.Address))
-                    .Where(filter)
-                    .Select(attempt => Flow(agent, attempt).ToJsonString(JsonAccess.Output) + "\n")
-            );
+        return string.Concat(
+            strangers
+                .Concat(attempts.Where(attempt => attempt.JudgedOn == agent.Node))
+                .Where(attempt => attempt is { IsEgress: false, Entity: "host" } ? agent.Enforcement != "none" : agent.IsInForce)
+                .Where(filter)
+                .Select(attempt => Flow(agent, attempt).ToJsonString(JsonAccess.Output) + "\n")
+        );
     }
 
     /// <summary>The flow log's last seconds, as Slipway's script prints them. It never grows large enough to be rotated.</summary>
@@ -82,11 +81,11 @@ internal static class HubbleJson
                     ["pod_name"] = name,
                 }
                 : new JsonObject { ["identity"] = 2, ["labels"] = new JsonArray("reserved:world") },
-            ["destination"] = new JsonObject { ["identity"] = 1, ["labels"] = new JsonArray("reserved:host") },
+            ["destination"] = new JsonObject { ["labels"] = attempt.Entity is { } entity ? new JsonArray($"reserved:{entity}") : [] },
             ["Type"] = "L3_L4",
             ["node_name"] = $"{agent.ClusterName}/{agent.Node}",
             ["event_type"] = new JsonObject { ["type"] = 5 },
-            ["traffic_direction"] = "INGRESS",
+            ["traffic_direction"] = attempt.IsEgress ? "EGRESS" : "INGRESS",
         };
         if (!agent.IsAudit && !attempt.IsAllowed)
         {
