@@ -61,6 +61,7 @@ public sealed class RehearsalHost : IAsyncDisposable
             )
             {
                 FindLinks = node => FindMachine(node) is { } machine ? HostLink.List(machine) : [],
+                FindInstall = node => options.Time.Start + FindLastInstall(MachineName(node))?.At,
                 ForwardsDns = node => FindMachine(node)?.Active?.ForwardsDnsToHost == true,
             }
         );
@@ -188,6 +189,9 @@ public sealed class RehearsalHost : IAsyncDisposable
             .FirstOrDefault();
 
     private int CountBoots(string machine) => _ledger.Entries.Count(entry => entry.Kind == LedgerKind.Booted && entry.Node == machine);
+
+    private LedgerEntry? FindLastInstall(string machine) =>
+        _ledger.Entries.LastOrDefault(entry => entry.Node == machine && entry.Kind is LedgerKind.InstallStarted or LedgerKind.Reset);
 
     private void EnforcePolicies(string name, bool enforced)
     {

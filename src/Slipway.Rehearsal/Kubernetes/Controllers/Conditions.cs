@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Slipway.Rehearsal.Kubernetes.Json;
 
@@ -6,6 +7,13 @@ namespace Slipway.Rehearsal.Kubernetes.Controllers;
 internal static class Conditions
 {
     public static bool IsTrue(JsonNode? item, string type) => Find(item.At("status"), type).Text("status") == "True";
+
+    /// <summary>Null for a condition that is not true.</summary>
+    public static DateTimeOffset? TrueSince(JsonNode? item, string type) =>
+        IsTrue(item, type)
+        && DateTimeOffset.TryParse(Find(item.At("status"), type).Text("lastTransitionTime"), CultureInfo.InvariantCulture, out var since)
+            ? since
+            : null;
 
     /// <summary>Sets one condition in a status; lastTransitionTime moves only when the status word does.</summary>
     public static void Set(JsonObject status, string type, string word, string reason, string message, DateTimeOffset now)

@@ -47,6 +47,8 @@ internal sealed class AgentView
     /// <summary>Empty for a Node without a machine.</summary>
     public IReadOnlyList<HostLink> Links { get; init; } = [];
 
+    public Func<string, DateTimeOffset?> FindInstall { get; init; } = _ => null;
+
     public IEnumerable<string> Devices => Links.Where(link => link.IsDevice).Select(link => link.Name);
 
     public DateTimeOffset Now { get; }
@@ -110,11 +112,13 @@ internal sealed class AgentView
 
     public string? Config(string key) => _config.Text(key);
 
-    /// <summary>How long the agent's health report still fails a node that joined after the agent's start.</summary>
+    /// <summary>How long the agent's health report still fails a ready node that was installed or wiped after the agent's start.</summary>
     public TimeSpan TimeToProbe(StoredObject node)
     {
-        var age = Now - DateTimeOffset.Parse(node.Json.Text("metadata", "creationTimestamp")!, CultureInfo.InvariantCulture);
-        return node.Name != Node && age.TotalSeconds < SecondsUp && age < s_probing ? s_probing - age : TimeSpan.Zero;
+        var left = Conditions.TrueSince(node.Json, "Ready") + s_probing - Now;
+        return left > TimeSpan.Zero && node.Name != Node && FindInstall(node.Name) > Now.AddSeconds(-SecondsUp)
+            ? left.Value
+            : TimeSpan.Zero;
     }
 
     public bool Reaches(StoredObject node) => IsReady(node) && TimeToProbe(node) == TimeSpan.Zero;

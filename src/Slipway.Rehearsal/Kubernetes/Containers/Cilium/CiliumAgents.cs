@@ -45,6 +45,9 @@ internal sealed class CiliumAgents(
     /// <summary>Finds the links of a node's machine.</summary>
     public Func<string, IReadOnlyList<HostLink>> FindLinks { get; init; } = _ => [];
 
+    /// <summary>Finds the time of a node's last install or wipe.</summary>
+    public Func<string, DateTimeOffset?> FindInstall { get; init; } = _ => null;
+
     public async Task<CommandAnswer?> RunAsync(JsonObject pod, ContainerCommand command, CancellationToken cancellationToken) =>
         CheckedCommands.FindRefusal(command.Arguments)
         ?? command.Container switch
@@ -76,6 +79,7 @@ internal sealed class CiliumAgents(
         var agent = new AgentView(store, time, has, pod)
         {
             Links = FindLinks(pod.Text("spec", "nodeName") ?? ""),
+            FindInstall = FindInstall,
             IsTried = trials.IsOn(pod.Text("metadata", "name") ?? ""),
             IsOpened = trials.IsOpened(pod.Text("metadata", "name") ?? ""),
             IsCompiling = trials.IsCompiling(pod.Text("metadata", "name") ?? ""),
