@@ -39,6 +39,24 @@ public sealed class SimulatedPathsTests
     }
 
     [Theory]
+    [InlineData("val-1", PolicyOutcome.Allowed)]
+    [InlineData("10.0.0.21", PolicyOutcome.Allowed)]
+    [InlineData("198.51.100.21", PolicyOutcome.Dropped)]
+    public void Jupiter_reaches_another_nodes_RPC_only_at_its_InternalIP(string to, PolicyOutcome outcome)
+    {
+        var hosted = Clusters.Usual.Nodes[^1] with
+        {
+            Address = "198.51.100.21",
+            Interface = new() { Name = "eth0", Addresses = ["198.51.100.21/31"] },
+            PrivateInterface = new() { Name = "eth1", Addresses = ["10.0.0.21/24"] },
+        };
+        var spec = Clusters.Usual with { Nodes = [Clusters.Usual.Nodes[0], hosted] };
+        var policies = new PolicySimulation(PolicySet.For(spec));
+
+        Assert.Equal(outcome, policies.Judge(ClusterEnds.JupiterPod(spec), EndArgument.Parse(spec, "--to", to), 8899).Outcome);
+    }
+
+    [Theory]
     [InlineData(18, false)]
     [InlineData(19, true)]
     public void A_policy_that_closes_a_nodes_resolver_cuts_control_traffic(int minor, bool isCut)

@@ -242,7 +242,7 @@ internal static class EndArgument
         var name = spec.NamesByAddress().GetValueOrDefault(text, text);
         if (spec.Nodes.FirstOrDefault(node => node.Name == name) is { } node)
         {
-            return ClusterEnds.Node(node);
+            return name != text && IPAddress.TryParse(text, out var own) ? ClusterEnds.NodeAt(spec, node, own) : ClusterEnds.Node(node);
         }
 
         if (IPAddress.TryParse(text, out var address))

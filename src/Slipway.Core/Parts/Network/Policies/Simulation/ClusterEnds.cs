@@ -23,6 +23,16 @@ public static class ClusterEnds
         return NetworkEnd.Node(node.Name, labels, node.Role == NodeRole.ControlPlane);
     }
 
+    /// <summary>A node at one of its addresses. Cilium knows other nodes only by those that kubelet reports (cilium/cilium#14912).</summary>
+    internal static NetworkEnd NodeAt(ClusterSpec spec, NodeSpec node, IPAddress address) =>
+        spec.NetworkOf(node).KubeletAddresses is { Count: > 0 } listed && !listed.Contains(address)
+            ? Node(node) with
+            {
+                Name = $"{node.Name} at {address} (not its InternalIP)",
+                UnlistedAddress = address,
+            }
+            : Node(node);
+
     /// <summary>One control plane and one worker of all with the same policies, firewall and ports: the others fare alike.</summary>
     public static IReadOnlyList<NetworkEnd> KindsOfNodes(ClusterSpec spec, PolicySimulation policies) =>
         [

@@ -36,6 +36,9 @@ public sealed record NetworkEnd
 
     internal IPAddress? Address { get; init; }
 
+    /// <summary>The address by which a node was named, if Kubernetes does not list it. To other nodes' agents it is "world".</summary>
+    internal IPAddress? UnlistedAddress { get; init; }
+
     /// <summary>Whether rules on address ranges are about it.</summary>
     internal bool IsInRanges
     {

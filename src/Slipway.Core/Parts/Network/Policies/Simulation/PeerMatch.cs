@@ -45,7 +45,7 @@ internal static class PeerMatch
             "Entities" => Entity($"{item}", subject, peer),
             "CIDR" => peer.IsInRanges ? Range($"{item}", peer) : false,
             "CIDRSet" => peer.IsInRanges ? Set(item as JsonObject, peer) : false,
-            "FQDNs" => peer.Kind != EndKind.Outside ? false
+            "FQDNs" => peer.Kind != EndKind.Outside || peer.UnlistedAddress is not null ? false
             : peer.DnsName is { } name ? MatchesName(item as JsonObject, name)
             : null,
             "Nodes" => peer.Kind == EndKind.Node ? null : false,

@@ -47,11 +47,11 @@ public sealed record PolicyMode
 
     /// <summary>The other end as the rules of <paramref name="subject"/> see it. To its own node, no agent applies ranges.</summary>
     internal NetworkEnd See(NetworkEnd peer, NetworkEnd subject) =>
-        RangesMeanNodes && peer.Kind == EndKind.Node && peer.On != subject.On
-            ? peer with
-            {
-                IsInRanges = true,
-                Address = _nodes.GetValueOrDefault(peer.On ?? ""),
-            }
-            : peer;
+        peer switch
+        {
+            _ when peer.Kind != EndKind.Node || peer.On == subject.On => peer,
+            { UnlistedAddress: { } address } => NetworkEnd.Outside(address) with { UnlistedAddress = address },
+            _ when RangesMeanNodes => peer with { IsInRanges = true, Address = _nodes.GetValueOrDefault(peer.On ?? "") },
+            _ => peer,
+        };
 }
