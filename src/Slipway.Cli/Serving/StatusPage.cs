@@ -7,6 +7,7 @@ using Slipway.Cli.Output.Views;
 using Slipway.Core.Daemon;
 using Slipway.Core.Identity;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Planning;
 using Slipway.Core.Spec;
 using Slipway.Core.Validators;
 using Slipway.Core.Verdicts;
@@ -204,13 +205,25 @@ internal sealed partial class StatusPage(StatusContent status, Redactor redactor
     private string Card(ClusterPart part)
     {
         var drifts = Drifts.Where(drift => drift.Phase == part.Phase).ToList();
-        var (tone, state) =
-            drifts.Exists(drift => drift.Kind == Drift.Problem) ? ("bad", "has a problem")
-            : part.IsPresent is null ? ("none", "unknown")
-            : part.IsPresent == false || drifts.Count > 0 ? ("warn", "differs from the spec")
-            : ("good", "ok");
+        var (tone, state) = part switch
+        {
+            _ when drifts.Exists(drift => drift.Kind == Drift.Problem) => ("bad", "has a problem"),
+            { IsPresent: null } => ("none", "unknown"),
+            _ when part.IsPresent == false || drifts.Count > 0 => ("warn", "differs from the spec"),
+            { Phase: PhaseIds.Policies } => DescribeEnforcement(),
+            _ => ("good", "ok"),
+        };
         return Card(tone, part.Name, state, Lines([part.Text]) + Lines(drifts.Select(drift => $"{drift.Target}: {drift.Text}"), "soft"));
     }
+
+    private (string Tone, string State) DescribeEnforcement() =>
+        status.View!.Status switch
+        {
+            { PoliciesWanted: 0 } => ("none", "off"),
+            { AuditsPolicies: null } => ("none", "mode not checked"),
+            { AuditsPolicies: true } => ("warn", "audit (drops nothing)"),
+            _ => ("good", "enforced"),
+        };
 
     private string Card(ValidatorReport report) =>
         Card(

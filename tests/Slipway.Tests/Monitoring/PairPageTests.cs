@@ -7,7 +7,7 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Tests.Monitoring;
 
-/// <summary>These tests read holders and switches on the status page.</summary>
+/// <summary>These tests read holders, switches and the policies' mode on the status page.</summary>
 public sealed class PairPageTests
 {
     private static readonly DateTimeOffset s_asked = DateTimeOffset.UnixEpoch;
@@ -79,7 +79,18 @@ public sealed class PairPageTests
         Assert.Equal(onPurpose, served.ToArray().AsSpan().IndexOf("slipway_validator_stopped{node=\"w1\"} 1"u8) >= 0);
     }
 
-    private static string Render(ValidatorReport report, PairHistory pair)
+    [Theory]
+    [InlineData(true, "warn", "audit (drops nothing)")]
+    [InlineData(false, "good", "enforced")]
+    [InlineData(null, "none", "mode not checked")]
+    public void Policies_are_green_only_when_they_are_enforced(bool? audits, string tone, string state) =>
+        Assert.Contains(
+            $"\"{tone}\"><header><h3>Policies</h3><b>{state}<",
+            Render(s_holder, new(s_main, []), audits),
+            StringComparison.Ordinal
+        );
+
+    private static string Render(ValidatorReport report, PairHistory pair, bool? audits = false)
     {
         var status = new ClusterStatus
         {
@@ -88,8 +99,9 @@ public sealed class PairPageTests
             Etcd = [],
             ApiReady = true,
             Release = null,
-            PoliciesPresent = 0,
-            PoliciesWanted = 0,
+            PoliciesPresent = 3,
+            PoliciesWanted = 3,
+            AuditsPolicies = audits,
             Gaps = new(),
             Bootstrapped = true,
             Pending = new([], []),

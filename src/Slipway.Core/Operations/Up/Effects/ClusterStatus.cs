@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
+using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Effects;
 using Slipway.Core.Daemon;
 using Slipway.Core.Doctor.Effects;
@@ -42,6 +43,9 @@ public sealed record ClusterStatus
     public required int PoliciesPresent { get; init; }
 
     public required int PoliciesWanted { get; init; }
+
+    /// <summary>Whether Cilium's release, or an agent that was switched, is in audit mode; null when the release was not seen.</summary>
+    internal bool? AuditsPolicies { get; init; }
 
     /// <summary>Why parts of the cluster could not be looked at.</summary>
     public required ClusterGaps Gaps { get; init; }
@@ -243,6 +247,9 @@ public sealed record ClusterStatus
             Bootstrapped = EtcdBootstrap.HasHappened(desired.Spec, observed) != false,
             PoliciesPresent = observed.Cluster.Objects.Keys.Count(PolicySet.IsPolicy),
             PoliciesWanted = desired.Policies.Count(manifest => PolicySet.IsPolicy(manifest.Id)),
+            AuditsPolicies = observed.Cluster.DeployedRelease is { } deployed
+                ? CiliumPlanner.IsAudit(deployed.Values) || observed.Cluster.SwitchedToAudit.Count > 0
+                : null,
             Pending = pending,
             Certificates =
             [
