@@ -66,7 +66,7 @@ internal sealed record RehearsedProof(EvidenceReport Evidence, IReadOnlyList<Val
             console.Line($"The pods of {workload.Name}: {workload.Ready} of {workload.Desired} ready");
         }
 
-        EvidenceView.WriteBriefly(console, Evidence);
+        EvidenceView.WriteEnd(console, Evidence);
     }
 
     private static Manifest MakeUp(ManifestId id, IEnumerable<string> keys)

@@ -48,7 +48,7 @@ public sealed class HostedMachinesTests : IDisposable
 
         Assert.Empty(
             report
-                .Lines.Where(line => line.Outcome == EvidenceOutcome.Failed)
+                .Lines.Where(line => line.Outcome is EvidenceOutcome.Failed or EvidenceOutcome.Unknown)
                 .SelectMany(line => line.Proofs.Select(proof => $"{line.Id}: {proof.Outcome}: {proof.Value}"))
         );
         var lines = report.Lines.ToDictionary(line => line.Id);

@@ -83,11 +83,13 @@ public sealed class CriteriaTests
                 StrangerFlow = Told(Refused with { Reason = "STALE_OR_UNROUTABLE_IP" }),
             }
         ),
-        ["policies.violations"] = all =>
-            all with
+        ["policies.violations: only other flows"] = OnTrace(trace => trace with { Shown = new("hubble", null, ConnectionVerdict.None) }),
+        ["hubble.export: only other flows"] = OnTrace(trace => trace with { Kept = new("grep", null, ConnectionVerdict.None) }),
+        ["xdp.limits: observes"] = OnFilter(filter => filter with { Mode = FilterMode.Observe }),
+        ["xdp.limits: guard without stakes"] = all =>
+            OnFilter(filter => filter with { Mode = FilterMode.Observe })(all) with
             {
-                Nodes = [.. all.Nodes.Select(node => node with { Refused = Told(new FlowLog([], 0, 0)) })],
-                Probes = all.Probes! with { StrangerFlow = Answer.NotAsked<Flow>() },
+                Desired = s_desired with { Spec = s_desired.Spec with { Xdp = new() { Mode = FilterMode.Guard } } },
             },
         ["policies.dns: no name at all"] = OnProbes(probes => probes with { JupiterClusterName = Probe(ProbeOutcome.Refused) }),
         ["policies.dns: audit"] = InAudit,
@@ -172,9 +174,8 @@ public sealed class CriteriaTests
                 Refused = Told(new FlowLog([Refused with { Destination = new FlowPeer { Pod = "web" } }], 0, 0)),
             }
         ),
-        ["policies.violations: silent node"] = OnNode(node => node with { Refused = Answer.NotAsked<FlowLog>() }),
+        ["policies.violations: silent node"] = OnTrace(trace => trace with { Shown = Answer.NotAsked<Flow>() }),
         ["xdp.priorities: one staked packet"] = OnNode(node => node with { Trial = Told(PriorityTrialTests.Trial(staked: 1)) }),
-        ["xdp.limits: only malformed"] = OnFilter(filter => filter with { Counters = [new("Unknown", "Drop", "GossipTag", 5)] }),
         ["node.kernel: a check is missing"] = OnNode(node =>
             node with
             {
@@ -184,15 +185,9 @@ public sealed class CriteriaTests
         ["policies.dns: silence"] = OnProbes(probes => probes with { JupiterLookup = Probe(ProbeOutcome.TimedOut) }),
         ["performance.cpu-affinity"] = OnNode(node => node with { ValidatorCpus = new("command", null, "no answer") }),
         ["policies.dns: nobody"] = OnProbes(probes => probes with { FreeLookup = Probe(ProbeOutcome.TimedOut) }),
-        ["policies.violations"] = all =>
-            all with
-            {
-                Nodes = [.. all.Nodes.Select(node => node with { Refused = Told(new FlowLog([], 0, 0)) })],
-            },
         ["xdp.counters: still"] = OnFilter(filter => filter with { Counters = [] }),
         ["xdp.counters: once"] = OnNode(node => node with { Filter = Change(node.Filter, words => [words[0]]) }),
-        ["xdp.limits"] = OnFilter(filter => filter with { Counters = [] }),
-        ["hubble.export"] = OnNode(node => node with { ExportSize = Told("0"), Refused = Told(new FlowLog([], 0, 0)) }),
+        ["hubble.export"] = OnTrace(trace => trace with { Kept = Answer.NotAsked<Flow>() }),
         ["cluster.converged"] = all => all with { Pending = Told(new Plan([], []) { Unknown = [new("w1", "no answer")] }) },
         ["node.sriov"] = OnCheck("link.sriov", CheckOutcome.Unknown),
     };
@@ -212,6 +207,64 @@ public sealed class CriteriaTests
     [Fact]
     public void Every_criterion_has_an_answer_that_fails_it() =>
         Assert.Empty(CriteriaList.Evaluate(ProvenCluster.Answers).Select(line => line.Id).Except(s_failures.Keys.Select(IdOf)));
+
+    [Fact]
+    public void A_limit_that_nobody_exceeded_is_not_measured() =>
+        Assert.True(
+            Evaluate("xdp.limits", all =>
+                all with
+                {
+                    Nodes = [OnFilter(filter => filter with { Counters = [new("Unknown", "Drop", "GossipTag", 5)] })(all).Nodes[^1]],
+                }
+            ).Skipped
+        );
+
+    [Fact]
+    public void A_flow_log_that_was_not_tried_is_only_configured() =>
+        Assert.True(Evaluate("hubble.export", all => all with { Probes = null }).Configured);
+
+    [Theory]
+    [InlineData(CheckOutcome.Warn, EvidenceOutcome.NotApplicable)]
+    [InlineData(CheckOutcome.Fail, EvidenceOutcome.Failed)]
+    public void A_control_plane_needs_several_queues_only_if_its_config_asks_for_them(CheckOutcome check, EvidenceOutcome outcome) =>
+        Assert.Equal(
+            outcome,
+            Evaluate("performance.queues", all => OnCheck("link.queues", check)(all with { Nodes = [all.Nodes[0]] })).Outcome
+        );
+
+    [Theory]
+    [InlineData("fq", "pfifo_fast", EvidenceOutcome.Proven)]
+    [InlineData("noqueue", "fq", EvidenceOutcome.Proven)]
+    [InlineData("noqueue", "pfifo_fast", EvidenceOutcome.Failed)]
+    public void A_bond_is_paced_by_itself_or_by_all_its_members(string bond, string second, EvidenceOutcome outcome)
+    {
+        var nic = new Core.Observing.LinkObservation("eth0", "", 1500, true, null, 0, []) { Index = 1, MasterIndex = 3 };
+        var bonded = OnNode(node =>
+            node with
+            {
+                Status = Change(node.Status, status => status with { BandwidthDevices = ["bond0"] }),
+                Links =
+                [
+                    nic,
+                    nic with
+                    {
+                        Name = "eth1",
+                        Index = 2,
+                    },
+                    nic with
+                    {
+                        Name = "bond0",
+                        Kind = "bond",
+                        Index = 3,
+                        MasterIndex = 0,
+                    },
+                ],
+                Queues = Told<IReadOnlyList<QueueDiscipline>>([new(bond, "bond0"), new("fq", "eth0"), new(second, "eth1")]),
+            }
+        );
+
+        Assert.Equal(outcome, Evaluate("performance.bandwidth-manager", bonded).Outcome);
+    }
 
     [Fact]
     public void Agave_may_keep_one_of_its_CPUs_for_XDP() =>
@@ -329,7 +382,7 @@ public sealed class CriteriaTests
 
         Assert.DoesNotContain(lines, line => line.Outcome == EvidenceOutcome.Failed);
         Assert.Equal(
-            ["hubble.flows", "hubble.ui", "hubble.export", "metrics.hubble"],
+            ["policies.violations", "hubble.flows", "hubble.ui", "hubble.export", "metrics.hubble"],
             lines.Where(line => line.Outcome == EvidenceOutcome.NotApplicable).Select(line => line.Id)
         );
     }
@@ -378,6 +431,8 @@ public sealed class CriteriaTests
                 "connectivity.outside",
                 "policies.rpc",
                 "policies.dns",
+                "policies.violations",
+                "hubble.export",
             ],
             lines.Where(line => line.Outcome == EvidenceOutcome.Unknown).Select(line => line.Id)
         );
@@ -505,6 +560,9 @@ public sealed class CriteriaTests
 
     private static Func<ClusterAnswers, ClusterAnswers> OnCheck(string id, CheckOutcome outcome) =>
         OnNode(node => node with { Checks = [.. node.Checks.Where(line => line.Check != id), ProvenCluster.Check(id, outcome)] });
+
+    private static Func<ClusterAnswers, ClusterAnswers> OnTrace(Func<RefusalTrace, RefusalTrace> change) =>
+        OnProbes(probes => probes with { Traces = [change(probes.Traces[0])] });
 
     private static Func<ClusterAnswers, ClusterAnswers> OnProbes(Func<ProbeAnswers, ProbeAnswers> change) =>
         all => all with { Probes = change(all.Probes!) };

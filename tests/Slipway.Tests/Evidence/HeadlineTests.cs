@@ -1,6 +1,8 @@
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Pages;
+using Slipway.Cli.Output.Views;
 using Slipway.Core.Evidence;
+using Spectre.Console;
 
 namespace Slipway.Tests.Evidence;
 
@@ -12,15 +14,15 @@ public sealed class HeadlineTests
     [Fact]
     public void It_says_what_failed_and_what_was_not_measured()
     {
-        Assert.Equal("Every criterion that applies to this cluster is proven.", Report(s_well).Headline);
+        Assert.Equal("Every criterion that applies to this cluster is proven or configured.", Report(s_well).Headline);
         Assert.Equal(
             "Nothing failed, but 1 criterion was not measured: the performance targets.",
             Report(s_well with { Bench = null }).Headline
         );
-        Assert.Equal("Nothing failed, but 7 criteria were not measured.", Report(s_well with { Probes = null }).Headline);
+        Assert.Equal("Nothing failed, but 8 criteria were not measured.", Report(s_well with { Probes = null }).Headline);
         Assert.Equal("1 criterion failed.", Report(s_well with { Bench = ProvenCluster.Bench(1) }).Headline);
         Assert.Equal(
-            "1 criterion failed, and 8 criteria were not measured, among them the performance targets.",
+            "1 criterion failed, and 10 criteria were not measured, among them the performance targets.",
             Report(s_well with { Bench = null, Probes = ProbeAnswers.Failed("no pod"), HubbleUi = ProvenCluster.Told("502") }).Headline
         );
         Assert.Equal(
@@ -72,6 +74,68 @@ public sealed class HeadlineTests
             SuccessOutcome With(string id, EvidenceOutcome outcome) =>
                 criterion.Evaluate([.. lines.Select(line => line.Id == id ? line with { Outcome = outcome } : line)]).Outcome;
         }
+    }
+
+    [Fact]
+    public void Every_failure_but_a_pending_change_crosses_one_of_the_eight() =>
+        Assert.Equal(
+            ["cluster.converged"],
+            Report(s_well).Lines.Select(line => line.Id).Except(SuccessCriteria.All.SelectMany(one => one.ProvenBy.Concat(one.RefutedBy)))
+        );
+
+    [Fact]
+    public void A_repeated_setting_is_called_configured()
+    {
+        var report = Report(s_well);
+
+        var configured = Json.Document("EvidenceReport", report)["lines"]!.AsArray().Where(line => (bool)line!["configured"]!);
+
+        Assert.Equal(
+            ["cilium.settings", "cilium.masquerading", "cilium.routing", "policies.boot", "performance.socket-lb", "performance.dsr"],
+            configured.Select(line => (string?)line!["id"])
+        );
+        Assert.Contains("  conf Replies go straight back to the client (DSR)", Print(EvidenceView.Write, report));
+        Assert.Contains(">Configured</span><h3>Replies go", EvidencePage.Render(report), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Both_reports_end_with_what_failed()
+    {
+        var report = Report(s_well with { HubbleUi = ProvenCluster.Told("502") });
+
+        Assert.All([Print(EvidenceView.Write, report), Print(EvidenceView.WriteBriefly, report)], rows =>
+        {
+            Assert.Matches("^✗  Hubble shows flows +failed: hubble.ui$", rows[^8]);
+            Assert.Equal(["✗  Hubble's web page answers", "   no web page"], rows[^3..^1]);
+            Assert.StartsWith("   fix: ", rows[^1], StringComparison.Ordinal);
+        });
+    }
+
+    [Fact]
+    public void The_brief_report_fits_one_screen_however_much_failed()
+    {
+        var report = Report(s_well with { Bench = null }) with { Simulated = true };
+        var proof = Proof.From(null, Finding.Failed(string.Join(' ', Enumerable.Repeat("wrong", 20)), "mend it"));
+        var lines = report.Lines.ToArray();
+        for (var index = 0; index < lines.Length; index++)
+        {
+            lines[index] = lines[index] with { Outcome = EvidenceOutcome.Failed, Proofs = [proof] };
+
+            var rows = Print(EvidenceView.WriteBriefly, report with { Lines = lines });
+
+            // The two marks of a simulation and the prompt take the other three rows.
+            Assert.InRange(rows.Length, 12, 21);
+            Assert.All([.. rows, $"✗  {lines[index].Asked}"], row => Assert.True(row.Length <= 80, row));
+        }
+    }
+
+    private static string[] Print(Action<IAnsiConsole, EvidenceReport> view, EvidenceReport report)
+    {
+        using var text = new StringWriter();
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Ansi = AnsiSupport.No, Out = new AnsiConsoleOutput(text) });
+        (console.Profile.Width, console.Profile.Capabilities.Ansi) = (1000, false);
+        view(console, report);
+        return text.ToString().TrimEnd().Split('\n');
     }
 
     private static EvidenceReport Report(ClusterAnswers answers) =>

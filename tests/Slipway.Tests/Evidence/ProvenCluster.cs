@@ -62,6 +62,7 @@ internal static class ProvenCluster
                 JupiterFlow = Told(new Flow { Verdict = FlowVerdict.Forwarded }),
                 StrangerRpc = Probe(ProbeOutcome.TimedOut),
                 StrangerFlow = Told(Refused),
+                Traces = [new("w1", Told(Refused), Told(Refused))],
             },
         };
 

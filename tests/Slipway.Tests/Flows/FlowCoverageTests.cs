@@ -1,10 +1,12 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.IO.Compression;
+using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence;
+using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Flows;
 using Slipway.Core.Flows.Effects;
@@ -33,6 +35,19 @@ public sealed class FlowCoverageTests : IDisposable
         Assert.Equal(9100, Assert.Single(gathered.Flows).DestinationPort);
         Assert.Equal(new FlowCoverage("w1", "log", 3600, 0), Assert.Single(gathered.Coverage));
         Assert.Empty(gathered.Notes);
+    }
+
+    [Fact]
+    public async Task One_pods_connection_is_found_among_the_flows_of_a_real_agent()
+    {
+        _agent.Write("events.log", RecordedFiles.Read("cilium", "2-audit", "flows-audit.jsonl"));
+        var agent = new AgentQueries(_agent, new("kube-system", "cilium-1", "w1", "", true), null);
+        var file = FlowLogFile.Find(new(CiliumValues.For(Clusters.Usual)))!;
+
+        var question = file.AskAbout(IPAddress.Parse("10.244.1.61"), TimeSpan.FromDays(10_000));
+        var page = await agent.RunAsync(question, FlowLogFile.Read, TestContext.Current.CancellationToken);
+
+        Assert.Equal("notapi-1", Assert.Single(page.Value!.Log.Flows).Source.Pod);
     }
 
     [Fact]

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Evidence;
+using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Journal;
 using Slipway.Core.Reporting;
 using Slipway.Rehearsal.Kubernetes.Containers;
 
@@ -131,6 +133,20 @@ public sealed class NodesConnectedTests : RunTests
         _firstAsked = null;
         await UpAsync();
         Assert.Equal(0, Minutes, precision: 2);
+    }
+
+    [Theory]
+    [InlineData(2, EvidenceOutcome.Proven)]
+    [InlineData(7, EvidenceOutcome.Failed)]
+    public async Task Verify_waits_as_long_as_a_failed_probe_can_be_stale(int minutes, EvidenceOutcome outcome)
+    {
+        await UpAsync();
+        Probe((from, to) => (from, to) == ("cp1", "w1") && Minutes < minutes ? TimedOut : null);
+
+        var run = Fake.Context(new ReadOnlyJournal(Fake.Folder.Path));
+        var report = await EvidenceGatherer.GatherAsync(run, program: null, suite: null, TestContext.Current.CancellationToken);
+
+        Assert.Equal(outcome, report.Lines.Single(line => line.Id == "cilium.connected").Outcome);
     }
 
     /// <param name="began">When the round of a report began, from now.</param>

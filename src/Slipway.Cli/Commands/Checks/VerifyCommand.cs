@@ -6,11 +6,15 @@ using Slipway.Cli.Installers;
 using Slipway.Cli.Output.Pages;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Cilium;
+using Slipway.Core.Evidence;
 using Slipway.Core.Evidence.Effects;
+using Slipway.Core.Failures;
 using Slipway.Core.Files;
 using Slipway.Core.Layouts;
+using Slipway.Core.Ports;
 using Slipway.Core.Probes.Effects;
 using Slipway.Core.Spec;
+using Spectre.Console;
 
 namespace Slipway.Cli.Commands.Checks;
 
@@ -21,6 +25,11 @@ internal sealed class VerifyCommand : SlipwayCommand
         Description = "also write the result to this file, as one web page to hand to others",
         HelpName = "file",
         CompletionSources = { FileCompletions.Source(".html") },
+    };
+
+    private readonly Option<bool> _brief = new("--brief")
+    {
+        Description = "show only the eight criteria of success and what failed, on one screen",
     };
 
     private readonly Option<bool> _passive = new("--passive")
@@ -42,7 +51,7 @@ internal sealed class VerifyCommand : SlipwayCommand
     public VerifyCommand()
         : base("verify", "Check that network, policies and filter work as the spec describes, and show the evidence")
     {
-        AddOptions(_html, _passive, _suite, _provoke);
+        AddOptions(_brief, _html, _passive, _suite, _provoke);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -79,12 +88,14 @@ internal sealed class VerifyCommand : SlipwayCommand
             : null;
         var report = await EvidenceGatherer.GatherAsync(
             run,
-            context.Get(_passive) ? null : ProbeProgram.ReadAsync,
+            context.Get(_passive) ? null : ReadProbeAsync,
             suite,
             provoked,
+            (reason, limit) => context.Output.Note($"Waiting up to {Math.Ceiling(limit.TotalMinutes)} min for newer results: {reason}"),
             cancellationToken
         );
-        context.Output.Write("EvidenceReport", report, console => EvidenceView.Write(console, report));
+        Action<IAnsiConsole, EvidenceReport> view = context.Get(_brief) ? EvidenceView.WriteBriefly : EvidenceView.Write;
+        context.Output.Write("EvidenceReport", report, console => view(console, report));
         if (file is not null)
         {
             Write(context, file, path => UserFiles.Write(path, context.Output.Redactor.Redact(EvidencePage.Render(report))));
@@ -94,6 +105,19 @@ internal sealed class VerifyCommand : SlipwayCommand
         return report.Failed > 0 ? ExitCodes.Preflight
             : report.Unknown > 0 ? ExitCodes.Unreachable
             : ExitCodes.Ok;
+    }
+
+    private static async Task<byte[]> ReadProbeAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ProbeProgram.ReadAsync(cancellationToken);
+        }
+        catch (SlipwayException) when (SimulationWatch.IsSimulated)
+        {
+            // A plain build has no probe, and simulated pods never start it.
+            return [];
+        }
     }
 
     private NodeSpec? SelectProvoked(CommandContext context, ClusterSpec spec)

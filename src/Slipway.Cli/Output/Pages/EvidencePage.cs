@@ -15,7 +15,7 @@ internal static class EvidencePage
         h2 { font-size: 1.1rem; margin: 2.25rem 0 .6rem; }
         .headline { font-size: 1.15rem; font-weight: 600; margin: .6rem 0 0; }
         .about { color: var(--soft); margin: .4rem 0 1.5rem; }
-        .totals { display: grid; grid-template-columns: repeat(5, 1fr); gap: .75rem; }
+        .totals { display: grid; grid-template-columns: repeat(6, 1fr); gap: .75rem; }
         .totals div { background: var(--card); border: 1px solid var(--edge); border-radius: .6rem; padding: .7rem 1rem;
           color: var(--soft); }
         .totals b { display: block; font-size: 1.7rem; line-height: 1.2; color: var(--is); }
@@ -79,6 +79,7 @@ internal static class EvidencePage
                 <p>Commands that begin with cilium, hubble, iptables or tc run in a node's Cilium agent. To repeat one:
                 <code>kubectl -n kube-system exec POD -c cilium-agent -- COMMAND</code></p>
                 <p>Unknown means that it could not be seen, not that it is well.</p>
+                <p>Configured means that a setting was seen, and its effect was not tried.</p>
                 </footer>
                 </main>
                 </body>
@@ -90,7 +91,8 @@ internal static class EvidencePage
     }
 
     private static string Totals(EvidenceReport report) =>
-        Total(report.Simulated ? "passed" : "proven", EvidenceView.Passed(report), report.Proven)
+        Total(report.Simulated ? "passed" : "proven", EvidenceView.Passed(report), report.Proven - report.Configured)
+        + Total("passed", "configured", report.Configured)
         + Total("failed", "failed", report.Failed)
         + Total("unknown", "unknown", report.Unknown)
         + Total("unknown", "skipped", report.Skipped)
@@ -126,7 +128,7 @@ internal static class EvidencePage
         );
         foreach (var proof in line.Proofs.OrderByDescending(proof => proof.Outcome))
         {
-            Append(page, proof, isOther: proof.Outcome != line.Outcome);
+            Append(page, proof with { Value = EvidenceView.Describe(proof, line) }, isOther: proof.Outcome != line.Outcome);
         }
 
         page.Append("</article>\n");
@@ -160,6 +162,7 @@ internal static class EvidencePage
         line.Outcome switch
         {
             _ when line.Skipped => ("unknown", "Skipped"),
+            _ when line.Configured => ("passed", "Configured"),
             EvidenceOutcome.Proven when simulated => ("passed", "Simulated"),
             EvidenceOutcome.Proven => ("proven", "Proven"),
             EvidenceOutcome.Failed => ("failed", "Failed"),

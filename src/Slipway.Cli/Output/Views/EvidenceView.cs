@@ -12,6 +12,9 @@ internal static class EvidenceView
     /// <summary>Where the criterion's text begins, after its outcome.</summary>
     private const int Column = 7;
 
+    /// <summary>The rest of 24 rows beside headline, eight criteria, blank lines, the marks of a simulation and the prompt.</summary>
+    private const int BriefRows = 9;
+
     private static readonly string s_indent = new(' ', 9);
 
     public static void Write(IAnsiConsole console, EvidenceReport report)
@@ -36,18 +39,50 @@ internal static class EvidenceView
             console.EndLine(Label.Length, line.Asked);
         }
 
-        WriteSuccess(console, report);
+        WriteEnd(console, report);
     }
 
-    /// <summary>Prints only the criteria that failed, and the eight of success.</summary>
+    /// <summary>Prints the headline and the report's end on one screen of 80 by 24.</summary>
     public static void WriteBriefly(IAnsiConsole console, EvidenceReport report)
     {
-        foreach (var line in report.Lines.Where(line => line.Outcome == EvidenceOutcome.Failed))
+        console.Paragraph("", report.Headline, "bold");
+        WriteEnd(console, report, BriefRows);
+    }
+
+    /// <summary>Prints the eight criteria of success, and then the criteria that decide the exit code.</summary>
+    /// <param name="room">Rows for the latter. Their evidence is left out first, from the last one up.</param>
+    public static void WriteEnd(IAnsiConsole console, EvidenceReport report, int room = int.MaxValue)
+    {
+        WriteSuccess(console, report);
+        var (worst, label, color) = report.Failed > 0 ? (EvidenceOutcome.Failed, "✗  ", "red") : (EvidenceOutcome.Unknown, "?  ", "yellow");
+        var problems = report.Lines.Where(line => line.Outcome == worst).ToList();
+        if (problems.Count == 0)
         {
-            Write(console, line, report.Simulated);
+            return;
         }
 
-        WriteSuccess(console, report);
+        console.WriteLine();
+        var named = problems.Count > room ? problems[..(room - 1)] : problems;
+        var spare = room - problems.Count;
+        foreach (var line in named)
+        {
+            console.Paragraph(label, line.Asked, color);
+            var rows = Explain(line)
+                .SelectMany(text => Narrow.Wrap(ClusterCommands.KeepWhole(ClusterCommands.AddKubeconfig(console, text)), label.Length))
+                .Select(row => row.PadLeft(label.Length + row.Length))
+                .ToList();
+            // The terminal breaks a command that is longer than a row.
+            spare -= rows.Sum(row => 1 + ((row.Length - 1) / Narrow.Width));
+            if (spare >= 0)
+            {
+                rows.ForEach(row => console.WriteLine(row));
+            }
+        }
+
+        if (named.Count < problems.Count)
+        {
+            console.Paragraph(label, $"and {problems.Count - named.Count} more: run without --brief", color);
+        }
     }
 
     public static (string Mark, string Color, string Words) Describe(SuccessLine line, EvidenceReport report) =>
@@ -56,21 +91,35 @@ internal static class EvidenceView
             SuccessOutcome.Proven => ("✓", "green", Passed(report)),
             SuccessOutcome.NotMeasured => ("?", "yellow", "not measured"),
             SuccessOutcome.NotSetUp => ("-", "grey", "not set up in this cluster"),
-            _ => ("✗", "red", "failed"),
+            _ => ("✗", "red", $"failed: {line.DecidedBy[0]}"),
         };
 
     /// <summary><c>w1, w2</c>, or empty for what is said of the cluster.</summary>
     public static string Names(IReadOnlyList<string> nodes) => ShortList.Names(nodes, NamedNodes);
 
     public static string Totals(EvidenceReport report) =>
-        $"{report.Proven} {Passed(report)}, {report.Failed} failed, {report.Unknown} unknown, {report.Skipped} skipped, "
-        + $"{report.NotApplicable - report.Skipped} not applicable here";
+        $"{report.Proven - report.Configured} {Passed(report)}, {report.Configured} configured, {report.Failed} failed, "
+        + $"{report.Unknown} unknown, {report.Skipped} skipped, {report.NotApplicable - report.Skipped} not applicable here";
 
     /// <summary>A simulation proves nothing.</summary>
     public static string Passed(EvidenceReport report) => report.Simulated ? "passed in simulation" : "proven";
 
     public static IEnumerable<EvidenceLine> NotMeasured(EvidenceReport report) =>
         report.Lines.IntersectBy(report.NotMeasured, line => line.Id);
+
+    /// <summary>Gives a proof's value, with a note if it is weaker than its line.</summary>
+    public static string Describe(Proof proof, EvidenceLine line) =>
+        proof.Configured && !line.Configured ? $"only configured: {proof.Value}" : proof.Value;
+
+    private static IEnumerable<string> Explain(EvidenceLine line)
+    {
+        var proofs = line.Proofs.Where(proof => proof.Outcome == line.Outcome).ToList();
+        return
+        [
+            .. proofs.Select(proof => proof.Nodes.Count > 0 ? $"{Names(proof.Nodes)}: {proof.Value}" : proof.Value),
+            .. proofs.Select(proof => proof.Fix).OfType<string>().Distinct().Select(fix => $"fix: {fix}"),
+        ];
+    }
 
     private static void WriteSuccess(IAnsiConsole console, EvidenceReport report)
     {
@@ -88,6 +137,7 @@ internal static class EvidenceView
         var (word, color) = line.Outcome switch
         {
             _ when line.Skipped => ("skip", "yellow"),
+            _ when line.Configured => ("conf", "blue"),
             EvidenceOutcome.Proven when simulated => ("sim ", "blue"),
             EvidenceOutcome.Proven => ("ok  ", "green"),
             EvidenceOutcome.Failed => ("FAIL", "red"),
@@ -102,7 +152,7 @@ internal static class EvidenceView
             var nodes = proof.Nodes.Count > 0 ? $"{Names(proof.Nodes)}: " : "";
             var command = proof.Command is { } asked ? $"  ({asked})" : "";
             console.Markup(s_indent);
-            console.EndLine(s_indent.Length, $"{nodes}{proof.Value}{command}");
+            console.EndLine(s_indent.Length, $"{nodes}{Describe(proof, line)}{command}");
             if (proof.Fix is { } fix)
             {
                 console.Markup($"{s_indent}[bold]fix[/]  ");

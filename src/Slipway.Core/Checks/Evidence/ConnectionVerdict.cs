@@ -7,6 +7,8 @@ namespace Slipway.Core.Evidence;
 /// <summary>Picks Cilium's verdict on one TCP connection out of a node's flows.</summary>
 internal static class ConnectionVerdict
 {
+    public const string None = "Hubble shows no verdict on this connection";
+
     /// <param name="before">Flows from before the attempt. An earlier pod may have had the same address, and clocks may differ.</param>
     public static Answer<Flow> Find(Answer<FlowLog> before, Answer<FlowLog> after, IPAddress source, IPEndPoint target)
     {
@@ -23,6 +25,6 @@ internal static class ConnectionVerdict
             // That a packet may leave its pod does not let it into the node.
             && (flow.Ingress || flow.Verdict != FlowVerdict.Forwarded)
         );
-        return new(after.Command, verdict, verdict is null ? "Hubble shows no verdict on this connection" : null);
+        return new(after.Command, verdict, verdict is null ? None : null);
     }
 }

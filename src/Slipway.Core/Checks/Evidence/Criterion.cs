@@ -10,9 +10,12 @@ internal sealed record Criterion(string Id, string Asked, Func<ClusterAnswers, I
     /// <summary>What it means for a run that the criterion is false at its end.</summary>
     public Func<ClusterAnswers, Weight> AfterRun { get; init; } = _ => Weight.Binds;
 
+    /// <summary>True when its answers only repeat settings, so that it is configured at best.</summary>
+    public bool ReadsSettings { get; init; }
+
     public EvidenceLine Evaluate(string area, ClusterAnswers answers)
     {
-        List<Proof> proofs = [.. Judge(answers)];
+        List<Proof> proofs = [.. ReadsSettings ? Judge(answers).Select(Proof.MarkConfigured) : Judge(answers)];
         if (proofs.Count == 0)
         {
             // Nobody was asked, so nothing is known.

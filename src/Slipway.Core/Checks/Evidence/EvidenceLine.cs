@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Evidence;
 
@@ -18,6 +19,10 @@ public sealed record EvidenceLine
 
     /// <summary>True when it was asked for, but this run did not try it. Its outcome is "not applicable" then.</summary>
     public bool Skipped => Outcome == EvidenceOutcome.NotApplicable && Proofs.Any(proof => proof.IsSkipped);
+
+    /// <summary>True when only settings speak for it. Its outcome is "proven" then.</summary>
+    [JsonInclude]
+    internal bool Configured => Outcome == EvidenceOutcome.Proven && Proofs.All(proof => proof.Configured || proof.Outcome != Outcome);
 
     /// <summary>At least one; the worst decided.</summary>
     public required IReadOnlyList<Proof> Proofs { get; init; }

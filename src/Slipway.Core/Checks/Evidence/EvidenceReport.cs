@@ -29,7 +29,11 @@ public sealed record EvidenceReport
     [JsonInclude]
     internal IReadOnlyList<SuccessLine> Success => [.. SuccessCriteria.All.Select(criterion => criterion.Evaluate(Lines))];
 
+    /// <summary>Includes the criteria that are only configured.</summary>
     public int Proven => Count(EvidenceOutcome.Proven);
+
+    [JsonInclude]
+    internal int Configured => Lines.Count(line => line.Configured);
 
     public int Failed => Count(EvidenceOutcome.Failed);
 
@@ -53,7 +57,7 @@ public sealed record EvidenceReport
                 );
             return (Failed, NotMeasured.Count) switch
             {
-                (0, 0) => $"every criterion that applies to this cluster {(Simulated ? "passes" : "is proven")}",
+                (0, 0) => $"every criterion that applies to this cluster {(Simulated ? "passes" : "is proven or configured")}",
                 (0, _) => $"nothing failed, but {gap}",
                 (_, 0) => $"{Criteria(Failed)} failed",
                 _ => $"{Criteria(Failed)} failed, and {gap}",

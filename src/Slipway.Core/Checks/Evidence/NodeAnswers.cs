@@ -3,6 +3,7 @@ using Slipway.Core.Doctor;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Filter;
 using Slipway.Core.Flows;
+using Slipway.Core.Observing;
 
 namespace Slipway.Core.Evidence;
 
@@ -25,6 +26,9 @@ public sealed record NodeAnswers
     public Answer<IReadOnlyList<IptablesRule>> Iptables { get; init; } = Answer.NotAsked<IReadOnlyList<IptablesRule>>();
 
     public Answer<IReadOnlyList<QueueDiscipline>> Queues { get; init; } = Answer.NotAsked<IReadOnlyList<QueueDiscipline>>();
+
+    /// <summary>As Talos reports them.</summary>
+    internal IReadOnlyList<LinkObservation> Links { get; init; } = [];
 
     /// <summary>The newest flows that a policy refused, or would have refused.</summary>
     public Answer<FlowLog> Refused { get; init; } = Answer.NotAsked<FlowLog>();

@@ -55,6 +55,9 @@ public sealed record ProbeAnswers
 
     internal IReadOnlyList<RpcServiceCall> RpcServices { get; init; } = [];
 
+    /// <summary>One for each node on which a policy was to refuse a connection.</summary>
+    internal IReadOnlyList<RefusalTrace> Traces { get; init; } = [];
+
     /// <summary>When no probe could be placed: the first question shows why.</summary>
     public static ProbeAnswers Failed(string problem)
     {
@@ -85,6 +88,12 @@ internal sealed record RpcTrial(
     Answer<Flow> StrangerFlow,
     RpcRefusal Refusal
 );
+
+/// <summary>This is a connection that a node's policies were to refuse, as Hubble shows it and as the flow log keeps it.</summary>
+internal sealed record RefusalTrace(string Node, Answer<Flow> Shown, Answer<Flow> Kept)
+{
+    public bool IsAllowed => Shown.Value?.Verdict == FlowVerdict.Forwarded;
+}
 
 /// <summary>This is a call of Jupiter's pod through the Service of a validator's RPC.</summary>
 internal sealed record RpcServiceCall(string Service, Answer<AnswerReport> Answer, bool HasReadyPod);

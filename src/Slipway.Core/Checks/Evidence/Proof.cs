@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using System.Text.Json.Serialization;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Running;
 
@@ -23,6 +24,10 @@ public sealed record Proof
     public IReadOnlyList<string> Details { get; init; } = [];
 
     public string? Fix { get; init; }
+
+    /// <summary>True when the answer only repeats a setting, and its effect was not seen. The outcome is "proven" then.</summary>
+    [JsonInclude]
+    internal bool Configured { get; init; }
 
     internal bool IsSkipped { get; init; }
 
@@ -53,6 +58,8 @@ public sealed record Proof
             .Select(same =>
                 From(same.Key.Command, same.Key.Finding, [.. same.Select(found => found.Finding)], [.. same.Select(found => found.Node)])
             );
+
+    internal static Proof MarkConfigured(Proof proof) => proof with { Configured = proof.Outcome == EvidenceOutcome.Proven };
 
     internal static Proof From(string? command, Verdict verdict) => From(command, Finding.From(verdict));
 

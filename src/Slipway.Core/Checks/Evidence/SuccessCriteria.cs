@@ -5,7 +5,23 @@ internal static class SuccessCriteria
 {
     public static IReadOnlyList<SuccessCriterion> All { get; } =
     [
-        new("cilium", "All of Cilium's pods are healthy", ["cilium.installed", "cilium.healthy"], ["cilium.connected"]),
+        new(
+            "cilium",
+            "All of Cilium's pods are healthy",
+            ["cilium.installed", "cilium.healthy"],
+            [
+                "cilium.connected",
+                "cilium.settings",
+                "cilium.programs",
+                "cilium.routing",
+                "connectivity.pods",
+                "connectivity.dns",
+                "connectivity.outside",
+                "connectivity.suite",
+                "metrics.cilium",
+                "node.kernel",
+            ]
+        ),
         new("kube-proxy", "eBPF has replaced kube-proxy", ["cilium.kube-proxy", "connectivity.services"], ["performance.socket-lb"]),
         new("xdp", "The XDP program handles packets", ["xdp.attached", "xdp.counters"], ["xdp.priorities", "xdp.limits"]),
         new(
@@ -14,9 +30,21 @@ internal static class SuccessCriteria
             ["policies.in-force", "policies.blocking", "policies.rpc"],
             ["policies.boot", "policies.dns"]
         ),
-        new("hubble", "Hubble shows flows", ["hubble.flows"], []),
-        new("performance", "The performance targets are met", ["performance.measured"], []),
-        new("iptables", "No iptables rules for Services or NAT", ["cilium.iptables"], []),
+        new("hubble", "Hubble shows flows", ["hubble.flows"], ["policies.violations", "hubble.export", "hubble.ui", "metrics.hubble"]),
+        new(
+            "performance",
+            "The performance targets are met",
+            ["performance.measured"],
+            [
+                "performance.dsr",
+                "performance.bandwidth-manager",
+                "performance.mtu",
+                "performance.queues",
+                "performance.cpu-affinity",
+                "connectivity.mtu",
+            ]
+        ),
+        new("iptables", "No iptables rules for Services or NAT", ["cilium.iptables"], ["cilium.masquerading"]),
         new("sriov", "The nodes are ready for SR-IOV", ["node.sriov"], []),
     ];
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Slipway.Core.Cilium;
 using Slipway.Core.Evidence.Answers;
 
@@ -26,8 +27,8 @@ internal sealed record FlowLogFile(string Path, string Setting = "/tmp/cilium/co
         all() { for file in "${log%.*}"-[0-9]* "$log"; do [ ! -e "$file" ] || gzip -cdf "$file" || return; done; }
         rotated=("${log%.*}"-[0-9]*)
         [ ! -e "${rotated[0]}" ] || oldest=$(all | awk -F'"time":"' 'NF > 1 { print substr($2, 1, 19) "Z"; exit }')
-        all | awk -F'"time":"' -v from="$(date -u -d "@$((now - $3))" +%FT%T)" -v before="$4" \
-          '$2 >= from && $2 < before && /"verdict":"(DROPPED|ERROR|AUDIT)"/' | tail -n "$5" || exit
+        all | awk -F'"time":"' -v from="$(date -u -d "@$((now - $3))" +%FT%T)" -v before="$4" -v text="${6:-time}" \
+          '$2 >= from && $2 < before && index($0, text) && /"verdict":"(DROPPED|ERROR|AUDIT)"/' | tail -n "$5" || exit
         printf '{"flow_log":{"now":"%s","oldest":"%s"}}\n' "$(date -u -d "@$now" +%FT%TZ)" "$oldest"
         """;
 
@@ -64,6 +65,9 @@ internal sealed record FlowLogFile(string Path, string Setting = "/tmp/cilium/co
             (before ?? DateTimeOffset.MaxValue).UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture),
             PageSize.ToString(CultureInfo.InvariantCulture),
         ];
+
+    /// <summary>The same for the flows of one address, which a flood from others cannot push out of the answer.</summary>
+    public IReadOnlyList<string> AskAbout(IPAddress address, TimeSpan back) => [.. Ask(back, null), $"\"{address}\""];
 
     private static DateTimeOffset? ReadTime(JsonAnswer time) =>
         DateTimeOffset.TryParse(time.Text, CultureInfo.InvariantCulture, out var read) ? read : null;

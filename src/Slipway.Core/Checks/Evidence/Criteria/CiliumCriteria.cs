@@ -23,6 +23,7 @@ internal static class CiliumCriteria
         ),
         new("cilium.settings", "All Cilium agents run with the release's settings", JudgeSettings)
         {
+            ReadsSettings = true,
             // The spec's values may leave the agents' restart to an operator.
             AfterRun = _ => Weight.Warns,
         },
@@ -46,10 +47,13 @@ internal static class CiliumCriteria
             // Only a later reboot removes kube-proxy's rules, and a VPN brings NAT of its own.
             AfterRun = _ => Weight.Warns,
         },
-        new("cilium.masquerading", "Source NAT for pods is as the spec wants it", JudgeMasquerading),
+        new("cilium.masquerading", "Source NAT for pods is as the spec wants it", JudgeMasquerading) { ReadsSettings = true },
         new("cilium.routing", "Packets between nodes take native routes, or the tunnel that the spec names", answers =>
             JudgeRouting(answers).Concat(JudgeHostRouting(answers))
-        ),
+        )
+        {
+            ReadsSettings = true,
+        },
     ];
 
     /// <summary>For criteria whose fix would take the Services away from a cluster that was imported with kube-proxy.</summary>
@@ -169,7 +173,7 @@ internal static class CiliumCriteria
         });
         foreach (var proof in answers.PerNode(node => node.Status, Judge))
         {
-            yield return proof;
+            yield return Proof.MarkConfigured(proof);
         }
 
         static Verdict Judge(CiliumAgentStatus status) =>

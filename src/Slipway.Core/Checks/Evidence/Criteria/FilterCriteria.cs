@@ -134,30 +134,39 @@ internal static class FilterCriteria
         [
             .. Proof.PerNode(tried, node => node.Trial!, trial => trial.JudgeStranger(hasOwnLimits)),
             .. Proof.PerNode(tried.Where(node => node.Trial!.Value is not null), node => node.Trial!, trial => trial.JudgeStakeholders()),
-            .. Judge(answers with { Nodes = [.. answers.Nodes.Where(node => node.Trial is null)] }, JudgeDrops),
+            .. Judge(answers with { Nodes = [.. answers.Nodes.Where(node => node.Trial is null)] }, (node, words) =>
+                JudgeDrops(answers.Desired.Spec.Xdp, node, words[^1])
+            ),
         ];
     }
 
-    private static Verdict JudgeDrops(IReadOnlyList<FilterStatus> words)
+    private static Verdict JudgeDrops(XdpSpec wanted, NodeSpec node, FilterStatus last)
     {
-        var last = words[^1];
         // Malformed packets and banned sources are dropped without any limit.
         var dropped = Sum(last, counter => counter is { Verdict: "Drop", Reason: "SourceLimit" or "ClassLimit" });
         var quarantined = Sum(last, counter => counter.Verdict == "Quarantine");
         var would = Sum(last, counter => counter.Verdict == "WouldDrop");
-        return last.Mode == FilterMode.Guard && dropped + quarantined == 0
-                ? Verdict.NotApplicable(
-                    "the guard drops only while the node loses packets, and has not dropped any over a limit yet; --provoke-guard tries it"
-                )
-            : last.Mode is not (FilterMode.Enforce or FilterMode.Guard)
-                ? Verdict.NotApplicable(
-                    would > 0
-                        ? "the filter observes: it found packets to drop and let them pass. 'slipway xdp report' shows which"
-                        : "the filter observes, and found nothing to drop yet"
-                )
-            : dropped > 0 ? Verdict.Counted(dropped, "packets dropped over a limit")
-            : quarantined > 0 ? Verdict.Counted(quarantined, "packets over a limit sent to the quarantine CPU")
-            : Verdict.Unknown("no source has exceeded a limit yet", fix: "repeat it after some hours of gossip");
+        var idle = $"xdp.mode is {wanted.Mode.ToString().ToLowerInvariant()}, but the filter drops nothing";
+        return (Should: Drops(wanted.Mode), Does: Drops(last.Mode)) switch
+        {
+            (true, false) when wanted.Stake is null => Verdict.Fail(
+                $"{idle}: it has no stake source",
+                "set xdp.stake.rpc or xdp.stake.file, or xdp.mode: observe; then run 'slipway up'"
+            ),
+            (true, false) => Verdict.Fail(idle, $"run 'slipway up'; {Status}"),
+            (false, false) when would > 0 => Verdict.NotApplicable(
+                "the filter observes: it found packets to drop and let them pass. 'slipway xdp report' shows which"
+            ),
+            (false, false) => Verdict.NotApplicable("the filter observes, and found nothing to drop yet"),
+            _ when dropped > 0 => Verdict.Counted(dropped, "packets dropped over a limit"),
+            _ when quarantined > 0 => Verdict.Counted(quarantined, "packets over a limit sent to the quarantine CPU"),
+            _ when last.Mode == FilterMode.Guard => Verdict.NotApplicable(
+                "the guard drops only while the node loses packets, and has not dropped any over a limit yet; --provoke-guard tries it"
+            ),
+            _ => Verdict.Skipped($"no source has exceeded a limit yet: 'slipway verify --provoke-guard {node.Name}' tries it"),
+        };
+
+        static bool Drops(FilterMode mode) => mode is FilterMode.Enforce or FilterMode.Guard;
     }
 
     private static ulong Sum(FilterStatus status, Func<FilterCounter, bool> which) =>

@@ -92,24 +92,7 @@ internal static class ObservabilityCriteria
     }
 
     private static IEnumerable<Proof> JudgeExport(ClusterAnswers answers) =>
-        Off(answers, "hubble/export/static/enabled") is { } off
-            ? [off]
-            : Proof.PerNode(answers.Nodes, node => node.ExportSize, JudgeExportSize);
-
-    private static Verdict JudgeExportSize(NodeAnswers node, string size)
-    {
-        if (long.TryParse(size, CultureInfo.InvariantCulture, out var bytes) && bytes > 0)
-        {
-            return Verdict.Counted(bytes, "bytes of flows");
-        }
-
-        return node.Refused.Value is { Flows.Count: > 0 }
-            ? Verdict.Fail(
-                "the file is empty, although Hubble shows refused flows",
-                "check hubble.export.static in cilium.values, and search the agent's log for 'export'"
-            )
-            : Verdict.Unknown("the file is empty: nothing was refused yet");
-    }
+        Off(answers, "hubble/export/static/enabled") is { } off ? [off] : FlowLogJudge.JudgeKept(answers);
 
     private static Verdict JudgeMetrics(IReadOnlyList<MetricSample> metrics, string expected) =>
         metrics.Any(sample => sample.Name == expected)
@@ -117,7 +100,7 @@ internal static class ObservabilityCriteria
             : Verdict.Fail($"{expected} is missing", "enable prometheus and hubble.metrics in cilium.values, then run 'slipway up'");
 
     /// <summary>Null when all of <paramref name="path"/> is on. Without Hubble none of its parts runs.</summary>
-    private static Proof? Off(ClusterAnswers answers, string path)
+    public static Proof? Off(ClusterAnswers answers, string path)
     {
         var values = new ValueReader(answers.Desired.CiliumValues);
         var off =

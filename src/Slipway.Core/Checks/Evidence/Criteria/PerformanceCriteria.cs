@@ -1,7 +1,10 @@
 using System.Globalization;
 using Slipway.Core.Benchmarks;
 using Slipway.Core.Cilium;
+using Slipway.Core.Doctor;
 using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Observing;
+using Slipway.Core.Policies;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Evidence.Criteria;
@@ -20,16 +23,22 @@ internal static class PerformanceCriteria
             "performance.socket-lb",
             "Services are resolved when a socket connects, not for each packet",
             CiliumCriteria.UnlessKubeProxyStays(JudgeSockets)
-        ),
-        new("performance.dsr", "Replies go straight back to the client (DSR)", CiliumCriteria.UnlessKubeProxyStays(JudgeReplies)),
+        )
+        {
+            ReadsSettings = true,
+        },
+        new("performance.dsr", "Replies go straight back to the client (DSR)", CiliumCriteria.UnlessKubeProxyStays(JudgeReplies))
+        {
+            ReadsSettings = true,
+        },
         new("performance.bandwidth-manager", "The bandwidth manager paces all NICs (fq)", JudgeQueues)
         {
-            // If the manager runs, only a queue lacks fq: Cilium 1.20 puts none on a bond, and gives new queues theirs later.
+            // If the manager runs, only a queue lacks fq: Cilium gives new queues theirs later.
             AfterRun = answers =>
                 answers.Nodes.Any(node => node.Status.Value is { BandwidthDevices.Count: 0 }) ? Weight.Binds : Weight.Warns,
         },
         new("performance.mtu", "All NICs have the spec's MTU", answers => DoctorProofs.Find(answers, "link.mtu")),
-        new("performance.queues", "Several CPUs take packets from the NIC", answers => DoctorProofs.Find(answers, "link.queues")),
+        new("performance.queues", "Several CPUs take packets from the NIC", JudgeReceivers),
         new("performance.cpu-affinity", "Validators run on CPUs of their own, apart from those for packets", CpuAffinityJudge.Judge),
         new(Targets, "50,000 packets/s, services below 1 ms, 20 Gbit/s, eBPF below 10 % CPU", JudgeMeasured),
     ];
@@ -39,6 +48,27 @@ internal static class PerformanceCriteria
             node => node.Status,
             status => Verdict.PassIf(status.SocketLoadBalancing, $"socketLB: {(status.SocketLoadBalancing ? "enabled" : "disabled")}", Fix)
         );
+
+    /// <summary>One CPU is enough for the packets of a node without a validator; 'slipway doctor' still warns of it.</summary>
+    private static IEnumerable<Proof> JudgeReceivers(ClusterAnswers answers)
+    {
+        const string Check = "link.queues";
+        var validators = ValidatorNodes.Find(answers.Desired.Spec).Select(node => node.Name).ToHashSet();
+        var exempt = answers.Nodes.ToLookup(node => !validators.Contains(node.Node) && OnlyWarns(node));
+        var enough = Verdict.NotApplicable("one queue, which is enough without a validator");
+        return
+        [
+            .. DoctorProofs.Find(answers with { Nodes = [.. exempt[false]] }, Check),
+            .. Proof.Group(exempt[true].Select(node => (node.Node, (string?)null, enough))),
+        ];
+
+        static bool OnlyWarns(NodeAnswers node) =>
+            node
+                .Checks.Where(line => line.Check == Check)
+                .Select(line => line.Outcome)
+                .Except([CheckOutcome.Pass])
+                .SequenceEqual([CheckOutcome.Warn]);
+    }
 
     private static IEnumerable<Proof> JudgeReplies(ClusterAnswers answers)
     {
@@ -86,12 +116,14 @@ internal static class PerformanceCriteria
                 answers.Nodes,
                 node => node.Queues,
                 (node, queues) =>
-                    node.Status.Value is { } status ? Judge(status, queues) : Verdict.Unknown(node.Status.Problem ?? "no answer")
+                    node.Status.Value is { } status
+                        ? Judge(status, queues, node.Links)
+                        : Verdict.Unknown(node.Status.Problem ?? "no answer")
             )
             : [Proof.From(null, Verdict.NotApplicable("bandwidthManager.enabled is false in cilium.values"))];
 
     /// <summary>The agent's status proves nothing here: it only repeats its settings.</summary>
-    private static Verdict Judge(CiliumAgentStatus status, IReadOnlyList<QueueDiscipline> queues)
+    private static Verdict Judge(CiliumAgentStatus status, IReadOnlyList<QueueDiscipline> queues, IReadOnlyList<LinkObservation> links)
     {
         if (status.BandwidthDevices.Count == 0)
         {
@@ -99,16 +131,9 @@ internal static class PerformanceCriteria
         }
 
         var kinds = status
-            .BandwidthDevices.Select(device =>
-                (
-                    Device: device,
-                    Kinds: queues
-                        .Where(queue => queue.Device == device && queue is { IsParent: false, IsIngress: false })
-                        .Select(queue => queue.Kind)
-                        .Distinct()
-                        .ToList()
-                )
-            )
+            .BandwidthDevices.SelectMany(FindSenders)
+            .Distinct()
+            .Select(device => (Device: device, Kinds: ListKinds(device)))
             .ToList();
         return Verdict.PassIf(
             kinds.TrueForAll(pair => pair.Kinds is ["fq"]),
@@ -118,5 +143,19 @@ internal static class PerformanceCriteria
             ),
             "restart the agent on this node; if it stays, its kernel may lack the fq scheduler"
         );
+
+        List<string> ListKinds(string device) =>
+            [
+                .. queues
+                    .Where(queue => queue.Device == device && queue is { IsParent: false, IsIngress: false })
+                    .Select(queue => queue.Kind)
+                    .Distinct(),
+            ];
+
+        // From Cilium 1.20 on, a bond's members get fq in its place (cilium/cilium#45370).
+        IEnumerable<string> FindSenders(string device) =>
+            ListKinds(device) is not ["fq"] && links.FirstOrDefault(link => link.Name == device) is { Kind: "bond" } bond
+                ? links.Where(bond.RestsOn).Select(member => member.Name).DefaultIfEmpty(device)
+                : [device];
     }
 }

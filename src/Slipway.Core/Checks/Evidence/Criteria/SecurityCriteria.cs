@@ -25,7 +25,10 @@ internal static class SecurityCriteria
             // PoliciesInForce has judged it, and knows when 'slipway policy audit' is to last.
             AfterRun = _ => Weight.Warns,
         },
-        new("policies.boot", "Validators' nodes are guarded from boot until Cilium's agent has its rules", JudgeBoot),
+        new("policies.boot", "Validators' nodes are guarded from boot until Cilium's agent has its rules", JudgeBoot)
+        {
+            ReadsSettings = true,
+        },
         new("policies.rpc", "Only Jupiter's pods reach the validators' RPC", JudgeRpc),
         new("policies.dns", "Jupiter's pods resolve only names that policies allow", JudgeDns),
         new("policies.violations", "Refused traffic is in the flow log", JudgeViolations),
@@ -128,50 +131,13 @@ internal static class SecurityCriteria
 
     private static IEnumerable<Proof> JudgeViolations(ClusterAnswers answers)
     {
-        var guarded = Validators(answers).ToList();
-        if (guarded.Count == 0)
+        if (!answers.Desired.Spec.Policies.Enabled)
         {
             return [NothingToGuard(answers)];
         }
 
-        if (IsRefusedWithoutFlow(guarded[0], answers.Probes))
-        {
-            const string Fix = "check that bpf.events.policyVerdict is on in cilium.values; 'slipway flows' says whether events were lost";
-            return Proof.PerNode(
-                [guarded[0]],
-                node => node.Refused,
-                _ => Verdict.Fail("a test pod was refused, and no flow shows it", Fix)
-            );
-        }
-
-        var seen = guarded.Where(node => node.Refused.Value is { Flows.Count: > 0 }).ToList();
-        return seen.Count > 0
-            ? seen.Select(node =>
-                    Proof.From(node.Refused, log => Verdict.Pass($"newest: {Describe(log.Flows[^1])}")) with
-                    {
-                        Nodes = [node.Node],
-                    }
-                )
-                .Concat(
-                    Proof.PerNode(
-                        guarded.Where(node => node.Refused.Value is null),
-                        node => node.Refused,
-                        _ => Verdict.Unknown("no answer")
-                    )
-                )
-            : Proof.PerNode(
-                guarded,
-                node => node.Refused,
-                _ =>
-                    Verdict.Unknown("no connection has been refused yet", fix: "connect to a validator's RPC port from outside, and repeat")
-            );
+        return ObservabilityCriteria.Off(answers, "hubble/enabled") is { } off ? [off] : FlowLogJudge.JudgeShown(answers);
     }
-
-    /// <summary>The port that was silent for the stranger did reply to Jupiter's pod, so a policy dropped the stranger.</summary>
-    private static bool IsRefusedWithoutFlow(NodeAnswers node, ProbeAnswers? probes) =>
-        node is { Host.Value: [{ JudgesIngress: true }], Refused.Value.Flows.Count: 0 }
-        && probes is { StrangerRpc.Value.Outcome: ProbeOutcome.TimedOut, StrangerFlow.Value: null }
-        && probes.JupiterRpc.Value?.Outcome is ProbeOutcome.Answered or ProbeOutcome.Refused;
 
     public static string Describe(Flow flow)
     {

@@ -46,13 +46,11 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
         // The server stands where a validator would; the others come from elsewhere, if there is an elsewhere.
         var target = ValidatorNodes.Find(spec) is [var validator, ..] ? validator : spec.Nodes[^1];
         var origin = spec.Nodes.Where(node => node != target).OrderBy(ValidatorNodes.Contains).FirstOrDefault() ?? target;
-        // Audit mode refuses nobody. To try all the same would only add to the violations that operators wait to see end.
-        var guarded = spec.Policies.Enabled && !CiliumPlanner.IsAudit(desired.CiliumValues);
         try
         {
             var program = await readProgram(cancellationToken);
             List<ProbePod> pods = [new("client", NameOf(origin)), new("server", NameOf(target)) { Serve = ServerPort }];
-            if (guarded)
+            if (spec.Policies.Enabled)
             {
                 pods.Add(
                     new ProbePod("jupiter", NameOf(origin))
@@ -65,7 +63,13 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
 
             await using var probes = await ProbePods.PlaceAsync(kubernetes, program, pods, alone: false, time, cancellationToken);
             var answers = await TryConnectionsAsync(probes, cancellationToken);
-            return guarded
+            if (spec.Policies.Enabled && new ValueReader(desired.CiliumValues).Flag("hubble/enabled", true))
+            {
+                answers = answers with { Traces = await TraceRefusalsAsync(probes, origin, agents, cancellationToken) };
+            }
+
+            // Audit mode lets everybody reach the RPC.
+            return spec.Policies.Enabled && !CiliumPlanner.IsAudit(desired.CiliumValues)
                 ? await TryPoliciesAsync(
                     probes,
                     answers,
@@ -80,7 +84,7 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
         }
     }
 
-    /// <summary>Where pods reach a node: at the spec's address, or at Kubernetes' where the spec has a DNS name.</summary>
+    /// <summary>Where strangers reach a node: at the spec's address, or at Kubernetes' where the spec has a DNS name.</summary>
     /// <exception cref="SlipwayException">Neither is known.</exception>
     public static IPAddress AddressOf(NodeSpec node, IFacts latest) =>
         (latest.Cluster.NodeFor(node)?.InternalAddresses ?? [])
@@ -88,6 +92,38 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
             .Select(text => IPAddress.TryParse(text, out var address) ? address : null)
             .FirstOrDefault(address => address is not null)
         ?? throw new SlipwayException(FailureReason.NotFound, $"Kubernetes knows no IP address of {node.Name}");
+
+    /// <summary>Where Services lead: to the InternalIP. Cilium takes another node's other addresses for the outside world.</summary>
+    private IPAddress FindInternalAddress(NodeSpec node, ProbePods probes) =>
+        (latest.Cluster.NodeFor(node)?.InternalAddresses ?? [])
+            .Select(text => IPAddress.TryParse(text, out var address) ? address : null)
+            .FirstOrDefault(address => address?.AddressFamily == probes.Address("client").AddressFamily)
+        ?? AddressOf(node, latest);
+
+    /// <summary>Tries each validator's node, and Jupiter's pod: its policy exists without any validator.</summary>
+    private async Task<IReadOnlyList<RefusalTrace>> TraceRefusalsAsync(
+        ProbePods probes,
+        NodeSpec origin,
+        IReadOnlyList<(NodeSpec Node, AgentQueries Agent)> agents,
+        CancellationToken cancellationToken
+    )
+    {
+        var tracer = new RefusalTracer(
+            probes.Address("client"),
+            (command, token) => AskAsync(probes, "client", command, token),
+            FlowLogFile.Find(new(desired.CiliumValues)),
+            time
+        );
+        return await InParallel.SelectAsync(
+            agents.Where(pair => pair.Node.Name == origin.Name || ValidatorNodes.Contains(pair.Node)).ToList(),
+            (pair, token) => tracer.TraceAsync(pair.Node.Name, pair.Agent, FindTarget(pair.Node), token),
+            cancellationToken,
+            NodesAtOnce
+        );
+
+        IPAddress FindTarget(NodeSpec node) =>
+            ValidatorNodes.Contains(node) ? FindInternalAddress(node, probes) : probes.Address("jupiter");
+    }
 
     private async Task<ProbeAnswers> TryConnectionsAsync(ProbePods probes, CancellationToken cancellationToken)
     {
@@ -164,7 +200,7 @@ internal sealed class ProbeRound(ICluster kubernetes, DesiredState desired, IFac
 
     private async Task<RpcTrial> TryRpcAsync(ProbePods probes, NodeSpec node, AgentQueries agent, CancellationToken cancellationToken)
     {
-        var rpc = new IPEndPoint(AddressOf(node, latest), desired.Spec.Policies.Rpc.First);
+        var rpc = new IPEndPoint(FindInternalAddress(node, probes), desired.Spec.Policies.Rpc.First);
         var (jupiter, jupiterFlow) = await TryAsync("jupiter", ProbeCommand.Health(rpc, s_timeout));
         var (stranger, strangerFlow) = await TryAsync("client", ProbeCommand.Connect(rpc.Address, rpc.Port, s_timeout));
         var refusal = jupiter.Value?.Outcome == ProbeOutcome.Refused ? await ExplainRefusalAsync(agent, cancellationToken) : default;

@@ -14,6 +14,7 @@ using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 
 namespace Slipway.Core.Evidence.Effects;
 
@@ -23,6 +24,8 @@ public static class EvidenceGatherer
 {
     private const int UiPort = 8081;
 
+    private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(5);
+
     /// <param name="program">Reads the program for short-lived pods that try the network; null places none.</param>
     /// <param name="suite">Result of Cilium's own tests, if somebody ran them.</param>
     public static Task<EvidenceReport> GatherAsync(
@@ -30,14 +33,16 @@ public static class EvidenceGatherer
         Func<CancellationToken, Task<byte[]>>? program,
         Answer<SuiteResult>? suite,
         CancellationToken cancellationToken
-    ) => GatherAsync(run, program, suite, provoked: null, cancellationToken);
+    ) => GatherAsync(run, program, suite, provoked: null, onWait: null, cancellationToken);
 
     /// <summary>The same, with a trial of one node's guard at the end.</summary>
+    /// <param name="onWait">Told once why answers are waited for, and for how long at most.</param>
     internal static async Task<EvidenceReport> GatherAsync(
         RunContext run,
         Func<CancellationToken, Task<byte[]>>? program,
         Answer<SuiteResult>? suite,
         NodeSpec? provoked,
+        Action<string, TimeSpan>? onWait,
         CancellationToken cancellationToken
     )
     {
@@ -52,7 +57,7 @@ public static class EvidenceGatherer
         var probes = program is null
             ? null
             : await new ProbeRound(run.Kubernetes, run.Wanted, run.Facts, run.Ports.Time).RunAsync(program, agents, cancellationToken);
-        var asked = AskAsync(run.Kubernetes, run.Wanted, run.Facts, agents, cancellationToken);
+        var asked = AskUntilFreshAsync(run, agents, onWait, cancellationToken);
         var checkup = await Checkup.RunAsync(run.Ports.Fleet, run.Desired, run.Desired.Spec.Nodes, cancellationToken);
         var answers = await asked;
         var cpus = await new CpuPlacementReader(run.Kubernetes, run.Ports.Fleet).ReadAsync(run.Desired.Spec.Nodes, cancellationToken);
@@ -109,7 +114,13 @@ public static class EvidenceGatherer
             Desired = desired,
             Nodes = await InParallel.SelectAsync(
                 agents,
-                (pair, token) => AskAllAsync(pair.Agent, new NodeAnswers { Node = pair.Node.Name }, exportFile, token),
+                (pair, token) =>
+                    AskAllAsync(
+                        pair.Agent,
+                        new NodeAnswers { Node = pair.Node.Name, Links = latest.Nodes.GetValueOrDefault(pair.Node.Name)?.Links ?? [] },
+                        exportFile,
+                        token
+                    ),
                 cancellationToken
             ),
             Release = new(
@@ -140,6 +151,32 @@ public static class EvidenceGatherer
             ),
             HubbleUi = await AskAsync("GET / of hubble-ui", () => ReadUiAsync(kubernetes, cancellationToken)),
         };
+    }
+
+    private static async Task<ClusterAnswers> AskUntilFreshAsync(
+        RunContext run,
+        IReadOnlyList<(NodeSpec Node, AgentQueries Agent)> agents,
+        Action<string, TimeSpan>? onWait,
+        CancellationToken cancellationToken
+    )
+    {
+        var first = await AskAsync(run.Kubernetes, run.Wanted, run.Facts, agents, cancellationToken);
+        if (StaleAnswers.Find(first, run.Facts.Cluster) is not { } reason)
+        {
+            return first;
+        }
+
+        var (last, patience) = (first, NodesConnected.For(run).Patience);
+        onWait?.Invoke(reason, patience);
+        await run.Ports.Time.AttemptsAsync(patience, s_poll, cancellationToken).UntilAsync(AskAgainAsync, cancellationToken);
+        // By now Hubble's buffer may have lost the flows of the test pods.
+        return last with { Nodes = [.. last.Nodes.Zip(first.Nodes, (now, then) => now with { Refused = then.Refused })] };
+
+        async Task<string?> AskAgainAsync(CancellationToken token)
+        {
+            last = await AskAsync(run.Kubernetes, run.Wanted, run.Facts, agents, token);
+            return StaleAnswers.Find(last, run.Facts.Cluster);
+        }
     }
 
     private static string? ExportFile(JsonObject values)

@@ -1,0 +1,69 @@
+using System.Net;
+using Slipway.Core.Evidence.Answers;
+using Slipway.Core.Flows;
+using Slipway.Core.Probes;
+using Slipway.Core.Probes.Reports;
+
+namespace Slipway.Core.Evidence.Effects;
+
+/// <summary>Makes a connection that policies refuse, and looks for it in Hubble's buffer and in the flow log's file.</summary>
+/// <param name="source">The address of the pod in which <paramref name="run"/> runs a command.</param>
+/// <param name="file">Null when no file keeps all refused flows.</param>
+internal sealed class RefusalTracer(
+    IPAddress source,
+    Func<ProbeCommand, CancellationToken, Task<Answer<AnswerReport>>> run,
+    FlowLogFile? file,
+    TimeProvider time
+)
+{
+    /// <summary>The port of the discard service. Audit mode lets the connection in, and there it disturbs no program.</summary>
+    private const int Port = 9;
+
+    /// <summary>Hubble reports a flow a moment later, and its rate limit may lose one.</summary>
+    private const int Attempts = 4;
+
+    private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan s_podLife = TimeSpan.FromSeconds(ProbeMarks.LongestSeconds);
+
+    /// <param name="address">That of the node, or of a pod on it.</param>
+    public async Task<RefusalTrace> TraceAsync(string node, AgentQueries agent, IPAddress address, CancellationToken cancellationToken)
+    {
+        var target = new IPEndPoint(address, Port);
+        var (shown, kept) = (await AskHubbleAsync(), await AskFileAsync());
+        for (var attempt = 1; ; attempt++)
+        {
+            if (await run(ProbeCommand.Connect(address, Port, s_wait), cancellationToken) is { Value: null } failed)
+            {
+                var unsent = new Answer<Flow>(failed.Command, null, failed.Problem);
+                return new(node, unsent, unsent);
+            }
+
+            var trace = new RefusalTrace(
+                node,
+                ConnectionVerdict.Find(shown, await AskHubbleAsync(), source, target),
+                ConnectionVerdict.Find(kept, await AskFileAsync(), source, target)
+            );
+            var isMissing = trace.Shown.Problem == ConnectionVerdict.None || trace.Kept.Problem == ConnectionVerdict.None;
+            if (!isMissing || trace.IsAllowed || attempt == Attempts)
+            {
+                return trace;
+            }
+
+            await Task.Delay(s_wait, time, cancellationToken);
+        }
+
+        Task<Answer<FlowLog>> AskHubbleAsync() => agent.RunAsync(AgentQuestions.Verdicts(source), FlowReader.ReadAnswer, cancellationToken);
+
+        async Task<Answer<FlowLog>> AskFileAsync()
+        {
+            if (file is null)
+            {
+                return Answer.NotAsked<FlowLog>();
+            }
+
+            var page = await agent.RunAsync(file.AskAbout(source, s_podLife), FlowLogFile.Read, cancellationToken);
+            return new($"grep -F {source} {file.Path}", page.Value?.Log, page.Problem);
+        }
+    }
+}
