@@ -9,6 +9,9 @@ public sealed record XdpSpec
 {
     public FilterMode Mode { get; init; } = FilterMode.Off;
 
+    /// <summary>The mode in cluster.yaml, if the filter only observes for lack of a stake source; else null.</summary>
+    internal FilterMode? UnmetMode { get; init; }
+
     /// <summary>Version of the extension on the nodes; null for whichever their installer has.</summary>
     public ReleaseVersion? Version { get; init; }
 

@@ -86,11 +86,6 @@ public sealed class CriteriaTests
         ["policies.violations: only other flows"] = OnTrace(trace => trace with { Shown = new("hubble", null, ConnectionVerdict.None) }),
         ["hubble.export: only other flows"] = OnTrace(trace => trace with { Kept = new("grep", null, ConnectionVerdict.None) }),
         ["xdp.limits: observes"] = OnFilter(filter => filter with { Mode = FilterMode.Observe }),
-        ["xdp.limits: guard without stakes"] = all =>
-            OnFilter(filter => filter with { Mode = FilterMode.Observe })(all) with
-            {
-                Desired = s_desired with { Spec = s_desired.Spec with { Xdp = new() { Mode = FilterMode.Guard } } },
-            },
         ["policies.dns: no name at all"] = OnProbes(probes => probes with { JupiterClusterName = Probe(ProbeOutcome.Refused) }),
         ["policies.dns: audit"] = InAudit,
         ["policies.dns"] = OnProbes(probes => probes with { JupiterLookup = Probe(ProbeOutcome.Answered) }),
@@ -207,6 +202,26 @@ public sealed class CriteriaTests
     [Fact]
     public void Every_criterion_has_an_answer_that_fails_it() =>
         Assert.Empty(CriteriaList.Evaluate(ProvenCluster.Answers).Select(line => line.Id).Except(s_failures.Keys.Select(IdOf)));
+
+    [Theory]
+    [InlineData("enforce", EvidenceOutcome.Failed)]
+    [InlineData("guard", EvidenceOutcome.Failed)]
+    [InlineData("observe", EvidenceOutcome.NotApplicable)]
+    public void A_filter_without_a_stake_source_fails_if_it_should_drop(string mode, EvidenceOutcome outcome)
+    {
+        var text = $$"""
+            name: lab
+            endpoint: https://10.0.0.11:6443
+            talos: {version: v1.13.9}
+            kubernetes: {version: v1.33.5}
+            xdp: {mode: {{mode}} }
+            nodes: [{name: cp1, address: 10.0.0.11, role: controlplane, install: {disk: /dev/sda} }]
+            """;
+        var desired = s_desired with { Spec = s_desired.Spec with { Xdp = SpecReader.Read("cluster.yaml", text).Spec!.Xdp } };
+        var observing = OnFilter(filter => filter with { Mode = FilterMode.Observe });
+
+        Assert.Equal(outcome, Evaluate("xdp.limits", all => observing(all with { Desired = desired, Nodes = [all.Nodes[^1]] })).Outcome);
+    }
 
     [Fact]
     public void A_limit_that_nobody_exceeded_is_not_measured() =>

@@ -129,6 +129,7 @@ internal static class ClusterKeys
                 ? spec.Xdp with
                 {
                     Mode = FilterMode.Observe,
+                    UnmetMode = spec.Xdp.Mode,
                 }
                 : spec.Xdp,
             // No router knows the addresses of pods that live in a tunnel, so their packets need the node's address to leave it.

@@ -146,8 +146,9 @@ internal static class FilterCriteria
         var dropped = Sum(last, counter => counter is { Verdict: "Drop", Reason: "SourceLimit" or "ClassLimit" });
         var quarantined = Sum(last, counter => counter.Verdict == "Quarantine");
         var would = Sum(last, counter => counter.Verdict == "WouldDrop");
-        var idle = $"xdp.mode is {wanted.Mode.ToString().ToLowerInvariant()}, but the filter drops nothing";
-        return (Should: Drops(wanted.Mode), Does: Drops(last.Mode)) switch
+        var mode = wanted.UnmetMode ?? wanted.Mode;
+        var idle = $"xdp.mode is {mode.ToString().ToLowerInvariant()}, but the filter drops nothing";
+        return (Should: Drops(mode), Does: Drops(last.Mode)) switch
         {
             (true, false) when wanted.Stake is null => Verdict.Fail(
                 $"{idle}: it has no stake source",

@@ -23,7 +23,7 @@ public static class ClusterEnds
         return NetworkEnd.Node(node.Name, labels, node.Role == NodeRole.ControlPlane);
     }
 
-    /// <summary>A node at one of its addresses. Cilium knows other nodes only by those that kubelet reports (cilium/cilium#14912).</summary>
+    /// <summary>A node at one of its addresses. Cilium knows other nodes only by their InternalIPs (cilium/cilium#14912).</summary>
     internal static NetworkEnd NodeAt(ClusterSpec spec, NodeSpec node, IPAddress address) =>
         spec.NetworkOf(node).KubeletAddresses is { Count: > 0 } listed && !listed.Contains(address)
             ? Node(node) with
