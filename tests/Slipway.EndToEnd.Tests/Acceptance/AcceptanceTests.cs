@@ -79,8 +79,6 @@ public sealed class AcceptanceTests : IDisposable
                 Variables = new Dictionary<string, string>
                 {
                     ["SLIPWAY"] = SlipwayProcess.Program,
-                    // A plain build has no probe, and simulated pods take any file for it.
-                    ["SLIPWAY_PROBE"] = _folder.At("cluster.yaml"),
                     [Imager.Variable] = StandInImager.Write(_folder.Path),
                 },
             };

@@ -254,8 +254,6 @@ public sealed class ReadmeTests : IDisposable
             Variables = new Dictionary<string, string>
             {
                 ["PATH"] = $"{_folder.Path}:{Environment.GetEnvironmentVariable("PATH")}",
-                // A plain build has no probe, and simulated pods take any file for it.
-                ["SLIPWAY_PROBE"] = Path.Combine(Lab, "cluster.yaml"),
                 [Imager.Variable] = StandInImager.Write(_folder.Path),
             },
         };
