@@ -33,7 +33,7 @@ internal sealed partial class TalosNode
             leased ??= await ObserveLeaseAsync(lease, cancellationToken);
             if (!leased.IsBlank)
             {
-                return seen with { OtherAtLease = leased.OtherAtLease };
+                return seen with { OtherAtLease = leased.OtherAtLease, LeaseFailure = leased.Failure };
             }
         }
 

@@ -4,16 +4,49 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Refusals;
 
-/// <summary>Refuses to install a machine that would give up the only address at which the run looks for it.</summary>
+/// <summary>Refuses to install a machine that would not answer where the run looks for it afterwards.</summary>
 internal static class LeaseRefusals
 {
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
+        [.. FindLost(desired, observed), .. FindUnmoved(desired, observed), .. FindShared(desired, observed)];
+
+    /// <summary>DHCP on a new VLAN may give the address, and NAT may lead it to a static one of another network.</summary>
+    private static IEnumerable<ChangeRefusal> FindUnmoved(DesiredState desired, ObservedState observed) =>
+        from node in desired.NodesInScope
+        let lease = observed.Nodes.GetValueOrDefault(node.Name)?.Lease
+        where lease is not null && desired.Spec.NetworkOf(node).Links.All(link => link is { Addresses.Count: 0, Kind: not LinkKind.Vlan })
+        select new ChangeRefusal(
+            [node.Name],
+            $"{node.Name} would stay at {lease}, because its config has no static address",
+            $"a config with {node.Address}",
+            "DHCP",
+            $"write 'addresses' and 'gateway' into its interface; or, to stay with DHCP, set 'address: {lease}' and no maintenanceAddress"
+        );
+
+    /// <summary>Nodes may name one lease, which DHCP hands out again, but only one of them may match the machine there.</summary>
+    private static IEnumerable<ChangeRefusal> FindShared(DesiredState desired, ObservedState observed) =>
+        from node in desired.Spec.Nodes
+        let seen = observed.Nodes.GetValueOrDefault(node.Name)
+        where seen is { Mode: NodeMode.Maintenance }
+        group node.Name by (Address: seen.Lease ?? node.Address, node.Port) into same
+        where same.Count() > 1
+        select new ChangeRefusal(
+            [.. same],
+            $"the machine at {same.Key.Address} matches several nodes",
+            "a machine for each node",
+            string.Join(", ", same),
+            "correct their maintenanceAddress and identity in the spec; 'slipway discover' lists the machines"
+        );
+
+    private static IEnumerable<ChangeRefusal> FindLost(DesiredState desired, ObservedState observed) =>
         from node in desired.Spec.Nodes
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
         where desired.Concerns(node.Name) && seen is { Mode: NodeMode.Maintenance }
         let network = desired.Spec.NetworkOf(node)
         let lost = LostAddress.Find(node, network)
-        where lost is not null && seen.Links.Any(live => HasAddress(live, node) && !KeepsDhcp(live, network, lost.Link))
+        where
+            lost is not null
+            && (seen.Lease is not null || seen.Links.Any(live => HasAddress(live, node) && !KeepsDhcp(live, network, lost.Link)))
         select new ChangeRefusal([node.Name], lost.Problem, $"a config with {node.Address}", $"{lost.Static}", lost.Fix);
 
     private static bool HasAddress(LinkObservation live, NodeSpec node) => live.Addresses.Any(own => own.Split('/')[0] == node.Address);

@@ -58,6 +58,9 @@ public sealed record NodeObservation
     /// <summary>On a silent node: how a blank machine at its maintenanceAddress differs from the node's.</summary>
     internal string? OtherAtLease { get; init; }
 
+    /// <summary>On a silent node: why its maintenanceAddress gave no answer either.</summary>
+    internal NodeFailure? LeaseFailure { get; init; }
+
     public ReleaseVersion? Talos { get; init; }
 
     public string? Uuid { get; init; }

@@ -45,6 +45,7 @@ internal static class LeasedMachine
         var found = (node.MaintenanceAddress, seen.OtherAtLease) switch
         {
             (null, _) => "",
+            (var lease, null) when seen.LeaseFailure is { } failure => $"no blank machine answers at {lease} ({failure.Message}); ",
             (var lease, null) => $"no blank machine answers at {lease}; ",
             var (lease, mark) => $"another machine answers at {lease} ({mark}); ",
         };

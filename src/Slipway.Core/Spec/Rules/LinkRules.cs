@@ -50,7 +50,7 @@ internal static class LinkRules
                 $"the node's address is {address}, but its interface would have {string.Join(", ", own.Select(entry => entry.Cidr))}",
                 "the same address in both places",
                 "the node would become unreachable at this address, unless a router uses NAT"
-                    + (wanted is null ? "" : $"; {LostAddress.DescribeSteps(at.Text, wanted.Address)}")
+                    + (wanted is null ? "" : $"; {LostAddress.DescribeSteps(node.TextOf("maintenanceAddress") ?? at.Text, wanted.Address)}")
             );
         }
     }
@@ -66,6 +66,10 @@ internal static class LinkRules
                 {
                     CheckMembers(link, bond, findings);
                     CheckBondMode(bond, findings);
+                    if (link.Find("rpsCpus") is { } rps && bond.ItemsOf("members").Any(member => member.Find("name") is null))
+                    {
+                        findings.Error(rps, "RPS is set for each NIC by its name, but the bond members have no names", "members by name");
+                    }
                 }
             }
 

@@ -311,7 +311,7 @@ public static class NodeOperations
             {
                 Node = node.Name,
                 Expected = "a machine in maintenance mode",
-                Found = seen.Failure?.Message,
+                Found = old.OtherAtLease is null ? seen.Failure?.Message : $"a blank machine at {node.MaintenanceAddress} instead",
                 Hint =
                     (
                         seen.Failure?.IsLate == true

@@ -15,6 +15,15 @@ internal static class ConfigWarnings
 
         foreach (var node in desired.Spec.Nodes)
         {
+            if (
+                node.Layout?.Cpus is null
+                && observed.Nodes.GetValueOrDefault(node.Name)?.Threads is { } threads
+                && node.Interfaces.Any(link => link.RpsCpus?.Cpus.Any(cpu => cpu >= threads) == true)
+            )
+            {
+                yield return $"{node.Name}: rpsCpus names a CPU that the machine lacks; it has CPUs 0-{threads - 1}";
+            }
+
             if (observed.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Maintenance } && node.Layout?.Cpus?.NumaNode is { } numa)
             {
                 yield return $"{node.Name}: the NUMA node of its NIC (expected {numa}) is unknown in maintenance mode; a run "

@@ -36,6 +36,7 @@ internal static class AddressRules
     {
         var network = NodeNetworkReader.Read(config.Documents, request.Node.Address);
         var own = IpText.TryParse(request.Node.Address, out var address) ? address : null;
+        var lease = request.Node.MaintenanceAddress ?? request.Node.Address;
         if (LostAddress.Find(request.Node, network) is { Link.Place: { } place } lost)
         {
             // The spec's own rule warns of the addresses under 'interface'.
@@ -79,7 +80,7 @@ internal static class AddressRules
                 cause.At,
                 cause.Path,
                 $"{cause.Message}, and no link has the address {request.Node.Address}: {request.Node.Name} may become unreachable",
-                hint: addresses is [var first, ..] ? $"{hint}; {LostAddress.DescribeSteps(request.Node.Address, first.Address)}" : hint
+                hint: addresses is [var first, ..] ? $"{hint}; {LostAddress.DescribeSteps(lease, first.Address)}" : hint
             );
         }
     }
