@@ -35,7 +35,8 @@ public sealed class ReadmeTests : IDisposable
 
     [Theory]
     [InlineData("qemu", true)]
-    [InlineData("hosted raid bnxt numa4 usb", false)]
+    [InlineData("raid bnxt numa4", true)]
+    [InlineData("hosted raid usb", false)]
     public Task The_four_commands_of_the_readme_end_with_0_and_the_cluster_that_was_asked_for(string kinds, bool hasChoices) =>
         RehearseAsync(
             async init =>
@@ -47,8 +48,12 @@ public sealed class ReadmeTests : IDisposable
                     commands[0] = Commands(Regex.Match(ReadPage("README.md"), "slipway init .*--cilium-version.*").Value).Single().Text;
                 }
 
-                await ShellAsync(commands.Select(command => Approve(command.Replace(Init, init, StringComparison.Ordinal))));
+                foreach (var command in commands)
+                {
+                    await ShellAsync([Approve(command.Replace(Init, init, StringComparison.Ordinal))]);
+                }
 
+                Assert.Matches("policies are enforced +audit mode", $"{_printed}");
                 var running = await ShellAsync([
                     "export KUBECONFIG=.slipway/solana/kubeconfig",
                     "kubectl -n kube-system get daemonset cilium -o 'jsonpath={.spec.template.spec.containers[0].image} '",

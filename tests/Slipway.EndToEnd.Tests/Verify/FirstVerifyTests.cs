@@ -17,6 +17,9 @@ public sealed class FirstVerifyTests : IDisposable
     public async Task It_finds_its_own_connection_in_audit_mode_directly_after_a_wipe()
     {
         await using var lab = await Lab.StartAsync(controlPlanes: 1, workers: 1, Cancel);
+        var early = await lab.SlipwayAsync("verify", "--brief");
+        Assert.Equal(5, early.ExitCode);
+        Assert.Contains("the machines are blank; run 'slipway up'", early.Out, StringComparison.Ordinal);
         await RunAsync("up", "--yes");
         await RunAsync("reprovision", "w1", "--yes", "--delete-emptydir-data");
 
@@ -25,6 +28,11 @@ public sealed class FirstVerifyTests : IDisposable
         var proofs = report.Items("lines").Single(line => line.Text("id") == "hubble.export").Items("proofs").ToList();
         Assert.Equal(["cp1", "w1"], proofs.Select(proof => $"{proof["nodes"]![0]}"));
         Assert.All(proofs, proof => Assert.Matches("^slipway-probe-.* TCP 9: would be dropped$", proof.Text("value")));
+
+        string[] delete = ["--kubeconfig", ".slipway/rehearsal/kubeconfig", "-n", "kube-system", "delete", "deployment", "hubble-relay"];
+        Assert.Equal(0, (await SlipwayProcess.RunAsync(new() { Program = Tools.Kubectl, Folder = lab.Folder }, delete)).ExitCode);
+        var broken = await lab.SlipwayAsync("verify", "--brief", "--passive");
+        Assert.Matches(@"(?s)[?✗]  Hubble shows flows.*hubble-relay\s+missing\s+fix: run 'slipway up'", broken.Out);
 
         async Task<string> RunAsync(params string[] command)
         {

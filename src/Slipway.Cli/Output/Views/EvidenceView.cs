@@ -45,7 +45,11 @@ internal static class EvidenceView
     /// <summary>Prints the headline and the report's end on one screen of 80 by 24.</summary>
     public static void WriteBriefly(IAnsiConsole console, EvidenceReport report)
     {
-        console.Paragraph("", report.Headline, "bold");
+        if (report.Obstacle is null)
+        {
+            console.Paragraph("", report.Headline, "bold");
+        }
+
         WriteEnd(console, report, BriefRows);
     }
 
@@ -54,6 +58,13 @@ internal static class EvidenceView
     public static void WriteEnd(IAnsiConsole console, EvidenceReport report, int room = int.MaxValue)
     {
         WriteSuccess(console, report);
+        if (report.Obstacle is { } obstacle)
+        {
+            console.WriteLine();
+            console.Paragraph("?  ", $"The cluster could not be checked: {obstacle}", "yellow");
+            return;
+        }
+
         var (worst, label, color) = report.Failed > 0 ? (EvidenceOutcome.Failed, "✗  ", "red") : (EvidenceOutcome.Unknown, "?  ", "yellow");
         var problems = report.Lines.Where(line => line.Outcome == worst).ToList();
         if (problems.Count == 0)
@@ -90,6 +101,7 @@ internal static class EvidenceView
         {
             SuccessOutcome.Proven => ("✓", "green", Passed(report)),
             SuccessOutcome.NotMeasured => ("?", "yellow", "not measured"),
+            SuccessOutcome.NotSetUp when report.IsAudit && line.Id == "policies" => ("-", "grey", "audit mode: they only report"),
             SuccessOutcome.NotSetUp => ("-", "grey", "not set up in this cluster"),
             _ => ("✗", "red", $"failed: {line.DecidedBy[0]}"),
         };

@@ -44,6 +44,12 @@ public sealed record EvidenceReport
 
     public int Skipped => Lines.Count(line => line.Skipped);
 
+    /// <summary>The one reason why nothing could be checked, with its next step; null when there is a cluster to ask.</summary>
+    internal string? Obstacle { get; init; }
+
+    /// <summary>True when there are policies, and they only report.</summary>
+    internal bool IsAudit { get; init; }
+
     private string Summary
     {
         get

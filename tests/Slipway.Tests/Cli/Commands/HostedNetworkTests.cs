@@ -1,6 +1,7 @@
 using Slipway.Cli;
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Observing;
+using Slipway.Core.Policies;
 using Slipway.Core.Spec;
 using Slipway.Tests.MachineConfig.Rendering;
 
@@ -60,6 +61,23 @@ public sealed class HostedNetworkTests
           - {name: w1, address: 203.0.113.21, role: worker, profile: agave, install: {serial: S3}, interface: {name: eth0},
             patches: [{apiVersion: v1alpha1, kind: VLANConfig, name: lan, vlanID: 7, parent: eth0, addresses: [{address: 10.7.0.21/24}]}]}
         """;
+
+    [Fact]
+    public void RPS_needs_the_names_of_a_bonds_members()
+    {
+        var text = Hosted.Replace("name: bond1,", "name: bond1, rpsCpus: 0-1,", StringComparison.Ordinal);
+
+        Assert.Contains(SpecReader.Read("cluster.yaml", text).Findings, finding => finding.Expected == "members by name");
+    }
+
+    [Fact]
+    public void A_Cilium_that_lets_a_VLAN_bypass_policies_is_blamed_only_on_nodes_with_one()
+    {
+        var spec = SpecReader.Read("cluster.yaml", Hosted + "\ncilium: {version: v1.16.19}").Spec!;
+
+        Assert.Contains("set cilium.version to 1.17.15", VlanBypass.Describe(spec, "w1"), StringComparison.Ordinal);
+        Assert.Null(VlanBypass.Describe(spec, "cp1"));
+    }
 
     [Fact]
     public async Task Firewall_policies_and_filter_know_the_addresses_that_patches_give()

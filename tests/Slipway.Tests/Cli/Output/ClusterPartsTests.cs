@@ -19,6 +19,7 @@ public sealed class ClusterPartsTests
         Release = "cilium-1.16.19, deployed, revision 1",
         PoliciesPresent = 3,
         PoliciesWanted = 3,
+        AuditsPolicies = false,
         Gaps = new ClusterGaps(),
         Bootstrapped = true,
         Pending = new Plan([], []),

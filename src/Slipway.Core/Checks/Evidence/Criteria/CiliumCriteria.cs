@@ -92,7 +92,7 @@ internal static class CiliumCriteria
             return Verdict.PassIf(
                 missing.Count == 0 && there.TrueForAll(IsReady),
                 string.Join(", ", there.Select(Describe).Concat(missing.Select(name => $"{name} missing"))),
-                "'kubectl -n kube-system get pods' shows which pods are not ready, and 'kubectl describe' why"
+                missing.Count > 0 ? "run 'slipway up'" : "'kubectl -n kube-system describe pods' shows which pods are not ready, and why"
             );
         });
     }

@@ -41,7 +41,10 @@ internal static class FlowLogJudge
             { Value: { } flow } => Verdict.Fail($"no policy saw the packet: {SecurityCriteria.Describe(flow)}", "check 'slipway flows'"),
             { Problem: not ConnectionVerdict.None } => Verdict.Unknown(found.Problem),
             _ when IsUnguarded(answers, trace.Node) => Verdict.Unknown("no policy is in force on the node, see above"),
-            _ when trace.Shown.Value is null => Verdict.Fail("no flow shows the test pod's forbidden connection", EventsFix),
+            _ when trace.Shown.Value is null => Verdict.Fail(
+                "no flow shows the test pod's forbidden connection",
+                VlanBypass.Describe(answers.Desired.Spec, trace.Node) ?? EventsFix
+            ),
             _ => Verdict.Fail("the file lacks the test pod's connection, which Hubble shows", FileFix),
         };
 

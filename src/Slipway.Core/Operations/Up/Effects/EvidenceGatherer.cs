@@ -8,11 +8,13 @@ using Slipway.Core.Doctor.Effects;
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Failures;
 using Slipway.Core.Layouts;
+using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
+using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.Core.Timing;
 
@@ -96,6 +98,8 @@ public static class EvidenceGatherer
             Time = run.Ports.Time.GetUtcNow(),
             Simulated = SimulationWatch.IsSimulated,
             Lines = CriteriaList.Evaluate(answers),
+            Obstacle = status.ApiReady ? null : FindObstacle(run.Wanted, run.Facts.Snapshot()),
+            IsAudit = status is { PoliciesPresent: > 0, AuditsPolicies: true },
         };
     }
 
@@ -152,6 +156,14 @@ public static class EvidenceGatherer
             HubbleUi = await AskAsync("GET / of hubble-ui", () => ReadUiAsync(kubernetes, cancellationToken)),
         };
     }
+
+    private static string FindObstacle(DesiredState desired, ObservedState observed) =>
+        ForeignSecrets.Problem(desired, observed)
+        ?? (
+            observed.Nodes.Values.All(node => node.IsBlank)
+                ? "the machines are blank; run 'slipway up'"
+                : "the Kubernetes API does not answer; 'slipway status' says why"
+        );
 
     private static async Task<ClusterAnswers> AskUntilFreshAsync(
         RunContext run,

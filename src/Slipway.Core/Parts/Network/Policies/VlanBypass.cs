@@ -12,10 +12,15 @@ internal static class VlanBypass
 
     private const int MostNamed = 4;
 
+    /// <summary>Describes the fault and its cure if it may concern this node; null otherwise.</summary>
+    public static string? Describe(ClusterSpec spec, string name) =>
+        spec.Nodes.Any(node => node.Name == name && HasVlan(spec, node)) && FindFailure(spec) is { } failure
+            ? $"{failure}; {failure.Fix}"
+            : null;
+
     public static IEnumerable<Diagnostic> Check(ClusterSpec spec, string file)
     {
-        var failure = VersionTable.Known.FindFailures(spec.Talos, spec.Cilium.Version).FirstOrDefault(known => known.When == Condition);
-        var nodes = spec.Nodes.Where(node => spec.NetworkOf(node).Links.Any(link => link.Kind == LinkKind.Vlan)).ToList();
+        var (failure, nodes) = (FindFailure(spec), spec.Nodes.Where(node => HasVlan(spec, node)).ToList());
         if (failure is null || nodes.Count == 0)
         {
             yield break;
@@ -29,4 +34,9 @@ internal static class VlanBypass
             Nodes = ShortList.Names([.. nodes.Select(node => node.Name)], MostNamed),
         };
     }
+
+    private static KnownFailure? FindFailure(ClusterSpec spec) =>
+        VersionTable.Known.FindFailures(spec.Talos, spec.Cilium.Version).FirstOrDefault(known => known.When == Condition);
+
+    private static bool HasVlan(ClusterSpec spec, NodeSpec node) => spec.NetworkOf(node).Links.Any(link => link.Kind == LinkKind.Vlan);
 }

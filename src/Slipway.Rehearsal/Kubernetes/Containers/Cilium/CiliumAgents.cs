@@ -9,6 +9,7 @@ using Slipway.Core.Flows;
 using Slipway.Core.Policies;
 using Slipway.Core.Validators;
 using Slipway.Rehearsal.Kubernetes.Json;
+using Slipway.Rehearsal.Kubernetes.Resources;
 
 namespace Slipway.Rehearsal.Kubernetes.Containers.Cilium;
 
@@ -108,6 +109,11 @@ internal sealed class CiliumAgents(
             ["bash", "-c", _, AgentSettings.ScriptName, _] => new(0, _settingsByStart.GetOrAdd(agent.Start, _ => Checksums(agent))),
             ["bash", "-c", _, DnsLookup.ScriptName, var server, ..] => new(0, $"81 27 129 {128 + LookUp(agent, server)}\n"),
             ["cilium-health", "status", ..] => Json(Health(agent)),
+            ["hubble", "list", "nodes", ..] when store.Find(BuiltInResources.Deployments, "kube-system", "hubble-relay") is null => new(
+                1,
+                "",
+                "rpc error: code = Unavailable desc = connection refused\n"
+            ),
             ["hubble", "list", "nodes", ..] => Json(HubbleJson.Nodes(agent)),
             ["hubble", "status", ..] => Json(HubbleJson.Status(agent)),
             ["hubble", "observe", "--type", _, "--from-ip", var source, ..] => Flows(agent, attempt => attempt.Source == source),
