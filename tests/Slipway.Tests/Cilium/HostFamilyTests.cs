@@ -53,6 +53,8 @@ public sealed class HostFamilyTests
         Assert.True(run.ExitCode == code, run.Error);
         Assert.Matches(said, run.Error);
         Assert.Equal(0, (await folder.Run("config", "render")).ExitCode);
+        var simulation = await folder.Run("policy", "simulate", "--from", "2001:db8:f::5", "--to", "cp1", "--port", "50000", "-o", "json");
+        Assert.Equal(said.EndsWith("IPv6", StringComparison.Ordinal), simulation.Out.Contains("the pods lack", StringComparison.Ordinal));
     }
 
     [Fact]

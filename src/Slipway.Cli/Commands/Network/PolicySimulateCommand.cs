@@ -112,7 +112,12 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         }
 
         Manifest[] policies = [.. PolicySet.For(spec), .. others];
-        var simulation = new PolicySimulation(policies, mode: mode) { Firewalls = firewalls, Forwarded = forwarded };
+        var simulation = new PolicySimulation(policies, mode: mode)
+        {
+            Firewalls = firewalls,
+            Forwarded = forwarded,
+            DroppedFamily = new ValueReader(CiliumValues.For(spec)).DroppedFamily,
+        };
         var rows = TrafficTable.Build(nodes, simulation, Ends(_from, "--from"), Ends(_to, "--to"), Ports(context));
         string[] cut =
         [

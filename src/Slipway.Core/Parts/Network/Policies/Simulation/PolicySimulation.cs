@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -44,8 +45,16 @@ public sealed class PolicySimulation
     /// <summary>Null when only connections to an end's own sockets are judged.</summary>
     internal ForwardedPorts? Forwarded { get; init; }
 
+    /// <summary>The address family that the host firewall drops before any policy; null when policies are judged alone.</summary>
+    internal AddressFamily? DroppedFamily { get; init; }
+
     public PolicyVerdict Judge(NetworkEnd source, NetworkEnd destination, int port, Transport transport = Transport.Tcp)
     {
+        if (DroppedFamily is { } family && (IsCut(source, destination, family) || IsCut(destination, source, family)))
+        {
+            return new PolicyVerdict(PolicyOutcome.Dropped, "the host firewall drops a family that the pods lack, in audit mode too");
+        }
+
         var verdict = JudgeSocket(source, destination, port, transport);
         return Forwarded?.Correct(verdict, destination, port, transport) ?? verdict;
     }
@@ -63,6 +72,9 @@ public sealed class PolicySimulation
     /// <summary>The same text for ends that the same policies select.</summary>
     internal string SelectionOf(NetworkEnd end) =>
         string.Join(',', _policies.Index().Where(policy => Selects(policy.Item.Id, policy.Item.Spec, end)).Select(policy => policy.Index));
+
+    private static bool IsCut(NetworkEnd node, NetworkEnd peer, AddressFamily family) =>
+        node.Kind == EndKind.Node && node.On != peer.On && (peer.Address ?? node.UnlistedAddress)?.AddressFamily == family;
 
     private PolicyVerdict JudgeSocket(NetworkEnd source, NetworkEnd destination, int port, Transport transport)
     {
