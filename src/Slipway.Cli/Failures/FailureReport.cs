@@ -61,6 +61,12 @@ public sealed record FailureReport
         }
 
         var mistyped = MistypedOption.Find(parsed);
+        if (mistyped is not null && command.Options.Any(option => option.Name == mistyped))
+        {
+            var before = parsed.Tokens.TakeWhile(token => token.Value != mistyped).LastOrDefault()?.Value;
+            return For(FailureReason.BadInput, $"{before} needs a value before {mistyped}") with { Hint = $"see '{path} --help'" };
+        }
+
         var message = mistyped is null
             ? parsed.Errors[0].Message.ReplaceLineEndings(" ").TrimEnd('.', ' ')
             : $"'{path}' has no option '{mistyped.Split('=')[0]}'";

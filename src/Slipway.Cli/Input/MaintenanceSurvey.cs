@@ -6,6 +6,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Proxies;
 using Slipway.Core.Spec;
+using Slipway.Core.Spec.Drafting;
 using Slipway.Core.Timing;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.Talos.Adapters;
@@ -84,6 +85,21 @@ internal static class MaintenanceSurvey
             ];
     }
 
+    /// <summary>Warns about the parts of a machine's image that its drafted entry lacks.</summary>
+    /// <param name="spec">The spec that gets the entry; null for a new one.</param>
+    public static void WarnAboutLosses(CommandContext context, DraftNode node, ClusterSpec? spec = null)
+    {
+        var image = DraftImage.Read(node);
+        var leftOut = spec is null ? [] : image.ListBeyond(image.LimitTo(spec.Nodes)).Except(spec.Extensions);
+        if (image.Lost.Concat(leftOut).ToList() is [_, ..] lost)
+        {
+            context.Output.Warn(
+                $"{node.Address}: its entry lacks what the machine booted with or needs: {PlainText.Escape(string.Join(", ", lost))}; "
+                    + "unless its installer has that, add it under the node's 'talos'"
+            );
+        }
+    }
+
     public static void ThrowIfEndpointsAreGiven(CommandContext context)
     {
         if (context.Settings.Endpoints.Count > 0)
@@ -139,4 +155,15 @@ internal static class MaintenanceSurvey
 internal sealed record SurveyedMachine(NodeObservation Seen, IReadOnlyList<CpuSet> NumaNodes, IReadOnlyDictionary<string, int> Queues)
 {
     public NodeDetail Detail { get; init; } = NodeDetail.Nothing;
+
+    public DraftNode ToDraft(string address, NodeRole role) =>
+        new()
+        {
+            Address = address,
+            Role = role,
+            Observation = Seen,
+            NumaNodes = NumaNodes,
+            Queues = Queues,
+            Detail = Detail,
+        };
 }

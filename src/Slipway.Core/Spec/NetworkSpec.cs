@@ -27,6 +27,10 @@ public sealed record NetworkSpec
     /// <summary>Talos' default service CIDR (DefaultIPv4ServiceNet).</summary>
     public const string DefaultServiceCidr = "10.96.0.0/12";
 
+    internal const int LeastMtu = 1280;
+
+    internal const int MostMtu = 9216;
+
     internal const string UsualIpv6PodCidr = "fd00:10:244::/48";
 
     internal const string UsualIpv6ServiceCidr = "fd00:10:96::/112";

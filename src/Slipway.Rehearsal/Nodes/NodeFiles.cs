@@ -34,6 +34,8 @@ internal static class NodeFiles
                 .SelectMany(same => same.Key == "talos.platform" ? same.TakeLast(1) : same)
         );
 
+    public static string Platform(RehearsedNode node) => Cmdline(node).Split(' ')[0].Split('=')[1];
+
     /// <summary>Null for what is not there.</summary>
     public static string? Read(RehearsedNode node, string path) => NodeTree.Render(node, path).GetValueOrDefault(path);
 }

@@ -54,6 +54,7 @@ internal static class ResourceColumns
         LoadedKernelModules.runtime.talos.dev | | State={.state}
         MachineStatuses.runtime.talos.dev | | Stage={.stage}; Ready={.status.ready}
         MetaKeys.runtime.talos.dev | meta | Value={.value}
+        PlatformMetadatas.talos.dev | | Platform={.platform}
         SecurityStates.talos.dev | | SecureBoot={.secureBoot}; ModuleSignatureEnforced={.moduleSignatureEnforced}
         UnattendedInstallStatuses.runtime.talos.dev | | Phase={.phase}
         Versions.runtime.talos.dev | | Name={.name}; Version={.version}

@@ -21,6 +21,7 @@ internal static partial class ResourceRendering
         [ResourceTypes.Diagnostic] = Diagnostics,
         [ResourceTypes.KernelParamStatus] = KernelParams,
         [ResourceTypes.KernelCmdline] = KernelCmdlines,
+        [ResourceTypes.PlatformMetadata] = node => [new("platformmetadata", $"platform: {NodeFiles.Platform(node)}\n")],
         [ResourceTypes.ExtensionStatus] = Extensions,
         [ResourceTypes.LoadedKernelModule] = KernelModules,
         [ResourceTypes.SecurityState] = SecurityStates,

@@ -36,6 +36,11 @@ internal static class ResourceTypes
         "runtime",
         "runtime.LoadedKernelModuleController"
     );
+    public static readonly ResourceType PlatformMetadata = new(
+        "PlatformMetadatas.talos.dev",
+        "runtime",
+        "network.PlatformConfigController"
+    );
     public static readonly ResourceType SecurityState = new("SecurityStates.talos.dev", "runtime", "runtime.SecurityStateController");
     public static readonly ResourceType BootedEntry = new("BootedEntries.talos.dev", "runtime", "runtime.BootedEntryController", Since: 11);
     public static readonly ResourceType BootId = new("BootIDs.runtime.talos.dev", "runtime", "runtime.BootIDController", Since: 14);

@@ -30,9 +30,12 @@ public sealed class BootFacts(TalosConnection connection)
         var entry = _state.FindAsync(CosiKinds.BootedEntry, cancellationToken);
         await Task.WhenAll(extensions, security, cmdline, install, entry);
         var schematic = (await extensions).FirstOrDefault(found => Name(found) == SchematicName);
+        // A blank machine of Talos 1.10 does not tell its command line.
+        var metadata = await cmdline is null ? await _state.FindAsync(CosiKinds.PlatformMetadata, cancellationToken) : null;
         return new BootObservation
         {
             Cmdline = await cmdline,
+            Platform = metadata?.Text("platform"),
             Installing =
                 await install is { } status && (status.Text("phase") ?? FirstPhase) is FirstPhase or "installing" or "waiting-for-reboot",
             Uki = (await security)?.Flag("bootedWithUKI"),

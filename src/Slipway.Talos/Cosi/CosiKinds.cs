@@ -27,6 +27,8 @@ public static class CosiKinds
     /// <summary>Since 1.11.</summary>
     public static CosiKind KernelCmdline { get; } = new("runtime", "KernelCmdlines.runtime.talos.dev", "cmdline");
 
+    internal static CosiKind PlatformMetadata { get; } = new("runtime", "PlatformMetadatas.talos.dev", "platformmetadata");
+
     public static CosiKind SecurityState { get; } = new("runtime", "SecurityStates.talos.dev", "securitystate");
 
     /// <summary>Since 1.11, and only where a unified kernel image was booted.</summary>

@@ -458,6 +458,17 @@ public sealed class SpecWriterTests
     }
 
     [Fact]
+    public void The_naming_of_NICs_is_kept_from_a_boot_loaders_line_and_named_where_it_is_left_out()
+    {
+        var boot = new BootObservation { Cmdline = "talos.platform=metal initrd=x net.ifnames=0" };
+        var node = Node("10.0.0.11", NodeRole.ControlPlane, Observed("cp1")) with { Detail = new() { BootedImage = boot } };
+        var image = DraftImage.Read(node);
+
+        Assert.Equal(["net.ifnames=0"], SpecReader.Read("cluster.yaml", SpecWriter.Write(Draft([node]))).Spec!.Nodes[0].KernelArgs);
+        Assert.Equal(["siderolabs/intel-ice-firmware", "net.ifnames=0"], image.ListBeyond(image.LimitTo([])));
+    }
+
+    [Fact]
     public void Machines_that_are_reached_by_IPv6_get_pods_with_IPv6()
     {
         var text = SpecWriter.Write(Draft([Node("2001:db8::11", NodeRole.ControlPlane, Observed("cp1"))]));

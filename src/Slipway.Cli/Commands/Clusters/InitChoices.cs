@@ -23,8 +23,11 @@ internal sealed class InitChoices
         "--mtu",
         "9000",
         "MTU between the nodes; all NICs and switches must support it (default: the smallest that the machines have now)",
-        word => int.TryParse(word, CultureInfo.InvariantCulture, out var mtu) && mtu is >= 1280 and <= 9216 ? mtu : null,
-        word => $"--mtu: '{word}' is not a number from 1280 to 9216"
+        word =>
+            int.TryParse(word, CultureInfo.InvariantCulture, out var mtu) && mtu is >= NetworkSpec.LeastMtu and <= NetworkSpec.MostMtu
+                ? mtu
+                : null,
+        word => $"--mtu: '{word}' is not a number from {NetworkSpec.LeastMtu} to {NetworkSpec.MostMtu}"
     );
 
     private readonly Option<MasqueradeProfile?> _masquerade = Choice.Optional<MasqueradeProfile>(

@@ -114,38 +114,20 @@ internal sealed class InitCommand : SlipwayCommand
             };
         }
 
-        if (
-            controlPlanes == 0
-            && _choices.Options.Concat(_validator.Options).FirstOrDefault(option => context.Parsed.GetResult(option) is not null)
-                is { } unused
-        )
+        var given = _choices.Options.Concat(_validator.Options).Where(option => context.Parsed.GetResult(option) is not null).ToList();
+        if (controlPlanes == 0 && given.Count > 0)
         {
-            throw TextFiles.Bad(
-                _controlPlanes.Name,
-                "0 prints only nodes",
-                null,
-                $"leave out {unused.Name} and its like, and set them in the cluster's spec"
-            );
+            var hint = $"leave out {string.Join(", ", given.Select(option => option.Name))}; the cluster's spec has those settings";
+            throw TextFiles.Bad(_controlPlanes.Name, "0 prints only nodes", null, hint);
         }
 
         var operators = ReadOperators(context);
         var machines = await SurveyAsync(context, addresses, cancellationToken);
         var seen = machines.Select(machine => machine.Seen).ToList();
         var nodes = machines
-            .Select(
-                (machine, index) =>
-                    new DraftNode
-                    {
-                        Address = addresses[index],
-                        Role = index < controlPlanes ? NodeRole.ControlPlane : NodeRole.Worker,
-                        Observation = machine.Seen,
-                        NumaNodes = machine.NumaNodes,
-                        Queues = machine.Queues,
-                        Detail = machine.Detail,
-                    }
-            )
+            .Select((machine, index) => machine.ToDraft(addresses[index], index < controlPlanes ? NodeRole.ControlPlane : NodeRole.Worker))
             .ToList();
-        nodes.ForEach(node => WarnAboutLosses(context, node));
+        nodes.ForEach(node => MaintenanceSurvey.WarnAboutLosses(context, node));
         if (controlPlanes == 0)
         {
             context.Output.Text(SpecWriter.WriteNodes(await NameAsAdditionsAsync(context, nodes, cancellationToken)));
@@ -174,6 +156,7 @@ internal sealed class InitCommand : SlipwayCommand
         if (client is null)
         {
             context.Output.Text(SpecWriter.Write(draft));
+            context.Output.Hint(SpecWriter.DescribeNextSteps(draft));
         }
         else
         {
@@ -198,6 +181,13 @@ internal sealed class InitCommand : SlipwayCommand
         if (draft.OperatorCidrs.Count == 0)
         {
             context.Output.Warn("NAT or a proxy hides the address that the machines see of you: set network.operatorCIDRs in the file");
+        }
+
+        if (context.Get(_controlPlanes) is null && (controlPlanes, addresses.Count) is (1, 3))
+        {
+            context.Output.Hint(
+                "only the first machine is a control plane, because a worker is needed; three control planes need a fourth machine"
+            );
         }
 
         if (draft.Endpoint is null && controlPlanes > 1)
@@ -234,17 +224,6 @@ internal sealed class InitCommand : SlipwayCommand
                 Found = machines[0].Seen.Failure?.Message,
                 Hint = "boot them from a Talos image; their consoles show the address and 'maintenance'. Slow ones need --request-timeout",
             };
-    }
-
-    private static void WarnAboutLosses(CommandContext context, DraftNode node)
-    {
-        if (DraftImage.Read(node).Lost is [_, ..] lost)
-        {
-            context.Output.Warn(
-                $"{node.Address} booted with {PlainText.Escape(string.Join(", ", lost))}, which the spec does not keep; "
-                    + "if the node needs that, add it or your own installer under the node's 'talos'"
-            );
-        }
     }
 
     /// <summary>Prints the spec only if it has no gap and no error.</summary>

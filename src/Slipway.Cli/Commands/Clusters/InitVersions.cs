@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Slipway.Cli.Input;
 using Slipway.Core.Cilium;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
@@ -65,6 +66,20 @@ internal sealed class InitVersions
             ? DraftVersions.ChooseKubernetes(supported.Append(talos).Min()!)
             : DraftVersions.ChooseKubernetes([.. supported, talos], wanted.Version);
         var kubernetes = context.Get(_kubernetes) ?? fitting;
+        if (
+            table.Kubernetes.Find(kubernetes) is not null
+            && TalosRelease.ForVersion(talos)?.Supports(kubernetes) == false
+            && kubernetes != fitting
+        )
+        {
+            throw TextFiles.Bad(
+                _kubernetes.Name,
+                $"Talos {talos} does not support Kubernetes {kubernetes}",
+                null,
+                $"leave it out to get {fitting}"
+            );
+        }
+
         var cilium = wanted?.Version ?? DraftVersions.ChooseCilium(kubernetes);
         if (CiliumRelease.ForVersion(cilium) is { } release && kubernetes == fitting && release.WasTestedOn(kubernetes) == false)
         {

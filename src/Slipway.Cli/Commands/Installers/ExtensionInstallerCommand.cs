@@ -190,6 +190,17 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
                 );
             }
 
+            if (
+                NodeImage.PlatformIn(same.Key) is { } platform
+                && same.FirstOrDefault(node => LosesPlatform(spec, node, platform)) is { } first
+            )
+            {
+                context.Output.Warn(
+                    $"{first.Name}: the installer {same.Key} is for {platform}, and the new one would be for {first.Platform}; "
+                        + $"to keep the platform, set 'platform: {platform}' under 'talos' of each such node, and run this again"
+                );
+            }
+
             var unlisted = same.Where(node => HasUnlistedSchematic(spec, node)).Select(node => node.Name).ToList();
             if (unlisted.Count > 0)
             {
@@ -200,6 +211,9 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
             }
         }
     }
+
+    private static bool LosesPlatform(ClusterSpec spec, NodeSpec node, string platform) =>
+        node.Platform != platform && !NodeImage.Select(spec, node).KernelArguments.Contains($"talos.platform={platform}");
 
     private static bool HasUnlistedSchematic(ClusterSpec spec, NodeSpec node) =>
         NodeImage.Select(spec, node) is { SchematicId: { } id } image

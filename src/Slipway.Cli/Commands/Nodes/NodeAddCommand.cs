@@ -59,24 +59,11 @@ internal sealed class NodeAddCommand : SlipwayCommand
             : throw TextFiles.Bad("--name", $"one name for {addresses.Count} machines", "one machine");
         var machines = await MaintenanceSurvey.RunAsync(addresses, context, cancellationToken);
         ThrowIfNotBlank(machines);
-        var stanza = NodeDraft.Write(
-            spec,
-            [
-                .. machines.Select(
-                    (machine, index) =>
-                        new DraftNode
-                        {
-                            Address = addresses[index],
-                            Role = role,
-                            Observation = machine.Seen with { Name = names[index] },
-                            NumaNodes = machine.NumaNodes,
-                            Queues = machine.Queues,
-                            Detail = machine.Detail,
-                        }
-                ),
-            ],
-            context.Get(_profile)
-        );
+        var nodes = machines
+            .Select((machine, index) => (machine with { Seen = machine.Seen with { Name = names[index] } }).ToDraft(addresses[index], role))
+            .ToList();
+        nodes.ForEach(node => MaintenanceSurvey.WarnAboutLosses(context, node, spec));
+        var stanza = NodeDraft.Write(spec, nodes, context.Get(_profile));
         var text = NodeStanzas.With(input.File, input.Text, stanza);
         if (text is not null && SpecReader.ReadForInstallers(input.File, text).Spec is null)
         {

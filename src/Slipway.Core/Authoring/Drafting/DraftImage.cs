@@ -3,6 +3,7 @@ using Slipway.Core.Filter;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec.Formats;
 using Slipway.Core.Spec.Rules;
+using Slipway.Core.Upgrades;
 using Slipway.MachineConfig.Comparing;
 using Slipway.MachineConfig.Versions;
 using Slipway.MachineConfig.Yaml;
@@ -36,7 +37,9 @@ internal sealed record DraftImage
         var names = boot.Extensions.Select(extension => extension.Name).Where(name => name != FilterExtension.Name).ToList();
         var official = boot.Schematic?.Extensions ?? (boot.SchematicId is null ? [] : names.ConvertAll(name => $"siderolabs/{name}"));
         var foreign = boot.SchematicId is null ? names.FindAll(name => !firmware.Contains($"siderolabs/{name}")) : [];
-        var arguments = (boot.Schematic?.KernelArguments ?? []).Where(IsForInstalledSystem).Distinct().ToLookup(CanBeWritten);
+        // The spec names the NICs as they are called now, also when a boot loader's line chose those names.
+        var naming = ImageLosses.FindAddedArguments(boot).Where(word => word.StartsWith("net.ifnames=", StringComparison.Ordinal));
+        var arguments = (boot.Schematic?.KernelArguments ?? []).Union(naming).Where(IsForInstalledSystem).ToLookup(CanBeWritten);
         var platform = boot.Platform ?? TalosPlatforms.Metal;
         var isKnown = TalosPlatforms.All.Contains(platform);
         return new()
@@ -66,6 +69,14 @@ internal sealed record DraftImage
             KernelArguments = [.. KernelArguments.Intersect(others.SelectMany(other => other.KernelArgs))],
             SecureBoot = SecureBoot && others.Any(other => other.SecureBoot == true),
         };
+
+    /// <summary>Names the parts of this image that another one lacks.</summary>
+    public List<string> ListBeyond(DraftImage other) =>
+        [
+            .. Platform == other.Platform ? [] : new[] { $"the platform {Platform}" },
+            .. Extensions.Except(other.Extensions),
+            .. KernelArguments.Except(other.KernelArguments),
+        ];
 
     public void Write(DraftLines lines)
     {

@@ -56,12 +56,15 @@ internal static class DraftInterfaces
         {
             // network.mtu is that of the private network.
             var mtu = Math.Max(lower.Mtu, machine.FindLeastMtu(lower.Name));
-            lines.Append(6, string.Create(CultureInfo.InvariantCulture, $"mtu: {Math.Clamp(mtu, 1280, 9216)}"));
+            lines.Append(
+                6,
+                string.Create(CultureInfo.InvariantCulture, $"mtu: {Math.Clamp(mtu, NetworkSpec.LeastMtu, NetworkSpec.MostMtu)}")
+            );
         }
 
         if (DraftNic.ChooseRpsCpus(machine, link) is { } cpus)
         {
-            lines.Append(6, $"rpsCpus: \"{cpus}\" # the NIC has one queue, so the kernel spreads its packets over these CPUs");
+            lines.Append(6, $"rpsCpus: \"{cpus}\" # these share the NIC's one queue, unless a profile names network CPUs");
         }
 
         if (lower.Bond is { } bond && (isMain || !machine.Main!.Lower.Append(machine.Main.Name).Contains(lower.Name)))

@@ -8,9 +8,13 @@ public sealed record BootObservation
     /// <summary>The kernel's command line; null when the node does not tell it.</summary>
     public string? Cmdline { get; init; }
 
-    /// <summary>The platform that the kernel's command line names, such as <c>metal</c>; null when it is not known.</summary>
-    internal string? Platform =>
-        Cmdline?.Split().FirstOrDefault(word => word.StartsWith("talos.platform=", StringComparison.Ordinal))?.Split('=')[1];
+    /// <summary>The platform, such as <c>metal</c>; null when it is not known.</summary>
+    internal string? Platform
+    {
+        get =>
+            field ?? Cmdline?.Split().FirstOrDefault(word => word.StartsWith("talos.platform=", StringComparison.Ordinal))?.Split('=')[1];
+        init;
+    }
 
     /// <summary>True for a unified kernel image, false for GRUB, null when the node does not tell.</summary>
     public bool? Uki { get; init; }

@@ -41,7 +41,8 @@ internal static class ClusterKeys
             .Key(
                 "allowSchedulingOnControlPlanes",
                 Flag,
-                "Let any pod run on control planes, by removing their taint. A cluster without workers needs this.",
+                "Let any pod run on control planes, by removing their taint. A cluster without workers needs this. They keep "
+                    + "the label exclude-from-external-load-balancers, which MetalLB obeys.",
                 spec => spec.AllowsSchedulingOnControlPlanes,
                 (spec, allow) => spec with { AllowsSchedulingOnControlPlanes = allow }
             )

@@ -102,7 +102,8 @@ internal static class TalosKeys
             .Key(
                 "platform",
                 Choice(TalosPlatforms.All),
-                "Platform of the installer that Slipway chooses or builds. On a cloud's platform, Talos gets its network from the cloud.",
+                "Platform of the installer that Slipway chooses or builds. On a cloud's platform, Talos gets its network from the cloud. "
+                    + "alibabacloud needs Talos 1.14.",
                 node => node.Platform,
                 (node, platform) => node with { Platform = platform }
             )

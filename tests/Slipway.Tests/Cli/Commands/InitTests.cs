@@ -58,6 +58,8 @@ public sealed class InitTests : IDisposable
     [InlineData("--filter observe", "needs a worker")]
     [InlineData("--filter observe --profile none", "such as agave")]
     [InlineData("--cilium-version 1.15", "expected 1.16 to")]
+    [InlineData("--kubernetes-version v1.30.0", "does not support Kubernetes v1.30.0")]
+    [InlineData("--name --filter observe", "--name needs a value")]
     [InlineData("--mtu 90000", "from 1280 to 9216")]
     [InlineData("--masquerade bpf", "none, ebpf, iptables")]
     [InlineData("--mtu 9000 --control-planes 0", "leave out --mtu")]
@@ -86,10 +88,12 @@ public sealed class InitTests : IDisposable
         Assert.Contains("set 'allowSchedulingOnControlPlanes: true'", warned.Out + warned.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task The_installer_keeps_platform_and_extensions_of_the_medium_and_the_stick_gets_no_system()
+    [Theory]
+    [InlineData("v1.10.9")]
+    [InlineData("v1.13.9")]
+    public async Task The_installer_keeps_platform_and_extensions_of_the_medium_and_the_stick_gets_no_system(string talos)
     {
-        var spec = await DraftAsync(Machines(1) with { Kinds = [new("nocloud"), new("usb")] }, "");
+        var spec = await DraftAsync(Machines(1, talos) with { Kinds = [new("nocloud"), new("usb")] }, "");
 
         var image = NodeImage.Select(spec, spec.Nodes[0]);
         var booted = new Schematic { Extensions = ["siderolabs/qemu-guest-agent"] };
@@ -123,6 +127,24 @@ public sealed class InitTests : IDisposable
             var run = await CliRun.At(_clock, folder.Path, command);
             Assert.Contains("Cilium 1.16 was not tested with Kubernetes 1.31", run.Error, StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public async Task A_named_installer_for_another_platform_draws_warnings()
+    {
+        await using var host = await RehearsalHost.StartAsync(Machines(1, kind: "nocloud"), Cancel);
+        var draft = (await CliRun.StartAsync("init", "--nodes", $"{host.Nodes[0].Address}")).Out;
+        var installer = $"installer: factory.talos.dev/hcloud-installer/{Schematic.Empty.Id}:v1.13.14";
+        using var folder = new CommandFolder(
+            draft.Replace("extensions: [siderolabs/qemu-guest-agent]", installer, StringComparison.Ordinal)
+        );
+
+        var plan = await CliRun.At(_clock, folder.Path, "plan");
+        var build = await folder.Run("extension", "installer", "--node", "cp1", "--print");
+
+        Assert.Contains("names an installer for hcloud", plan.Out + plan.Error, StringComparison.Ordinal);
+        Assert.Contains("set 'platform: hcloud'", build.Error, StringComparison.Ordinal);
+        Assert.Contains("platform: nocloud", build.Out, StringComparison.Ordinal);
     }
 
     private RehearsalOptions Machines(int count, string talos = "v1.13.9", string? kind = null) =>

@@ -43,10 +43,10 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
         }
 
         // Only this platform reads the key (Talos: runtime/v1alpha1/platform/metal/metal.go).
-        var platform = seen.Boot?.Cmdline?.Split(' ').FirstOrDefault(word => word.StartsWith("talos.platform=", StringComparison.Ordinal));
-        if (platform != "talos.platform=metal")
+        if (seen.Boot?.Platform != TalosPlatforms.Metal)
         {
-            return new(Gap: $"META keeps a network only with talos.platform=metal, and its kernel has {Clean(platform ?? "no platform")}");
+            var found = seen.Boot?.Platform is { } platform ? $"talos.platform={platform}" : "no platform";
+            return new(Gap: $"META keeps a network only with talos.platform=metal, and its kernel has {Clean(found)}");
         }
 
         if (seen.NetworkKey is { } other && !IsOurs(other))

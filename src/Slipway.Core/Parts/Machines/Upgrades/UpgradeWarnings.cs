@@ -39,6 +39,20 @@ internal static class UpgradeWarnings
             yield return $"{ShortList.Names([.. same], 3)}: {same.Key}";
         }
 
+        foreach (var node in desired.Spec.Nodes.Where(node => node.Platform != TalosPlatforms.Metal))
+        {
+            var named = NodeImage.PlatformIn(NodeImage.Select(desired.Spec, node).Reference) ?? node.Platform;
+            var runs = observed.Nodes.GetValueOrDefault(node.Name)?.Boot?.Platform ?? node.Platform;
+            if (named != node.Platform)
+            {
+                yield return $"{node.Name}: talos.platform is {node.Platform}, but the spec names an installer for {named}; correct either";
+            }
+            else if (runs != node.Platform)
+            {
+                yield return $"{node.Name} runs the platform {runs}; {node.Platform} comes with its next upgrade, and may rename its NICs";
+            }
+        }
+
         foreach (var node in desired.Spec.Nodes)
         {
             if (observed.Nodes.GetValueOrDefault(node.Name) is not { Mode: NodeMode.Configured, Config: not null } seen)

@@ -130,7 +130,7 @@ internal static class RoutingRules
             findings.Warning(
                 "loadBalancer/dsrDispatch",
                 $"with DSR by Geneve and NAT in iptables, Cilium {spec.Cilium.Version.Line} may send replies "
-                    + "from the wrong address (cilium/cilium#32189)",
+                    + "from the wrong address, which resets connections to Services (cilium/cilium#32189)",
                 "NAT in eBPF, or Cilium 1.18 or later",
                 "set 'masquerade: ebpf' under cilium"
             );
