@@ -32,6 +32,7 @@ internal sealed class TestOrder()
         ".Init.",
         ".Trust.",
         ".Leaving.",
+        ".Acceptance.",
         ".Daemon.",
         ".Verify.",
         ".Doctor.",
