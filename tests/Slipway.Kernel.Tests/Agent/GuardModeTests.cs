@@ -49,7 +49,7 @@ public sealed class GuardModeTests : IDisposable
         using (var flooder = _wire.World.Inside(NewSocket))
         {
             victim.ReceiveBufferSize = 16 << 10;
-            victim.Bind(new IPEndPoint(IPAddress.Parse("10.77.0.1"), GuardedTraffic.Port));
+            victim.BindWhenFree(new IPEndPoint(IPAddress.Parse("10.77.0.1"), GuardedTraffic.Port));
             flooder.Bind(new IPEndPoint(IPAddress.Parse(Stranger), 0));
             flooder.Connect(victim.LocalEndPoint!);
             Assert.Equal(FilterMode.Observe, program.Mode);

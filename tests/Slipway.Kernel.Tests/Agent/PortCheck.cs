@@ -66,7 +66,7 @@ internal sealed class PortCheck : IDisposable
         var type = protocol == ProtocolType.Tcp ? SocketType.Stream : SocketType.Dgram;
         var socket = _wire.Node.Inside(() => new Socket(AddressFamily.InterNetwork, type, protocol));
         _bound.Add(socket);
-        socket.Bind(new IPEndPoint(_node, port));
+        socket.BindWhenFree(new IPEndPoint(_node, port));
         if (protocol == ProtocolType.Tcp)
         {
             socket.Listen();

@@ -106,7 +106,7 @@ public sealed class SafetyTests : IDisposable
     private async Task<SocketError> ConnectAsync(string source, int port)
     {
         using var listener = _wire.Node.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
-        listener.Bind(new IPEndPoint(IPAddress.Parse("10.77.0.1"), port));
+        listener.BindWhenFree(new IPEndPoint(IPAddress.Parse("10.77.0.1"), port));
         listener.Listen();
         using var client = _wire.World.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
         client.Bind(new IPEndPoint(IPAddress.Parse(source), 0));

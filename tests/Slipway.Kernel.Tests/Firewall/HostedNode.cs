@@ -93,7 +93,7 @@ internal sealed class HostedNode : IDisposable
     {
         const int IpAndUdpHeaders = 28;
         using var receiver = to.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp));
-        receiver.Bind(new IPEndPoint(IPAddress.Parse(address), port));
+        receiver.BindWhenFree(new IPEndPoint(IPAddress.Parse(address), port));
         using var sender = from.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp));
         sender.DontFragment = true;
         sender.SendTo(new byte[size - IpAndUdpHeaders], receiver.LocalEndPoint!);

@@ -14,7 +14,7 @@ internal sealed class FullSocket : IDisposable
     public FullSocket(NetworkNamespace node, int port, int datagrams = 100, bool isRead = true)
     {
         _socket = node.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveBufferSize = 1 });
-        _socket.Bind(new IPEndPoint(IPAddress.Any, port));
+        _socket.BindWhenFree(new IPEndPoint(IPAddress.Any, port));
         _thread = new Thread(() =>
         {
             var datagram = new byte[1400];

@@ -41,7 +41,7 @@ internal sealed class GuardedTraffic : IDisposable
         veth.World.Ip("addr", "add", $"{Banned}/24", "dev", VethPair.WorldLink);
         _receiver = veth.Node.Inside(NewSocket);
         _receiver.SetRawSocketOption(SocketLevel, ForceBuffer, BitConverter.GetBytes(BufferBytes));
-        _receiver.Bind(new IPEndPoint(IPAddress.Parse("10.77.0.1"), Port));
+        _receiver.BindWhenFree(new IPEndPoint(IPAddress.Parse("10.77.0.1"), Port));
         _operator = Sender(veth, Operator);
         _banned = Sender(veth, Banned);
         // The first datagram waits for the neighbour's answer; the streams begin when that is known.

@@ -25,7 +25,7 @@ internal sealed class MustPassStream : IDisposable
     {
         _receiver = veth.Node.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp));
         _receiver.SetRawSocketOption(SocketLevel, ForceBuffer, BitConverter.GetBytes(BufferBytes));
-        _receiver.Bind(new IPEndPoint(IPAddress.Parse("10.77.0.1"), port));
+        _receiver.BindWhenFree(new IPEndPoint(IPAddress.Parse("10.77.0.1"), port));
         _sender = veth.World.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp));
         _sender.Connect(_receiver.LocalEndPoint!);
         // The first datagram waits for the neighbour's answer; the stream begins when that is known.

@@ -20,7 +20,7 @@ internal sealed class SolanaRpc : IDisposable
         _certificate = certificate;
         _listener = home.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
         _listener.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
-        _listener.Bind(IPEndPoint.Parse(at));
+        _listener.BindWhenFree(IPEndPoint.Parse(at));
         _listener.Listen();
         _thread = new Thread(Serve) { IsBackground = true, Name = "Solana RPC" };
         _thread.Start();

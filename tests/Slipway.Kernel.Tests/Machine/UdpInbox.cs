@@ -23,7 +23,7 @@ internal sealed class UdpInbox : IDisposable
         veth.World.Try("ip", "addr", "add", $"{source}/24", "dev", VethPair.WorldLink);
         _receiver = veth.Node.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp));
         _receiver.SetRawSocketOption(SocketLevel, ForceBuffer, BitConverter.GetBytes(BufferBytes));
-        _receiver.Bind(new IPEndPoint(IPAddress.Parse("10.77.0.1"), port));
+        _receiver.BindWhenFree(new IPEndPoint(IPAddress.Parse("10.77.0.1"), port));
         _sender = veth.World.Inside(() => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp));
         // A frame that is sent on to another CPU loses what its device knew of its checksum: these have none.
         _sender.SetRawSocketOption(SocketLevel, NoChecksum, BitConverter.GetBytes(1));
