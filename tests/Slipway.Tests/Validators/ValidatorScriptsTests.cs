@@ -89,6 +89,19 @@ public sealed class ValidatorScriptsTests : IDisposable
         Assert.Equal(text, status == 0 ? StartProgress.Parse(output)?.Text : null);
     }
 
+    /// <summary>On a busy machine the monitor answers before timeout is ready to pass on a signal. Here it never is.</summary>
+    [Fact]
+    public async Task The_monitor_ends_with_the_script_without_the_help_of_timeout()
+    {
+        const string Monitor = "kill -KILL $PPID; echo 'Validator startup: LoadingLedger...'; sleep 60; echo survived >&2";
+        await File.WriteAllTextAsync(Path.Combine(_folder.FullName, "validator"), Monitor, Cancel);
+        var script = StartProgress.Command("ledger")[2].Replace("agave-validator", "sh validator", StringComparison.Ordinal);
+        using var progress = Run("bash", script, ["ledger", "."]);
+
+        Assert.Equal((0, "LoadingLedger...\n"), await EndAsync(progress));
+        Assert.DoesNotContain("survived", await progress.StandardError.ReadToEndAsync(Cancel), StringComparison.Ordinal);
+    }
+
     private Process Start(string shell, string allowed, string taken, string validator, params string[] arguments)
     {
         var program = Path.Combine(_folder.FullName, "validator");

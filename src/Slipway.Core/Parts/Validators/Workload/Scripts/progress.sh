@@ -3,7 +3,8 @@
 # Prints how far the client's start has come. Only 'monitor' makes the admin call startProgress, and it never ends by itself.
 exec 3< <(exec timeout 8 agave-validator -l "$1" monitor)
 monitor=$!
-trap 'kill "$monitor" 2>/dev/null' EXIT
+# The whole process group of timeout is ended, because timeout passes on no signal that comes right after its fork.
+trap 'kill -- "-$monitor" "$monitor" 2>/dev/null' EXIT
 while read -r line <&3 || exit 1; do
   case $line in
     'Validator startup: '*) break ;;
