@@ -49,6 +49,27 @@ public sealed class NodesConnectedTests : RunTests
         Assert.Equal(found, error?.Found ?? error?.Message);
     }
 
+    [Fact]
+    public async Task A_wait_of_minutes_asks_each_agent_a_few_times_a_minute()
+    {
+        Probe((from, to) => (from, to) == ("w1", "cp2") ? TimedOut : null);
+        var (answer, asked) = (Fake.OnExec!, new List<double>());
+        Fake.OnExec = (from, command) =>
+        {
+            if (from == "w1" && command.SequenceEqual(AgentQuestions.Health))
+            {
+                asked.Add(Minutes);
+            }
+
+            return answer(from, command);
+        };
+
+        await Assert.ThrowsAsync<SlipwayException>(UpAsync);
+
+        Assert.InRange(asked[^1], 5, 7);
+        Assert.InRange(asked.Count, 15, 30);
+    }
+
     /// <summary>Cilium publishes an empty report at its start (pkg/health/server/server.go).</summary>
     [Fact]
     public async Task An_agent_that_has_no_report_yet_is_waited_for()
@@ -79,7 +100,7 @@ public sealed class NodesConnectedTests : RunTests
 
         await UpAsync();
 
-        Assert.Equal(4.84, Minutes, precision: 2);
+        Assert.Equal(4.82, Minutes, precision: 2);
     }
 
     [Fact]
@@ -128,7 +149,7 @@ public sealed class NodesConnectedTests : RunTests
         Probe((_, _) => Minutes < 0 ? TimedOut : null, TimeSpan.FromMinutes(-2));
 
         await UpAsync();
-        Assert.Equal(2.02, Minutes, precision: 2);
+        Assert.Equal(2.16, Minutes, precision: 2);
 
         _firstAsked = null;
         await UpAsync();

@@ -56,7 +56,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
     )
     {
         Verdict? last = null;
-        var backoff = new Backoff(time, options);
+        var backoff = condition.IsCostly ? Backoff.ForCostly(time) : new Backoff(time, options);
         while (true)
         {
             await slots.WaitAsync(cancellationToken);
@@ -142,4 +142,8 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
 /// <param name="Description">As it reads when it is met: <c>etcd has 3 members</c>.</param>
 /// <param name="Node">The node that it is about, or null.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Condition(string Description, string? Node, Func<CancellationToken, Task<Verdict>> Check);
+public sealed record Condition(string Description, string? Node, Func<CancellationToken, Task<Verdict>> Check)
+{
+    /// <summary>True when one look asks every node or agent many questions. Such a condition is looked at less often.</summary>
+    internal bool IsCostly { get; init; }
+}

@@ -7,21 +7,29 @@ namespace Slipway.Core.Running;
 /// <see cref="RunOptions.PollInterval"/>, since the rest takes minutes; and what has taken long already is asked about less
 /// often still, since a look at 500 nodes is no small thing.
 /// </summary>
-internal sealed class Backoff(TimeProvider time, RunOptions options)
+internal sealed class Backoff
 {
-    private static readonly TimeSpan First = TimeSpan.FromMilliseconds(100);
-
     /// <summary>A wait is at most this much longer for not having looked at every moment.</summary>
     private const double Lateness = 0.05;
 
-    private TimeSpan _next = First;
+    private readonly TimeProvider _time;
+    private readonly TimeSpan _interval;
+    private TimeSpan _next;
     private TimeSpan _waited;
+
+    public Backoff(TimeProvider time, RunOptions options)
+        : this(time, first: TimeSpan.FromMilliseconds(100), options.PollInterval) { }
+
+    private Backoff(TimeProvider time, TimeSpan first, TimeSpan interval) => (_time, _next, _interval) = (time, first, interval);
+
+    /// <summary>Creates the pauses for a look at the whole cluster, which then happens about 20 times in five minutes.</summary>
+    public static Backoff ForCostly(TimeProvider time) => new(time, first: TimeSpan.FromSeconds(1), interval: TimeSpan.FromSeconds(20));
 
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
-        await Task.Delay(_next, time, cancellationToken);
+        await Task.Delay(_next, _time, cancellationToken);
         _waited += _next;
-        var most = _waited * Lateness > options.PollInterval ? _waited * Lateness : options.PollInterval;
+        var most = _waited * Lateness > _interval ? _waited * Lateness : _interval;
         _next = _next * 1.5 < most ? _next * 1.5 : most;
     }
 }

@@ -32,7 +32,7 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
         var failing = new Streak(clock.Options.CheckupTime);
         return nodes.Count == 0
             ? Verification.None
-            : new Verification([new Condition(description, null, CheckAsync)], clock.Options.VerifyTimeout);
+            : new Verification([new Condition(description, null, CheckAsync) { IsCostly = true }], clock.Options.VerifyTimeout);
 
         async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
         {

@@ -59,7 +59,7 @@ internal sealed class NodesConnected(
         clock.Options.Supervisor is null
         && desired.NodesInScope.Count > 0
         && new ValueReader(desired.CiliumValues).Flag("healthChecking", true)
-            ? [new Condition("all nodes reach each other, by Cilium's probes", null, CheckAsync)]
+            ? [new Condition("all nodes reach each other, by Cilium's probes", null, CheckAsync) { IsCostly = true }]
             : [];
 
     private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)

@@ -62,7 +62,10 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
         if (guarded.Count > 0)
         {
             var nodes = guarded.Count > Named ? $"{guarded.Count} nodes" : string.Join(", ", guarded.Select(node => node.Name));
-            yield return new Condition($"network policies are in force on {nodes}", null, token => CheckAsync(expected(), token));
+            yield return new Condition($"network policies are in force on {nodes}", null, token => CheckAsync(expected(), token))
+            {
+                IsCostly = true,
+            };
         }
     }
 

@@ -36,7 +36,7 @@ internal sealed class CriteriaHold(
     /// <summary>Empty for a run that leaves Cilium alone: its values may be waiting for another run.</summary>
     public IEnumerable<Condition> Create() =>
         desired.Concerns(CiliumPlanner.Target)
-            ? [new Condition("Cilium and Hubble are checked by the criteria of 'slipway verify'", null, CheckAsync)]
+            ? [new Condition("Cilium and Hubble are checked by the criteria of 'slipway verify'", null, CheckAsync) { IsCostly = true }]
             : [];
 
     private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)

@@ -95,7 +95,7 @@ internal sealed class VerifyPhase(
     private Verification Verify(Func<CancellationToken, Task<Verdict>> judge) =>
         new(
             [
-                new Condition("no pending changes, and all nodes are ready", null, judge),
+                new Condition("no pending changes, and all nodes are ready", null, judge) { IsCostly = true },
                 endpoint.Condition,
                 replaced.IsGone(),
                 .. owner.Create(),
