@@ -29,7 +29,7 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
 
     public sealed override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var whole = await ClusterSession.OpenAsync(context, cancellationToken);
+        await using var whole = await ClusterSession.OpenToReadAsync(context, cancellationToken);
         var session = _nodes?.Limit(context, whole) ?? whole;
         session = _identity is null ? session : await _identity.AddKeysAsync(context, session, cancellationToken);
         // 'plan' tells what 'up' would refuse.

@@ -13,6 +13,7 @@ using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.Talos.Api;
+using Slipway.Talos.Pki;
 
 namespace Slipway.Cli.Composition;
 
@@ -48,6 +49,10 @@ public sealed partial record ClusterSession : IAsyncDisposable
     /// <exception cref="BadInputException">With all findings of all files.</exception>
     public static async Task<ClusterSession> OpenAsync(CommandContext context, CancellationToken cancellationToken) =>
         Open(context, await SpecInput.ReadAsync(context, cancellationToken));
+
+    /// <summary>Opens it for a command that saves no secrets. Before day 0 that spares the seconds which a new RSA key takes.</summary>
+    internal static async Task<ClusterSession> OpenToReadAsync(CommandContext context, CancellationToken cancellationToken) =>
+        Open(context, await SpecInput.ReadAsync(context, cancellationToken) with { NewSecrets = SecretsOptions.ThrowAway });
 
     /// <inheritdoc cref="OpenAsync"/>
     public static ClusterSession Open(CommandContext context, SpecInput input)

@@ -44,7 +44,7 @@ internal sealed class DoctorCommand : SlipwayCommand
             }
         }
 
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        await using var session = await ClusterSession.OpenToReadAsync(context, cancellationToken);
         var nodes = ChosenNodes.Select(session.Spec, session.Spec.Nodes, names);
         var report = await Checkup.RunAsync(session.Fleet, session.Desired, nodes, cancellationToken);
         var run = session.ReadOnlyContext();
@@ -94,7 +94,7 @@ internal sealed class DoctorNetworkCommand : SlipwayCommand
             throw TextFiles.Bad(misplaced.Name, "this is an option of 'doctor'", null, "see 'slipway doctor network --help'");
         }
 
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        await using var session = await ClusterSession.OpenToReadAsync(context, cancellationToken);
         var nodes = _nodes.Select(context, session.Spec);
         using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
         var report = await new NetworkExaminer(session.Fleet, cluster).ExamineAsync(session.Desired, nodes, cancellationToken);

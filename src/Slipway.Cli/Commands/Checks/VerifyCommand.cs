@@ -74,7 +74,7 @@ internal sealed class VerifyCommand : SlipwayCommand
             );
         }
 
-        await using var session = await ClusterSession.OpenAsync(context, cancellationToken);
+        await using var session = await ClusterSession.OpenToReadAsync(context, cancellationToken);
         var provoked = SelectProvoked(context, session.Spec);
         var run = session.ReadOnlyContext();
         var suite = context.Get(_suite)
