@@ -26,11 +26,11 @@ public sealed partial class PairTests
 
     private async Task FailOverUnattendedAsync(FailoverDaemons daemons)
     {
-        await SwitchBesideTheDaemonAsync(daemons);
-        await KillTheLeaderAsync(daemons, FailoverStep.HolderEnded);
-        await LeaveAloneAsync(daemons, _ => TrafficCut.ToApi(cluster.Host.Endpoint));
-        await ReplaceAMutedHolderAsync(daemons);
-        await FenceAHolderOutOfSightAsync(daemons);
+        await StepAsync(() => SwitchBesideTheDaemonAsync(daemons));
+        await StepAsync(() => KillTheLeaderAsync(daemons, FailoverStep.HolderEnded));
+        await StepAsync(() => LeaveAloneAsync(daemons, _ => TrafficCut.ToApi(cluster.Host.Endpoint)));
+        await StepAsync(() => ReplaceAMutedHolderAsync(daemons));
+        await StepAsync(() => FenceAHolderOutOfSightAsync(daemons));
     }
 
     /// <summary>These steps take too long for every run.</summary>

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Slipway.Cli;
 using Slipway.Core.Cilium;
 using Slipway.Core.Ports;
@@ -6,6 +8,7 @@ namespace Slipway.Cluster.Tests;
 
 /// <summary>A staked validator and its spare in real pods, with the real scripts around a stand-in for Agave.</summary>
 [Collection(nameof(RealCluster))]
+[Trait("Runs", "daemons")]
 public sealed partial class PairTests(RealCluster cluster)
 {
     private const string VoteAccount = "Vote111111111111111111111111111111111111111";
@@ -42,9 +45,9 @@ public sealed partial class PairTests(RealCluster cluster)
         try
         {
             SetSlotTime();
-            await TakeOverAsync();
+            await StepAsync(TakeOverAsync);
             await (s_rounds > 0 ? MeasureAsync() : LiveThroughAsync());
-            await AwaitReadyPairAsync();
+            await StepAsync(AwaitReadyPairAsync);
         }
         finally
         {
@@ -55,6 +58,11 @@ public sealed partial class PairTests(RealCluster cluster)
             await File.WriteAllTextAsync(cluster.Folder.At("cluster.yaml"), rest, Cancel);
         }
 
+        await StepAsync(RetireAsync);
+    }
+
+    private async Task RetireAsync()
+    {
         await cluster.MustAsync("validator", "remove", "main", "--yes");
         Assert.Equal("", await cluster.KubectlAsync("get -n pair statefulsets,services -o name"));
         Assert.All(["w1", "w2"], node => Assert.StartsWith("spare ", Record(node), StringComparison.Ordinal));
@@ -63,17 +71,34 @@ public sealed partial class PairTests(RealCluster cluster)
 
     private async Task LiveThroughAsync()
     {
-        await WorkOnTheDisksAsync();
-        await KillAtEveryStepAsync();
-        await RefuseAsync();
-        await UpgradeAsync();
-        await ServeJupiterAsync();
-        await FailOverFromACrashAsync();
-        await FailOverFromAFrozenPodOfFormat4Async();
-        await FailOverFromAStandingHolderAsync();
-        await FailOverFromAStartingHolderAsync();
-        await EndASecondHolderAsync();
+        await StepAsync(WorkOnTheDisksAsync);
+        await StepAsync(KillAtEveryStepAsync);
+        await StepAsync(RefuseAsync);
+        await StepAsync(UpgradeAsync);
+        await StepAsync(ServeJupiterAsync);
+        await StepAsync(FailOverFromACrashAsync);
+        await StepAsync(FailOverFromAFrozenPodOfFormat4Async);
+        await StepAsync(FailOverFromAStandingHolderAsync);
+        await StepAsync(FailOverFromAStartingHolderAsync);
+        await StepAsync(EndASecondHolderAsync);
         await WithDaemonsAsync(FailOverUnattendedAsync);
+    }
+
+    /// <summary>Runs a step of the story. A failure names it, and the test's output says how long each step before it took.</summary>
+    private static async Task StepAsync(Func<Task> step, [CallerArgumentExpression(nameof(step))] string code = "")
+    {
+        var (name, time) = (code.Replace("() => ", "", StringComparison.Ordinal), Stopwatch.StartNew());
+        try
+        {
+            await step();
+        }
+        catch (Exception error) when (!Cancel.IsCancellationRequested)
+        {
+            throw new InvalidOperationException($"the step {name} failed after {time.Elapsed.TotalSeconds:0} s: {error.Message}", error);
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"{time.Elapsed.TotalSeconds, 4:0} s  {name}");
+        HangWatch.NoteProgress();
     }
 
     private async Task TakeOverAsync()
