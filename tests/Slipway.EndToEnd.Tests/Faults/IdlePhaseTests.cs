@@ -12,8 +12,7 @@ using Slipway.Rehearsal.Commands;
 namespace Slipway.EndToEnd.Tests.Faults;
 
 /// <summary>
-/// Some phases only work on installed clusters, or on the spec's validators. On a rehearsal's day 0 no fault can meet them, so they need no
-/// runs of their own.
+/// On a rehearsal's day 0 some phases call nothing, and some do not look at a node. A fault that cannot meet a phase needs no run for it.
 /// </summary>
 public sealed class IdlePhaseTests
 {
@@ -24,12 +23,17 @@ public sealed class IdlePhaseTests
         PhaseIds.Upgrade,
         PhaseIds.Kubernetes,
         PhaseIds.Firewalls,
+        PhaseIds.KeptNetwork,
         PhaseIds.UpgradeInstalled,
+        PhaseIds.Access,
+        PhaseIds.Taints,
         PhaseIds.Keys,
         PhaseIds.Validators,
         PhaseIds.ValidatorRestart,
         PhaseIds.Identities,
     ];
+
+    internal static IReadOnlyList<string> OfKubernetes { get; } = [PhaseIds.Uncordon, PhaseIds.Cilium, PhaseIds.Nodes, PhaseIds.Policies];
 
     [Fact]
     public async Task On_day_0_idle_phases_call_neither_a_node_nor_Kubernetes_nor_helm()
@@ -60,6 +64,11 @@ public sealed class IdlePhaseTests
         Assert.Contains((PhaseIds.Workers, nameof(ITalosNode.ApplyConfigurationAsync)), calls.Made);
         Assert.Contains((PhaseIds.Policies, nameof(ICluster.ApplyAsync)), calls.Made);
         Assert.DoesNotContain(calls.Made, call => Idle.Contains(call.Phase));
+        Assert.Contains((PhaseIds.Verify, nameof(ITalosNode.ObserveAsync)), calls.Made);
+        Assert.DoesNotContain(calls.Made, call =>
+            OfKubernetes.Contains(call.Phase)
+            && call.Method is nameof(ITalosNode.ObserveAsync) or nameof(ITalosNode.ApplyConfigurationAsync)
+        );
     }
 
     internal sealed class Calls : IReporter

@@ -12,7 +12,12 @@ public abstract class PhaseFaultTests
     /// Whatever the engine's list says: a phase that is added is struck too, or its test fails for want of an expectation. A fault at
     /// the start of an idle phase is the same run as one at the start of the next phase.
     /// </summary>
-    public static TheoryData<string> Phases { get; } = [.. Runner.PhaseIds.Except(IdlePhaseTests.Idle)];
+    public static TheoryData<string> Phases => [.. Busy];
+
+    /// <summary>For a fault of a node's Talos API alone: in a phase of Kubernetes it gives the same run as in the last phase.</summary>
+    public static TheoryData<string> TalosPhases => [.. Busy.Except(IdlePhaseTests.OfKubernetes)];
+
+    private protected static IEnumerable<string> Busy => Runner.PhaseIds.Except(IdlePhaseTests.Idle);
 
     /// <summary>Deals phases out to runs, so that the run recovers between two strikes. Each row has the phases of one run.</summary>
     private protected static TheoryData<string> Deal(IEnumerable<string> phases, int runs) =>
@@ -73,7 +78,7 @@ public sealed class LostControlPlaneTests : PhaseFaultTests
 public sealed class WrongCertificateTests : PhaseFaultTests
 {
     [Theory]
-    [MemberData(nameof(Phases))]
+    [MemberData(nameof(TalosPhases))]
     public async Task A_node_that_shows_another_authoritys_certificate_is_not_trusted(string phase)
     {
         var run = await StrikeAsync("wrong-cert:cp1", phase);
@@ -86,7 +91,7 @@ public sealed class WrongCertificateTests : PhaseFaultTests
 public sealed class SwappedMachineTests : PhaseFaultTests
 {
     [Theory]
-    [MemberData(nameof(Phases))]
+    [MemberData(nameof(TalosPhases))]
     public async Task A_machine_that_is_swapped_for_another_ends_the_run(string phase)
     {
         var run = await StrikeAsync("wrong-uuid:w1", phase);
@@ -119,11 +124,10 @@ public sealed class FullDiskTests : PhaseFaultTests
 
 public sealed class ApiAwayByPhaseTests : PhaseFaultTests
 {
-    /// <summary>This fault waits for the API to appear, so all phases up to the bootstrap give the same run, but for new secrets.</summary>
-    private static readonly string[] s_phases =
-    [
-        .. Runner.PhaseIds.Where(phase => phase == PhaseIds.Secrets || !IsBefore(phase, PhaseIds.Bootstrap)),
-    ];
+    /// <summary>
+    /// This fault waits for the API to appear, so the phases before the first call to it give the run of <see cref="ApiAwayTests"/>.
+    /// </summary>
+    private static readonly string[] s_phases = [.. Busy.Where(phase => !IsBefore(phase, PhaseIds.ControlPlane))];
 
     public static TheoryData<string> ApiPhases { get; } = [.. s_phases];
 
@@ -152,7 +156,7 @@ public sealed class ApiAwayByPhaseTests : PhaseFaultTests
 
 public sealed class CutByPhaseTests : PhaseFaultTests
 {
-    public static TheoryData<string> Runs { get; } = Deal(Runner.PhaseIds.Except(IdlePhaseTests.Idle), runs: 5);
+    public static TheoryData<string> Runs { get; } = Deal(Busy, runs: 5);
 
     [Theory]
     [MemberData(nameof(Runs))]

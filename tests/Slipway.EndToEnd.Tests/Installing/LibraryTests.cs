@@ -26,7 +26,7 @@ public sealed class LibraryTests(StandingCluster cluster)
         </configuration>
         END
         echo '<Solution><Project Path="Talos/Talos.csproj" /><Project Path="MachineConfig/MachineConfig.csproj" /></Solution>' >all.slnx
-        NUGET_PACKAGES="$PWD/packages" dotnet build all.slnx -v q -nologo -m:1 -nodeReuse:false
+        NUGET_PACKAGES="$PWD/packages" dotnet build all.slnx -v q -nologo -m:1 --disable-build-servers
         """;
 
     [Fact]

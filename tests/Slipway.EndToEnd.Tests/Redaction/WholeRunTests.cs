@@ -5,21 +5,26 @@ namespace Slipway.EndToEnd.Tests.Redaction;
 /// </summary>
 public sealed class WholeRunTests
 {
+    /// <summary>Only a process of its own also shows what a library prints.</summary>
+    [Theory]
+    [InlineData(0, "-o", "json", "--progress", "json", "-v")]
+    [InlineData(6, "-o", "table", "--progress", "plain", "-v", "--fault", "never-back:w1")]
+    public Task No_secret_is_anywhere_but_where_it_belongs(int exitCode, params string[] args) =>
+        SearchAsync(SlipwayProcess.RunAsync, exitCode, args);
+
     [Theory]
     [InlineData(0, "-o", "table", "--progress", "plain", "-v")]
-    [InlineData(0, "-o", "json", "--progress", "json", "-v")]
     [InlineData(0, "-o", "yaml", "--progress", "plain")]
     [InlineData(5, "-o", "json", "--progress", "json", "-v", "--fault", "wrong-cert:w1")]
-    [InlineData(6, "-o", "table", "--progress", "plain", "-v", "--fault", "never-back:w1")]
     [InlineData(5, "-o", "yaml", "--progress", "plain", "-v", "--fault", "cut-before:ApplyConfiguration@cp1x99")]
-    public async Task No_secret_is_anywhere_but_where_it_belongs(int exitCode, params string[] args)
+    public Task No_other_format_shows_a_secret(int exitCode, params string[] args) =>
+        SearchAsync(line => SlipwayProcess.InMemoryAsync(Path.GetTempPath(), line), exitCode, args);
+
+    private static async Task SearchAsync(Func<string[], Task<SlipwayProcess>> slipway, int exitCode, string[] args)
     {
         using var folder = new TemporaryFolder();
         var lab = folder.At("lab");
-        var run = await SlipwayProcess.RunAsync(
-            new SlipwayProcess.Start(),
-            ["rehearse", "--control-planes", "1", "--workers", "1", "--dir", lab, .. args]
-        );
+        var run = await slipway(["rehearse", "--control-planes", "1", "--workers", "1", "--dir", lab, .. args]);
         Assert.True(run.ExitCode == exitCode, run.Error);
 
         var files = Directory.GetFiles(lab, "*", SearchOption.AllDirectories);

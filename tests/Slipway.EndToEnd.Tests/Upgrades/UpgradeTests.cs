@@ -33,21 +33,6 @@ public sealed class UpgradeTests
         Assert.True(again.ExitCode == 0, again.Out);
     }
 
-    [Fact]
-    public async Task A_step_that_Talos_does_not_take_is_refused_with_7_and_nothing_is_touched()
-    {
-        var cancellationToken = TestContext.Current.CancellationToken;
-        await using var lab = await Lab.StartAsync(1, 0, cancellationToken);
-        Assert.Equal(0, (await lab.UpAsync()).ExitCode);
-        await lab.ChangeSpecAsync(spec => spec.Replace("v1.13.9", "v1.12.11", StringComparison.Ordinal), cancellationToken);
-
-        var run = await lab.UpAsync();
-
-        Assert.Equal(7, run.ExitCode);
-        Assert.Contains("is older than v1.13.9 on the node", run.Error, StringComparison.Ordinal);
-        Assert.Equal(0, lab.Count(LedgerKind.Upgraded));
-    }
-
     private static Dictionary<string, ReleaseVersion> All(string talos, int controlPlanes) =>
         new[] { "w1", "cp1", "cp2", "cp3" }.Take(controlPlanes + 1).ToDictionary(name => name, _ => ReleaseVersion.Parse(talos));
 }

@@ -143,6 +143,7 @@ public sealed class RolloutTests : FourWorkers
     public async Task A_validator_that_is_down_holds_up_the_others_until_the_operator_says_otherwise(string way)
     {
         await RunValidatorsAsync();
+        GiveUpAfterAnHour();
         Crashed.Add("w2");
         World.Desired = World.Desired with { Scope = new HashSet<string> { "w1" } };
 
@@ -178,6 +179,7 @@ public sealed class RolloutTests : FourWorkers
     public async Task The_cordon_of_an_operator_stays_and_keeps_the_next_validator_up()
     {
         await RunValidatorsAsync();
+        GiveUpAfterAnHour();
         Work.Cordons["w1"] = CordonOutcome.Foreign;
 
         var error = await Assert.ThrowsAsync<SlipwayException>(UpAsync);
@@ -206,6 +208,7 @@ public sealed class RolloutTests : FourWorkers
     public async Task A_validator_whose_turn_passes_during_the_drain_keeps_running_and_its_node_is_given_back()
     {
         await RunValidatorsAsync();
+        GiveUpAfterAnHour();
         Work.Put("w1", "web");
         Work.Denied["web"] = () => Crashed.Add("w2") ? "not yet" : null;
 
@@ -228,4 +231,8 @@ public sealed class RolloutTests : FourWorkers
         Assert.Equal(["reboots for Talos v1.14.0"], upgrade.Consequences);
         Assert.Equal(["reboots, because Talos applies machine.env only at boot"], reboot.Consequences);
     }
+
+    /// <summary>Leader slots end after half an hour, so a wait that lasts longer has another cause. The default is four hours.</summary>
+    private void GiveUpAfterAnHour() =>
+        World.Options = World.Options with { Drain = new() { RestartWindow = new() { Timeout = TimeSpan.FromHours(1) } } };
 }

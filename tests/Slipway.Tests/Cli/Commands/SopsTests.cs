@@ -3,8 +3,11 @@ using System.Security.Cryptography;
 using System.Text;
 using CliWrap.Buffered;
 using Slipway.Cli;
+using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Spec;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Commands;
+using Slipway.Tests.MachineConfig.Rendering;
 using Slipway.Tests.Pki;
 
 namespace Slipway.Tests.Cli.Commands;
@@ -109,7 +112,11 @@ public sealed class SopsTests : IDisposable
     [Fact]
     public async Task New_secrets_with_the_name_of_encrypted_ones_get_a_warning()
     {
-        var run = await RunAsync($"secrets generate --output-file {Encrypted}");
+        // Secrets from a config need no new RSA key, which takes seconds.
+        var config = NodeRenderer.Render(Rendered.Request("1.13.9", NodeRole.ControlPlane)).Config!.Reveal();
+        await File.WriteAllTextAsync(_folder.At("cp1.yaml"), config, Cancel);
+
+        var run = await RunAsync($"secrets generate --from-controlplane-config cp1.yaml --output-file {Encrypted}");
 
         Assert.Equal(ExitCodes.Ok, run.ExitCode);
         Assert.Contains($"sops encrypt --in-place {_folder.At(Encrypted)}", run.Error, StringComparison.Ordinal);
