@@ -21,22 +21,24 @@ return await Task.Run(() =>
             when int.TryParse(text, out var count) && count > 0 && int.TryParse(from, out var first) => PlayAsync([
             .. Enumerable.Range(first, count),
         ]),
+        ["--seeds", var text, "--and", .. var seeds] when int.TryParse(text, out var count) && count > 0 && AreNumbers(seeds) => PlayAsync([
+            .. Enumerable.Range(1, count).Union(seeds.Select(int.Parse)),
+        ]),
         ["--seed", var text, .. ([] or ["--screen"])] when int.TryParse(text, out var seed) => ReplayAsync(seed),
-        ["--only", .. var seeds] when seeds.All(text => int.TryParse(text, out _)) => PlayAsync(
-            [.. seeds.Select(int.Parse)],
-            isSample: true
-        ),
+        ["--only", .. var seeds] when AreNumbers(seeds) => PlayAsync([.. seeds.Select(int.Parse)], isSample: true),
         ["--conditions"] => PlayScenesAsync(""),
         ["--conditions", var filter, .. ([] or ["--screen"])] => PlayScenesAsync(filter),
         _ => PrintUsageAsync(),
     }
 );
 
+static bool AreNumbers(string[] words) => words.All(word => int.TryParse(word, out _));
+
 async Task<int> PlayAsync(int[] seeds, bool isSample = false)
 {
     var count = seeds.Length;
     var operations = hasPairs ? PairGame.Operations.Concat(PairGame.Nights) : Game.Operations.Concat(DaemonGame.Operations);
-    var (failed, successes) = (0, operations.Where(_ => !isSample).ToDictionary(operation => operation, _ => 0));
+    var (failed, successes) = (0, operations.Where(_ => !isSample).ToDictionary(operation => operation, _ => new List<int>()));
     foreach (var seed in seeds)
     {
         var story = await PlayOneAsync(seed);
@@ -51,17 +53,18 @@ async Task<int> PlayAsync(int[] seeds, bool isSample = false)
             Console.WriteLine($"seed {seed}: {fault}\n    replay: {Command}{(hasPairs ? " --pairs" : "")} --seed {seed}");
         }
 
-        story.Successes.FindAll(successes.ContainsKey).ForEach(operation => successes[operation]++);
+        story.Successes.FindAll(successes.ContainsKey).ForEach(operation => successes[operation].Add(seed));
     }
 
-    foreach (var (operation, times) in successes)
+    foreach (var (operation, good) in successes)
     {
-        Console.WriteLine($"{operation}: {(times == 0 ? "NEVER succeeded" : $"succeeded {times} times")}");
+        var outcome = good is [var first, ..] ? $"succeeded {good.Count} times, first in seed {first}" : "NEVER succeeded";
+        Console.WriteLine($"{operation}: {outcome}");
     }
 
     using var process = Process.GetCurrentProcess();
     Console.WriteLine($"{count} seeds, {failed} failed, {process.TotalProcessorTime.TotalMilliseconds / count:0} ms of CPU each");
-    return failed == 0 && !successes.ContainsValue(0) ? 0 : 1;
+    return failed == 0 && successes.Values.All(good => good.Count > 0) ? 0 : 1;
 }
 
 async Task<int> PlayScenesAsync(string filter)
@@ -117,7 +120,12 @@ void Exit(int code)
 static async Task<int> PrintUsageAsync()
 {
     await Console.Error.WriteLineAsync(
-        "usage: [--pairs] (--seeds COUNT [--from NUMBER] | --only NUMBER... | --seed NUMBER [--screen]), or --conditions [SCENE [--screen]]"
+        """
+        usage: [--pairs] --seeds COUNT [--from NUMBER | --and NUMBER...]
+               [--pairs] --only NUMBER...
+               [--pairs] --seed NUMBER [--screen]
+               --conditions [SCENE [--screen]]
+        """
     );
     return 2;
 }
