@@ -38,16 +38,50 @@ stop_stages() {
 
 as_minutes() { printf '%d:%02d' $(($1 / 60)) $(($1 % 60)); }
 
-# stage NAME COMMAND...: a failure ends the run, unless keep_going stands before it.
-stage() {
-  local began=$SECONDS
+# stage NAME COMMAND...: runs it in a subshell, and prints its times. A failure ends the run, unless keep_going stands before it.
+stage() (measure_stage "$@")
+
+measure_stage() {
+  stage_name=$1 began=$SECONDS stage_mark="$SLIPWAY_ROOT:$1" stage_shell=$BASHPID
+  ticks_before="$(count_ticks)"
   say "[$(as_minutes "$began")] $1 ..."
   touch "$RESULTS/unfinished/$1"
-  "${@:2}"
-  local ended=$?
-  [[ $ended != 0 ]] || rm "$RESULTS/unfinished/$1"
-  printf '  %-12s %6s   from %s\n' "$1" "$(as_minutes $((SECONDS - began)))" "$(as_minutes "$began")" >>"$RESULTS/stages"
-  return "$ended"
+  trap 'end_stage $?' EXIT
+  (
+    export SLIPWAY_STAGE="$stage_mark"
+    "${@:2}"
+  )
+}
+
+end_stage() {
+  local wall=$((SECONDS - began)) cpu=$((($(count_ticks) - ticks_before) / 100))
+  [[ $1 != 0 ]] || rm "$RESULTS/unfinished/$stage_name"
+  say "[$(as_minutes "$SECONDS")] $stage_name ended after $(as_minutes "$wall"), and took $(as_minutes "$cpu") of CPU time"
+  echo "$stage_name $began $wall $cpu" >>"$RESULTS/stages"
+}
+
+# list_stage_processes: the running processes that this stage has started, also those whose parent has ended.
+list_stage_processes() (
+  unset SLIPWAY_STAGE
+  grep -lszxF "SLIPWAY_STAGE=$stage_mark" /proc/[0-9]*/environ | cut -d / -f 3 || true
+)
+
+# count_ticks: this stage's CPU time in hundredths of a second. A compiler's server outlives its build, so running processes count too.
+count_ticks() {
+  local process
+  for process in "$stage_shell" $(list_stage_processes); do cat "/proc/$process/stat" 2>/dev/null || true; done |
+    awk '{ sub(/.*\) /, ""); ticks += $12 + $13 + $14 + $15 } END { print ticks + 0 }'
+}
+
+# end_leftovers: fails if a suite has left processes behind, and names and kills them. Those that are ending get 30 seconds.
+end_leftovers() {
+  local left process until=$((SECONDS + 30))
+  while left="$(list_stage_processes)" && [[ -n $left ]] && ((SECONDS < until)); do sleep 0.2; done
+  for process in $left; do
+    say "error: a test of '$stage_name' has left this process behind: $(tr '\0' ' ' <"/proc/$process/cmdline")"
+    kill -KILL "$process" || true
+  done
+  [[ -z $left ]]
 }
 
 # start_stage NAME COMMAND...: runs it in the background, in a process group of its own, so that an interrupted run can end all of it.
@@ -92,15 +126,16 @@ run_suite() {
 # keep_going COMMAND...: a failure ends nothing, and the first one gives the exit code. Bash ignores 'set -e' inside the command.
 keep_going() { "$@" || first_failure=$((first_failure ? first_failure : $?)); }
 
-# count_tests NAME RUNNER ARGUMENT...: runs a suite so that end_stages counts it. Without a single test the runner ends with 8.
+# count_tests RUNNER ARGUMENT...: runs a suite in a stage, so that end_stages counts it. Without a single test the runner ends with 8.
 count_tests() {
   local ended=0
-  run_possible_tests "$@" || ended=$?
-  [[ $ended != 8 ]] || say "error: no test of '$1' matches; a filter takes a full name, or a pattern such as '*DrainTests'"
+  run_possible_tests "$stage_name" "$@" || ended=$?
+  [[ $ended != 8 ]] || say "error: no test of '$stage_name' matches; a filter takes a full name, or a pattern such as '*DrainTests'"
   # A suite that hung or crashed has written no results, and the last line must not read as a success.
-  if [[ $ended != 0 && ! -s $RESULTS/$1.xml ]]; then
-    echo "<test result=\"Fail\" time=\"0\" type=\"$1\" method=\"ended_without_results\">" >"$RESULTS/$1.xml"
+  if [[ $ended != 0 && ! -s $RESULTS/$stage_name.xml ]]; then
+    echo "<test result=\"Fail\" time=\"0\" type=\"$stage_name\" method=\"ended_without_results\">" >"$RESULTS/$stage_name.xml"
   fi
+  end_leftovers || ended=$((ended ? ended : 1))
   return "$ended"
 }
 
@@ -111,14 +146,26 @@ list_results() {
     { class = value("type"); sub(/.*\./, "", class); print value("result"), value("time"), class "." value("method") }' || true
 }
 
+print_row() { printf '  %-12s %6s %6s %6s\n' "$@"; }
+
+print_stages() {
+  local name began wall cpu all=0
+  printf '\nstages, in minutes; some run side by side:\n'
+  print_row "" from wall CPU
+  while read -r name began wall cpu; do
+    print_row "$name" "$(as_minutes "$began")" "$(as_minutes "$wall")" "$(as_minutes "$cpu")"
+    all=$((all + cpu))
+  done < <(sort -k 2,2n "$RESULTS/stages")
+  print_row all "" "$(as_minutes "$SECONDS")" "$(as_minutes "$all")"
+}
+
 refuse() (die "$@")
 
 end_stages() {
   local results
   results="$(list_results)"
-  printf '\nstages, in minutes; some run side by side:\n'
-  cat "$RESULTS/stages"
-  printf '  %-12s %6s\n\nslowest tests:\n' all "$(as_minutes "$SECONDS")"
+  print_stages
+  printf '\nslowest tests:\n'
   LC_ALL=C sort -k 2,2gr <<<"$results" | awk 'NF && NR <= 20 { printf "  %4.0f s  %s\n", $2, $3 }'
   # Where no test has failed, a stage that did counts as one: the last line must not read as a success.
   grep -q '^Fail' <<<"$results" || results+="$(find "$RESULTS/unfinished" -type f -printf '\nFail 0 stage:%f')"

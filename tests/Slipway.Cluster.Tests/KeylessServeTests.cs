@@ -8,6 +8,7 @@ namespace Slipway.Cluster.Tests;
 
 /// <summary>The real API server judges the printed Roles. The test stands in for Talos' controller, which issues the talosconfig.</summary>
 [Collection(nameof(RealCluster))]
+[Trait("Runs", "daemons")]
 public sealed class KeylessServeTests(RealCluster cluster)
 {
     private const string Listen = "127.0.0.1:9470";

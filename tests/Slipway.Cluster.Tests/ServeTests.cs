@@ -11,6 +11,7 @@ namespace Slipway.Cluster.Tests;
 
 /// <summary>Daemons that repair the real cluster. The API server's audit log tells which of them did what.</summary>
 [Collection(nameof(RealCluster))]
+[Trait("Runs", "daemons")]
 public sealed class ServeTests(RealCluster cluster)
 {
     private const string Election = "slipway-serve";

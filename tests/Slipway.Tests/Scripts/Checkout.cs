@@ -10,7 +10,7 @@ internal sealed class Checkout : IDisposable
 {
     private const string Basics =
         "awk bash cat chmod cp cut dirname find flock grep gzip ln mkdir mktemp mv nice readlink realpath renice rm sed sha256sum "
-        + "sleep sort tail tar touch xargs";
+        + "sleep sort tail tar touch tr xargs";
 
     private readonly ScratchFolder _folder = new();
 

@@ -18,17 +18,17 @@ public sealed class TestScriptTests : IDisposable
         WriteSuite("Slipway.Machines.Tests", "machines");
     }
 
-    /// <summary>The first two suites are started twice, and their stand-ins ignore the trait that splits them.</summary>
+    /// <summary>The first three suites are started twice, and their stand-ins ignore the trait that splits them.</summary>
     [Theory]
-    [InlineData("./test", 0, "2 passed, 0 failed, 9 skipped")]
-    [InlineData(".ci/run", 1, "2 passed, 14 failed, 0 skipped")]
+    [InlineData("./test", 0, "2 passed, 0 failed, 10 skipped")]
+    [InlineData(".ci/run", 1, "2 passed, 15 failed, 0 skipped")]
     public async Task Tests_and_stages_that_cannot_run_are_counted_by_reason(string script, int exitCode, string counts)
     {
         var run = await _checkout.RunAsync(script);
 
         Assert.True(run.ExitCode == exitCode, run.StandardError);
         Assert.EndsWith($"\n{counts}\n", run.StandardOutput, StringComparison.Ordinal);
-        Assert.Contains("3 tests, the stage image: root is needed", run.StandardOutput, StringComparison.Ordinal);
+        Assert.Contains("4 tests, the stage image: root is needed", run.StandardOutput, StringComparison.Ordinal);
         Assert.Matches(@"2 tests: git is missing\s+on Debian: apt-get install git\n", run.StandardOutput);
         Assert.Matches(@"2 tests: could not download \S+helm", run.StandardOutput);
     }
@@ -79,6 +79,33 @@ public sealed class TestScriptTests : IDisposable
 
         Assert.Equal((1, "0 passed, 0 failed, 4 skipped"), (run.ExitCode, run.StandardOutput.Split('\n')[^2]));
         Assert.Contains("none of the chosen tests can run here", run.StandardError, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_stage_tells_its_wall_and_CPU_time_as_it_ends_also_when_it_fails()
+    {
+        _checkout.Write(Runner("Slipway.Tests"), "(ulimit -t 2; while :; do :; done); exit 2");
+        File.Delete(_checkout["tests/Slipway.Tests/Traits.cs"]);
+
+        var run = await _checkout.RunAsync("./test", "unit");
+
+        Assert.Matches(@"\] unit ended after \d+:\d\d, and took 0:0[12] of CPU time\n", run.StandardOutput);
+        Assert.Matches(@"\n  unit +\d+:\d\d +\d+:\d\d +0:0[12]\n", run.StandardOutput);
+    }
+
+    [Fact]
+    public async Task A_process_that_a_test_leaves_behind_is_named_and_ended_and_fails_the_run()
+    {
+        _checkout.Write(
+            Runner("Slipway.Tests"),
+            """echo '<test result="Pass" time="0" type="A">' >artifacts/results/unit.xml; sleep 600 &"""
+        );
+        File.Delete(_checkout["tests/Slipway.Tests/Traits.cs"]);
+
+        var run = await _checkout.RunAsync("./test", "unit");
+
+        Assert.Equal((1, "1 passed, 1 failed, 0 skipped"), (run.ExitCode, run.StandardOutput.Split('\n')[^2]));
+        Assert.Contains("a test of 'unit' has left this process behind: sleep 600", run.StandardOutput, StringComparison.Ordinal);
     }
 
     [Fact]
