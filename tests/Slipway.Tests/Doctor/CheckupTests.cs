@@ -33,6 +33,40 @@ public sealed class CheckupTests : IDisposable
         Assert.All(_world.Nodes.Values, node => Assert.Equal(1, node.Applies));
     }
 
+    [Fact]
+    public async Task A_link_that_comes_late_in_the_half_minute_that_it_gets_does_not_fail_the_run()
+    {
+        await UpAsync();
+        var (node, spec) = (_world.Nodes["w2"], _world.Desired.Spec);
+        var withLink = node.Spec with { Interface = new InterfaceSpec { Name = "eth0" } };
+        _world.Desired = _world.Desired with { Spec = spec with { Nodes = [.. spec.Nodes.SkipLast(1), withLink] } };
+        Rename("eth0");
+        _world.Reporter.OnEvent = happened =>
+        {
+            if (happened is PhaseStarted { Phase: PhaseIds.Verify })
+            {
+                Rename("eth1");
+                _world.Time.CreateTimer(_ => Rename("eth0"), null, TimeSpan.FromSeconds(25), Timeout.InfiniteTimeSpan);
+            }
+        };
+
+        Assert.InRange((await UpAsync()).Elapsed.TotalSeconds, 25, 35);
+
+        void Rename(string link) => node.Links = [Subjects.Nic(link, node.Spec.Address, 9000)];
+    }
+
+    [Fact]
+    public async Task A_run_that_waits_five_minutes_for_a_node_gathers_everything_22_times()
+    {
+        await UpAsync();
+        _world.Nodes["w2"].NeverReady = true;
+        _world.Reporter.OnEvent = happened => _world.ReleaseReads = happened is PhaseStarted ? 0 : _world.ReleaseReads;
+
+        var error = await FailAsync();
+
+        Assert.Equal((FailureReason.TimedOut, "verify", 22), (error.Reason, error.Phase, _world.ReleaseReads));
+    }
+
     [Theory]
     [InlineData("siderolabs/nvme-cli", false)]
     [InlineData("siderolabs/tailscale", false)]

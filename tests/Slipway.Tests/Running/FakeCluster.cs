@@ -365,8 +365,14 @@ internal sealed class FakeCluster : ITalosFleet, IClusterConnector, ICluster, IH
     public Task CheckChartAsync(ChartSource chart, string version, CancellationToken cancellationToken) =>
         ChartProblem is null ? Task.CompletedTask : Task.FromException(ChartProblem);
 
-    public Task<ReleaseObservation?> FindReleaseAsync(string ns, string name, CancellationToken cancellationToken) =>
-        Task.FromResult(Release);
+    /// <summary>Each look at the whole cluster reads the release once.</summary>
+    public int ReleaseReads { get; set; }
+
+    public Task<ReleaseObservation?> FindReleaseAsync(string ns, string name, CancellationToken cancellationToken)
+    {
+        ReleaseReads++;
+        return Task.FromResult(Release);
+    }
 
     public Task UpgradeAsync(HelmTarget target, HelmUpgrade upgrade, CancellationToken cancellationToken)
     {

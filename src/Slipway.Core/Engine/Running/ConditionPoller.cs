@@ -56,7 +56,7 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
     )
     {
         Verdict? last = null;
-        var backoff = condition.IsCostly ? Backoff.ForCostly(time) : new Backoff(time, options);
+        var backoff = condition.IsCostly ? Backoff.ForCostly(time, options) : new Backoff(time, options);
         while (true)
         {
             await slots.WaitAsync(cancellationToken);

@@ -9,7 +9,7 @@ namespace Slipway.Core.Running;
 /// </summary>
 internal sealed class Backoff
 {
-    /// <summary>A wait is at most this much longer for not having looked at every moment.</summary>
+    /// <summary>A pause may grow beyond the interval, up to this part of the time that the wait has taken so far.</summary>
     private const double Lateness = 0.05;
 
     private readonly TimeProvider _time;
@@ -22,8 +22,11 @@ internal sealed class Backoff
 
     private Backoff(TimeProvider time, TimeSpan first, TimeSpan interval) => (_time, _next, _interval) = (time, first, interval);
 
-    /// <summary>Creates the pauses for a look at the whole cluster, which then happens about 20 times in five minutes.</summary>
-    public static Backoff ForCostly(TimeProvider time) => new(time, first: TimeSpan.FromSeconds(1), interval: TimeSpan.FromSeconds(20));
+    /// <summary>
+    /// Creates the pauses for a look at the whole cluster. They grow to ten intervals, which by default gives 22 looks in five minutes.
+    /// </summary>
+    public static Backoff ForCostly(TimeProvider time, RunOptions options) =>
+        new(time, first: options.PollInterval / 2, interval: options.PollInterval * 10);
 
     public async Task WaitAsync(CancellationToken cancellationToken)
     {

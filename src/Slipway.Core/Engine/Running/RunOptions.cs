@@ -76,7 +76,7 @@ public sealed record RunOptions
     /// </summary>
     public TimeSpan CheckupTime { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Between two looks at the same thing.</summary>
+    /// <summary>Between two looks at the same thing. Looks at the whole cluster are up to ten times as far apart.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>

@@ -29,15 +29,14 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
 
     public Verification Create(CheckStages stage, string description, IReadOnlyList<NodeSpec> nodes)
     {
-        var failing = new Streak(clock.Options.CheckupTime);
+        var (failing, isFirst) = (new Streak(clock.Options.CheckupTime), true);
         return nodes.Count == 0
             ? Verification.None
             : new Verification([new Condition(description, null, CheckAsync) { IsCostly = true }], clock.Options.VerifyTimeout);
 
         async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
         {
-            var seen = nodes.Select(node => (node, latest.Nodes[node.Name])).ToList();
-            var (checkups, asked) = await clock.AskAsync(() => Checkup.RunAsync(fleet, desired, seen, stage, cancellationToken));
+            var (checkups, asked) = await clock.AskAsync(() => ExamineAsync(cancellationToken));
             var failed = Failures(checkups);
             if (failed.Count == 0)
             {
@@ -45,9 +44,16 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
                 return Lines(checkups, CheckOutcome.Unknown).Count == 0 ? Verdict.Met : Verdict.Skipped("some results are unknown");
             }
 
-            // The next look must not judge by what was seen before this one.
-            await facts.ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
             return Judge(failed, isSettled: failing.HasHeld(asked));
+        }
+
+        async Task<IReadOnlyList<NodeCheckup>> ExamineAsync(CancellationToken cancellationToken)
+        {
+            // The run has just seen the nodes. A later look must not judge by what was seen before its pause.
+            await (isFirst ? Task.CompletedTask : facts.ObserveAsync(nodes, ObservationDepth.Full, cancellationToken));
+            isFirst = false;
+            var seen = nodes.Select(node => (node, latest.Nodes[node.Name])).ToList();
+            return await Checkup.RunAsync(fleet, desired, seen, stage, cancellationToken);
         }
     }
 
