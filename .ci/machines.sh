@@ -172,7 +172,7 @@ prepare_agent() {
       # A test runner's own settings are not for this compiler.
       # shellcheck disable=SC2046  # one word a variable
       unset $(compgen -e | grep -i '^msbuild' || true) || true
-      dotnet publish src/Slipway.Agent -c Release -o artifacts/agent -p:RunAnalyzers=false -v q -nologo -nodeReuse:false >&2 9>&-
+      dotnet publish src/Slipway.Agent -c Release -o artifacts/agent -p:RunAnalyzers=false -v q -nologo --disable-build-servers >&2 9>&-
       touch artifacts/agent/xdp-agent
     fi
   )

@@ -3,6 +3,8 @@
 
 # Times of the stages, and each suite's results as XML.
 RESULTS="$SLIPWAY_ROOT/artifacts/results"
+# Tells this run's processes from those that a killed run has left.
+RUN="$$-$RANDOM"
 declare -A running_stages=()
 first_failure=0
 . "$SLIPWAY_ROOT/.ci/skips.sh"
@@ -27,12 +29,14 @@ begin_stages() {
 
 # stop_stages: interrupts what still runs. A suite gets 20 seconds to clean up; one that hangs ignores the interrupt, and is killed.
 stop_stages() {
-  local job until=$((SECONDS + 20))
+  local name job until=$((SECONDS + 20))
   trap '' INT TERM
   for job in "${running_stages[@]}"; do kill -INT -- "-$job" 2>/dev/null || true; done
-  for job in "${running_stages[@]}"; do
+  for name in "${!running_stages[@]}"; do
+    job=${running_stages[$name]}
     while ((SECONDS < until)) && kill -0 -- "-$job" 2>/dev/null; do sleep 0.2; done
-    kill -KILL -- "-$job" 2>/dev/null || true
+    ! kill -KILL -- "-$job" 2>/dev/null || say "[$(as_minutes "$SECONDS")] $name did not stop, and was killed"
+    for job in $(list_processes "$name"); do kill -KILL "$job" 2>/dev/null || true; done
   done
 }
 
@@ -42,41 +46,49 @@ as_minutes() { printf '%d:%02d' $(($1 / 60)) $(($1 % 60)); }
 stage() (measure_stage "$@")
 
 measure_stage() {
-  stage_name=$1 began=$SECONDS stage_mark="$SLIPWAY_ROOT:$1" stage_shell=$BASHPID
-  ticks_before="$(count_ticks)"
+  stage_name=$1 began=$SECONDS stage_shell=$BASHPID
   say "[$(as_minutes "$began")] $1 ..."
   touch "$RESULTS/unfinished/$1"
   trap 'end_stage $?' EXIT
+  # Without these, bash would tell end_stage of a success after a signal.
+  trap 'exit 130' INT
+  trap 'exit 143' TERM HUP
   (
-    export SLIPWAY_STAGE="$stage_mark"
+    export SLIPWAY_STAGE="$RUN:$1"
     "${@:2}"
   )
 }
 
 end_stage() {
-  local wall=$((SECONDS - began)) cpu=$((($(count_ticks) - ticks_before) / 100))
-  [[ $1 != 0 ]] || rm "$RESULTS/unfinished/$stage_name"
-  say "[$(as_minutes "$SECONDS")] $stage_name ended after $(as_minutes "$wall"), and took $(as_minutes "$cpu") of CPU time"
+  # The stage has outlived its run, and the results may be those of the next run by now.
+  kill -0 $$ 2>/dev/null || return 0
+  local outcome wall=$((SECONDS - began)) cpu=$(($(count_ticks) / 100))
+  case "$1" in
+    0) outcome=ended; rm "$RESULTS/unfinished/$stage_name" ;;
+    130 | 143) outcome="was stopped" ;;
+    *) outcome=failed ;;
+  esac
   echo "$stage_name $began $wall $cpu" >>"$RESULTS/stages"
+  say "[$(as_minutes "$SECONDS")] $stage_name $outcome after $(as_minutes "$wall"), and took $(as_minutes "$cpu") of CPU time"
 }
 
-# list_stage_processes: the running processes that this stage has started, also those whose parent has ended.
-list_stage_processes() (
+# list_processes STAGE: the running processes that it has started in this run, also those whose parent has ended.
+list_processes() (
   unset SLIPWAY_STAGE
-  grep -lszxF "SLIPWAY_STAGE=$stage_mark" /proc/[0-9]*/environ | cut -d / -f 3 || true
+  grep -lszxF "SLIPWAY_STAGE=$RUN:$1" /proc/[0-9]*/environ | cut -d / -f 3 || true
 )
 
 # count_ticks: this stage's CPU time in hundredths of a second. A compiler's server outlives its build, so running processes count too.
 count_ticks() {
   local process
-  for process in "$stage_shell" $(list_stage_processes); do cat "/proc/$process/stat" 2>/dev/null || true; done |
+  for process in "$stage_shell" $(list_processes "$stage_name"); do cat "/proc/$process/stat" 2>/dev/null || true; done |
     awk '{ sub(/.*\) /, ""); ticks += $12 + $13 + $14 + $15 } END { print ticks + 0 }'
 }
 
 # end_leftovers: fails if a suite has left processes behind, and names and kills them. Those that are ending get 30 seconds.
 end_leftovers() {
   local left process until=$((SECONDS + 30))
-  while left="$(list_stage_processes)" && [[ -n $left ]] && ((SECONDS < until)); do sleep 0.2; done
+  while left="$(list_processes "$stage_name")" && [[ -n $left ]] && ((SECONDS < until)); do sleep 0.2; done
   for process in $left; do
     say "error: a test of '$stage_name' has left this process behind: $(tr '\0' ' ' <"/proc/$process/cmdline")"
     kill -KILL "$process" || true
@@ -87,7 +99,7 @@ end_leftovers() {
 # start_stage NAME COMMAND...: runs it in the background, in a process group of its own, so that an interrupted run can end all of it.
 start_stage() {
   set -m
-  stage "$@" </dev/null > >(trap '' INT; cat) 2>&1 &
+  stage "$@" </dev/null > >(trap '' INT TERM HUP; cat) 2>&1 &
   running_stages[$1]=$!
   set +m
 }
@@ -126,11 +138,17 @@ run_suite() {
 # keep_going COMMAND...: a failure ends nothing, and the first one gives the exit code. Bash ignores 'set -e' inside the command.
 keep_going() { "$@" || first_failure=$((first_failure ? first_failure : $?)); }
 
-# count_tests RUNNER ARGUMENT...: runs a suite in a stage, so that end_stages counts it. Without a single test the runner ends with 8.
+# count_tests RUNNER ARGUMENT...: runs a suite in a stage, so that end_stages counts it.
 count_tests() {
   local ended=0
   run_possible_tests "$stage_name" "$@" || ended=$?
-  [[ $ended != 8 ]] || say "error: no test of '$stage_name' matches; a filter takes a full name, or a pattern such as '*DrainTests'"
+  case "$ended" in
+    5) say "error: the test runner does not take these options; its reason stands above its help" ;;
+    8)
+      say "error: no test of '$stage_name' matches; a filter takes a full name, or a pattern such as '*DrainTests'"
+      say "  './test quick' leaves out the tests that need root or a program, and the seeds; './test unit' has them"
+      ;;
+  esac
   # A suite that hung or crashed has written no results, and the last line must not read as a success.
   if [[ $ended != 0 && ! -s $RESULTS/$stage_name.xml ]]; then
     echo "<test result=\"Fail\" time=\"0\" type=\"$stage_name\" method=\"ended_without_results\">" >"$RESULTS/$stage_name.xml"
@@ -155,7 +173,7 @@ print_stages() {
   while read -r name began wall cpu; do
     print_row "$name" "$(as_minutes "$began")" "$(as_minutes "$wall")" "$(as_minutes "$cpu")"
     all=$((all + cpu))
-  done < <(sort -k 2,2n "$RESULTS/stages")
+  done < <(sort -s -k 2,2n "$RESULTS/stages")
   print_row all "" "$(as_minutes "$SECONDS")" "$(as_minutes "$all")"
 }
 

@@ -10,7 +10,8 @@ cd "$SLIPWAY_ROOT"
 umask 022
 # ./test runs the analyzers; they do not change what is compiled.
 export RunAnalyzers=false
-quiet=(-c Release -v q -nologo -nodeReuse:false)
+# The projects depend on each other in a row, so a second process of MSBuild would only cost its start.
+quiet=(-c Release -v q -nologo -m:1)
 
 # Made beside its place and renamed, so that a build that fails leaves the former release as it was.
 work="$SLIPWAY_ROOT/artifacts/release.new"

@@ -147,7 +147,7 @@ internal sealed class HandMadeCluster : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        start.Environment.Clear();
+        start.ClearVariables();
         start.Environment["HOME"] = _folder.Path;
         using var process = Process.Start(start)!;
         var (output, error) = (process.StandardOutput.ReadToEndAsync(Cancel), process.StandardError.ReadToEndAsync(Cancel));

@@ -89,8 +89,20 @@ public sealed class TestScriptTests : IDisposable
 
         var run = await _checkout.RunAsync("./test", "unit");
 
-        Assert.Matches(@"\] unit ended after \d+:\d\d, and took 0:0[12] of CPU time\n", run.StandardOutput);
+        Assert.Matches(@"\] unit failed after \d+:\d\d, and took 0:0[12] of CPU time\n", run.StandardOutput);
         Assert.Matches(@"\n  unit +\d+:\d\d +\d+:\d\d +0:0[12]\n", run.StandardOutput);
+    }
+
+    [Fact]
+    public async Task A_stage_that_a_signal_ends_tells_its_times_and_counts_as_a_failure()
+    {
+        _checkout.Write(Runner("Slipway.Tests"), """echo '<test result="Pass" time="0" type="A">' >artifacts/results/unit.xml; kill 0""");
+        File.Delete(_checkout["tests/Slipway.Tests/Traits.cs"]);
+
+        var run = await _checkout.RunAsync("./test", "unit");
+
+        Assert.Equal((143, "1 passed, 1 failed, 0 skipped"), (run.ExitCode, run.StandardOutput.Split('\n')[^2]));
+        Assert.Contains("unit was stopped after", run.StandardOutput, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -66,7 +66,7 @@ internal sealed class TalosctlProgram(string folder, string? talosconfig = null)
             RedirectStandardError = true,
             WorkingDirectory = folder,
         };
-        start.Environment.Clear();
+        start.ClearVariables();
         start.Environment["PATH"] = "/usr/bin:/bin";
         start.Environment["TERM"] = "xterm";
         start.Environment["HOME"] = folder;

@@ -37,7 +37,7 @@ internal sealed class Tool(string path, RehearsedCluster cluster)
             WorkingDirectory = cluster.Folder.FullName,
         };
         var home = cluster.Folder.FullName;
-        start.Environment.Clear();
+        start.ClearVariables();
         start.Environment["PATH"] = "/usr/bin:/bin";
         start.Environment["HOME"] = home;
         start.Environment["KUBECONFIG"] = cluster.KubeconfigPath;
