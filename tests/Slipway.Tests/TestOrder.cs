@@ -11,6 +11,8 @@ internal sealed class TestOrder()
     : LongTestsFirst(
         ".Misfortunes",
         "RolloutTests",
+        ".SopsTests",
+        ".TestScriptTests",
         ".HelmProcess",
         ".NodeLife",
         ".NetworkTrial",

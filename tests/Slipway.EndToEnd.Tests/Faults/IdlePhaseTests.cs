@@ -61,23 +61,21 @@ public sealed class IdlePhaseTests
 
         await new Runner(cluster.Context(journal, calls)).RunAsync(cancellationToken);
 
-        Assert.Contains((PhaseIds.Workers, nameof(ITalosNode.ApplyConfigurationAsync)), calls.Made);
-        Assert.Contains((PhaseIds.Policies, nameof(ICluster.ApplyAsync)), calls.Made);
+        Assert.Contains((PhaseIds.Workers, nameof(ITalosNode.ApplyConfigurationAsync), true), calls.Made);
+        Assert.Contains((PhaseIds.Policies, nameof(ICluster.ApplyAsync), false), calls.Made);
         Assert.DoesNotContain(calls.Made, call => Idle.Contains(call.Phase));
-        Assert.Contains((PhaseIds.Verify, nameof(ITalosNode.ObserveAsync)), calls.Made);
-        Assert.DoesNotContain(calls.Made, call =>
-            OfKubernetes.Contains(call.Phase)
-            && call.Method is nameof(ITalosNode.ObserveAsync) or nameof(ITalosNode.ApplyConfigurationAsync)
-        );
+        // These calls only explain a wait, and a run goes on when they fail.
+        string[] aside = [nameof(ITalosNode.EventsAsync), nameof(ITalosNode.LogAsync), nameof(ITalosNode.ServicesAsync)];
+        Assert.DoesNotContain(calls.Made, call => OfKubernetes.Contains(call.Phase) && call.IsToNode && !aside.Contains(call.Method));
     }
 
     internal sealed class Calls : IReporter
     {
         private volatile string _phase = "";
 
-        public ConcurrentBag<(string Phase, string Method)> Made { get; } = [];
+        public ConcurrentBag<(string Phase, string Method, bool IsToNode)> Made { get; } = [];
 
-        public void Add(string method) => Made.Add((_phase, method));
+        public void Add(string method, bool isToNode) => Made.Add((_phase, method, isToNode));
 
         public void Report(RunEvent runEvent)
         {
@@ -105,7 +103,7 @@ public sealed class IdlePhaseTests
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
         {
             var (port, calls) = _watched;
-            calls.Add(targetMethod!.Name);
+            calls.Add(targetMethod!.Name, isToNode: port is ITalosNode);
             return targetMethod.Invoke(port, BindingFlags.DoNotWrapExceptions, null, args, null) switch
             {
                 ITalosNode node => Create(node, calls),

@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using Slipway.Core.Journal;
+using Slipway.Core.Secrets;
 using Slipway.Rehearsal;
+using Slipway.Talos.Pki;
 using Slipway.Tests.Talos.Rehearsed;
 
 namespace Slipway.EndToEnd.Tests.Kills;
@@ -60,6 +63,10 @@ public sealed class KillAfterEveryEffectTests
         lab.ForgetSecrets();
         var run = await lab.UpAsync();
         Assert.True(run.ExitCode == 0, run.Error);
+        var saved = await File.ReadAllTextAsync(Path.Combine(lab.Folder, "secrets.yaml"), cancellationToken);
+        using var serviceAccount = RSA.Create();
+        serviceAccount.ImportFromPem(SecretsYaml.Read("secrets.yaml", saved).Item1!.KubernetesServiceAccountKey.Reveal());
+        Assert.Equal(4096, serviceAccount.KeySize);
         var record = JournalReader.Last(new StateFolder(Path.Combine(lab.Folder, ".slipway", "rehearsal")))!;
         // Secrets, three machines, the upgrade of one with its two steps, etcd, two access files, Cilium, and at least the namespace and
         // two policies.

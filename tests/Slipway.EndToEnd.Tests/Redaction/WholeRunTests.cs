@@ -8,6 +8,7 @@ public sealed class WholeRunTests
     /// <summary>Only a process of its own also shows what a library prints.</summary>
     [Theory]
     [InlineData(0, "-o", "json", "--progress", "json", "-v")]
+    [InlineData(5, "-o", "json", "--progress", "json", "-v", "--fault", "wrong-cert:w1")]
     [InlineData(6, "-o", "table", "--progress", "plain", "-v", "--fault", "never-back:w1")]
     public Task No_secret_is_anywhere_but_where_it_belongs(int exitCode, params string[] args) =>
         SearchAsync(SlipwayProcess.RunAsync, exitCode, args);
@@ -15,7 +16,6 @@ public sealed class WholeRunTests
     [Theory]
     [InlineData(0, "-o", "table", "--progress", "plain", "-v")]
     [InlineData(0, "-o", "yaml", "--progress", "plain")]
-    [InlineData(5, "-o", "json", "--progress", "json", "-v", "--fault", "wrong-cert:w1")]
     [InlineData(5, "-o", "yaml", "--progress", "plain", "-v", "--fault", "cut-before:ApplyConfiguration@cp1x99")]
     public Task No_other_format_shows_a_secret(int exitCode, params string[] args) =>
         SearchAsync(line => SlipwayProcess.InMemoryAsync(Path.GetTempPath(), line), exitCode, args);

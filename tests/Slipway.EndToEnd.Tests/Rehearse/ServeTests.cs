@@ -3,12 +3,13 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.EndToEnd.Tests.Upgrades;
+using static Slipway.EndToEnd.Tests.Rehearse.ServeTests;
 
 namespace Slipway.EndToEnd.Tests.Rehearse;
 
-/// <summary>The watching daemon beside a cluster that runs.</summary>
+/// <summary>The watching daemon beside a cluster that runs, while only its spec changes.</summary>
 [Collection(nameof(StandingCluster))]
-public sealed class ServeTests(StandingCluster cluster)
+public sealed class ServedSpecTests(StandingCluster cluster)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -73,6 +74,12 @@ public sealed class ServeTests(StandingCluster cluster)
             Assert.StartsWith("{\"Timestamp\":", line, StringComparison.Ordinal)
         );
     }
+}
+
+/// <summary>The daemon beside a cluster that changes. These tests mostly wait, so they must not queue behind the shared cluster.</summary>
+public sealed class ServeTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
     [Trait("Needs", "procps")]
@@ -209,7 +216,7 @@ public sealed class ServeTests(StandingCluster cluster)
             .Where(line => line.StartsWith("slipway_checks_total ", StringComparison.Ordinal))
             .Sum(line => int.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
 
-    private static async Task UntilAsync(HttpClient http, string path, Func<string, bool> holds)
+    internal static async Task UntilAsync(HttpClient http, string path, Func<string, bool> holds)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         patience.CancelAfter(SlipwayProcess.Patience);

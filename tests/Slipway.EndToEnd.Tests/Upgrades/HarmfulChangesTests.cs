@@ -39,7 +39,7 @@ public sealed class HarmfulChangesTests
             Assert.Equal(7, (await lab.PlanAsync()).ExitCode);
         }
 
-        Assert.Equal(applied, lab.Count(LedgerKind.Applied));
+        Assert.Equal((applied, 0), (lab.Count(LedgerKind.Applied), lab.Count(LedgerKind.Upgraded)));
     }
 
     private static string Value(string spec, string key) =>
