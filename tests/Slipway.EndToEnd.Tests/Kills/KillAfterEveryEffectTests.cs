@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using Slipway.Core.Journal;
 using Slipway.Core.Secrets;
 using Slipway.Rehearsal;
-using Slipway.Talos.Pki;
 using Slipway.Tests.Talos.Rehearsed;
 
 namespace Slipway.EndToEnd.Tests.Kills;
