@@ -277,13 +277,24 @@ internal sealed partial class TalosNode
             InstallFailure = await install,
             Boot = await booted,
         };
-        return seen.HasFilterExtension ? seen with { FilterAgent = await ReadFilterAgentAsync(connection, cancellationToken) } : seen;
+        return seen.HasFilterExtension ? await WithFilterAsync(seen, connection, cancellationToken) : seen;
     }
 
-    private static async Task<FilterAgentObservation?> ReadFilterAgentAsync(TalosConnection connection, CancellationToken cancellationToken)
+    /// <summary>Reads the status first, so that a stopped service never comes with the status of the agent that started after it.</summary>
+    private static async Task<NodeObservation> WithFilterAsync(
+        NodeObservation seen,
+        TalosConnection connection,
+        CancellationToken cancellationToken
+    )
     {
         var file = await ReadAsync(new FilesApi(connection), FilterExtension.StatusFile, cancellationToken);
-        return file.Text is { } text ? FilterStatus.Read(text)?.Summarize() : null;
+        var services = await OrNull(async () => await ServicesAsync(connection, cancellationToken)) ?? [];
+        return seen with
+        {
+            FilterAgent = file.Text is { } text ? FilterStatus.Read(text)?.Summarize() : null,
+            // A node that goes down stops all its services.
+            IsFilterStopped = seen.Stage is NodeStage.Running or NodeStage.Booting && services.Any(FilterJudge.IsStopped),
+        };
     }
 
     private static DiskObservation Complete(DiskObservation disk, CosiResource resource) =>

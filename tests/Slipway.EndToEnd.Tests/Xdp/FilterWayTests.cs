@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Slipway.Core.Filter;
+using Slipway.EndToEnd.Tests.Daemon;
 using Slipway.EndToEnd.Tests.Kills;
 using Slipway.MachineConfig;
 using Slipway.Rehearsal;
@@ -117,6 +118,50 @@ public sealed class FilterWayTests
                 node.Apply(config.Reveal(), ApplyMode.NoReboot, dryRun: false, trial: null, admin: true);
                 await lab.PassAsync(TimeSpan.FromSeconds(10), cancellationToken);
             }
+        }
+    }
+
+    [Fact]
+    public async Task A_stopped_agent_is_started_and_a_new_mode_leaves_other_changes_pending_and_ends_the_daemons_hold()
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
+        await using var lab = await Lab.StartAsync(1, 1, cancellationToken);
+        var node = lab.Host.Machines[1];
+        await lab.ChangeSpecAsync(
+            spec => spec + $"profiles: {{agave: {{installer: '{With}'}}}}\nxdp: {{mode: observe, stake: {{rpc: 'https://rpc.example'}}}}\n",
+            cancellationToken
+        );
+        await SucceedAsync("up");
+
+        node.StopService(FilterExtension.Service);
+        Assert.Matches(@"filter +stopped on w1\n", (await lab.SlipwayAsync("status")).Out);
+        Assert.Contains("start the filter's agent, which was stopped", (await lab.PlanAsync()).Out, StringComparison.Ordinal);
+        await SucceedAsync("up");
+        Assert.Null(node.FilterAgent!.EndedAt);
+
+        await lab.ChangeSpecAsync(spec => spec + "daemon: {policy: repair}\n", cancellationToken);
+        var daemon = new SteppedDaemon(lab);
+        await daemon.SettleAsync();
+        await SucceedAsync("xdp", "mode", "off");
+        node.StopService(FilterExtension.Service);
+        await SucceedAsync("xdp", "mode", "guard");
+        Assert.Equal(("Guard", null), (node.FilterAgent!.Mode, node.FilterAgent.EndedAt));
+        node.StopService(FilterExtension.Service);
+        await daemon.SettleAsync();
+        Assert.Null(node.FilterAgent!.EndedAt);
+
+        await lab.ChangeSpecAsync(spec => spec.Replace("mtu: 9000", "mtu: 8000", StringComparison.Ordinal), cancellationToken);
+        var pending = (await lab.PlanAsync()).Out;
+        var before = node.Active!.Text;
+        await SucceedAsync("xdp", "mode", "enforce");
+        Assert.Equal("Enforce", node.FilterAgent!.Mode);
+        Assert.Equal(FilterSettings.Document, Assert.Single(ConfigDiff.Between(before, node.Active!.Text)).Document);
+        Assert.Equal(pending, (await lab.PlanAsync()).Out);
+
+        async Task SucceedAsync(params string[] command)
+        {
+            var run = await lab.SlipwayAsync([.. command, "--yes"]);
+            Assert.True(run.ExitCode == 0, run.Out + run.Error);
         }
     }
 

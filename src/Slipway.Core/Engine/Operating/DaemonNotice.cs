@@ -32,7 +32,7 @@ internal sealed class DaemonNotice(
 
     private string Unfinished => $"'slipway {work.Command}' has not finished";
 
-    private string Ran => $"an operator ran 'slipway {work.Command}'";
+    private string Ran => RanBy(work.Command);
 
     /// <returns>Null for the daemon's own runs, and for those that it need not know of.</returns>
     public static DaemonNotice? For(RunContext run, RunPhases phases)
@@ -82,9 +82,11 @@ internal sealed class DaemonNotice(
                 isWholeUp ? WithApplied(WithSpec(record), reached) with { Holds = [], Failures = [], Repairs = [] }
                 : work.LeavesSpec && (hasChanged || record.Holds.Any(hold => hold.Reason == Unfinished))
                     ? record.Without(Unfinished).With(Hold(Ran))
-                : WithSpec(record).Without(Unfinished),
+                : work.Undoes.Select(RanBy).Aggregate(WithSpec(record).Without(Unfinished), (left, reason) => left.Without(reason)),
             cancellationToken
         );
+
+    private static string RanBy(string command) => $"an operator ran 'slipway {command}'";
 
     private DaemonRecord WithApplied(DaemonRecord record, DesiredState reached)
     {

@@ -132,7 +132,7 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
         var last = JournalReader.LockedRuns(Folder, Ports.Time.GetUtcNow()).TakeLast(1).Select(JournalReader.Read).FirstOrDefault();
         // After an interruption the waits are still to be done, although no change is left.
         var continues = isLocked && last is { Finished: false } && proposal.Phases.All.Count > 0;
-        if (proposal.Plan.IsEmpty && !proposal.Phases.Verifies && !continues)
+        if (proposal.Plan.IsEmpty && !proposal.Phases.AlwaysRuns && !continues)
         {
             return new PhaseRunner(ReadOnlyContext(), proposal.Phases).Report(Ports.Time.GetUtcNow(), TimeSpan.Zero);
         }

@@ -9,4 +9,7 @@ internal sealed record OperatorWork(string Command)
 
     /// <summary>True when the cluster differs from every spec afterwards, on purpose.</summary>
     public bool LeavesSpec { get; init; }
+
+    /// <summary>The commands whose work it undoes, so that they no longer hold the daemon.</summary>
+    public IReadOnlyList<string> Undoes { get; init; } = [];
 }

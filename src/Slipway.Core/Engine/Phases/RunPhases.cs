@@ -18,6 +18,13 @@ public sealed class RunPhases
     /// <summary>True for a run towards the spec, which continues an unfinished one before it.</summary>
     internal bool IsUp { get; init; }
 
+    /// <summary>True for a run that has something to do also when its plan is empty.</summary>
+    internal bool AlwaysRuns
+    {
+        get => field || Verifies;
+        init;
+    }
+
     /// <summary>What the daemon is told of the run; null for nothing.</summary>
     internal OperatorWork? Work { get; init; }
 

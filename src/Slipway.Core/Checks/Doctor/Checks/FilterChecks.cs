@@ -63,12 +63,15 @@ internal static class FilterChecks
             service is null ? "no such service"
                 : service.Healthy == false ? $"{service.State}, not healthy: {service.Message}"
                 : service.State,
-            service is null
-                ? "the service is part of the extension"
-                : $"check 'talosctl -n {subject.Node.Address} logs {FilterExtension.Service}'",
+            service switch
+            {
+                null => "the service is part of the extension",
+                _ when FilterJudge.IsStopped(service) => $"run 'slipway service {subject.Node.Name} --start {FilterExtension.Service}'",
+                _ => $"check 'talosctl -n {subject.Node.Address} logs {FilterExtension.Service}'",
+            },
             FilterExtension.Service
         );
-        if (extension is not null && service is not null)
+        if (extension is not null && service is not null && !FilterJudge.IsStopped(service))
         {
             yield return JudgeAgent(subject, extension);
             var status = subject.File(FilterExtension.StatusFile).Text is { } text ? FilterStatus.Read(text) : null;

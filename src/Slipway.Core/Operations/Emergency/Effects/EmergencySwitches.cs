@@ -61,6 +61,8 @@ public static class AuditSwitch
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ObserveSwitch
 {
+    internal const string Unchanged = "No changes to the filter's settings; other settings were not checked.";
+
     private readonly OperationRunner _runner;
     private readonly SpecSource _source;
     private readonly FilterSettingsChange _change;
@@ -78,9 +80,7 @@ public sealed class ObserveSwitch
     public Proposal Proposal =>
         new(_change.Plan, new RunPhases { Work = MayHaveFilters ? new($"xdp mode {ModeName}") : null })
         {
-            Unchanged = MayHaveFilters
-                ? "No changes to the filter's settings; other settings were not checked."
-                : "No node has a filter that is on.",
+            Unchanged = MayHaveFilters ? Unchanged : "No node has a filter that is on.",
         };
 
     /// <summary>Looks at the validators; at all nodes when the spec has errors, and so does not tell which they are.</summary>

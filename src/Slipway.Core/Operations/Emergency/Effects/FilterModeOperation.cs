@@ -1,15 +1,17 @@
 using System.ComponentModel;
 using Slipway.Core.Failures;
 using Slipway.Core.Filter;
+using Slipway.Core.Filter.Effects;
 using Slipway.Core.Layouts;
 using Slipway.Core.Leaving.Effects;
-using Slipway.Core.Planning;
+using Slipway.Core.Observing;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>'slipway xdp mode': a run of 'up' for a spec in which only the filter's mode is new.</summary>
+/// <summary>'slipway xdp mode': writes the mode to the spec and sends the filter's settings. Other changes stay pending.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FilterModeOperation
 {
@@ -34,16 +36,45 @@ public static class FilterModeOperation
     public static Operation Create(SpecSource source, FilterMode mode) =>
         async (readOnly, cancellationToken) =>
         {
-            ThrowIfImpossible(source.File, readOnly.Desired.Spec, mode);
-            var up = await UpOperation.Create()(readOnly, cancellationToken);
-            // The spec is written before the run, so every refusal has to come before that.
-            return up with
+            var (spec, name) = (readOnly.Desired.Spec, mode.ToString().ToLowerInvariant());
+            ThrowIfImpossible(source.File, spec, mode);
+            var nodes = spec.Nodes.Where(node => mode == FilterMode.Off || AgentConfigJson.IsWanted(spec, node)).ToList();
+            await FilterModePhase.For(readOnly, nodes).ObserveAsync(cancellationToken);
+            var observed = readOnly.Facts.Snapshot();
+            var seen = nodes.ConvertAll(node => observed.Nodes[node.Name]);
+            var without =
+                mode == FilterMode.Off ? [] : seen.FindAll(one => (one.IsBlank || one.Config is not null) && !one.HasFilterExtension);
+            var plan = FilterModePhase.Prepare(nodes, readOnly.Desired, observed).Plan with
             {
-                Refusal = FindOtherChange(up.Plan, mode) ?? up.Refusal,
-                RunRefusesItself = false,
+                Warnings =
+                [
+                    .. FilterSettings.Warnings(readOnly.Desired, observed),
+                    .. without.Select(one => $"{one.Name} has no filter yet, and gets it with 'slipway up'"),
+                ],
+            };
+            var phases = new RunPhases([
+                .. nodes.GroupBy(node => node.Role).OrderBy(role => role.Key).Select(role => Phase([.. role], role.Key)),
+            ])
+            {
+                AlwaysRuns = true,
+                Work = new($"xdp mode {name}") { AppliesSpec = true, Undoes = ["xdp mode observe", "xdp mode off"] },
+            };
+            return new Proposal(plan, phases)
+            {
+                // The spec is written before the run, so every refusal has to come before that.
+                Refusal = without.Count == nodes.Count ? NoFilter(name) : FindUnsettled(seen, name),
                 Begin = Edit(source, mode).Write,
+                Unchanged = ObserveSwitch.Unchanged,
             };
         };
+
+    private static PhaseDefinition Phase(IReadOnlyList<NodeSpec> nodes, NodeRole role) =>
+        new(
+            FilterSettingsChange.PhaseOf(role),
+            $"Send the filter's settings to {(role == NodeRole.Worker ? "workers" : "control planes")}",
+            (desired, observed) => FilterModePhase.Prepare(nodes, desired, observed).Plan.Actions,
+            run => FilterModePhase.For(run, nodes)
+        );
 
     private static void ThrowIfImpossible(string file, ClusterSpec spec, FilterMode mode)
     {
@@ -64,27 +95,17 @@ public static class FilterModeOperation
         }
     }
 
-    /// <summary>Changing the filter mode must not trigger other changes, such as a node upgrade.</summary>
-    private static SlipwayException? FindOtherChange(Plan plan, FilterMode mode) =>
-        plan.Actions.FirstOrDefault(action => !IsAllowed(action)) is { } other
-            ? new SlipwayException(FailureReason.Unsafe, "more than the filter's mode would change")
-            {
-                Expected = "a cluster that matches the spec, except for the mode",
-                Found = $"{other.Target}: {other.Summary}",
-                Hint =
-                    $"write 'xdp: {{mode: {mode.ToString().ToLowerInvariant()}}}' into the spec; 'slipway plan' shows all changes; "
-                    + "'slipway up' applies them",
-            }
+    private static SlipwayException NoFilter(string mode) =>
+        new(FailureReason.Unsafe, $"no node has the extension {FilterExtension.Name} yet") { Hint = SuggestUp(mode) };
+
+    /// <summary>Talos takes only whole configs, so the filter's settings would bring a staged one into force, or discard it.</summary>
+    private static SlipwayException? FindUnsettled(List<NodeObservation> seen, string mode) =>
+        seen.Find(one => one is { HasFilterExtension: true, ActiveConfig: not null }) is { } node
+            ? new(FailureReason.Unsafe, "a machine config is staged or being tested") { Node = node.Name, Hint = SuggestUp(mode) }
             : null;
 
-    private static bool IsAllowed(PlannedAction action) =>
-        action switch
-        {
-            // Access files are only on this machine.
-            { Phase: PhaseIds.Access } => true,
-            { Kind: ActionKind.Execute, Summary: FilterSettings.Restart } => true,
-            _ => action.Changes.Count > 0 && action.Changes.All(change => change.Document == FilterSettings.Document),
-        };
+    private static string SuggestUp(string mode) =>
+        $"write 'xdp: {{mode: {mode}}}' into the spec; 'slipway plan' shows all changes; 'slipway up' applies them";
 
     private static BadInputException Bad(string name, string message, string expected, string? hint = null) =>
         new([Diagnostic.ForFile(name, message, expected, hint)]);

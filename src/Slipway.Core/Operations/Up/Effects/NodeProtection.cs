@@ -13,7 +13,7 @@ namespace Slipway.Core.Observing.Effects;
 
 /// <summary>Whether policies and filter drop packets on a node, by its agents and not by the spec.</summary>
 /// <param name="Policies"><c>enforce</c>, <c>audit</c>, <c>off</c> or <c>unknown</c>; null for a node without a host policy.</param>
-/// <param name="Filter">The filter's mode or <c>unknown</c>; null where the spec wants none.</param>
+/// <param name="Filter">The filter's mode, <c>stopped</c> or <c>unknown</c>; null where the spec wants none.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeProtection(string Node, string? Policies, string? Filter)
 {
@@ -29,9 +29,13 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
                 new NodeProtection(
                     node.Name,
                     guarded.Contains(node) ? await AskPoliciesAsync(agents.FirstOrDefault(pair => pair.Node == node).Agent, token) : null,
-                    !AgentConfigJson.IsWanted(spec, node) ? null
-                        : run.Facts.Nodes[node.Name].Mode != NodeMode.Configured ? Unknown
-                        : await AskFilterAsync(run.Ports.Fleet.Node(node), token)
+                    run.Facts.Nodes[node.Name] switch
+                    {
+                        _ when !AgentConfigJson.IsWanted(spec, node) => null,
+                        { Mode: not NodeMode.Configured } => Unknown,
+                        { IsFilterStopped: true } => "stopped",
+                        _ => await AskFilterAsync(run.Ports.Fleet.Node(node), token),
+                    }
                 ),
             cancellationToken
         );

@@ -145,7 +145,7 @@ public static class ConfigPlanner
 
         if (differences.Count == 0 || Hostnames.IsOnlyFixed(seen, live, wanted))
         {
-            return FilterSettings.NeedRestart(config, seen) ? PlannedAction.Execute(node.Name, FilterSettings.Restart) : null;
+            return FilterSettings.FindStart(config, seen) is { } start ? PlannedAction.Execute(node.Name, start) : null;
         }
 
         // The config is sent after the upgrade, so what it costs is up to the Talos that the node has then.
@@ -167,7 +167,7 @@ public static class ConfigPlanner
             [
                 .. RebootCause(rebooting),
                 .. Unsaved(seen, config),
-                .. cost == ActionCost.Live && FilterSettings.NeedRestart(config, seen) ? new[] { FilterSettings.Restart } : [],
+                .. cost == ActionCost.Live && FilterSettings.FindStart(config, seen) is { } step ? new[] { step } : [],
                 .. cost == ActionCost.Live ? FilterSettings.DescribeSlotChange(config, seen) : [],
                 .. TakenSpace(node, seen, added),
                 .. cost == ActionCost.Live ? ApiServerRestarts.Describe(desired.Spec, node, changes) : [],

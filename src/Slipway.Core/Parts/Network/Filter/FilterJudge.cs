@@ -42,9 +42,12 @@ public static class FilterJudge
             var found = services.FirstOrDefault(service => service.Id == FilterExtension.Service);
             return
             [
-                found is null
-                    ? $"service {FilterExtension.Service} is missing"
-                    : $"{FilterExtension.Service} is {found.State}{(found.Healthy == false ? ", not healthy" : "")}: {found.Message}",
+                found switch
+                {
+                    null => $"service {FilterExtension.Service} is missing",
+                    _ when IsStopped(found) => $"{FilterExtension.Service} is stopped",
+                    _ => $"{FilterExtension.Service} is {found.State}{(found.Healthy == false ? ", not healthy" : "")}: {found.Message}",
+                },
             ];
         }
 
@@ -52,6 +55,9 @@ public static class FilterJudge
             ? [unread]
             : Agent(node, mode, extensions.First(extension => extension.Name == FilterExtension.Name), word!);
     }
+
+    /// <summary>True for the agent's service after 'talosctl service … stop'. An agent that crashes is 'Waiting' for its restart.</summary>
+    internal static bool IsStopped(ServiceObservation service) => service is { Id: FilterExtension.Service, State: "Finished" };
 
     /// <summary>Describes a defect of the booted image, which waiting cannot fix; null when the image is right.</summary>
     public static string? ImageProblem(ReleaseVersion? version, IReadOnlyList<ExtensionObservation> extensions) =>

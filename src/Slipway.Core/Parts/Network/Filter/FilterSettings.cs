@@ -19,8 +19,11 @@ public static partial class FilterSettings
     /// <summary>As a plan names it.</summary>
     public const string Document = $"ExtensionServiceConfig/{FilterExtension.Name}";
 
-    /// <summary>The summary of the action, or of the step, for an agent that <see cref="NeedRestart"/> finds.</summary>
+    /// <summary>The summary of the action, or of the step, for an agent that has no file.</summary>
     internal const string Restart = "restart the filter's agent, which started without its settings";
+
+    /// <summary>The same for an agent that does not run.</summary>
+    internal const string Start = "start the filter's agent, which was stopped";
 
     public static bool AreIn(Sensitive config) => MayBeIn(config) && Parse(config).Exists(document => document.Label == Document);
 
@@ -39,6 +42,10 @@ public static partial class FilterSettings
         documents[place] = wanted;
         return new Sensitive(MachineConfigText.Write(documents));
     }
+
+    /// <summary>Like <see cref="PutInto"/>, but also for a live config that has no such settings yet.</summary>
+    internal static Sensitive? PutOrAdd(Sensitive live, Sensitive desired) =>
+        PutInto(live, desired) ?? (AreIn(desired) ? Replace(live, Parse(desired).FindAll(document => document.Label == Document)) : null);
 
     /// <summary>The live config with a filter that observes, and nothing else changed; null when it has none, or that is off.</summary>
     internal static Sensitive? Observing(Sensitive live)
@@ -85,9 +92,14 @@ public static partial class FilterSettings
             ? SwitchOff(wanted, node)
             : wanted;
 
-    /// <summary>True when the node's agent cannot see the settings of this config before it restarts.</summary>
-    internal static bool NeedRestart(Sensitive config, NodeObservation seen) =>
-        seen.FilterAgent is { HasFile: false } && ReadMode(config) is not null;
+    /// <summary>Says what the node's agent needs before it sees the settings of this config; null for nothing.</summary>
+    internal static string? FindStart(Sensitive config, NodeObservation seen) =>
+        seen switch
+        {
+            { IsFilterStopped: true } when ReadMode(config) is not null => Start,
+            { FilterAgent.HasFile: false } when ReadMode(config) is not null => Restart,
+            _ => null,
+        };
 
     /// <summary>Names the cost of a live change to or from mode off (Linux: ice_xdp_setup_prog, mlx5e_xdp_set).</summary>
     internal static IEnumerable<string> DescribeSlotChange(Sensitive wanted, NodeObservation seen) =>
@@ -137,7 +149,7 @@ public static partial class FilterSettings
         }
 
         var mode = $"{ReadMode(desired.Configs[nodes[0]])}".ToLowerInvariant();
-        var when = mode == "guard" ? " whenever the node is overloaded" : "";
+        var when = mode == "guard" ? " whenever the node is flooded" : "";
         return [$"the filter on {ShortList.Names(nodes, 4)} begins to drop packets{when} (mode: {mode})"];
     }
 

@@ -105,7 +105,7 @@ internal sealed class NodeConfigurer(
                 // After a reboot the agent starts with its file, and its trouble must not keep a validator's node cordoned.
                 if (
                     action.Cost == ActionCost.Live
-                    && (FilterSettings.AreChangedBy(action.Changes) || FilterSettings.NeedRestart(wanted, before))
+                    && (FilterSettings.AreChangedBy(action.Changes) || FilterSettings.FindStart(wanted, before) is not null)
                 )
                 {
                     await filter.AwaitAsync(node, before, wanted, token);

@@ -11,7 +11,7 @@ namespace Slipway.Core.Filter.Effects;
 /// <summary>
 /// Waits until a node's agent reports the filter's settings that the node was sent. Talos mounts a service's files only at its start, and
 /// restarts it for a changed document but not for a new one (Talos: controllers/runtime/extension_service.go). So an agent that runs
-/// without a file is restarted here. Its filter stays attached meanwhile.
+/// without a file is restarted here, and its filter stays attached meanwhile. One that somebody has stopped is started.
 /// </summary>
 internal sealed class FilterDelivery(ITalosFleet fleet, EffectRecorder effects, RunClock clock)
 {
@@ -35,8 +35,16 @@ internal sealed class FilterDelivery(ITalosFleet fleet, EffectRecorder effects, 
             return;
         }
 
-        // A new limit or port shows in no mode. But an agent that has loaded its file since then has loaded the new one.
-        var outdated = FilterSettings.AreChangedBy(ConfigDiff.Between(live.Reveal(), sent.Reveal())) ? before.FilterAgent?.LoadedAt : null;
+        if (before.IsFilterStopped)
+        {
+            await effects.StepAsync(node.Name, FilterSettings.Start, () =>
+                fleet.Node(node).ControlServiceAsync(FilterExtension.Service, ServiceCommand.Start, cancellationToken)
+            );
+        }
+
+        // A new limit or port shows in no mode, and a stopped agent's status stays. But whoever has loaded the file since then is new.
+        var loadsAnew = before.IsFilterStopped || FilterSettings.AreChangedBy(ConfigDiff.Between(live.Reveal(), sent.Reveal()));
+        var outdated = loadsAnew ? before.FilterAgent?.LoadedAt : null;
         var expected = $"the filter's agent on {node.Name} reports its settings (mode: {mode.ToString().ToLowerInvariant()})";
         var restarted = new HashSet<DateTimeOffset>();
         await clock.WaitUntilAsync(expected, s_timeout, AttemptAsync, OutOfTime, cancellationToken);
@@ -49,6 +57,7 @@ internal sealed class FilterDelivery(ITalosFleet fleet, EffectRecorder effects, 
                 var silence = FilterJudge.DescribeProblem(file, now, out var status);
                 if (
                     status?.Config is { HasFile: false, LoadedAt: var start }
+                    && !(before.IsFilterStopped && start == outdated)
                     && restarted.Count < MostRestarts
                     && !restarted.Contains(start)
                 )

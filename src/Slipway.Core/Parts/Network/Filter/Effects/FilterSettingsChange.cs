@@ -1,8 +1,10 @@
 using System.ComponentModel;
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
@@ -10,11 +12,8 @@ using Slipway.MachineConfig;
 namespace Slipway.Core.Filter.Effects;
 
 /// <summary>
-/// Sends nodes the filter's settings and nothing else: the way out of a filter that drops too much. It needs no lock and waits for no run.
-/// The lock keeps two runs from installing and rebooting nodes at the same time, from bootstrapping etcd twice and from mixing what they
-/// remember.
-/// Here a node gets its own live config back, in which only the agent's file is another, and the state folder gets a journal of its own.
-/// A run that began before may still send the former mode.
+/// Sends nodes the filter's settings and nothing else: a node gets its own live config back, in which only the agent's file is another.
+/// As the way out of a filter that drops too much, this needs no lock. A run that began before may then still send the former mode.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FilterSettingsChange
@@ -54,6 +53,16 @@ public sealed class FilterSettingsChange
     )
     {
         await NodeFacts.For(run).ObserveAsync(guarded, ObservationDepth.Full, cancellationToken);
+        return Create(guarded, run.Facts.Snapshot(), change);
+    }
+
+    /// <param name="change">Makes the new config of a node whose live one was read; null when it has no filter.</param>
+    internal static FilterSettingsChange Create(
+        IEnumerable<NodeSpec> guarded,
+        ObservedState observed,
+        Func<NodeSpec, NodeObservation, Sensitive?> change
+    )
+    {
         var (nodes, actions, unknown) = (
             new Dictionary<string, (NodeObservation, Sensitive)>(StringComparer.Ordinal),
             new List<PlannedAction>(),
@@ -61,7 +70,7 @@ public sealed class FilterSettingsChange
         );
         foreach (var node in guarded)
         {
-            var seen = run.Facts.Nodes[node.Name];
+            var seen = observed.Nodes[node.Name];
             if (seen.Config is null && !seen.IsBlank)
             {
                 unknown.Add(new UnknownPart(node.Name, seen.Failure?.Message ?? "cannot read the filter settings from its machine config"));
@@ -73,13 +82,15 @@ public sealed class FilterSettingsChange
             }
 
             nodes[node.Name] = (seen, config);
+            var start = FilterSettings.FindStart(config, seen);
             if (ConfigDiff.Between(live.Reveal(), config.Reveal()) is { Count: > 0 } changes)
             {
-                actions.Add(Action(node, changes) with { Consequences = [.. FilterSettings.DescribeSlotChange(config, seen)] });
+                var consequences = FilterSettings.DescribeSlotChange(config, seen).Append(start).OfType<string>();
+                actions.Add(Action(node, changes) with { Consequences = [.. consequences] });
             }
-            else if (FilterSettings.NeedRestart(config, seen))
+            else if (start is not null)
             {
-                actions.Add(Action(node, []) with { Kind = ActionKind.Execute, Summary = FilterSettings.Restart });
+                actions.Add(Action(node, []) with { Kind = ActionKind.Execute, Summary = start });
             }
         }
 
@@ -88,18 +99,33 @@ public sealed class FilterSettingsChange
 
     /// <summary>Sends them to all nodes at once, and waits for their agents. A node that fails keeps none from the others.</summary>
     /// <returns>The errors, by node.</returns>
-    public Task<IReadOnlyDictionary<string, string>> SendAsync(RunContext run, CancellationToken cancellationToken) =>
-        FilterSettingsSender.For(run).SendAsync(Plan, _nodes, cancellationToken);
+    public async Task<IReadOnlyDictionary<string, string>> SendAsync(RunContext run, CancellationToken cancellationToken)
+    {
+        var started = run.Clock.Now;
+        var errors = await SendAsync(FilterSettingsSender.For(run), cancellationToken);
+        run.Log.Report(new RunFinished(errors.Count == 0, run.Effects.Done.Count, started.Age) { Time = run.Clock.Time.GetUtcNow() });
+        return errors.ToDictionary(
+            error => error.Key,
+            error => string.Join("; ", new[] { error.Value.Message, error.Value.Found, error.Value.Hint }.OfType<string>())
+        );
+    }
+
+    internal Task<IReadOnlyDictionary<string, SlipwayException>> SendAsync(
+        FilterSettingsSender sender,
+        CancellationToken cancellationToken
+    ) => sender.SendAsync(Plan, _nodes, cancellationToken);
 
     /// <summary>True when the node's filter is in mode off after this change.</summary>
     internal bool LeavesOff(NodeObservation seen) =>
         (_nodes.TryGetValue(seen.Name, out var changed) ? changed.Config : seen.Config) is { } config
         && FilterSettings.ReadMode(config) == FilterMode.Off;
 
+    internal static string PhaseOf(NodeRole role) => role == NodeRole.ControlPlane ? PhaseIds.ControlPlanes : PhaseIds.Workers;
+
     private static PlannedAction Action(NodeSpec node, IReadOnlyList<ConfigChange> changes) =>
         new()
         {
-            Phase = node.Role == NodeRole.ControlPlane ? PhaseIds.ControlPlanes : PhaseIds.Workers,
+            Phase = PhaseOf(node.Role),
             Target = node.Name,
             Kind = ActionKind.Update,
             Cost = ActionCost.Live,

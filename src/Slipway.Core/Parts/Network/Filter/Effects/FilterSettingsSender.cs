@@ -3,7 +3,6 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
-using Slipway.Core.Reporting;
 using Slipway.Core.Rollbacks.Effects;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -17,20 +16,19 @@ internal sealed class FilterSettingsSender(
     FilterDelivery delivery,
     DesiredState desired,
     EffectRecorder effects,
-    RunLog log,
     RunClock clock
 )
 {
     public static FilterSettingsSender For(RunContext run) =>
-        new(run.Ports.Fleet, FilterDelivery.For(run), run.Wanted, run.Effects, run.Log, run.Clock);
+        new(run.Ports.Fleet, FilterDelivery.For(run), run.Wanted, run.Effects, run.Clock);
 
-    public async Task<IReadOnlyDictionary<string, string>> SendAsync(
+    public async Task<IReadOnlyDictionary<string, SlipwayException>> SendAsync(
         Plan plan,
         IReadOnlyDictionary<string, (NodeObservation Before, Sensitive Config)> nodes,
         CancellationToken cancellationToken
     )
     {
-        var (started, problems) = (clock.Now, new ConcurrentDictionary<string, string>(StringComparer.Ordinal));
+        var problems = new ConcurrentDictionary<string, SlipwayException>(StringComparer.Ordinal);
         await ForEachAsync(plan.Actions.Where(action => action.Kind == ActionKind.Update).Select(action => action.Target), (node, _) =>
         {
             var (before, config) = nodes[node.Name];
@@ -45,7 +43,6 @@ internal sealed class FilterSettingsSender(
         await ForEachAsync([.. nodes.Keys.Except(problems.Keys)], (node, token) =>
             delivery.AwaitAsync(node, nodes[node.Name].Before, nodes[node.Name].Config, token)
         );
-        log.Report(new RunFinished(problems.IsEmpty, effects.Done.Count, started.Age) { Time = clock.Time.GetUtcNow() });
         return problems;
 
         Task ForEachAsync(IEnumerable<string> names, Func<NodeSpec, CancellationToken, Task> act) =>
@@ -57,7 +54,7 @@ internal sealed class FilterSettingsSender(
                 }
                 catch (SlipwayException error)
                 {
-                    problems[name] = string.Join("; ", new[] { error.Message, error.Found, error.Hint }.OfType<string>());
+                    problems[name] = error;
                 }
             });
     }
