@@ -51,18 +51,22 @@ static __always_inline void add_debt(__u64 *bucket, __u32 packets)
 }
 
 /* Charges packets that pass although they are over a limit. Nothing more passes until that debt has drained. */
-OUT_OF_LINE int overdraw(__u32 key, __u64 role, __u32 service, __u32 packets, __u64 group)
+OUT_OF_LINE int overdraw(__u32 key, __u64 role, __u32 service, __u32 packets, __u32 meta)
 {
+	__u64 group = standing_of(meta).class, *reserve = reserve_of(meta, service);
 	__u64 *bucket = group == SLW_GROUP_UNKNOWN ? bucket_of_stranger(key) : bucket_of_peer(key);
 	const struct slw_limit *limit;
 
+	barrier_var(group);
 	if (!bucket || role >= SLW_ROLE_MAX || group > SLW_GROUP_STAKED)
 		return WITHIN;
 	limit = &active_policy()->limits[role].of[group];
 	if (READ(limit->source))
 		add_debt(bucket, packets);
 	if (READ(limit->total))
-		add_debt(&lane_of(service, role)->of[group].bucket, packets);
+		add_debt(&pool_of(service, role, group)->bucket, packets);
+	if (READ(limit->total) && reserve)
+		add_debt(reserve, packets);
 	return WITHIN;
 }
 
@@ -79,7 +83,7 @@ OUT_OF_LINE int check_joined_limits(__u64 near, __u32 role, __u32 service, __u32
 #pragma nounroll
 	for (__u32 charged = 1; charged < datagrams; charged++)
 		if (charged == JOINED_MAX || check_any_source(near, role, service, 1, meta))
-			return overdraw(key_of_source(near, service), role, service, datagrams - charged, standing_of(meta).class);
+			return overdraw(key_of_source(near, service), role, service, datagrams - charged, meta);
 	return WITHIN;
 }
 

@@ -65,7 +65,7 @@ static __always_inline __u32 judge_fragment(struct packet *p, struct standing so
 
 	p->role = SLW_ROLE_FRAGMENT;
 	p->service = SLW_SERVICE_OF_ROLE(SLW_ROLE_FRAGMENT);
-	if (source.class != SLW_CLASS_OPERATOR && source.class != SLW_CLASS_NODE)
+	if (!is_trusted(source.class))
 		over = check_limits(p, source);
 	return over ? found(p->role, source.class, over) : found(SLW_ROLE_NONE, SLW_CLASS_UNKNOWN, SLW_FRAGMENT_REST);
 }
@@ -98,6 +98,9 @@ static __always_inline __u32 judge_flow(struct packet *p, const struct slw_polic
 	if (reason != GO_ON)
 		return found(p->role, SLW_CLASS_UNKNOWN, reason);
 	source = find_standing(p);
+	/* Anybody can forge a datagram, and gossip publishes the addresses of nodes. */
+	if (unlikely(is_trusted(source.class)) && p->protocol == IPPROTO_UDP && !is_tunnel(p->service))
+		source.class = source.rest & SLW_META_STAKED_TOO ? SLW_CLASS_STAKED : SLW_CLASS_KNOWN;
 	if (unlikely(source.class > SLW_CLASS_STAKED))
 		return judge_special(p->role, source.class, GO_ON);
 	reason = p->protocol == IPPROTO_TCP ? check_tcp(p) : check_udp(p, policy);
@@ -159,10 +162,10 @@ static __always_inline __u32 judge_datagram(struct packet *p, const struct slw_p
 	ASIDE(table, peers);
 	slot = search_set(peers, p->whole);
 	source = standing_of(slot);
-	if (likely(is_peer(source))) {
+	if (likely(is_peer(source.class))) {
 		if (unlikely(is_drop(finding)) || likely(use_credit(key, p->cost)))
 			return from_peer(finding, source.class);
-		over = renew_credit(key, role, service, meta_of(source), p->cost);
+		over = renew_credit(key, role, service, slot, p->cost);
 		return over ? found(role, source.class, over) : from_peer(finding, source.class);
 	}
 	p->l3 = l3;

@@ -20,6 +20,11 @@ static __always_inline __u64 least(__u64 a, __u64 b)
 	return a < b ? a : b;
 }
 
+static __always_inline __u64 most(__u64 a, __u64 b)
+{
+	return a > b ? a : b;
+}
+
 /*
  * A bucket holds what is owed, not what is left: untouched memory is a full allowance, whatever the clock says. It is always
  * read before the clock: a later stamp of another CPU would look like a long pause, and forgive all debt.
@@ -53,6 +58,11 @@ static __always_inline struct slw_lane *lane_of(__u64 service, __u64 role)
 	if (likely(service < SLW_PORTS))
 		own = READ(slw_ports.lane[service]);
 	return &slw_totals.lane[own ?: role];
+}
+
+static __always_inline struct slw_total *pool_of(__u64 service, __u64 role, __u64 group)
+{
+	return &lane_of(service, role)->of[group];
 }
 
 /* Charges a bucket that strangers share. Exactly under contention, because a forged flood contends here alone. */
@@ -105,12 +115,18 @@ static __always_inline __u64 *bucket_of_stranger(__u32 key)
 	return bpf_map_lookup_elem(&slw_sources, &index);
 }
 
+/* What strangers over their own limit may fill of a pool. However loud they are, the other half is left for the others. */
+static __always_inline __u64 first_half(__u64 limit)
+{
+	return SLW_LIMIT(DRAIN_OF(limit), BURST_OF(limit) / 2);
+}
+
 /* Two CPUs may lose one charge of a source: it normally arrives on one queue, and an atomic costs more than it saves. */
 static __always_inline int check_stranger(__u32 key, __u64 near, __u64 role, __u32 service, __u32 packets,
 					  const struct slw_policy *policy)
 {
 	__u32 cost = packets * SLW_PACKET_UNITS, tick;
-	__u64 seen, own, debt, *bucket;
+	__u64 seen, own, all, debt, *bucket;
 	const struct slw_role_limits *limits;
 
 	barrier_var(role);
@@ -126,24 +142,16 @@ static __always_inline int check_stranger(__u32 key, __u64 near, __u64 role, __u
 	tick = bpf_jiffies64();
 	own = READ(limits->of[SLW_GROUP_UNKNOWN].source);
 	debt = debt_of(seen, ticks_since(seen, tick) * DRAIN_OF(own)) + cost;
+	all = READ(limits->of[SLW_GROUP_UNKNOWN].total);
 	if (likely(debt > BURST_OF(own)) && likely(own))
-		return SLW_SOURCE_LIMIT;
-	if (!try_charge(&lane_of(service, role)->of[SLW_GROUP_UNKNOWN], READ(limits->of[SLW_GROUP_UNKNOWN].total), cost))
+		return READ(limits->soft) && try_charge(pool_of(service, role, SLW_GROUP_UNKNOWN), first_half(all), cost) ?
+			       WITHIN :
+			       SLW_SOURCE_LIMIT;
+	if (!try_charge(pool_of(service, role, SLW_GROUP_UNKNOWN), all, cost))
 		return SLW_CLASS_LIMIT;
 	if (own)
 		*(volatile __u64 *)bucket = debt << 32 | tick;
 	return WITHIN;
-}
-
-/*
- * How far a peer may fill the bucket of its group: half, and the more of the rest, the longer ago it was last charged. When
- * all together send too much, the fastest are refused first, so forged addresses of some peers cannot crowd out the others.
- */
-static __always_inline __u64 room_in_total(__u64 all, __u64 ticks)
-{
-	__u64 half = BURST_OF(all) / 2;
-
-	return half + least(ticks * DRAIN_OF(all) / 2, half);
 }
 
 static __always_inline __u64 *bucket_of_peer(__u32 key)
@@ -153,15 +161,26 @@ static __always_inline __u64 *bucket_of_peer(__u32 key)
 	return bpf_map_lookup_elem(&slw_sources, &index);
 }
 
+static __always_inline __u16 *place_of(__u32 key)
+{
+	struct slw_credits *credits = bpf_map_lookup_elem(&slw_credits, &(__u32){0});
+
+	return likely(credits) ? &credits->place[key % SLW_CREDITS] : NULL;
+}
+
 /*
  * Another's credit makes room, and moves to the lowest bits of its owner's debt. If it were lost, two peers that share a place
  * would pay a batch for each packet.
  */
-static __always_inline void add_credit(__u16 *place, __u32 key, __u32 packets)
+static __always_inline void add_credit(__u32 key, __u32 packets)
 {
-	__u32 held = *place;
+	__u16 *place = place_of(key);
 	__u64 *bucket, seen;
+	__u32 held;
 
+	if (unlikely(!place))
+		return;
+	held = *place;
 	if ((held ^ SLW_CREDIT_OWNER(key)) < SLW_BATCH) {
 		*place = held + packets;
 		return;
@@ -174,48 +193,49 @@ static __always_inline void add_credit(__u16 *place, __u32 key, __u32 packets)
 	*(volatile __u64 *)bucket = seen + (least(CREDIT_OF(held), SLW_BATCH - 1 - CREDIT_OF(seen >> 32)) << 32);
 }
 
-/*
- * Charges both buckets of a peer for a batch of packets, and leaves the CPU a credit for those yet to come. Two CPUs may
- * overwrite each other's charge: the caps of peers are generous, and a race must not drop a peer's packet.
- */
-static __always_inline int charge_peer(__u32 key, __u64 own, __u64 all, struct slw_total *total, __u32 packets, __u16 *place)
+static __always_inline __u32 part_of(__u32 meta)
 {
-	__u64 *bucket = bucket_of_peer(key);
-	__u64 cost = packets * SLW_PACKET_UNITS, batch = SLW_BATCH * SLW_PACKET_UNITS;
-	__u64 seen, seen_total, spare, debt = 0;
+	return meta >> SLW_META_PART_SHIFT & SLW_META_PART_MASK;
+}
+
+/* By the peer's number and not by a hash: no other address, forged or not, can use it up. */
+static __always_inline __u64 *reserve_of(__u32 meta, __u32 service)
+{
+	__u32 index = service % SLW_RESERVE_SERVICES * SLW_RESERVE_NUMBERS + (meta >> SLW_META_NUMBER_SHIFT) % SLW_RESERVE_NUMBERS;
+
+	return part_of(meta) ? bpf_map_lookup_elem(&slw_reserves, &index) : NULL;
+}
+
+static __always_inline bool try_reserve(const struct slw_limit *limit, __u32 meta, __u32 service, __u64 cost)
+{
+	__u64 *reserve = reserve_of(meta, service);
+	__u64 square = part_of(meta) * part_of(meta), all, floor, seen, debt;
 	__u32 tick;
 
-	if (!bucket)
-		return WITHIN;
-	seen = READ(*bucket);
-	spare = CREDIT_OF(seen >> 32);
-	seen -= spare << 32;
-	seen_total = READ(total->bucket);
+	if (!reserve)
+		return false;
+	seen = READ(*reserve);
 	tick = bpf_jiffies64();
-	if (own) {
-		debt = debt_of(seen, ticks_since(seen, tick) * DRAIN_OF(own));
-		if (debt + cost > BURST_OF(own))
-			return SLW_SOURCE_LIMIT;
-		batch = least(batch, least(BURST_OF(own) - debt, BURST_OF(own) >> (slw_config.credit_shift & 31)));
-	}
-	if (all)
-		batch = least(batch, BURST_OF(all) / SLW_BATCH_PEERS);
-	batch &= ~(__u64)(SLW_PACKET_UNITS - 1);
-	if (batch < cost)
-		batch = cost;
-	if (all) {
-		__u64 owed = debt_of(seen_total, ticks_since(seen_total, tick) * DRAIN_OF(all)) + batch;
-		bool is_shared_out = own && BURST_OF(all) >= SLW_SHARED_BURST * SLW_PACKET_UNITS;
+	all = READ(limit->reserves);
+	floor = READ(limit->least_reserve);
+	debt = debt_of(seen, ticks_since(seen, tick) * most(DRAIN_OF(all) * square >> 16, DRAIN_OF(floor))) + cost;
+	if (debt > most(BURST_OF(all) * square >> 16, BURST_OF(floor)))
+		return false;
+	*(volatile __u64 *)reserve = debt << 32 | tick;
+	return true;
+}
 
-		if (owed > (is_shared_out ? room_in_total(all, ticks_since(seen, tick)) : BURST_OF(all)))
-			return SLW_CLASS_LIMIT;
-		*(volatile __u64 *)&total->bucket = owed << 32 | tick;
-	}
-	if (own)
-		*(volatile __u64 *)bucket = (((debt + batch) & -SLW_BATCH) | spare) << 32 | tick;
-	if (batch > cost)
-		add_credit(place, key, batch / SLW_PACKET_UNITS - packets);
-	return WITHIN;
+/* Two CPUs may overwrite each other's charge: pools are generous, and a race must not drop a peer's packet. */
+static __always_inline bool try_pool(struct slw_total *pool, __u64 all, __u64 batch)
+{
+	__u64 seen = READ(pool->bucket), debt;
+	__u32 tick = bpf_jiffies64();
+
+	debt = debt_of(seen, ticks_since(seen, tick) * (DRAIN_OF(all) * READ(slw_config.pool_share) / SLW_WHOLE_POOL)) + batch;
+	if (debt > BURST_OF(all))
+		return false;
+	*(volatile __u64 *)&pool->bucket = debt << 32 | tick;
+	return true;
 }
 
 static __always_inline __u64 weighted(__u64 limit, __u32 weight)
@@ -223,31 +243,58 @@ static __always_inline __u64 weighted(__u64 limit, __u32 weight)
 	return SLW_LIMIT(least(DRAIN_OF(limit) << weight, U32_MAX), least(BURST_OF(limit) << weight, U32_MAX));
 }
 
-static __always_inline __u16 *place_of(__u32 key)
+/* The cap of one peer, which only an operator sets. */
+static __always_inline __u64 cap_of(const struct slw_role_limits *limits, __u64 group, __u32 meta)
 {
-	struct slw_credits *credits = bpf_map_lookup_elem(&slw_credits, &(__u32){0});
+	__u64 cap = READ(limits->of[group].source);
 
-	return likely(credits) ? &credits->place[key % SLW_CREDITS] : NULL;
+	if (likely(!cap) || group != SLW_GROUP_STAKED || READ(limits->flat))
+		return cap;
+	return weighted(cap, meta >> SLW_META_WEIGHT_SHIFT & SLW_META_WEIGHT_MASK);
 }
 
+/*
+ * Takes a batch of packets from the pool, and leaves the CPU a credit for those yet to come. Only when the pool is empty does a
+ * packet need its peer's reserve, so that is whole when a flood begins.
+ */
 OUT_OF_LINE int renew_credit(__u32 key, __u64 role, __u32 service, __u32 meta, __u32 packets)
 {
-	const struct standing peer = standing_of(meta);
+	__u64 group = standing_of(meta).class, cost = packets * SLW_PACKET_UNITS, batch = SLW_BATCH * SLW_PACKET_UNITS;
+	__u64 cap, all, spare = 0, debt = 0, *bucket = NULL;
 	const struct slw_role_limits *limits;
-	__u16 *place = place_of(key);
-	__u64 group = peer.class, own, all;
+	__u32 tick = 0;
 
 	barrier_var(group);
-	if (!place || role >= SLW_ROLE_MAX || group > SLW_GROUP_STAKED)
+	if (role >= SLW_ROLE_MAX || group > SLW_GROUP_STAKED)
 		return WITHIN;
 	limits = &active_policy()->limits[role];
-	own = READ(limits->of[group].source);
+	cap = cap_of(limits, group, meta);
 	all = READ(limits->of[group].total);
-	if (!(own | all))
+	if (!(cap | all))
 		return WITHIN;
-	if (group == SLW_GROUP_STAKED && !READ(limits->flat))
-		own = weighted(own, peer.weight);
-	return charge_peer(key, own, all, &lane_of(service, role)->of[group], packets, place);
+	if (cap && (bucket = bucket_of_peer(key))) {
+		__u64 seen = READ(*bucket);
+
+		spare = CREDIT_OF(seen >> 32);
+		tick = bpf_jiffies64();
+		debt = debt_of(seen - (spare << 32), ticks_since(seen, tick) * DRAIN_OF(cap));
+		if (debt + cost > BURST_OF(cap))
+			return SLW_SOURCE_LIMIT;
+		batch = least(batch, least(BURST_OF(cap) - debt, BURST_OF(cap) >> (slw_config.credit_shift & 31)));
+	}
+	if (all)
+		batch = least(batch, BURST_OF(all) / SLW_BATCH_PEERS);
+	batch = most(batch & ~(__u64)(SLW_PACKET_UNITS - 1), cost);
+	if (all && !try_pool(pool_of(service, role, group), all, batch)) {
+		if (!try_reserve(&limits->of[group], meta, service, cost))
+			return SLW_CLASS_LIMIT;
+		batch = cost;
+	}
+	if (bucket)
+		*(volatile __u64 *)bucket = (((debt + batch) & -SLW_BATCH) | spare) << 32 | tick;
+	if (batch > cost)
+		add_credit(key, batch / SLW_PACKET_UNITS - packets);
+	return WITHIN;
 }
 
 /* The credit that had to leave its place to another's. One peer in twelve lives on it, so it is worth no call. */
@@ -279,7 +326,7 @@ OUT_OF_LINE int check_any_source(__u64 near, __u32 role, __u32 service, __u32 pa
 {
 	__u32 key = key_of_source(near, service);
 
-	if (!is_peer(standing_of(meta)))
+	if (!is_peer(standing_of(meta).class))
 		return check_stranger(key, near, role, service, packets, active_policy());
 	return use_credit(key, packets) ? WITHIN : renew_credit(key, role, service, meta, packets);
 }

@@ -28,7 +28,7 @@
 #define likely(x)   __builtin_expect(!!(x), 1)
 #define unlikely(x) __builtin_expect(!!(x), 0)
 
-struct slw_config slw_config SEC(".data.config") = {.layout = SLW_LAYOUT};
+struct slw_config slw_config SEC(".data.config") = {.layout = SLW_LAYOUT, .pool_share = SLW_WHOLE_POOL};
 struct slw_ports slw_ports SEC(".data.ports");
 struct slw_totals slw_totals SEC(".data.totals");
 
@@ -77,6 +77,13 @@ struct {
 	__type(key, __u32);
 	__type(value, __u64);
 } slw_sources SEC(".maps");
+
+struct {
+	__uint(type, BPF_MAP_TYPE_ARRAY);
+	__uint(max_entries, SLW_RESERVE_SERVICES * SLW_RESERVE_NUMBERS);
+	__type(key, __u32);
+	__type(value, __u64);
+} slw_reserves SEC(".maps");
 
 struct {
 	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);

@@ -102,26 +102,28 @@ static __always_inline __u64 search_set(__u64 peers, __u64 whole)
 /* What a peer's word says. */
 struct standing {
 	__u32 class;
-	__u32 weight;
+	__u32 rest; /* the word's other bits, which only limits read */
 };
 
 static __always_inline struct standing standing_of(__u32 meta)
 {
-	return (struct standing){
-		.class = meta & SLW_META_CLASS_MASK,
-		.weight = meta >> SLW_META_WEIGHT_SHIFT & SLW_META_WEIGHT_MASK,
-	};
+	return (struct standing){.class = meta & SLW_META_CLASS_MASK, .rest = meta & ~SLW_META_CLASS_MASK};
 }
 
 /* For a function out of line, which takes five arguments at most. */
 static __always_inline __u32 meta_of(struct standing source)
 {
-	return source.class | source.weight << SLW_META_WEIGHT_SHIFT;
+	return source.class | source.rest;
 }
 
-static __always_inline bool is_peer(struct standing source)
+static __always_inline bool is_peer(__u32 class)
 {
-	return source.class - SLW_CLASS_KNOWN <= SLW_CLASS_STAKED - SLW_CLASS_KNOWN;
+	return class - SLW_CLASS_KNOWN <= SLW_CLASS_STAKED - SLW_CLASS_KNOWN;
+}
+
+static __always_inline bool is_trusted(__u32 class)
+{
+	return class == SLW_CLASS_OPERATOR || class == SLW_CLASS_NODE;
 }
 
 static __always_inline struct standing find_standing(struct packet *p)

@@ -31,6 +31,13 @@ static __always_inline bool is_protected(__be16 port)
 	}
 }
 
+/* Nodes need these UDP ports to reach each other, and a validator's range of ports may include them. */
+static __always_inline bool is_tunnel(__u32 port)
+{
+	return port == 8472 || port == 6081 || /* Cilium: VXLAN, Geneve */
+	       port == 51871 || port == 51820; /* WireGuard of Cilium, and of Talos' KubeSpan */
+}
+
 static __always_inline int check_source(const struct packet *p)
 {
 	if (likely(!p->ipv6)) {

@@ -10,7 +10,7 @@
 #include <linux/types.h>
 
 #define SLW_LAYOUT_MAGIC   0x534c5758u /* "SLWX" */
-#define SLW_LAYOUT_VERSION 7u
+#define SLW_LAYOUT_VERSION 8u
 #define SLW_LAYOUT	   (((__u64)SLW_LAYOUT_MAGIC << 32) | SLW_LAYOUT_VERSION)
 
 /* Zero passes everything: a program that nobody has configured yet is not there. */
@@ -52,8 +52,8 @@ enum slw_class {
 	SLW_CLASS_STAKED = 2,
 	SLW_CLASS_BANNED = 3,
 	SLW_CLASS_OWN = 4,	/* this node's own addresses: as a source they are forged */
-	SLW_CLASS_OPERATOR = 5, /* never dropped */
-	SLW_CLASS_NODE = 6,	/* nodes of the same cluster: never dropped */
+	SLW_CLASS_OPERATOR = 5, /* never dropped, but a peer on the validator's UDP ports */
+	SLW_CLASS_NODE = 6,	/* nodes of the same cluster: likewise */
 	SLW_CLASS_MAX = 8,
 };
 
@@ -138,14 +138,18 @@ enum slw_reason {
 #define SLW_ENTRY(role, group) ((role)*SLW_GROUP_MAX + (group))
 
 struct slw_limit {
-	__u64 source; /* each source of the group, on one service */
-	__u64 total;  /* all sources of the group together, in one lane */
+	__u64 source;	     /* each source of the group, on one service */
+	__u64 total;	     /* all sources of the group together, in one lane: their pool */
+	__u64 reserves;	     /* what peers may send beside an empty pool; each has its part of it */
+	__u64 least_reserve; /* of a peer that has a part */
 };
 
 struct slw_role_limits {
 	struct slw_limit of[SLW_GROUP_SPECIAL]; /* by group */
 	__u64 newcomers;			/* all strangers together that were not heard before */
 	__u64 flat;				/* not 0: a stakeholder's weight does not count */
+	__u64 soft;				/* not 0: a stranger may exceed its own limit while half of the pool is left */
+	__u64 reserved;
 };
 
 /* A source has a bucket for each service: a UDP port, or for TCP and later fragments a role. */
@@ -162,7 +166,6 @@ struct slw_role_limits {
 #define SLW_CREDITS	 16384 /* by source and service, like the buckets; as much as a per-CPU value may have */
 #define SLW_BATCH	 32    /* packets, at most; a credit is less, and fits into the bits below this one */
 #define SLW_BATCH_PEERS	 4096  /* so many batches fit into the burst of a total */
-#define SLW_SHARED_BURST 8192  /* packets: a total with so large a burst keeps half of it for slower peers */
 
 /* A place holds a credit, and above it the next bits of its owner's key. */
 #define SLW_CREDIT_OWNER(key) ((__u16)((key) / SLW_CREDITS * SLW_BATCH))
@@ -170,6 +173,13 @@ struct slw_role_limits {
 struct slw_credits {
 	__u16 place[SLW_CREDITS];
 };
+
+/* slw_reserves: a bucket for each number that the loader gives a peer, and for each of so many services in a row. */
+#define SLW_RESERVE_NUMBERS  8192
+#define SLW_RESERVE_SERVICES 32
+
+/* slw_config.pool_share that leaves the pools of peers as the policy has them. */
+#define SLW_WHOLE_POOL 256
 
 /* --- Configuration: section .data.config, one struct, memory-mapped by the loader ----------------------------------- */
 
@@ -192,7 +202,7 @@ struct slw_policy {
 	__u64 quarantine_cpus;				       /* how many CPUs handle quarantined packets; 0 = drop them */
 	__u32 quarantine_cpu[SLW_QUARANTINE_CPUS];		       /* all filled: fewer CPUs repeat */
 	__u64 generation;				       /* for people and metrics; the program does not read it */
-	__u64 reserved[8];				       /* limits start on a cache line: one line a role */
+	__u64 reserved[8];				       /* limits start on a cache line */
 	struct slw_role_limits limits[SLW_ROLE_MAX];
 };
 
@@ -210,7 +220,8 @@ struct slw_config {
 	__u64 peers_generation; /* for people and metrics; the program does not read it */
 	__u64 zero;		/* is 0 and stays 0: keeps the verifier from counting cases */
 	__u64 credit_shift; /* credit of a CPU is at most burst >> this: 3 + log2 of the CPUs, so an eighth for all of them */
-	__u64 reserved[2];
+	__u64 spares_peers; /* not 0: packets of peers pass in mode enforce too */
+	__u64 pool_share;   /* the pools of peers drain at this many SLW_WHOLE_POOLths of their rate */
 	struct slw_policy bank[2];
 };
 
@@ -242,15 +253,19 @@ struct slw_ports {
 #define SLW_PEER_WAYS		     8
 
 /*
- * A slot: high 48 bits of the address' hash, then 16 bits of meta. The low bits of the hash choose the set, the highest the
+ * A slot: high 34 bits of the address' hash, then 30 bits of meta. The low bits of the hash choose the set, the highest the
  * way; where that is taken, the next one, round the set. Only a full set sends a miss on to slw_overflow.
  */
 #define SLW_PEER_WAY_SHIFT    61
-#define SLW_PEER_META_MASK    0xffffull
-#define SLW_META_DISPLACED    0x8000 /* a peer whose first way this is stands elsewhere */
+#define SLW_PEER_META_MASK    0x3fffffffull
+#define SLW_META_DISPLACED    0x20000000 /* a peer whose first way this is stands elsewhere */
 #define SLW_META_CLASS_MASK   0xf
 #define SLW_META_WEIGHT_SHIFT 4
 #define SLW_META_WEIGHT_MASK  0x7 /* a stakeholder's own limit is shifted left by this */
+#define SLW_META_STAKED_TOO   0x80 /* an operator's or a node's address that has stake */
+#define SLW_META_PART_SHIFT   8
+#define SLW_META_PART_MASK    0xff /* its part of the reserves is (this / 256) squared, which keeps small stakes apart */
+#define SLW_META_NUMBER_SHIFT 16   /* below SLW_RESERVE_NUMBERS; no other peer with a part has it */
 
 struct slw_peer_set {
 	__u64 way[SLW_PEER_WAYS];
@@ -355,6 +370,8 @@ SLW_AT(struct slw_config, sample, 72);
 SLW_AT(struct slw_config, last, 80);
 SLW_AT(struct slw_config, peers_generation, 88);
 SLW_AT(struct slw_config, credit_shift, 104);
+SLW_AT(struct slw_config, spares_peers, 112);
+SLW_AT(struct slw_config, pool_share, 120);
 SLW_AT(struct slw_config, bank, 128);
 SLW_AT(struct slw_policy, own6, 32);
 SLW_AT(struct slw_policy, shred_version, 160);
@@ -364,8 +381,8 @@ SLW_AT(struct slw_policy, quarantine_cpus, 208);
 SLW_AT(struct slw_policy, quarantine_cpu, 216);
 SLW_AT(struct slw_policy, generation, 248);
 SLW_AT(struct slw_policy, limits, 320);
-SLW_SIZE(struct slw_policy, 320 + 12 * 4 * 16);
-SLW_SIZE(struct slw_config, 128 + 2 * 1088);
+SLW_SIZE(struct slw_policy, 320 + 12 * 128);
+SLW_SIZE(struct slw_config, 128 + 2 * 1856);
 SLW_SIZE(struct slw_ports, 3 * 65536);
 SLW_SIZE(struct slw_peer_set, 64);
 SLW_SIZE(struct slw_overflow_key, 20);

@@ -1,7 +1,7 @@
 # What the XDP agent is told
 #
 # What      The file /usr/local/etc/slipway/xdp.json of the extension service slipway-xdp: mode, interface, guarded ports, who is
-#           never dropped (operators, the cluster's nodes) and who always, where stake is learnt, and the CPUs for the NIC's interrupts.
+#           trusted (operators, the cluster's nodes) and who is banned, where stake is learnt, and the CPUs for the NIC's interrupts.
 #           Beside it stake.json, when cluster.yaml names a list of stake instead of an RPC.
 # Why       The agent travels inside the system extension and knows nothing of the cluster. All of this is in cluster.yaml
 #           already; what Talos can set by itself (RPS, XPS: 75-steering.yaml) is not repeated here.

@@ -13,8 +13,8 @@ public enum FilterMode : byte
     Enforce = 2,
 
     /// <summary>
-    /// Drops only while the node loses packets. The program does not know this mode: the agent switches it between <see cref="Observe"/>
-    /// and <see cref="Enforce"/>.
+    /// Drops floods of strangers, and packets of peers only after the node has lost some. The program does not know this mode: the agent
+    /// switches it between <see cref="Observe"/> and <see cref="Enforce"/>.
     /// </summary>
     Guard = 3,
 }

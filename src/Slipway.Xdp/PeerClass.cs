@@ -18,9 +18,9 @@ public enum PeerClass : byte
     /// <summary>The node's own address: as a source it is forged.</summary>
     Own = 4,
 
-    /// <summary>The operator's: never dropped.</summary>
+    /// <summary>The operator's: never dropped, but a peer on the validator's UDP ports.</summary>
     Operator = 5,
 
-    /// <summary>A node of the same cluster: never dropped.</summary>
+    /// <summary>A node of the same cluster: never dropped, but a peer on the validator's UDP ports.</summary>
     Node = 6,
 }

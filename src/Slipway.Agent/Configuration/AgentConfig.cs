@@ -38,7 +38,7 @@ internal sealed record AgentConfig
     /// <summary>Sources that nothing ever drops.</summary>
     public IReadOnlyList<IPNetwork> Operators { get; init; } = [];
 
-    /// <summary>The cluster's nodes. Their packets are never dropped.</summary>
+    /// <summary>The cluster's nodes. Like operators, they are judged only on the validator's UDP ports.</summary>
     public IReadOnlyList<IPNetwork> ClusterNodes { get; init; } = [];
 
     /// <summary>Sources that are limited less than strangers.</summary>

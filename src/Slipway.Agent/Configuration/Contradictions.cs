@@ -41,7 +41,7 @@ internal static class Contradictions
             .Operators.Concat(config.ClusterNodes)
             .Where(friend => friend.Contains(entry.Item.BaseAddress) && friend.PrefixLength <= entry.Item.PrefixLength)
             .Take(1)
-        select ("banned", entry.Index, $"{entry.Item} lies within {friend}, which is an operator's or a node's and is never dropped");
+        select ("banned", entry.Index, $"{entry.Item} lies within {friend}, which is an operator's or a node's and cannot be banned");
 
     private static IEnumerable<(string Key, int Index, string Message)> GuardedButNeverDropped(AgentConfig config) =>
         from entry in config.Ports.Index()

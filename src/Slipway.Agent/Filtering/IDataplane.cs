@@ -1,4 +1,5 @@
 using Slipway.Agent.Configuration;
+using Slipway.Agent.Guarding;
 using Slipway.Xdp.Maps;
 using Slipway.Xdp.Status;
 
@@ -23,8 +24,8 @@ internal interface IDataplane : IDisposable
 
     void Beat();
 
-    /// <summary>Makes the program drop or observe while the mode is guard. No effect in other modes; never throws.</summary>
-    void Arm(bool armed);
+    /// <summary>Sets the share of the pools, and in mode guard whose packets the program drops. Never throws.</summary>
+    void Arm(Arming arming);
 
     /// <summary>Frames that found the interface's ring full; null when the interface is gone.</summary>
     ulong? MissedPackets(int index);

@@ -1,4 +1,5 @@
 using Slipway.Agent.Configuration;
+using Slipway.Agent.Guarding;
 using Slipway.Xdp;
 using Slipway.Xdp.Attaching;
 using Slipway.Xdp.Loading;
@@ -24,7 +25,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
     private PeerTableFill? _fill;
     private FilterPlan? _inForce;
     private IReadOnlyList<ushort>? _apart;
-    private bool _armed;
+    private Arming _arming = Arming.None;
     private bool _isOff;
 
     public TableStatus? Tables =>
@@ -72,7 +73,7 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
 
             // Last: until the tables are whole a new filter passes everything.
             _inForce = plan;
-            Arm(_armed);
+            Arm(_arming);
         }
     }
 
@@ -118,38 +119,33 @@ internal sealed class KernelDataplane(string objectPath, string pins) : IDatapla
 
     public void Beat() => _node?.Filter.Beat();
 
-    public void Arm(bool armed)
+    public void Arm(Arming arming)
     {
-        _armed = armed;
+        _arming = arming;
         if (_node is { Filter: var filter } && _inForce is { Mode: var mode })
         {
-            filter.Mode =
-                mode != FilterMode.Guard ? mode
-                : armed ? FilterMode.Enforce
-                : FilterMode.Observe;
+            arming.ApplyTo(filter, mode);
         }
     }
 
     public ulong? MissedPackets(int index) => _nics.ReadRingLoss(index);
 
-    public IReadOnlyList<CounterStatus> Counters() =>
-        _node is null
-            ? []
-            :
-            [
-                .. _node
-                    .Filter.Counters()
-                    .Where(cell => cell.Packets > 0)
-                    .Select(cell => new CounterStatus
-                    {
-                        Role = cell.Role,
-                        Group = cell.Group,
-                        Verdict = cell.Verdict,
-                        Reason = cell.Reason,
-                        Packets = cell.Packets,
-                        Bytes = cell.Bytes,
-                    }),
-            ];
+    public IReadOnlyList<CounterStatus> Counters() => _node is null ? [] : ReadCounters(_node.Filter);
+
+    public static IReadOnlyList<CounterStatus> ReadCounters(XdpFilter filter) =>
+        [
+            .. filter
+                .Counters()
+                .Select(cell => new CounterStatus
+                {
+                    Role = cell.Role,
+                    Group = cell.Group,
+                    Verdict = cell.Verdict,
+                    Reason = cell.Reason,
+                    Packets = cell.Packets,
+                    Bytes = cell.Bytes,
+                }),
+        ];
 
     public IReadOnlyList<(string Nic, DropSample Sample)> Samples(int most) =>
         _node is null

@@ -14,7 +14,7 @@ internal static class PlannedLimits
     /// The stake table has this node. Otherwise it is another cluster's, the validator does not run, or no source was asked yet: anybody
     /// may be a stakeholder then, and by default strangers have no limit.
     /// </param>
-    /// <param name="isCurrent">The table is confirmed. Otherwise some strangers are new peers, and all get the defaults of peers.</param>
+    /// <param name="isCurrent">The table is confirmed. Otherwise some strangers are new peers, and their pool is as large.</param>
     public static IReadOnlyList<LimitStatus> Create(LimitsConfig config, IReadOnlyList<PortStatus> ports, bool isOurs, bool isCurrent)
     {
         var roles = ports.Where(port => port.Protocol == "udp").Select(port => port.Role).ToList();
@@ -25,6 +25,8 @@ internal static class PlannedLimits
         {
             var (source, total) = (InForce(role, group, LimitScope.Source), InForce(role, group, LimitScope.Total));
             var newcomers = group == PeerGroup.Unknown ? InForce(role, group, LimitScope.Newcomers) : null;
+            var reserves = PeerReserves.Beside(table[(role, group, LimitScope.Total)]);
+            var isCapped = table[(role, group, LimitScope.Source)].IsConfigured;
             return new LimitStatus
             {
                 Role = role,
@@ -35,8 +37,10 @@ internal static class PlannedLimits
                 TotalBurst = total?.Burst,
                 NewcomerRate = newcomers?.PacketsPerSecond,
                 NewcomerBurst = newcomers?.Burst,
-                // A default is enough for the largest stakeholder. More would only serve those who forge its address.
-                IsFlat = group == PeerGroup.Staked && !(config.IsWeighted && table[(role, group, LimitScope.Source)].IsConfigured),
+                IsFlat = group == PeerGroup.Staked && !(config.IsWeighted && isCapped),
+                IsSourceSoft = group == PeerGroup.Unknown && !isCapped,
+                ReservesRate = reserves?.Shared,
+                LeastReserveRate = reserves?.Least,
             };
         }
 
@@ -45,7 +49,7 @@ internal static class PlannedLimits
             {
                 var entry when entry.IsConfigured || group != PeerGroup.Unknown => entry.Limit,
                 _ when !isOurs => null,
-                var entry when isCurrent || scope == LimitScope.Newcomers => entry.Limit,
+                var entry when isCurrent || scope != LimitScope.Total => entry.Limit,
                 _ => defaults[(role, PeerGroup.Known, scope)].Limit,
             };
     }

@@ -2,20 +2,23 @@ using System.Collections;
 using System.Net;
 using Slipway.Agent.Stake;
 using Slipway.Xdp;
+using Slipway.Xdp.Limits;
 using Slipway.Xdp.Maps;
 using Slipway.Xdp.Status;
 
 namespace Slipway.Agent.Filtering;
 
 /// <summary>
-/// Peers of the filter: the networks of the configuration, then the addresses of the stake table. They become text only while they are
-/// written: there may be 100,000.
+/// Peers of the filter: the networks of the configuration, then the addresses of the stake table, the largest first. They become text
+/// only while they are written: there may be 100,000.
 /// </summary>
 internal sealed class PlannedPeers(IReadOnlyList<(IPNetwork Network, PeerClass Class)> networks, IReadOnlyList<StakedAddress> addresses)
     : IReadOnlyList<PeerStatus>
 {
     private readonly IReadOnlyList<(IPNetwork Network, PeerClass Class)> _networks = networks;
     private readonly IReadOnlyList<StakedAddress> _addresses = addresses;
+    private readonly double _allStake = addresses.Sum(address => (double)address.Lamports);
+    private readonly int _unstaked = addresses.Count(address => address.Lamports == 0);
 
     public int Count => _networks.Count + _addresses.Count;
 
@@ -54,7 +57,9 @@ internal sealed class PlannedPeers(IReadOnlyList<(IPNetwork Network, PeerClass C
             return new Peer(_networks[index].Network, _networks[index].Class);
         }
 
-        var staked = _addresses[index - _networks.Count];
-        return Peer.At(staked.Address, staked.Lamports > 0 ? PeerClass.Staked : PeerClass.Known, FilterPlan.WeightOf(staked.Lamports));
+        var rank = index - _networks.Count;
+        var (address, lamports) = (_addresses[rank].Address, _addresses[rank].Lamports);
+        var part = lamports > 0 ? PeerReserves.PartOfStakeholder(rank, lamports / _allStake) : Peer.PartFor(1.0 / _unstaked);
+        return Peer.At(address, lamports > 0 ? PeerClass.Staked : PeerClass.Known, FilterPlan.WeightOf(lamports)) with { Part = part };
     }
 }

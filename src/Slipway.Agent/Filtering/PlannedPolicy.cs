@@ -28,6 +28,9 @@ internal static class PlannedPolicy
             {
                 Newcomers = Bucket(limit.NewcomerRate, limit.NewcomerBurst),
                 IsFlat = limit.IsFlat,
+                IsSourceSoft = limit.IsSourceSoft,
+                Reserves = Bucket(limit.ReservesRate, burst: null),
+                LeastReserve = Bucket(limit.LeastReserveRate, burst: null),
             }
         );
         if (config.Quarantine?.PacketsPerSecond is { } rate)

@@ -1,10 +1,13 @@
+using Slipway.Xdp;
+using Slipway.Xdp.Loading;
 using Slipway.Xdp.Status;
 
 namespace Slipway.Agent.Guarding;
 
 /// <summary>
-/// Decides when mode guard drops. It arms when the node loses packets for lack of something. Dropping ends the loss, so the end of the
-/// loss does not show that a flood is over: the guard stands down when the filter has little left to drop, too.
+/// Decides whose packets mode guard drops, and how wide the pools of peers are. A client discards a flood in its own queues, where the
+/// kernel sees no loss, so strangers far above their limits are dropped in any case. Peers are dropped only after a loss, and only their
+/// own drops prolong that: otherwise a cheap flood of strangers would switch their limits on.
 /// </summary>
 internal sealed class FloodGuard(Action<string> log, TimeProvider time)
 {
@@ -14,80 +17,93 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
     /// <summary>An armed program without a heartbeat stops limiting after this time: nobody else would stand it down.</summary>
     public static readonly TimeSpan HeartbeatLimit = TimeSpan.FromSeconds(15);
 
-    /// <summary>Fewer drops a second are the noise of any public address.</summary>
-    private const int FloodRate = 20;
-
     /// <summary>Fewer UDP receive errors in a second show no shortage, but stray packets to a socket not yet known as unread.</summary>
     private const int OverflowRate = 100;
 
-    private const int MostPatience = 32;
-
-    /// <summary>Without loss and without a flood for so long, it stands down.</summary>
-    private static readonly TimeSpan s_calm = TimeSpan.FromSeconds(10);
-
-    /// <summary>Without loss for so long it stands down despite drops. Only a trial shows whether the node can bear that traffic.</summary>
-    private static readonly TimeSpan s_trial = TimeSpan.FromMinutes(10);
-
-    /// <summary>A loss so soon after standing down shows that it was too early, and doubles both times.</summary>
-    private static readonly TimeSpan s_relapse = TimeSpan.FromMinutes(5);
+    /// <summary>Fewer packets a second of strangers trouble no client, whatever the limits say.</summary>
+    private const int StrangersRate = 5000;
 
     /// <summary>UDP receive errors of the readings of the last second.</summary>
     private readonly ulong[] _overflows = new ulong[(int)(TimeSpan.FromSeconds(1) / Interval)];
 
+    private readonly Latch _strangers = new(time);
+    private readonly Latch _peers = new(time);
+    private readonly PoolFeedback _pools = new(time);
     private int _reading;
-    private int _patience = 1;
-    private long _lostAt;
-    private long _floodedAt;
-    private long? _stoodDownAt;
-    private (ulong Dropped, long At)? _counted;
+    private string? _strangersFlood;
+    private (IReadOnlyList<CounterStatus> Counters, long At)? _counted;
 
     public GuardStatus Status { get; private set; } = new() { Armed = false };
 
+    public Arming Arming => new(Status.Armed, Status.SparesPeers, _pools.Share);
+
     /// <param name="lost">Since the last call; null for nothing.</param>
     /// <param name="obstacle">Why it must not be armed; null when it may.</param>
-    public void Update(LossStatus? lost, string? obstacle)
+    public void Update(FilterMode mode, LossStatus? lost, string? obstacle)
     {
-        var shortage = FindShortage(lost);
-        if (obstacle is not null)
+        var shortage = FindShortage(lost)?.Describe();
+        if ((mode == FilterMode.Guard ? obstacle : "the mode is no longer guard") is { } cause)
         {
-            StandDown(obstacle);
+            OpenLatches(cause);
         }
-        else if (shortage is not null)
+        else
         {
-            _lostAt = _floodedAt = time.GetTimestamp();
-            Arm(shortage);
+            if (shortage is not null && !_peers.IsSet)
+            {
+                _pools.MeetDemand();
+            }
+
+            var need = shortage ?? _strangersFlood;
+            var (strangersEnd, peersEnd) = (_strangers.Update(need is not null), _peers.Update(shortage is not null));
+            Report(shortage ?? peersEnd ?? strangersEnd ?? need);
         }
-        else if (Status.Armed && time.GetElapsedTime(_floodedAt) >= s_calm * _patience)
+
+        if (_peers.IsSet || mode == FilterMode.Enforce)
         {
-            StandDown($"no loss and no flood for {(long)s_calm.TotalSeconds * _patience} s");
+            _pools.Update(
+                shortage is null ? 0 : (double)lost!.UdpReceiveErrors + lost.SoftnetDrops + lost.NicMissed,
+                mayExceedLimits: _peers.IsSet
+            );
         }
-        else if (Status.Armed && time.GetElapsedTime(_lostAt) >= s_trial * _patience)
+        else
         {
-            StandDown($"no loss for {(long)s_trial.TotalMinutes * _patience} min, although the filter still drops");
+            _pools.Reset();
         }
     }
 
-    /// <param name="dropped">All packets that the filter has dropped or quarantined so far.</param>
-    public void CountDrops(ulong dropped)
+    /// <param name="counters">The program's, about a second after the last call.</param>
+    public void Count(IReadOnlyList<CounterStatus> counters)
     {
-        var now = time.GetTimestamp();
-        if (_counted is var (before, at) && dropped > before && dropped - before >= FloodRate * time.GetElapsedTime(at, now).TotalSeconds)
+        if (_counted is var (before, at) && time.GetElapsedTime(at).TotalSeconds is > 0 and var seconds)
         {
-            _floodedAt = now;
+            var rates = CounterGrowth.Between(before, counters).Select(cell => new CounterRate(cell, cell.Packets / seconds)).ToList();
+            var drops = rates.FindAll(one => one.Cell.Verdict is Verdict.Drop or Verdict.Quarantine);
+            _strangers.CountDrops(drops.Sum(one => one.PerSecond));
+            _peers.CountDrops(drops.Where(one => one.IsOfPeers).Sum(one => one.PerSecond));
+            _pools.Count(rates);
+            _strangersFlood = FindStrangersFlood(rates);
         }
 
-        _counted = (dropped, now);
+        _counted = (counters, time.GetTimestamp());
     }
 
     public void StandDown(string cause)
     {
-        if (Status.Armed)
-        {
-            _stoodDownAt = time.GetTimestamp();
-            Status = Status with { Armed = false, ChangedAt = time.GetUtcNow(), Cause = cause, StandDowns = Status.StandDowns + 1 };
-            log($"guard: stood down: {cause}");
-        }
+        OpenLatches(cause);
+        _pools.Reset();
     }
+
+    /// <summary>Describes strangers who send the ports of a role over twice what the filter accepts; null when there are none.</summary>
+    private static string? FindStrangersFlood(List<CounterRate> rates) =>
+        (
+            from one in rates
+            where one.Cell.Group == PeerGroup.Unknown
+            group one by one.Cell.Role into role
+            let accepted = role.Where(one => one.Cell.Verdict == Verdict.Pass).Sum(one => one.PerSecond)
+            let sent = role.Sum(one => one.PerSecond)
+            where sent - accepted > Math.Max(accepted, StrangersRate)
+            select $"strangers sent {(long)sent} packets a second to {EnumNames.Format(role.Key)}, and {(long)accepted} were acceptable"
+        ).FirstOrDefault();
 
     /// <summary>The losses with the UDP receive errors of the last second; null for none, and for stray packets.</summary>
     private LossStatus? FindShortage(LossStatus? lost)
@@ -103,13 +119,60 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
             };
     }
 
-    private void Arm(LossStatus lost)
+    private void OpenLatches(string cause)
     {
-        if (!Status.Armed)
+        _strangers.Open();
+        _peers.Open();
+        Report(cause);
+    }
+
+    /// <summary>Brings the status up to the latches.</summary>
+    /// <param name="cause">Why they changed, if they did.</param>
+    private void Report(string? cause)
+    {
+        var (armed, sparesPeers) = (_strangers.IsSet || _peers.IsSet, _strangers.IsSet && !_peers.IsSet);
+        if ((armed, sparesPeers) == (Status.Armed, Status.SparesPeers))
         {
-            _patience = _stoodDownAt is { } at && time.GetElapsedTime(at) < s_relapse ? Math.Min(2 * _patience, MostPatience) : 1;
-            Status = Status with { Armed = true, ChangedAt = time.GetUtcNow(), Cause = lost.Describe(), Arms = Status.Arms + 1 };
-            log($"guard: armed: {Status.Cause}");
+            return;
         }
+
+        var change = (Status.Armed, armed, sparesPeers) switch
+        {
+            (_, false, _) => "stood down",
+            (_, true, false) => "armed",
+            (false, true, true) => "armed against strangers",
+            (true, true, true) => "stood down for peers",
+        };
+        log($"guard: {change}: {cause}");
+        Status = new GuardStatus
+        {
+            Armed = armed,
+            SparesPeers = sparesPeers,
+            ChangedAt = time.GetUtcNow(),
+            Cause = Status.Armed && sparesPeers ? _strangersFlood ?? "the filter still drops their packets" : cause,
+            Arms = Status.Arms + (Status.Armed ? 0 : 1),
+            StandDowns = Status.StandDowns + (armed ? 0 : 1),
+        };
+    }
+}
+
+/// <summary>What the guard wants of the program.</summary>
+/// <param name="PoolShare">The factor of the rate of the peers' pools, in mode enforce too.</param>
+internal sealed record Arming(bool IsArmed, bool SparesPeers, double PoolShare)
+{
+    public static Arming None { get; } = new(IsArmed: false, SparesPeers: false, PoolShare: 1);
+
+    public void ApplyTo(XdpFilter filter, FilterMode mode)
+    {
+        // In this order, no packet of a peer is dropped between the two steps.
+        if (mode == FilterMode.Guard && !IsArmed)
+        {
+            filter.Mode = FilterMode.Observe;
+            filter.TreatPeers(areSpared: false, PoolShare);
+            return;
+        }
+
+        filter.TreatPeers(mode == FilterMode.Guard && SparesPeers, PoolShare);
+        filter.Mode = mode == FilterMode.Guard ? FilterMode.Enforce : mode;
     }
 }

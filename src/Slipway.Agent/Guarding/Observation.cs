@@ -17,7 +17,6 @@ internal sealed class Observation(IReadOnlyList<CounterStatus> before, TimeProvi
 
     private const int ReportedSenders = 20;
 
-    private readonly Dictionary<int, CounterStatus> _before = before.ToDictionary(KeyFor);
     private readonly Dictionary<Sender, long> _senders = [];
     private readonly DateTimeOffset _since = time.GetUtcNow();
     private readonly long _beganAt = time.GetTimestamp();
@@ -65,7 +64,7 @@ internal sealed class Observation(IReadOnlyList<CounterStatus> before, TimeProvi
             Seconds = elapsed.TotalSeconds,
             SecondsWithStake = _withStake.TotalSeconds,
             Lost = _lost,
-            Counters = [.. counters.Select(Growth).Where(cell => cell.Packets > 0)],
+            Counters = [.. CounterGrowth.Between(before, counters)],
             Samples = _samples,
             Senders =
             [
@@ -83,18 +82,6 @@ internal sealed class Observation(IReadOnlyList<CounterStatus> before, TimeProvi
             ],
         };
     }
-
-    private static int KeyFor(CounterStatus cell) =>
-        (int)cell.Role << 24 | (int)cell.Group << 16 | (int)cell.Verdict << 8 | (int)cell.Reason;
-
-    private CounterStatus Growth(CounterStatus cell) =>
-        _before.TryGetValue(KeyFor(cell), out var first) && first.Packets <= cell.Packets
-            ? cell with
-            {
-                Packets = cell.Packets - first.Packets,
-                Bytes = cell.Bytes - first.Bytes,
-            }
-            : cell;
 
     private sealed record Sender(IPAddress Address, PeerClass Class, PortRole Role, Reason Reason);
 }

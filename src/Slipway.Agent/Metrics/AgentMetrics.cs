@@ -60,9 +60,16 @@ internal static class AgentMetrics
                 .Sample(Name, lost.NicMissed, ("place", "nic"));
         }
 
+        text.Single(
+            "slipway_xdp_pool_ratio",
+            "gauge",
+            "The rate of the peers' pools over their limit.",
+            (status.PoolPercent ?? 100) / 100.0
+        );
         if (status.Guard is { } guard)
         {
             text.Single("slipway_xdp_guard_armed", "gauge", "1 while the guard drops.", guard.Armed ? 1 : 0);
+            text.Single("slipway_xdp_guard_spares_peers", "gauge", "1 while it drops only strangers.", guard.SparesPeers ? 1 : 0);
             text.Single("slipway_xdp_guard_ready", "gauge", "1 while the guard can arm.", status.Stake is { Stale: null } ? 1 : 0);
             text.Single("slipway_xdp_guard_arms_total", "counter", "How often the guard armed.", guard.Arms);
             text.Single("slipway_xdp_guard_stand_downs_total", "counter", "How often the guard stood down.", guard.StandDowns);

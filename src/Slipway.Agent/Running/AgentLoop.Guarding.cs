@@ -17,7 +17,7 @@ internal sealed partial class AgentLoop
     /// <summary>Why the stake table cannot tell today's stakeholders from strangers; null when it can.</summary>
     private string? StakeGap => _stake?.Stale ?? (_plan is { IsInStakeTable: true } ? null : "this node is not in the stake table");
 
-    /// <summary>Runs in each round, and in mode guard also between the rounds.</summary>
+    /// <summary>Runs in each round, and in the modes that drop also between the rounds.</summary>
     public void WatchLosses()
     {
         if (_plan is not null)
@@ -38,19 +38,14 @@ internal sealed partial class AgentLoop
             _observation?.Add(lost);
         }
 
-        _guard.Update(
-            lost,
-            !IsGuarding ? "the mode is no longer guard"
-                : !_planned ? "the filter's tables could not be written"
-                : StakeGap
-        );
-        dataplane.Arm(_guard.Status.Armed);
+        _guard.Update(_plan?.Mode ?? FilterMode.Off, lost, _planned ? StakeGap : "the filter's tables could not be written");
+        dataplane.Arm(_guard.Arming);
     }
 
     /// <exception cref="OperationCanceledException">The agent ends.</exception>
     private async Task AwaitNextRoundAsync(CancellationToken cancellationToken)
     {
-        var step = IsGuarding ? FloodGuard.Interval : s_round;
+        var step = _plan?.Mode is FilterMode.Guard or FilterMode.Enforce ? FloodGuard.Interval : s_round;
         await Task.Delay(step, time, cancellationToken);
         for (var waited = step; waited < s_round; waited += step)
         {
@@ -63,7 +58,7 @@ internal sealed partial class AgentLoop
     private void Disarm()
     {
         _guard.StandDown("the agent ends");
-        dataplane.Arm(false);
+        dataplane.Arm(_guard.Arming);
     }
 
     /// <param name="counters">Null when they could not be read.</param>
@@ -74,9 +69,7 @@ internal sealed partial class AgentLoop
             return null;
         }
 
-        _guard.CountDrops(
-            counters.Where(cell => cell.Verdict is Verdict.Drop or Verdict.Quarantine).Aggregate(0UL, (sum, cell) => sum + cell.Packets)
-        );
+        _guard.Count(counters);
         _observation ??= new Observation(counters, time);
         return _observation.Advance(counters, hasStake: StakeGap is null && _interfaces.Any(nic => nic.Attach != "none"));
     }

@@ -37,6 +37,7 @@ internal sealed partial class AgentLoop
             EverySeconds = (int)_watch.Config.Status.Every.TotalSeconds,
             Mode = _planned ? _plan!.Mode : Slipway.Xdp.FilterMode.Off,
             Guard = guard,
+            PoolPercent = _guard.Arming.PoolShare is not 1 and var share ? (int)Math.Round(100 * share) : null,
             Observation = Observe(counters),
             HeartbeatAgeSeconds = _beatAt is { } beat ? (now - beat).TotalSeconds : null,
             HeartbeatStale = _beatAt is { } last && now - last > _watch.Config.HeartbeatLimit,

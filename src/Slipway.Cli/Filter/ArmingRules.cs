@@ -149,11 +149,15 @@ internal static class ArmingRules
     private static string DescribeRaise(AgentTables? tables, PortRole role, PeerGroup group, Reason reason)
     {
         var limit = tables?.Limits.FirstOrDefault(limit => limit.Role == role && limit.Group == group);
-        // The program counts both common limits of strangers under one reason.
-        var key =
-            IsOverSourceLimit(reason) ? Describe("source", limit?.SourceRate)
-            : limit?.NewcomerRate is { } newcomers ? $"{Describe("newcomers", newcomers)} or {Describe(".total", limit.TotalRate)}"
-            : Describe("total", limit?.TotalRate);
+        var key = (IsOverSourceLimit(reason), limit) switch
+        {
+            // A 'source' in the spec would be a cap, and pass less than the pool does now.
+            (true, { IsSourceSoft: true }) => Describe("total", limit.TotalRate),
+            (true, _) => Describe("source", limit?.SourceRate),
+            // The program counts both common limits of strangers under one reason.
+            (_, { NewcomerRate: { } newcomers }) => $"{Describe("newcomers", newcomers)} or {Describe(".total", limit.TotalRate)}",
+            _ => Describe("total", limit?.TotalRate),
+        };
         return $"raise xdp.limits.roles.{Choice.Format(role)}.{Choice.Format(group)}.{key}";
 
         static string Describe(string key, int? rate) => rate is null ? key : $"{key} (now {rate:N0} a second)";

@@ -53,7 +53,7 @@ public enum FilterMode
 
     Enforce,
 
-    /// <summary>Enforces while the node loses packets, and observes otherwise.</summary>
+    /// <summary>Enforces in a flood, and observes otherwise. Peers are dropped only after the node has lost packets.</summary>
     Guard,
 }
 

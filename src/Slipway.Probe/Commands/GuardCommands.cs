@@ -57,7 +57,7 @@ internal static class GuardCommands
     public static ProbeReport Knock(ProbeArguments args)
     {
         var target = args.EndPoint;
-        var rate = args.Number("--rate", 400, 1, 1000);
+        var rate = args.Number("--rate", 400, 1, 10_000);
         var seconds = args.Number("--seconds", 5, 1, 10);
         args.End(seconds);
         return new ProbeReport { Command = args.Command, Packets = Repeat(rate, seconds, Begin) };
@@ -82,7 +82,7 @@ internal static class GuardCommands
     public static ProbeReport Send(ProbeArguments args)
     {
         var target = args.EndPoint;
-        var rate = args.Number("--rate", 1000, 1, 25_000);
+        var rate = args.Number("--rate", 1000, 1, 100_000);
         var seconds = args.Number("--seconds", 5, 1, 10);
         args.End(seconds);
         // It is not connected, so a closed port does not end it.

@@ -7,7 +7,7 @@ namespace Slipway.Xdp.Layout;
 internal unsafe struct ConfigLayout
 {
     /// <summary>SLW_LAYOUT: magic and version of everything in that header.</summary>
-    public const ulong Expected = 0x534c5758_00000007;
+    public const ulong Expected = 0x534c5758_00000008;
 
     public ulong Layout;
     public ulong Mode;
@@ -22,7 +22,8 @@ internal unsafe struct ConfigLayout
     public ulong PeersGeneration;
     public ulong Zero;
     public ulong CreditShift;
-    public fixed ulong Reserved[2];
+    public ulong SparesPeers;
+    public ulong PoolShare;
     public PolicyLayout Bank0;
     public PolicyLayout Bank1;
 }

@@ -10,6 +10,7 @@ internal unsafe struct PolicyLayout
     public const int QuarantineCpus = 8;
     public const int Roles = 12;
     public const int Groups = 4;
+    public const int WordsOfGroup = 4;
 
     public fixed uint Own4[OwnAddresses];
     public fixed ulong Own6[OwnAddresses * 2];
@@ -21,6 +22,8 @@ internal unsafe struct PolicyLayout
     public ulong Generation;
     public fixed ulong Reserved[8];
 
-    /// <summary>By role: for each of three groups the words source and total, then the words newcomers and flat.</summary>
-    public fixed ulong Limits[Roles * Groups * 2];
+    /// <summary>
+    /// By role: for each of three groups the words source, total, reserves and least reserve; then the words newcomers, flat and soft.
+    /// </summary>
+    public fixed ulong Limits[Roles * Groups * WordsOfGroup];
 }

@@ -26,8 +26,7 @@ public static class LimitTable
     public static IReadOnlyList<LimitEntry> Create(IReadOnlyList<LimitOverride> overrides, IEnumerable<PortRole> rolesWithPorts)
     {
         ArgumentNullException.ThrowIfNull(overrides);
-        // getClusterNodes never names the ports of repair answers, or of QUIC for votes and clients.
-        List<PortRole> carried = [.. LearntRoles.Except(rolesWithPorts), PortRole.Repair, PortRole.Quic];
+        var carried = CarriedBeside(rolesWithPorts);
         return
         [
             .. from role in Roles
@@ -36,6 +35,14 @@ public static class LimitTable
             select Configured(overrides, role, senders, scope) ?? Default(role, senders, scope, carried),
         ];
     }
+
+    /// <summary>The most that honest senders send, while no port's role is learnt.</summary>
+    internal static int HonestRate(PortRole role, PeerGroup group, LimitScope scope) =>
+        RateOf(role, group, scope, CarriedBeside([])).PerSecond;
+
+    /// <summary>getClusterNodes never names the ports of repair answers, or of QUIC for votes and clients.</summary>
+    private static List<PortRole> CarriedBeside(IEnumerable<PortRole> rolesWithPorts) =>
+        [.. LearntRoles.Except(rolesWithPorts), PortRole.Repair, PortRole.Quic];
 
     private static LimitEntry? Configured(IReadOnlyList<LimitOverride> overrides, PortRole role, PeerGroup group, LimitScope scope)
     {
@@ -52,9 +59,17 @@ public static class LimitTable
 
     private static LimitEntry Default(PortRole role, PeerGroup group, LimitScope scope, List<PortRole> carried)
     {
-        var rate = role == PortRole.Guarded ? Combined(carried, group, scope) : ProtocolRates.ByRole[role].For(group, scope);
+        if (group != PeerGroup.Unknown && scope == LimitScope.Source)
+        {
+            return new(role, group, scope, null, "a peer has no cap: whoever forged its address would use that up", IsConfigured: false);
+        }
+
+        var rate = RateOf(role, group, scope, carried);
         return new(role, group, scope, new(Headroom * rate.PerSecond, Headroom * rate.Burst), rate.Basis, IsConfigured: false);
     }
+
+    private static ProtocolRate RateOf(PortRole role, PeerGroup group, LimitScope scope, List<PortRole> carried) =>
+        role == PortRole.Guarded ? Combined(carried, group, scope) : ProtocolRates.ByRole[role].For(group, scope);
 
     /// <summary>Rates add up, since nothing tells which of these roles a port carries. A sender is new only once, though.</summary>
     private static ProtocolRate Combined(List<PortRole> roles, PeerGroup group, LimitScope scope)

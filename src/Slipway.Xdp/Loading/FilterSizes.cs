@@ -4,7 +4,7 @@ using Slipway.Xdp.Layout;
 
 namespace Slipway.Xdp.Loading;
 
-/// <summary>How large the tables are made; memory of the kernel that is taken at once. The defaults hold 100,000 peers in 9 MB.</summary>
+/// <summary>How large the tables are made; memory of the kernel that is taken at once. The defaults hold 100,000 peers in 11 MB.</summary>
 public sealed record FilterSizes
 {
     /// <summary>The default.</summary>

@@ -10,6 +10,7 @@ internal static class MapNames
     public const string Cidrs = "slw_cidrs";
     public const string CidrHint = "slw_cidr_hint";
     public const string Sources = "slw_sources";
+    public const string Reserves = "slw_reserves";
     public const string Totals = ".data.totals";
     public const string Credits = "slw_credits";
     public const string Counters = "slw_counters";
@@ -17,7 +18,7 @@ internal static class MapNames
 
     /// <summary>Maps that all variants share and that outlive a program: pinned together, used again together.</summary>
     public static IReadOnlyList<string> Shared { get; } =
-    [Config, Ports, Peers, Overflow, Cidrs, CidrHint, Sources, Totals, Credits, Counters, Events];
+    [Config, Ports, Peers, Overflow, Cidrs, CidrHint, Sources, Reserves, Totals, Credits, Counters, Events];
 
     /// <summary>The name of a map's pin: bpffs keeps names with dots for itself.</summary>
     public static string PinName(string map) => map.TrimStart('.').Replace('.', '-');

@@ -126,6 +126,11 @@ public sealed class XdpFilter : IDisposable
     /// <summary>Gives each of these UDP ports totals of its own. All other ports share those of their role.</summary>
     internal void SetPortsApart(IReadOnlyList<ushort> ports) => _ports.SetApart(ports);
 
+    /// <summary>Says how peers are treated in mode enforce. It takes effect at once.</summary>
+    /// <param name="areSpared">All their packets pass, and those that would be dropped are counted so.</param>
+    /// <param name="poolShare">The factor of the rate of their pools.</param>
+    internal void TreatPeers(bool areSpared, double poolShare) => (_config.SparesPeers, _config.PoolShare) = (areSpared, poolShare);
+
     /// <summary>Replaces all peers at once. Takes some milliseconds, and for 100,000 peers some ten.</summary>
     /// <exception cref="XdpException">They do not fit; the table in use stays.</exception>
     public PeerTableFill SetPeers(IEnumerable<Peer> peers) => _peers.Replace(peers, IsLive);

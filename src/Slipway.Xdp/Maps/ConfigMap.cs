@@ -2,6 +2,7 @@ using System.Numerics;
 using Slipway.Xdp.Failures;
 using Slipway.Xdp.Interop;
 using Slipway.Xdp.Layout;
+using Slipway.Xdp.Reference;
 
 namespace Slipway.Xdp.Maps;
 
@@ -34,6 +35,19 @@ internal sealed unsafe class ConfigMap : IDisposable
                     ? (ulong)value
                     : throw new ArgumentOutOfRangeException(nameof(value), "the program has no guard: set Observe and Enforce in turn")
             );
+    }
+
+    public bool SparesPeers
+    {
+        get => Volatile.Read(ref Layout->SparesPeers) != 0;
+        set => Volatile.Write(ref Layout->SparesPeers, value ? 1u : 0);
+    }
+
+    /// <summary>The factor of the rate of the peers' pools.</summary>
+    public double PoolShare
+    {
+        get => (double)Volatile.Read(ref Layout->PoolShare) / Buckets.WholePool;
+        set => Volatile.Write(ref Layout->PoolShare, (ulong)Math.Round(value * Buckets.WholePool));
     }
 
     public PeersWord Peers

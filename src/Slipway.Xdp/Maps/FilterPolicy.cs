@@ -49,4 +49,13 @@ public readonly record struct RoleLimits(BucketLimit Source, BucketLimit Total)
 
     /// <summary>Group staked only: weight does not count.</summary>
     public bool IsFlat { get; init; }
+
+    /// <summary>Group unknown only: a stranger may exceed <see cref="Source"/> while half of <see cref="Total"/> is left.</summary>
+    internal bool IsSourceSoft { get; init; }
+
+    /// <summary>What the peers may send beside an exhausted <see cref="Total"/>. Each has its part of it.</summary>
+    internal BucketLimit Reserves { get; init; }
+
+    /// <summary>The least reserve of a peer that has a part.</summary>
+    internal BucketLimit LeastReserve { get; init; }
 }

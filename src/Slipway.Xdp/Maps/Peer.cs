@@ -17,6 +17,19 @@ public readonly record struct Peer(IPNetwork Network, PeerClass Class, int Weigh
 
     internal bool IsSingle => Network.PrefixLength == Network.BaseAddress.GetAddressBytes().Length * 8;
 
-    /// <summary>The 16 bits that the program keeps: class, then weight.</summary>
-    internal ushort Meta => (ushort)((int)Class | Weight << 4);
+    /// <summary>Its part of its group's reserves is the square of so many 256ths; 0 for no reserve.</summary>
+    internal byte Part { get; init; }
+
+    /// <summary>An operator's or a node's address is a stakeholder's too.</summary>
+    internal bool IsStakedToo { get; init; }
+
+    internal bool HasStake => Class == PeerClass.Staked || IsStakedToo;
+
+    /// <summary>The word that the program keeps (SLW_META_* of bpf/solana_xdp.h).</summary>
+    /// <param name="number">That of its reserve; null for none.</param>
+    internal uint ToMeta(int? number) =>
+        (uint)((int)Class | Weight << 4 | (IsStakedToo ? 0x80 : 0) | (number is { } own ? Part << 8 | own << 16 : 0));
+
+    /// <summary>The largest <see cref="Part"/> that is no more than this fraction.</summary>
+    internal static byte PartFor(double fraction) => (byte)Math.Min(256 * Math.Sqrt(fraction), byte.MaxValue);
 }

@@ -1,5 +1,6 @@
 using Slipway.Xdp.Failures;
 using Slipway.Xdp.Layout;
+using Slipway.Xdp.Reference;
 
 namespace Slipway.Xdp.Maps;
 
@@ -16,7 +17,10 @@ internal sealed class PeerImage
     public const int WayShift = 61;
 
     /// <summary>SLW_META_DISPLACED: without it, a search ends at its first way.</summary>
-    private const ulong Displaced = 0x8000;
+    private const ulong Displaced = 1 << 29;
+
+    /// <summary>SLW_PEER_META_MASK.</summary>
+    private const ulong MetaMask = (1 << 30) - 1;
 
     private PeerImage(int setsLog2)
     {
@@ -29,9 +33,9 @@ internal sealed class PeerImage
     /// <summary>Set by set, way by way.</summary>
     public ulong[] Slots { get; }
 
-    public List<(AddressKey Address, ushort Meta)> Overflow { get; } = [];
+    public List<(AddressKey Address, uint Meta)> Overflow { get; } = [];
 
-    public List<(AddressKey Network, int Length, ushort Meta)> Prefixes { get; } = [];
+    public List<(AddressKey Network, int Length, uint Meta)> Prefixes { get; } = [];
 
     /// <summary>First the words of IPv4, then those of IPv6: a bit for each first 16 (folded 32) bits that a prefix touches.</summary>
     public ulong[] Hints { get; } = new ulong[2 * HintWords];
@@ -72,26 +76,49 @@ internal sealed class PeerImage
 
     private void Fill(PeerPlan plan, PeerHash hash)
     {
+        var numbers = NumberReserves(plan, hash);
         foreach (var (address, peer) in plan.Singles)
         {
             // The program spares peers the check for a source that cannot exist, so none may have one.
             if (peer.Class > PeerClass.Staked || !IsMartian(address))
             {
-                Place(hash.Compute(address), address, peer.Meta);
+                Place(hash.Compute(address), address, peer.ToMeta(numbers.TryGetValue(address, out var number) ? number : null));
             }
         }
 
         foreach (var ((network, length), peer) in plan.Prefixes)
         {
-            Prefixes.Add((network, length, peer.Meta));
+            Prefixes.Add((network, length, peer.ToMeta(number: null)));
             Hint(network, length);
         }
+    }
+
+    /// <summary>
+    /// Gives each peer with a part a reserve of its own, while there are any. Each takes the first free one from its hash on, and the
+    /// largest choose first: so a stakeholder rarely gets another's used reserve when other peers come or go.
+    /// </summary>
+    private static Dictionary<AddressKey, int> NumberReserves(PeerPlan plan, PeerHash hash)
+    {
+        var (numbers, isTaken) = (new Dictionary<AddressKey, int>(), new bool[Buckets.ReserveNumbers]);
+        var entitled = plan.Singles.Where(pair => pair.Value.Part > 0).OrderByDescending(pair => (pair.Value.HasStake, pair.Value.Part));
+        foreach (var (address, _) in entitled.Take(isTaken.Length))
+        {
+            var number = (int)(hash.Compute(address) >> 16 & Buckets.ReserveNumbers - 1);
+            while (isTaken[number])
+            {
+                number = (number + 1) % isTaken.Length;
+            }
+
+            (isTaken[number], numbers[address]) = (true, number);
+        }
+
+        return numbers;
     }
 
     private static bool IsMartian(AddressKey address) =>
         address.IsIpv4 ? (uint)address.Bits >> 24 is 0 or 127 or >= 224 : address.Bits >> 120 == 0xff || address.Bits >> 32 == 0;
 
-    private void Place(ulong whole, AddressKey address, ushort meta)
+    private void Place(ulong whole, AddressKey address, uint meta)
     {
         var first = (int)(whole & ((1u << SetsLog2) - 1)) * Ways;
         for (var step = 0; step < Ways; step++)
@@ -99,7 +126,7 @@ internal sealed class PeerImage
             var way = first + ((int)(whole >> WayShift) + step) % Ways;
             if (Slots[way] == 0)
             {
-                Slots[way] = whole & ~0xfffful | meta;
+                Slots[way] = whole & ~MetaMask | meta;
                 return;
             }
 

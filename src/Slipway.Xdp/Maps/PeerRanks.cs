@@ -15,9 +15,21 @@ internal static class PeerRanks
             _ => 0,
         };
 
+    /// <summary>An operator's or a node's address keeps its stake, since it is a peer on the validator's UDP ports.</summary>
     public static Peer Stronger(Peer left, Peer right)
     {
-        var (leftRank, rightRank) = (RankOf(left.Class), RankOf(right.Class));
-        return rightRank > leftRank || (rightRank == leftRank && right.Weight > left.Weight) ? right : left;
+        var stronger = RankOf(right.Class) > RankOf(left.Class) ? right : left;
+        if (stronger.Class is PeerClass.Own or PeerClass.Banned)
+        {
+            return stronger;
+        }
+
+        var richer = (right.HasStake, right.Weight, right.Part).CompareTo((left.HasStake, left.Weight, left.Part)) > 0 ? right : left;
+        return stronger with
+        {
+            Weight = richer.Weight,
+            Part = richer.Part,
+            IsStakedToo = richer.HasStake && stronger.Class != PeerClass.Staked,
+        };
     }
 }

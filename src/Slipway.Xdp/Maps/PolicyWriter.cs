@@ -29,13 +29,16 @@ internal static unsafe class PolicyWriter
         foreach (var ((role, group), limits) in policy.Limits)
         {
             Require((int)role < PolicyLayout.Roles && group < PeerGroup.Special, $"no limit can be set for role {role} and group {group}");
-            var index = ((int)role * PolicyLayout.Groups + (int)group) * 2;
+            var index = ((int)role * PolicyLayout.Groups + (int)group) * PolicyLayout.WordsOfGroup;
             layout.Limits[index] = limits.Source.Packed;
             layout.Limits[index + 1] = limits.Total.Packed;
-            var behindGroups = ((int)role * PolicyLayout.Groups + (int)PeerGroup.Special) * 2;
+            layout.Limits[index + 2] = limits.Reserves.Packed;
+            layout.Limits[index + 3] = limits.LeastReserve.Packed;
+            var behindGroups = ((int)role * PolicyLayout.Groups + (int)PeerGroup.Special) * PolicyLayout.WordsOfGroup;
             if (group == PeerGroup.Unknown)
             {
                 layout.Limits[behindGroups] = limits.Newcomers.Packed;
+                layout.Limits[behindGroups + 2] = limits.IsSourceSoft ? 1u : 0;
             }
             else if (group == PeerGroup.Staked)
             {

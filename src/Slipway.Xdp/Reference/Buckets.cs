@@ -1,24 +1,29 @@
 namespace Slipway.Xdp.Reference;
 
 /// <summary>
-/// Rate limit state of one CPU: the program's slw_sources, .data.totals and its slw_credits. Other CPUs have credits
-/// of their own.
+/// Rate limit state of one CPU: the program's slw_sources, slw_reserves, .data.totals and its slw_credits. Other CPUs have
+/// credits of their own.
 /// </summary>
 public sealed class Buckets
 {
     /// <summary>SLW_CREDITS of bpf/solana_xdp.h.</summary>
     internal const uint Credits = 16384;
 
-    /// <summary>SLW_BATCH, SLW_BATCH_PEERS, SLW_SHARED_BURST and SLW_HEARD_SETS of bpf/solana_xdp.h.</summary>
+    /// <summary>SLW_RESERVE_NUMBERS and SLW_WHOLE_POOL.</summary>
+    internal const int ReserveNumbers = 8192,
+        WholePool = 256;
+
+    /// <summary>SLW_BATCH, SLW_BATCH_PEERS, SLW_RESERVE_SERVICES and SLW_HEARD_SETS of bpf/solana_xdp.h.</summary>
     private const uint Batch = 32,
         BatchPeers = 4096,
-        SharedBurst = 8192,
+        ReserveServices = 32,
         HeardSets = 8192;
 
     /// <summary>How many owners a place of 16 bits tells apart.</summary>
     private const uint Owners = 65536 / Batch;
 
     private readonly Dictionary<ulong, Bucket> _sources = [];
+    private readonly Dictionary<(int Number, uint Service), Bucket> _reserves = [];
     private readonly Dictionary<(Service Lane, PeerGroup), Bucket> _totals = [];
     private readonly Dictionary<ulong, (ulong Owner, ulong Packets)> _credits = [];
     private readonly Dictionary<ulong, ushort[]> _heard = [];
@@ -80,9 +85,28 @@ public sealed class Buckets
             return null;
         }
 
-        if (ChargePeer(index, (lane, group), limits, packets * Limit.UnitsPerPacket, tick, tables.CreditShift, out var batch) is { } over)
+        var (cost, debt) = (packets * Limit.UnitsPerPacket, bucket.DebtAt(tick, limits.Source));
+        if (limits.Source != Limit.None && debt + cost > limits.Source.Burst)
         {
-            return over;
+            return Reason.SourceLimit;
+        }
+
+        var batch = Math.Max(LargestBatch(limits, debt, tables.CreditShift), cost);
+        var pool = limits.Total with { Drain = (uint)Math.Min((ulong)limits.Total.Drain * tables.PoolShare / WholePool, uint.MaxValue) };
+        if (!TryCharge((lane, group), pool, batch, tick))
+        {
+            if (!TryReserve(tables.Find(source), service, limits, cost, tick))
+            {
+                return Reason.ClassLimit;
+            }
+
+            batch = cost;
+        }
+
+        if (limits.Source != Limit.None)
+        {
+            // The program keeps the bucket's credit in the lowest bits of the debt.
+            _sources[index] = new Bucket(tick, (debt + batch) / Batch * Batch, bucket.Credit);
         }
 
         var rest = batch / Limit.UnitsPerPacket - packets;
@@ -119,7 +143,8 @@ public sealed class Buckets
         var debt = _sources.GetValueOrDefault(index).DebtAt(tick, limits.Source) + cost;
         if (limits.Source != Limit.None && debt > limits.Source.Burst)
         {
-            return Reason.SourceLimit;
+            var firstHalf = limits.Total with { Burst = limits.Total.Burst / 2 };
+            return limits.IsSourceSoft && TryCharge((lane, PeerGroup.Unknown), firstHalf, cost, tick) ? null : Reason.SourceLimit;
         }
 
         if (!TryCharge((lane, PeerGroup.Unknown), limits.Total, cost, tick))
@@ -155,61 +180,40 @@ public sealed class Buckets
         return true;
     }
 
-    private bool TryCharge((Service, PeerGroup) total, Limit limit, uint cost, uint tick)
+    /// <summary>In whole packets.</summary>
+    /// <param name="debt">That of the source's bucket.</param>
+    private static ulong LargestBatch(LimitPair limits, ulong debt, int creditShift)
     {
-        if (limit == Limit.None)
-        {
-            return true;
-        }
+        var (cap, pool) = limits;
+        ulong batch = Batch * Limit.UnitsPerPacket;
+        batch = cap == Limit.None ? batch : Math.Min(batch, Math.Min(cap.Burst - debt, cap.Burst >> creditShift));
+        batch = pool == Limit.None ? batch : Math.Min(batch, pool.Burst / BatchPeers);
+        return batch / Limit.UnitsPerPacket * Limit.UnitsPerPacket;
+    }
 
-        var debt = _totals.GetValueOrDefault(total).DebtAt(tick, limit) + cost;
+    private bool TryReserve(PeerMeta peer, Service service, LimitPair limits, uint cost, uint tick)
+    {
+        var (all, least) = (limits.Reserves, limits.LeastReserve);
+        var reserve = new Limit(Math.Max(PartOf(all.Drain), least.Drain), Math.Max(PartOf(all.Burst), least.Burst));
+        return peer.Part > 0 && TryCharge(_reserves, (peer.Number, service.Number % ReserveServices), reserve, cost, tick);
+
+        uint PartOf(ulong whole) => (uint)(whole * peer.Part * peer.Part >> 16);
+    }
+
+    private bool TryCharge((Service, PeerGroup) total, Limit limit, ulong cost, uint tick) =>
+        limit == Limit.None || TryCharge(_totals, total, limit, cost, tick);
+
+    private static bool TryCharge<TKey>(Dictionary<TKey, Bucket> buckets, TKey key, Limit limit, ulong cost, uint tick)
+        where TKey : notnull
+    {
+        var debt = buckets.GetValueOrDefault(key).DebtAt(tick, limit) + cost;
         if (debt > limit.Burst)
         {
             return false;
         }
 
-        _totals[total] = new Bucket(tick, debt);
+        buckets[key] = new Bucket(tick, debt);
         return true;
-    }
-
-    /// <param name="batch">The amount charged, the cost included.</param>
-    private Reason? ChargePeer(ulong index, (Service, PeerGroup) total, LimitPair limits, uint cost, uint tick, int shift, out ulong batch)
-    {
-        var (own, all) = limits;
-        var bucket = _sources.GetValueOrDefault(index);
-        var debt = bucket.DebtAt(tick, own);
-        batch = Batch * Limit.UnitsPerPacket;
-        if (own != Limit.None)
-        {
-            if (debt + cost > own.Burst)
-            {
-                return Reason.SourceLimit;
-            }
-
-            batch = Math.Min(batch, Math.Min(own.Burst - debt, own.Burst >> shift));
-        }
-
-        batch = all == Limit.None ? batch : Math.Min(batch, all.Burst / BatchPeers);
-        batch = Math.Max(batch / Limit.UnitsPerPacket * Limit.UnitsPerPacket, cost);
-        if (all != Limit.None)
-        {
-            var owed = _totals.GetValueOrDefault(total).DebtAt(tick, all) + batch;
-            var isSharedOut = own != Limit.None && all.Burst >= SharedBurst * Limit.UnitsPerPacket;
-            if (owed > (isSharedOut ? all.Burst / 2 + Math.Min(bucket.Drained(tick, all) / 2, all.Burst / 2) : all.Burst))
-            {
-                return Reason.ClassLimit;
-            }
-
-            _totals[total] = new Bucket(tick, owed);
-        }
-
-        if (own != Limit.None)
-        {
-            // The program keeps the bucket's credit in the lowest bits of the debt.
-            _sources[index] = new Bucket(tick, (debt + batch) / Batch * Batch, bucket.Credit);
-        }
-
-        return null;
     }
 
     /// <param name="Stamp">The tick of its last charge.</param>
@@ -217,8 +221,6 @@ public sealed class Buckets
     /// <param name="Credit">Packets that a peer has paid for, and that had to leave their place to another's.</param>
     private readonly record struct Bucket(uint Stamp, ulong Debt, ulong Credit = 0)
     {
-        public ulong Drained(uint tick, Limit limit) => (ulong)unchecked(tick - Stamp) * limit.Drain;
-
-        public ulong DebtAt(uint tick, Limit limit) => Debt - Math.Min(Debt, Drained(tick, limit));
+        public ulong DebtAt(uint tick, Limit limit) => Debt - Math.Min(Debt, (ulong)unchecked(tick - Stamp) * limit.Drain);
     }
 }

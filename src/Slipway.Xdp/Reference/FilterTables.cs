@@ -43,6 +43,12 @@ public sealed record FilterTables
     /// <summary>The agent's last sign of life is older than allowed: drops that depend on its tables are suspended.</summary>
     public bool AgentIsSilent { get; init; }
 
+    /// <summary>Packets of peers pass in mode enforce too.</summary>
+    internal bool SparesPeers { get; init; }
+
+    /// <summary>The pools of peers drain at this many 256ths of their rate.</summary>
+    internal uint PoolShare { get; init; } = Buckets.WholePool;
+
     /// <summary>By which sources share buckets; of no matter when no buckets are given.</summary>
     public SourceHash Hash { get; init; }
 
@@ -83,6 +89,15 @@ public readonly record struct LimitPair(Limit Source, Limit Total)
 
     /// <summary>Group staked only: weight does not count.</summary>
     public bool IsFlat { get; init; }
+
+    /// <summary>Group unknown only: a stranger may exceed <see cref="Source"/> while half of <see cref="Total"/> is left.</summary>
+    internal bool IsSourceSoft { get; init; }
+
+    /// <summary>What the peers may send beside an exhausted <see cref="Total"/>. Each has its part of it.</summary>
+    internal Limit Reserves { get; init; }
+
+    /// <summary>The least reserve of a peer that has a part.</summary>
+    internal Limit LeastReserve { get; init; }
 }
 
 /// <summary>A network of the operator's list; asked only for addresses that are not listed by themselves.</summary>

@@ -7,6 +7,9 @@ internal sealed partial class Inspection
     /// <summary>Talos, the Kubernetes API, etcd, the kubelet and Cilium: blocking them makes the node unmanageable.</summary>
     private static readonly FrozenSet<int> s_protectedPorts = FrozenSet.Create(50000, 50001, 6443, 2379, 2380, 10250, 4240, 4244);
 
+    /// <summary>VXLAN, Geneve, Cilium's WireGuard and KubeSpan, by which nodes reach each other.</summary>
+    private static readonly FrozenSet<int> s_tunnelPorts = FrozenSet.Create(8472, 6081, 51871, 51820);
+
     /// <summary>Counters and limits have room for so many roles.</summary>
     private const int RolesThatCount = 12;
 
@@ -54,6 +57,12 @@ internal sealed partial class Inspection
         }
 
         _peer = tables.Find(_source);
+        if (_peer.Class is PeerClass.Operator or PeerClass.Node && _udpPort is { } port && !s_tunnelPorts.Contains(port))
+        {
+            Note(null, "source", $"{_peer.Class}, which is a peer like any other on the validator's UDP ports");
+            _peer = _peer with { Class = _peer.IsStakedToo ? PeerClass.Staked : PeerClass.Known };
+        }
+
         Is(
             _peer.Class is PeerClass.Unknown or PeerClass.Known or PeerClass.Staked,
             null,

@@ -32,20 +32,22 @@ internal sealed partial class Inspection
     /// <summary>Decides a drop's final verdict from the source, the mode and the agent's heartbeat.</summary>
     private Judgement Drop(Reason reason)
     {
-        // No peer can have the source of a martian, and whom a LAND packet names did not send it: nobody is looked up for these.
-        if (reason is not (Reason.Martian or Reason.Land))
+        // An impossible IP header is found before the source is looked up.
+        if (_role == PortRole.None)
         {
             _peer = tables.Find(_source);
         }
 
         if (_peer.Class is PeerClass.Operator or PeerClass.Node)
         {
-            Is(false, null, $"drop for {reason}", $"{_peer.Class}", $"not from the operator or a node: these are never dropped");
+            Is(false, null, $"drop for {reason}", $"{_peer.Class}", $"not from the operator or a node: these are not dropped for it");
             return Pass(_peer.Class == PeerClass.Operator ? Reason.FromOperator : Reason.FromNode);
         }
 
+        var isPeer = _peer.Class is PeerClass.Known or PeerClass.Staked;
         var isDone =
             Is(tables.Mode == FilterMode.Enforce, null, $"drop for {reason}", $"mode {tables.Mode}", $"Enforce")
+            && (!tables.SparesPeers || Is(!isPeer, null, "source", $"{_peer.Class}", $"no peer: the guard spares those"))
             && (!reason.IsLearnt() || Is(!tables.AgentIsSilent, null, "agent", $"{(tables.AgentIsSilent ? "silent" : "heard")}", $"heard"));
         if (!isDone)
         {

@@ -29,8 +29,11 @@ public readonly record struct SourceHash(ulong Salt, ulong Factor, ulong SourceM
     }
 
     /// <summary>Its low bits choose a source's bucket and its credit.</summary>
-    internal ulong Key(PacketAddress source, Service service) => (Near(source) >> 16) + (service.UdpPort ?? 65536 + (ulong)service.Role);
+    internal ulong Key(PacketAddress source, Service service) => (Near(source) >> 16) + service.Number;
 }
 
 /// <summary>What a source is limited on: a UDP port, or for TCP and later fragments a role.</summary>
-internal readonly record struct Service(PortRole Role, ushort? UdpPort = null);
+internal readonly record struct Service(PortRole Role, ushort? UdpPort = null)
+{
+    public uint Number => UdpPort ?? 65536 + (uint)Role;
+}

@@ -50,6 +50,9 @@ public sealed record AgentStatus
 
     public AuditStatus? Audit { get; init; }
 
+    /// <summary>The rate of the peers' pools in percent of their limits, after the node has lost packets; otherwise null.</summary>
+    public int? PoolPercent { get; init; }
+
     /// <summary>
     /// Optional features that this kernel does not support, by their keys in the configuration, such as <c>marks.metadata</c>.
     /// </summary>
@@ -63,6 +66,7 @@ public sealed record AgentStatus
         Guard switch
         {
             null => null,
+            { SparesPeers: true } => $"armed against strangers since {Guard.ChangedAt:u}: {Guard.Cause}",
             { Armed: true } => $"armed since {Guard.ChangedAt:u}: {Guard.Cause}",
             _ when Stake?.Stale is { } stale => $"cannot arm, and only observes: {stale}",
             { Arms: 0 } => "ready; it has not armed yet",

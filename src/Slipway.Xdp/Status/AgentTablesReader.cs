@@ -42,6 +42,9 @@ public static class AgentTablesReader
             {
                 Newcomers = ToLimit(limit.NewcomerRate, limit.NewcomerBurst),
                 IsFlat = limit.IsFlat,
+                IsSourceSoft = limit.IsSourceSoft,
+                Reserves = ToLimit(limit.ReservesRate, burst: null),
+                LeastReserve = ToLimit(limit.LeastReserveRate, burst: null),
             }
         );
 
@@ -70,7 +73,7 @@ public static class AgentTablesReader
 
     private static PacketAddress ToAddress(AddressKey key) => new(key.IsIpv4 ? key.Bits & uint.MaxValue : key.Bits, !key.IsIpv4);
 
-    private static PeerMeta ToMeta(Peer peer) => new(peer.Class, peer.Weight);
+    private static PeerMeta ToMeta(Peer peer) => new(peer.Class, peer.Weight) { IsStakedToo = peer.IsStakedToo };
 
     private static PrefixRule ToRule(Peer peer) =>
         new(PacketAddress.From(peer.Network.BaseAddress), peer.Network.PrefixLength, ToMeta(peer));

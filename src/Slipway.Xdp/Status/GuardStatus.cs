@@ -6,6 +6,9 @@ public sealed record GuardStatus
     /// <summary>True while the program drops; otherwise it observes.</summary>
     public required bool Armed { get; init; }
 
+    /// <summary>True while it is armed against strangers alone.</summary>
+    public bool SparesPeers { get; init; }
+
     /// <summary>When it last armed or stood down; null before the first time.</summary>
     public DateTimeOffset? ChangedAt { get; init; }
 

@@ -22,4 +22,13 @@ public sealed record LimitStatus
 
     /// <summary>A stakeholder's weight does not raise its limit.</summary>
     public bool IsFlat { get; init; }
+
+    /// <summary>A stranger may exceed <see cref="SourceRate"/> while half of the total's burst is left.</summary>
+    public bool IsSourceSoft { get; init; }
+
+    /// <summary>What the peers may send beside an exhausted total, each its part of it. A reserve's burst is one second's.</summary>
+    public int? ReservesRate { get; init; }
+
+    /// <summary>The least reserve of a stakeholder.</summary>
+    public int? LeastReserveRate { get; init; }
 }

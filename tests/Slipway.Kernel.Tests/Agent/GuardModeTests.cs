@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Slipway.Kernel.Tests.Machine;
+using Slipway.Kernel.Tests.Recorded;
 using Slipway.Xdp;
 using Slipway.Xdp.Interop;
 using Slipway.Xdp.Maps;
@@ -74,7 +75,44 @@ public sealed class GuardModeTests : IDisposable
         stranger.Send(200);
         Assert.Equal(200, stranger.Receive(200));
         Assert.Empty(after.Problems);
-        Assert.Matches(@"guard: armed: \d+ UDP receive errors\nguard: stood down: no loss and no flood for 10 s", agent.Said);
+        Assert.Matches(
+            @"guard: armed: \d+ UDP receive errors\nguard: stood down for peers: .*\nguard: stood down: no loss and no flood for 10 s",
+            agent.Said
+        );
+    }
+
+    [Fact]
+    public void A_flood_of_strangers_that_the_kernel_bears_arms_it_against_them_and_costs_peers_nothing()
+    {
+        const string Limit = """{"source": {"packetsPerSecond": 1, "burst": 1}}""";
+        _home.Configure(
+            Wishes.Guard(
+                mode: "guard",
+                more: $$""", "limits": {"unknown": {{Limit}}, "known": {{Limit}} }""",
+                ports: $"{GuardedTraffic.Port}-{SecondPort}"
+            )
+        );
+        using var rpc = StartRpc();
+        using var agent = _home.StartUntil(IsReady);
+        using var peer = new UdpInbox(_wire, GuardedTraffic.Port, GuardedTraffic.Operator);
+        using var flooder = new FrameSender(_wire);
+        // No socket has this port, so none can overflow.
+        var frame = Frames.Udp(IPAddress.Parse(Stranger), IPAddress.Parse("10.77.0.1"), 5000, SecondPort, new byte[40]);
+
+        var armed = _home.Until(status =>
+        {
+            for (var sent = 0; sent < 5000; sent++)
+            {
+                flooder.Send(frame);
+            }
+
+            return status.Counters.Any(cell => cell is { Group: PeerGroup.Unknown, Verdict: Verdict.Drop });
+        });
+        peer.Send(200);
+
+        Assert.Equal(200, peer.Receive(200));
+        Assert.StartsWith("armed against strangers", armed.DescribeGuard(), StringComparison.Ordinal);
+        _home.Until(status => status.Counters.Any(cell => cell is { Group: PeerGroup.Known, Verdict: Verdict.WouldDrop }));
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class PortLimitTests
     /// <param name="allowances">That the three flooded ports get together: the unread ones share a total.</param>
     [Theory]
     [InlineData("staked", "source", 3)]
-    [InlineData("staked", "total", 2)]
+    [InlineData("known", "total", 2)]
     [InlineData("unknown", "source", 3)]
     [InlineData("unknown", "total", 2)]
     public void Every_vote_arrives_while_other_ports_are_over_their_limit(string group, string scope, int allowances)
@@ -33,10 +33,11 @@ public sealed class PortLimitTests
         using var repair = new UdpInbox(wire, RepairAnswers, Voter);
         using var sender = new FrameSender(wire);
         File.WriteAllText(home.PathOf("stake.json"), $$"""{"{{(group == "staked" ? Voter : "45.0.0.1")}}": 100000000000000}""");
+        var known = group == "known" ? $"\"{Voter}\"" : "";
         home.Configure(
             $$"""
             "mode": "enforce", "interfaces": [{"name": "{{VethPair.NodeLink}}"}], "ports": [{"ports": "8000-8030/udp", "role": "guarded"}],
-            "stake": {"file": "{{home.PathOf("stake.json")}}"},
+            "stake": {"file": "{{home.PathOf("stake.json")}}"}, "known": [{{known}}],
             "limits": {"weights": false, "{{group}}": {"{{scope}}": {"packetsPerSecond": 1, "burst": {{Burst}} } } }
             """
         );

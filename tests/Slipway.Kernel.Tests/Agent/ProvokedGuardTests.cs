@@ -58,8 +58,12 @@ public sealed class ProvokedGuardTests
             Overflowed = overflow.Packets!.Value,
         };
         Assert.Matches(
-            @"the guard armed; a pod began [\d,]+ connections, and [\d,]+ of [\d,]+ from strangers were quarantined",
-            $"{trial.JudgeStranger(hasOwnLimits: false)}"
+            @"the guard armed; a pod sent [\d,]+ datagrams, and [\d,]+ of [\d,]+ from",
+            $"{trial.JudgeStranger(hasOwnLimits: true)}"
+        );
+        Assert.Matches(
+            @"the guard armed; a pod began [\d,]+ connections, and [\d,]+ of [\d,]+ from",
+            $"{(trial with { Datagrams = null }).JudgeStranger(hasOwnLimits: false)}"
         );
         Assert.Equal(Verdict.Pass("staked senders lost 0 of 200 packets in the filter meanwhile"), trial.JudgeStakeholders());
         var priority = PriorityTrial.Judge(trial);

@@ -6,7 +6,7 @@ namespace Slipway.Kernel.Tests.Corpus;
 internal sealed record Letter(Parcel Parcel, PortRole Role, Reason Reason)
 {
     public Sample From(Sender sender, Framing framing) =>
-        new($"{Parcel.Name} from {sender.Name}, {framing}", Parcel.From(sender, framing), sender.Expect(Role, Reason));
+        new($"{Parcel.Name} from {sender.Name}, {framing}", Parcel.From(sender, framing), sender.Expect(Role, Reason, Parcel.Protocol));
 
     public static Letter Udp(string name, ushort port, byte[] payload, Reason reason = Reason.Accepted) =>
         new(Parcel.Udp(name, port, payload), TestNetwork.Tables.UdpRoles[port], reason);

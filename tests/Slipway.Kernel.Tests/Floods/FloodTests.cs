@@ -29,7 +29,6 @@ public sealed class FloodTests
     private static readonly IPAddress s_node = IPAddress.Parse("10.77.0.1");
     private static readonly IPAddress s_stakeholder = IPAddress.Parse("10.77.0.2");
     private static readonly IPAddress s_stranger = IPAddress.Parse("11.0.0.1");
-    private static readonly IPAddress s_forged = IPAddress.Parse("12.0.0.1");
 
     [Theory]
     [InlineData(PortRole.Gossip)]
@@ -47,14 +46,13 @@ public sealed class FloodTests
     }
 
     [Theory]
-    [InlineData(PortRole.TpuQuic, PeerGroup.Unknown)]
-    [InlineData(PortRole.TpuQuic, PeerGroup.Staked)]
-    [InlineData(PortRole.Gossip, PeerGroup.Staked)]
-    public void One_source_gets_its_own_burst_and_takes_nothing_from_a_stakeholder(PortRole role, PeerGroup group)
+    [InlineData(PortRole.Gossip)]
+    [InlineData(PortRole.TpuQuic)]
+    public void One_stranger_gets_half_of_the_pool_and_takes_nothing_from_a_stakeholder(PortRole role)
     {
-        var passed = Flood(role, group, Reason.SourceLimit, () => group == PeerGroup.Staked ? s_forged : s_stranger);
+        var passed = Flood(role, PeerGroup.Unknown, Reason.SourceLimit, () => s_stranger);
 
-        Assert.Equal(DefaultBurst(role, group, LimitScope.Source), passed);
+        Assert.Equal(DefaultBurst(role, PeerGroup.Unknown, LimitScope.Total) / 2, passed);
     }
 
     /// <returns>The number of the flood's packets that passed. All others must be counted as dropped for that reason.</returns>
@@ -101,7 +99,7 @@ public sealed class FloodTests
         using var settings = new ConfigMap(filter.Maps[MapNames.Config]);
         settings.Begin(salt: 1, factor: 0x9E3779B97F4A7C15, Bpf.MapFactsOf(filter.Maps[MapNames.Sources]).MaxEntries / 2);
         filter.SetPorts(new PortRoles { Udp = new Dictionary<ushort, PortRole> { [Port] = role } });
-        filter.SetPeers([Peer.At(s_stakeholder, PeerClass.Staked), Peer.At(s_forged, PeerClass.Staked, weight: 7)]);
+        filter.SetPeers([Peer.At(s_stakeholder, PeerClass.Staked)]);
         var config = AgentConfig.Default with { OwnAddresses = [s_node] };
         // Without the node itself in a table that is confirmed, strangers would have no limit.
         var stake = StakeTable.Empty with
@@ -115,11 +113,13 @@ public sealed class FloodTests
         return filter;
     }
 
-    private static RoleLimits WithoutRefill(RoleLimits limits) =>
+    internal static RoleLimits WithoutRefill(RoleLimits limits) =>
         limits with
         {
             Source = limits.Source with { Drain = 0 },
             Total = limits.Total with { Drain = 0 },
             Newcomers = limits.Newcomers with { Drain = 0 },
+            Reserves = limits.Reserves with { Drain = 0 },
+            LeastReserve = limits.LeastReserve with { Drain = 0 },
         };
 }

@@ -26,6 +26,9 @@ internal static unsafe partial class Libc
     /// <summary>Gives the calling thread its CPU before all ordinary ones (SCHED_FIFO), or with 0 makes it ordinary again.</summary>
     public static void Before(int priority) => Check(SetScheduler(0, priority > 0 ? 1 : 0, &priority), $"running at priority {priority}");
 
+    /// <summary>Gives the calling thread nearly all of its CPU. A real-time one would be stopped for 50 ms each second.</summary>
+    public static void Favour() => Check(SetPriority(0, ThreadId(), -20), "running at the lowest nice value");
+
     private static void Check(int result, string what)
     {
         if (result != 0)
@@ -36,6 +39,9 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc.so.6", EntryPoint = "sched_setscheduler", SetLastError = true)]
     private static partial int SetScheduler(int thread, int policy, int* priority);
+
+    [LibraryImport("libc.so.6", EntryPoint = "setpriority", SetLastError = true)]
+    private static partial int SetPriority(int kind, int thread, int nice);
 
     [LibraryImport("libc.so.6", EntryPoint = "sched_setaffinity", SetLastError = true)]
     private static partial int SetAffinity(int thread, nuint size, ulong* mask);

@@ -8,7 +8,7 @@ namespace Slipway.Kernel.Tests.Running;
 internal sealed class KernelTables(KernelFilter filter, FilterTables tables, uint sets)
 {
     public const int ConfigBytes = 128 + 2 * PolicyBytes;
-    private const int PolicyBytes = 1088,
+    private const int PolicyBytes = 1856,
         HintWords = 1024,
         Ways = 8;
 
@@ -27,6 +27,8 @@ internal sealed class KernelTables(KernelFilter filter, FilterTables tables, uin
         config.At(40) = tables.Hash.Factor;
         config.At(48) = tables.Hash.SourceMask;
         config.At(104) = (ulong)tables.CreditShift;
+        config.At(112) = tables.SparesPeers ? 1u : 0;
+        config.At(120) = tables.PoolShare;
         if (tables.AgentIsSilent)
         {
             config.At(56) = filter.Tick() - 1000;
@@ -48,13 +50,16 @@ internal sealed class KernelTables(KernelFilter filter, FilterTables tables, uin
         tables.Identity.Span.CopyTo(policy[168..]);
         foreach (var ((role, group), limits) in tables.Limits)
         {
-            var at = 320 + 16 * (4 * (int)role + (int)group);
+            var at = 320 + 32 * (4 * (int)role + (int)group);
             BinaryPrimitives.WriteUInt64LittleEndian(policy[at..], Pack(limits.Source));
             BinaryPrimitives.WriteUInt64LittleEndian(policy[(at + 8)..], Pack(limits.Total));
-            var behindGroups = policy[(320 + 64 * (int)role + 48)..];
+            BinaryPrimitives.WriteUInt64LittleEndian(policy[(at + 16)..], Pack(limits.Reserves));
+            BinaryPrimitives.WriteUInt64LittleEndian(policy[(at + 24)..], Pack(limits.LeastReserve));
+            var behindGroups = policy[(320 + 128 * (int)role + 96)..];
             if (group == PeerGroup.Unknown)
             {
                 BinaryPrimitives.WriteUInt64LittleEndian(behindGroups, Pack(limits.Newcomers));
+                behindGroups[16] = limits.IsSourceSoft ? (byte)1 : (byte)0;
             }
             else if (group == PeerGroup.Staked)
             {
@@ -92,10 +97,10 @@ internal sealed class KernelTables(KernelFilter filter, FilterTables tables, uin
             var set = (int)(hash & (sets - 1));
             var slot = Enumerable.Range((int)(hash >> 61), Ways).Select(way => set * Ways + way % Ways).FirstOrDefault(used.Add, -1);
             var first = set * Ways + (int)(hash >> 61);
-            slots.At(first * sizeof(ulong)) |= slot == first ? 0 : 0x8000ul;
+            slots.At(first * sizeof(ulong)) |= slot == first ? 0 : 1ul << 29;
             if (slot >= 0)
             {
-                slots.At(slot * sizeof(ulong)) = hash & ~0xFFFFul | Meta(meta);
+                slots.At(slot * sizeof(ulong)) = hash >> 30 << 30 | Meta(meta);
             }
             else
             {
@@ -153,7 +158,8 @@ internal sealed class KernelTables(KernelFilter filter, FilterTables tables, uin
 
     private static ulong Pack(Limit limit) => (ulong)limit.Burst << 32 | limit.Drain;
 
-    private static ushort Meta(PeerMeta meta) => (ushort)((int)meta.Class | meta.Weight << 4);
+    private static uint Meta(PeerMeta meta) =>
+        (uint)((int)meta.Class | meta.Weight << 4 | (meta.IsStakedToo ? 0x80 : 0) | meta.Part << 8 | meta.Number << 16);
 
     private static byte[] Mapped(PacketAddress address) =>
         address.IsIpv6 ? Raw(address) : [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF, .. Raw(address)];

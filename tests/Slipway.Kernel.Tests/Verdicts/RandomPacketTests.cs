@@ -35,6 +35,7 @@ public sealed class RandomPacketTests(ITestOutputHelper output)
     {
         Parallel(InLimitedWorlds / Threads, Crowded with { Mode = FilterMode.Observe });
         Parallel(InLimitedWorlds / Threads, Crowded with { AgentIsSilent = true });
+        Parallel(InLimitedWorlds / Threads / 5, Crowded with { SparesPeers = true });
         Parallel(InLimitedWorlds / Threads, Crowded with { ShredVersion = 0, Identity = default, Prefixes = [] });
         Parallel(1000, Crowded with { Mode = FilterMode.Off });
     }
@@ -46,14 +47,23 @@ public sealed class RandomPacketTests(ITestOutputHelper output)
         var limits = new Dictionary<(PortRole, PeerGroup), LimitPair>();
         for (var role = PortRole.Gossip; role <= PortRole.Fragment; role++)
         {
-            limits[(role, PeerGroup.Unknown)] = new(Limit.Packets(30), Limit.Packets(20_000)) { Newcomers = Limit.Packets(1_500) };
-            limits[(role, PeerGroup.Known)] = new(Limit.Packets(60), Limit.None);
+            limits[(role, PeerGroup.Unknown)] = new(Limit.Packets(30), Limit.Packets(role < PortRole.TpuQuic ? 2_000u : 20_000))
+            {
+                Newcomers = Limit.Packets(1_500),
+                IsSourceSoft = (int)role % 2 == 1,
+            };
+            limits[(role, PeerGroup.Known)] =
+                role < PortRole.Vote
+                    ? new(Limit.None, Limit.Packets(100)) { Reserves = Limit.Packets(50) }
+                    : new(Limit.Packets(60), Limit.None);
             limits[(role, PeerGroup.Staked)] = new(
                 Limit.Packets(role == PortRole.Gossip ? 900u : 40),
-                Limit.Packets((int)role % 2 == 0 ? 4_000u : 12_500)
+                Limit.Packets((int)role % 2 == 0 ? 200u : 12_500)
             )
             {
                 IsFlat = role >= PortRole.Vote,
+                Reserves = Limit.Packets(20),
+                LeastReserve = Limit.Packets(3),
             };
         }
 
@@ -101,7 +111,12 @@ public sealed class RandomPacketTests(ITestOutputHelper output)
 
     private static Sender Stranger(int number)
     {
-        var meta = new PeerMeta((PeerClass)(1 + number % 6 + (number % 6 == 3 ? -1 : 0)), number % 8);
+        var meta = new PeerMeta((PeerClass)(1 + number % 6 + (number % 6 == 3 ? -1 : 0)), number % 8)
+        {
+            IsStakedToo = number % 12 >= 10,
+            Part = (byte)(number * 7),
+            Number = number * 20,
+        };
         return new Sender(
             $"number {number}",
             new IPAddress([198, 18, (byte)(number >> 8), (byte)number]),

@@ -95,7 +95,10 @@ public sealed class LoadingTests
         filter.SetPeers([]);
         Assert.Equal(Pass, filter.Run(ProgramVariant.Frags, ping));
 
-        Assert.Equal([Reason.Accepted, Reason.FromOperator, Reason.Banned], filter.Counters().Select(cell => cell.Reason).Order());
+        Assert.Equal(
+            [(PeerGroup.Unknown, Reason.Accepted), (PeerGroup.Known, Reason.Accepted), (PeerGroup.Special, Reason.Banned)],
+            filter.Counters().Select(cell => (cell.Group, cell.Reason)).Order()
+        );
     }
 
     [Fact]

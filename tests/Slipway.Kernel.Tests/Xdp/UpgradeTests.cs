@@ -58,7 +58,7 @@ public sealed class UpgradeTests : IDisposable
         });
 
         Assert.Equal(sent, arrived);
-        Assert.True(node.Filter.Counters().Single(cell => cell.Reason == Reason.FromOperator).Packets >= (ulong)sent);
+        Assert.True(node.Filter.Counters().Single(cell => cell.Group == PeerGroup.Known).Packets >= (ulong)sent);
     }
 
     [Fact]
@@ -70,9 +70,9 @@ public sealed class UpgradeTests : IDisposable
         {
             using var node = Open();
             node.Filter.SetPeers([Peer.At(IPAddress.Parse("10.77.0.2"), PeerClass.Banned)]);
-            var before = Counted(node.Filter, Reason.FromOperator);
+            var before = Counted(node.Filter, Reason.Accepted);
             stream.Advance(100);
-            Assert.Equal(before, Counted(node.Filter, Reason.FromOperator));
+            Assert.Equal(before, Counted(node.Filter, Reason.Accepted));
         });
 
         for (var i = 0; i < Swaps; i++)
@@ -93,7 +93,7 @@ public sealed class UpgradeTests : IDisposable
             SpinWait.SpinUntil(() => Seen() >= all, TimeSpan.FromSeconds(20));
             Assert.Equal(all, Seen());
 
-            ulong Seen() => Counted(node.Filter, Reason.FromOperator) + Counted(node.Filter, Reason.Banned);
+            ulong Seen() => Counted(node.Filter, Reason.Accepted) + Counted(node.Filter, Reason.Banned);
         });
     }
 
@@ -129,7 +129,7 @@ public sealed class UpgradeTests : IDisposable
         {
             var node = Open();
             node.Filter.SetPolicy(Policy);
-            node.Filter.SetPorts(new PortRoles { Udp = new Dictionary<ushort, PortRole> { [Port] = PortRole.Gossip } });
+            node.Filter.SetPorts(new PortRoles { Udp = new Dictionary<ushort, PortRole> { [Port] = PortRole.Guarded } });
             node.Filter.SetPeers([Operator]);
             node.Filter.Mode = FilterMode.Enforce;
             node.Guard(VethPair.NicHere()).Attach(SlotPolicy.Own);

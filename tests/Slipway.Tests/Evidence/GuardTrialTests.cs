@@ -29,12 +29,12 @@ public sealed class GuardTrialTests
     };
 
     [Theory]
-    [InlineData(1, 1400, 600, 9000, 0, EvidenceOutcome.Proven, "600 of 2,000 from strangers were dropped")]
-    [InlineData(1, 1400, 600, 9000, 0, EvidenceOutcome.Proven, "staked senders lost 0 of 9,000 packets")]
-    [InlineData(1, 1400, 600, 9000, 5, EvidenceOutcome.Failed, "staked senders lost 5 of 9,005 packets")]
-    [InlineData(1, 1400, 600, 0, 0, EvidenceOutcome.Unknown, "not measured: no staked sender")]
+    [InlineData(1, 5400, 600, 9000, 0, EvidenceOutcome.Proven, "600 of 6,000 from strangers were dropped")]
+    [InlineData(1, 5400, 600, 9000, 0, EvidenceOutcome.Proven, "staked senders lost 0 of 9,000 packets")]
+    [InlineData(1, 5400, 600, 9000, 5, EvidenceOutcome.Failed, "staked senders lost 5 of 9,005 packets")]
+    [InlineData(1, 5400, 600, 0, 0, EvidenceOutcome.Unknown, "not measured: no staked sender")]
     [InlineData(1, 3, 0, 9000, 0, EvidenceOutcome.Unknown, "the filter counted 3 of strangers")]
-    [InlineData(1, 2000, 0, 9000, 0, EvidenceOutcome.Failed, "none was dropped")]
+    [InlineData(1, 6000, 0, 9000, 0, EvidenceOutcome.Failed, "none was dropped")]
     [InlineData(0, 2000, 0, 9000, 0, EvidenceOutcome.Failed, "the guard did not arm")]
     [InlineData(-1, 2000, 0, 9000, 0, EvidenceOutcome.Unknown, "restarted")]
     public void The_growth_of_the_counters_decides(
@@ -47,7 +47,7 @@ public sealed class GuardTrialTests
         string told
     )
     {
-        var trial = new GuardTrial(Status(0, 0, 0, 0, 0), Status(arms, passed, dropped, staked, lost), Sent: 2000);
+        var trial = new GuardTrial(Status(0, 0, 0, 0, 0), Status(arms, passed, dropped, staked, lost), Sent: 6000);
         var all = ProvenCluster.Answers;
 
         var line = CriteriaList
@@ -58,20 +58,15 @@ public sealed class GuardTrialTests
         Assert.Contains(line.Proofs, proof => proof.Value.Contains(told, StringComparison.Ordinal));
     }
 
-    [Fact]
-    public async Task The_node_loses_datagrams_and_then_a_pod_elsewhere_loads_its_gossip_and_RPC_ports()
+    [Theory]
+    [InlineData(4096, "send 10.0.0.22:8001 --rate 9010 --seconds 5")]
+    [InlineData(154_064, "knock 10.0.0.22:8899 --rate 6000 --seconds 1")]
+    public async Task The_node_loses_datagrams_and_then_a_pod_elsewhere_loads_its_gossip_port_or_else_its_RPC(int limit, string load)
     {
-        var (answer, commands) = await ProvokeAsync(s_spec, """ "guard": {"armed": false, "arms": 0}, "stake": {"hasNode": true} """);
+        var (answer, commands) = await ProvokeAsync(s_spec, """ "guard": {"armed": false}, "stake": {"hasNode": true} """, limit: limit);
 
-        Assert.Equal(2000, answer.Value?.Sent);
-        Assert.Equal(
-            [
-                "worker-2 host: overflow --first-port 8000 --last-port 8002",
-                "worker-1 pod: send 10.0.0.22:8001 --rate 9010 --seconds 5",
-                "worker-1 pod: knock 10.0.0.22:8899 --rate 400 --seconds 5",
-            ],
-            commands
-        );
+        Assert.Equal(2000, answer.Value?.Datagrams ?? answer.Value?.Sent);
+        Assert.Equal(["worker-2 host: overflow --first-port 8000 --last-port 8002", $"worker-1 pod: {load}"], commands);
     }
 
     [Fact]
@@ -143,7 +138,8 @@ public sealed class GuardTrialTests
     private static async Task<(Answer<GuardTrial> Answer, IReadOnlyList<string> Commands)> ProvokeAsync(
         ClusterSpec spec,
         string status,
-        string mode = "guard"
+        string mode = "guard",
+        int limit = 4096
     )
     {
         using var time = VirtualClock.Leaping();
@@ -157,7 +153,7 @@ public sealed class GuardTrialTests
             Task.FromResult<IReadOnlyDictionary<string, FileContent>>(
                 new Dictionary<string, FileContent>
                 {
-                    [PortLimits.File] = FileContent.FromText(PriorityTrialTests.Tables("Gossip", 4096)),
+                    [PortLimits.File] = FileContent.FromText(PriorityTrialTests.Tables("Gossip", limit)),
                     [FilterExtension.StatusFile] = FileContent.FromText(
                         $$"""{"schema": 1, "config": {}, "mode": "{{mode}}", "writtenAt": "{{time.GetUtcNow():O}}", {{status}} }"""
                     ),

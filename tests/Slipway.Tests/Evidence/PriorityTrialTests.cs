@@ -1,6 +1,10 @@
 using System.Net;
+using System.Text;
+using Slipway.Agent.Configuration;
+using Slipway.Agent.Filtering;
 using Slipway.Core.Evidence;
 using Slipway.Core.Filter;
+using Slipway.Xdp.Status;
 
 namespace Slipway.Tests.Evidence;
 
@@ -54,6 +58,37 @@ public sealed class PriorityTrialTests
         var load = PriorityTrial.PlanLoad(PortLimits.Read(Tables(role, limit))!, IPAddress.Parse("10.0.0.1"), hasQuarantine);
 
         Assert.Equal(command, string.Join(' ', load?.Arguments ?? []));
+    }
+
+    [Theory]
+    [InlineData(false, "88358")]
+    [InlineData(true, "98358")]
+    public void With_the_agents_own_defaults_the_load_is_twice_the_strangers_pool(bool hasQuarantine, string rate)
+    {
+        PortStatus[] ports =
+        [
+            new()
+            {
+                Protocol = "udp",
+                First = 8001,
+                Last = 8001,
+                Role = Slipway.Xdp.PortRole.Gossip,
+            },
+        ];
+        var limits = PlannedLimits.Create(new LimitsConfig(), ports, isOurs: true, isCurrent: true);
+        var file = StatusJson.Write(
+            new AgentTables
+            {
+                WrittenAt = default,
+                Mode = default,
+                Ports = ports,
+                Limits = limits,
+            }
+        );
+
+        var load = PriorityTrial.PlanLoad(PortLimits.Read(Encoding.UTF8.GetString(file))!, IPAddress.Loopback, hasQuarantine);
+
+        Assert.Equal(rate, load?.Arguments[3]);
     }
 
     /// <summary>By default this trial proves both limits and priority.</summary>

@@ -56,7 +56,8 @@ internal sealed class XdpExplainCommand : XdpCommand
 
         try
         {
-            var (judgement, steps) = new ReferenceFilter(AgentTablesReader.Read(tables, report.Status?.HeartbeatStale ?? true)).Explain(
+            var read = AgentTablesReader.Read(tables, report.Status?.HeartbeatStale ?? true);
+            var (judgement, steps) = new ReferenceFilter(read with { SparesPeers = report.Status?.Guard?.SparesPeers == true }).Explain(
                 frame
             );
             return new NodeVerdict(report.Node, judgement.Verdict, judgement.Reason, judgement.Role, judgement.Class, steps, null);

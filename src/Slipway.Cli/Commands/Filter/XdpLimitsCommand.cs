@@ -40,10 +40,10 @@ internal sealed class XdpLimitsCommand()
 
     private static List<string> FindTooLow(IReadOnlyList<LimitEntry> limits) =>
         [
-            .. from pair in limits.Zip(LimitTable.Create([], []), (entry, usual) => (Entry: entry, Usual: usual.Limit))
-            let honest = pair.Usual?.PacketsPerSecond / LimitTable.Headroom
-            where pair.Entry.Limit?.PacketsPerSecond < honest
-            select $"{Choice.Format(pair.Entry.Role)}.{Choice.Format(pair.Entry.Group)}.{Choice.Format(pair.Entry.Scope)} ({honest}/s)",
+            .. from entry in limits
+            let honest = LimitTable.HonestRate(entry.Role, entry.Group, entry.Scope)
+            where entry.Limit?.PacketsPerSecond < honest
+            select $"{Choice.Format(entry.Role)}.{Choice.Format(entry.Group)}.{Choice.Format(entry.Scope)} ({honest}/s)",
         ];
 
     private static void Write(IAnsiConsole console, XdpLimits limits)
@@ -58,14 +58,25 @@ internal sealed class XdpLimitsCommand()
             new("ROLE", row => row.Key.Role),
             new("SENDERS", row => Choice.Format(row.Key.Group)),
             new("EACH", row => Cell(row, LimitScope.Source)),
-            new("ALL", row => Cell(row, LimitScope.Total)),
+            new("POOL", row => Cell(row, LimitScope.Total)),
             new("NEWCOMERS", row => Cell(row, LimitScope.Newcomers))
         );
         console.WriteLine();
         console.Paragraph("", "Packets a second / burst. Newcomers are strangers that were not heard before, all together.");
+        console.Paragraph("", "A default under EACH holds only when half of the pool is used up; a limit of the spec always does.");
         console.Paragraph("", $"Known are {string.Join(", ", limits.Known.Prepend("nodes in gossip without stake"))}.");
         console.Paragraph("", "* once the agent has learnt the other ports from the node's own validator.");
         console.Paragraph("", "These are the limits of this release's extension; 'slipway xdp status' names nodes with an older one.");
+        console.WriteLine();
+        console.Table(
+            limits.Reserves.GroupBy(reserves => reserves.Role),
+            new("RESERVES", role => Choice.Format(role.Key)),
+            new("KNOWN", role => $"{Of(role, PeerGroup.Known)?.Shared}"),
+            new("STAKED", role => $"{Of(role, PeerGroup.Staked)?.Shared}"),
+            new("EACH STAKED AT LEAST", role => $"{Of(role, PeerGroup.Staked)?.Least}")
+        );
+        console.WriteLine();
+        console.Paragraph("", "While a pool is empty, its peers share these packets a second: by stake, or else equally.");
         console.Paragraph("", $"Defaults are {limits.Headroom} times these rates; paths are those of Agave 4.2.1:");
         foreach (var (index, basis) in bases.Index())
         {
@@ -77,6 +88,8 @@ internal sealed class XdpLimitsCommand()
                 ? $"{Figures(found.Limit)} [{(found.IsConfigured ? "spec" : $"{bases.IndexOf(found.Basis) + 1}")}]"
                 : null;
     }
+
+    private static PeerReserves? Of(IEnumerable<PeerReserves> role, PeerGroup group) => role.FirstOrDefault(one => one.Group == group);
 
     private static string Figures(RateLimit? limit) => limit is null ? "none" : $"{limit.PacketsPerSecond}/{limit.Burst}";
 
@@ -91,5 +104,9 @@ internal sealed class XdpLimitsCommand()
         IReadOnlyList<LimitEntry> Limits,
         IReadOnlyList<LimitEntry> GuardedOnceLearnt,
         IReadOnlyList<string> Known
-    );
+    )
+    {
+        /// <summary>Those beside the pools of <see cref="Limits"/>.</summary>
+        public IReadOnlyList<PeerReserves> Reserves => [.. Limits.Select(PeerReserves.Beside).OfType<PeerReserves>()];
+    }
 }

@@ -12,13 +12,15 @@ internal sealed class XdpModeCommand : OperationCommand
 {
     private readonly Argument<FilterMode> _mode = Choice.Argument<FilterMode>(
         "mode",
-        "observe: only count packets that would be dropped; guard: drop them while the node loses packets; enforce: always drop them; "
+        "observe: only count packets that would be dropped; guard: drop them in a flood; enforce: always drop them; "
             + "off: pass everything and free the XDP slot"
     );
 
     public XdpModeCommand()
-        : base("mode", "Change the mode of the filters: update the spec, show the plan, ask for approval, configure the nodes") =>
-        Arguments.Add(_mode);
+        : base(
+            "mode",
+            "Change the mode of the filters: update the spec, show the plan, ask for approval, send the filter's settings alone"
+        ) => Arguments.Add(_mode);
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

@@ -47,7 +47,13 @@ internal static class XdpReportView
         console.Paragraph("  losses  ", report.Lost?.Describe() ?? "the node lost no packets");
         if (report.Guard is { } guard)
         {
-            console.Paragraph("  guard   ", $"{(guard.Armed ? "armed" : "not armed")} now; times armed: {guard.Arms:N0}");
+            var state = guard switch
+            {
+                { SparesPeers: true } => "armed against strangers",
+                { Armed: true } => "armed",
+                _ => "not armed",
+            };
+            console.Paragraph("  guard   ", $"{state} now; times armed: {guard.Arms:N0}");
         }
     }
 

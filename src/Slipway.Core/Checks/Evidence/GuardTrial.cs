@@ -10,16 +10,17 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Evidence;
 
 /// <summary>
-/// A trial of the filter on one node: in mode guard a pod there loses datagrams, which arms it. A pod on another node then exceeds a
-/// stranger's limit for new RPC connections, the only one that is low on every node, and sends the load of the <see cref="PriorityTrial"/>.
+/// A trial of the filter on one node: in mode guard a pod there loses datagrams, which arms it. A pod on another node then sends the
+/// load of the <see cref="PriorityTrial"/>. Where that would be too much, it exceeds the strangers' limit for new RPC connections, the
+/// only one that is low on every node.
 /// </summary>
-/// <param name="Sent">Connections that the stranger began.</param>
+/// <param name="Sent">Connections that the stranger began; 0 when it sent datagrams.</param>
 internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long Sent)
 {
-    /// <summary>Twice a stranger's default limit, and few enough for Cilium's limit on events.</summary>
-    public const int PerSecond = 400;
+    /// <summary>Twice the strangers' default limit, for one second: each one that passes is an event of Cilium.</summary>
+    public const int Connections = 6000;
 
-    /// <summary>The default burst is used up after 2 seconds; the guard stays armed for 10.</summary>
+    /// <summary>Of the load. The guard stays armed for 10.</summary>
     public const int Seconds = 5;
 
     public const string Status = "'slipway xdp status' and the agent's log show why";
@@ -41,13 +42,13 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
 
     /// <summary>For a pod on another node.</summary>
     public static ProbeCommand Knock(PolicySpec policies, IPAddress node) =>
-        ProbeCommand.Knock(node, policies.Rpc.First, PerSecond, Seconds);
+        ProbeCommand.Knock(node, policies.Rpc.First, Connections, seconds: 1);
 
     /// <summary>Why no pod of this cluster can be a stranger to the filter; null when one can.</summary>
     public static string? FindObstacle(DesiredState desired) =>
         desired.Spec.Nodes.Count < 2 ? "the cluster has no other node, and packets of a node's own pods do not pass its NIC"
         : PodRouting.For(desired.Spec, desired.CiliumValues).IsTunnel
-            ? "with a tunnel, packets of pods arrive from their nodes' addresses, which the filter never limits"
+            ? "with a tunnel, packets of pods arrive from their nodes' addresses, which are no strangers"
         : null;
 
     /// <summary>Why the guard cannot, or must not, be armed now; null when it may.</summary>
@@ -76,15 +77,17 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
     /// <param name="hasOwnLimits">The spec changes limits, so that the trial may have stayed below them.</param>
     public Verdict JudgeStranger(bool hasOwnLimits)
     {
-        var seen = Count(counter => counter is { Role: "Rpc", Group: "Unknown" });
-        var dropped = Count(counter => counter is { Role: "Rpc", Group: "Unknown", Verdict: "Drop" or "Quarantine" } && IsLimit(counter));
-        var sent = $"a pod began {Number(Sent)} connections";
+        var (count, sent) = Datagrams is { } datagrams
+            ? (datagrams, $"a pod sent {Number(datagrams)} datagrams")
+            : (Sent, $"a pod began {Number(Sent)} connections");
+        var seen = Count(IsLoaded);
+        var dropped = Count(counter => IsLoaded(counter) && counter.Verdict is "Drop" or "Quarantine" && IsLimit(counter));
         if (FindFault() is { } fault)
         {
             return fault;
         }
 
-        if (seen < Sent / 2)
+        if (seen < count / 2)
         {
             return Verdict.Unknown($"not measured: {sent}, and the filter counted {Number(seen)} of strangers", fix: TryFromOutside);
         }
@@ -92,17 +95,17 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
         var done = IsEnforced ? sent : $"the guard armed; {sent}";
         if (dropped > 0)
         {
-            var fate = Count(counter => counter is { Role: "Rpc", Verdict: "Quarantine" }) > 0 ? "quarantined" : "dropped";
+            var fate = Count(counter => IsLoaded(counter) && counter.Verdict == "Drop") > 0 ? "dropped" : "quarantined";
             return Verdict.Pass($"{done}, and {Number(dropped)} of {Number(seen)} from strangers were {fate}");
         }
 
-        // With a stale stake table, strangers have the limits of peers.
-        return hasOwnLimits || Before.Stake?.Stale is not null || Sent < PerSecond * Seconds * 0.9
-            ? Verdict.Unknown(
-                $"not measured: {done} in {Seconds} s, which may be within the limit",
-                fix: "'slipway xdp limits' shows the limits of rpc"
-            )
-            : Verdict.Fail($"{done} in {Seconds} s, and none was dropped over a limit", Status);
+        // The datagrams follow the limits in force, and the connections do not. With a stale stake table, strangers have a larger pool.
+        return Datagrams is null && (hasOwnLimits || Before.Stake?.Stale is not null || Sent < Connections * 0.9)
+            ? Verdict.Unknown($"not measured: {done}, which may be within the limit", fix: "'slipway xdp limits' shows the limits of rpc")
+            : Verdict.Fail($"{done}, and none was dropped over a limit", Status);
+
+        bool IsLoaded(FilterCounter counter) =>
+            counter.Group == "Unknown" && (Datagrams is null ? counter.Role == "Rpc" : counter.Role is "Gossip" or "Guarded");
     }
 
     /// <summary>Says why the counters do not show a filter that drops; null when they do.</summary>

@@ -13,8 +13,8 @@ namespace Slipway.Core.Evidence;
 /// </summary>
 internal static class PriorityTrial
 {
-    /// <summary>A trial must not become a flood of a validator that votes.</summary>
-    private const int MostPerSecond = 25_000;
+    /// <summary>A trial must not become a flood of a validator that votes. Agave's queue of gossip takes more, and gets half.</summary>
+    private const int MostPerSecond = 100_000;
 
     private const int FewestStaked = 100;
     private const double MostStakedLoss = 0.001;
@@ -27,8 +27,9 @@ internal static class PriorityTrial
     {
         if (
             tables.Ports?.FirstOrDefault(port => port is { Protocol: "udp", Role: "Gossip" or "Guarded" }) is not { } gossip
-            || tables.Limits?.FirstOrDefault(limit => limit.Role == gossip.Role && limit.Group == "Unknown")
-                is not { SourceRate: > 0 and var rate, SourceBurst: var burst }
+            || tables.Limits?.FirstOrDefault(limit => limit.Role == gossip.Role && limit.Group == "Unknown")?.OfOneSender
+                is not
+                (> 0 and var rate, var burst)
         )
         {
             return null;

@@ -45,13 +45,18 @@ internal static class LimitKeys
 
     private static Mapping<GroupLimitsSpec> Group() =>
         new Mapping<GroupLimitsSpec>()
-            .Key("source", Rate(), "For each sender: {packetsPerSecond: 5000, burst: 10000}, or none.", (group, rate) =>
+            .Key(
+                "source",
+                Rate(),
+                "A cap for each sender, which holds also while others send nothing: {packetsPerSecond: 5000, burst: 10000}, or none.",
+                (group, rate) => group with { Source = rate }
+            )
+            .Key("total", Rate(), "The pool of all of them together, in the same form. Peers have reserves beside it.", (group, rate) =>
                 group with
                 {
-                    Source = rate,
+                    Total = rate,
                 }
-            )
-            .Key("total", Rate(), "For all of them together, in the same form.", (group, rate) => group with { Total = rate });
+            );
 
     private static SimpleType<RateSpec> Rate()
     {

@@ -14,7 +14,7 @@ internal static class XdpKeys
             .Key(
                 "mode",
                 Mode,
-                "off, observe (only count packets that would be dropped), guard (drop them while the node loses packets; recommended) or "
+                "off, observe (only count packets that would be dropped), guard (drop them in a flood; recommended) or "
                     + "enforce (always drop them). Needs the extension slipway-xdp in the nodes' installer.",
                 xdp => xdp.Mode,
                 (xdp, mode) => xdp with { Mode = mode }

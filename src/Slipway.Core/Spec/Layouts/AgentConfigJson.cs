@@ -31,13 +31,16 @@ public static class AgentConfigJson
     public static IReadOnlyList<string> KnownNetworks(ClusterSpec spec) => [.. spec.Xdp.Known.Union(Opening.NamedNetworks(spec.Policies))];
 
     /// <summary>JSON text that ends with a line break.</summary>
-    public static string Render(ClusterSpec spec, NodeSpec node)
+    public static string Render(ClusterSpec spec, NodeSpec node) => Render(spec, node, [spec.Policies.Gossip]);
+
+    /// <param name="udp">The validator's UDP ports.</param>
+    internal static string Render(ClusterSpec spec, NodeSpec node, IEnumerable<PortRange> udp)
     {
         var config = new JsonObject
         {
             ["version"] = 1,
             ["mode"] = spec.Xdp.Mode.ToString().ToLowerInvariant(),
-            ["ports"] = new JsonArray(Port(spec.Policies.Gossip, "udp", "guarded"), Port(spec.Policies.Rpc, "tcp", "rpc")),
+            ["ports"] = new JsonArray([.. udp.Select(ports => Port(ports, "udp", "guarded")), Port(spec.Policies.Rpc, "tcp", "rpc")]),
             ["operators"] = Texts(spec.Network.OperatorCidrs),
             ["clusterNodes"] = Texts(NodeAddresses.Collect(spec.Nodes)),
             ["banned"] = Texts(spec.Policies.DenyCidrs),

@@ -192,7 +192,7 @@ public sealed class ConfigReaderTests
     [InlineData("{\"neverDrop\": [\"8001/udp\"]}", "8000-8002/udp overlaps 8001/udp, which is never dropped")]
     [InlineData(
         "{\"operators\": [\"10.0.0.0/8\"], \"banned\": [\"10.1.0.0/16\"]}",
-        "10.1.0.0/16 lies within 10.0.0.0/8, which is an operator's or a node's and is never dropped"
+        "10.1.0.0/16 lies within 10.0.0.0/8, which is an operator's or a node's and cannot be banned"
     )]
     [InlineData("{\"ownAddresses\": [\"10.1\"]}", "found \"10.1\"")]
     [InlineData("{\"ownAddresses\": [\"fe80::1%eth0\"]}", "found \"fe80::1%eth0\"")]

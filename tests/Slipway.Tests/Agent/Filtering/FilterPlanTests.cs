@@ -155,7 +155,7 @@ public sealed class FilterPlanTests
         var ours = TableOf(4) with { IsCurrent = true };
 
         Assert.Equal((65_536, 131_072), RatesOf(new LimitsConfig(), ours, "192.0.2.0"));
-        Assert.Equal((327_680, 655_360), RatesOf(new LimitsConfig(), ours with { IsCurrent = false }, "192.0.2.0"));
+        Assert.Equal((65_536, 655_360), RatesOf(new LimitsConfig(), ours with { IsCurrent = false }, "192.0.2.0"));
         // Another cluster's, or none: everybody may be a stakeholder.
         Assert.Equal((null, null), RatesOf(new LimitsConfig(), ours, "198.51.100.1"));
         Assert.Equal((null, null), RatesOf(new LimitsConfig(), StakeTable.Empty, "192.0.2.0"));

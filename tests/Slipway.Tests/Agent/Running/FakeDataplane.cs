@@ -1,5 +1,6 @@
 using Slipway.Agent.Configuration;
 using Slipway.Agent.Filtering;
+using Slipway.Agent.Guarding;
 using Slipway.Xdp.Failures;
 using Slipway.Xdp.Maps;
 using Slipway.Xdp.Status;
@@ -47,7 +48,7 @@ internal sealed class FakeDataplane : IDataplane
 
     public void Beat() => Beats++;
 
-    public void Arm(bool armed) => Armed = armed;
+    public void Arm(Arming arming) => Armed = arming.IsArmed;
 
     public ulong? MissedPackets(int index) => Missed;
 

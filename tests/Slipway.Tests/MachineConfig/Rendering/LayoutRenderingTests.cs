@@ -206,6 +206,26 @@ public sealed class LayoutRenderingTests
         );
     }
 
+    [Theory]
+    [InlineData(8472, "8000-10000/udp")]
+    [InlineData(9000, "8000-8999/udp 9001-10000/udp")]
+    public void A_tunnels_port_that_the_filter_does_not_know_is_not_among_the_validators(int port, string guarded)
+    {
+        ClusterSpec WithTunnel(ClusterSpec spec) =>
+            spec with
+            {
+                Xdp = new XdpSpec { Mode = FilterMode.Observe },
+                Network = spec.Network with { Tunnel = TunnelProtocol.Vxlan },
+                Policies = spec.Policies with { Gossip = new(8000, 10_000) },
+                Cilium = spec.Cilium with { ValuesOverride = $"tunnelPort: {port}" },
+            };
+
+        var rendered = new Rendered(NodeRenderer.Render(Request("1.13.9", FullProfile.Firedancer, WithTunnel)));
+
+        var written = rendered["ExtensionServiceConfig/slipway-xdp", "configFiles"]!;
+        Assert.Equal(guarded, string.Join(' ', written.Split('"').Where(word => word.EndsWith("/udp", StringComparison.Ordinal))));
+    }
+
     /// <summary>From the operator's file by way of the machine config to the agent's reader.</summary>
     [Fact]
     public void A_list_of_stake_travels_in_the_machine_config_and_the_agent_reads_it()

@@ -64,9 +64,9 @@ public sealed partial class HeaderTests
         Assert.All(offsets, offset =>
             Assert.Equal(offset.At, (int)Marshal.OffsetOf(offset.Type, names.GetValueOrDefault(offset.Member, Pascal(offset.Member))))
         );
-        Assert.Equal(128 + 2 * 1088, Marshal.SizeOf<ConfigLayout>());
+        Assert.Equal(128 + 2 * 1856, Marshal.SizeOf<ConfigLayout>());
         Assert.Equal(160, Marshal.SizeOf<EventLayout>());
-        Assert.Contains("SLW_SIZE(struct slw_config, 128 + 2 * 1088)", Header, StringComparison.Ordinal);
+        Assert.Contains("SLW_SIZE(struct slw_config, 128 + 2 * 1856)", Header, StringComparison.Ordinal);
         Assert.Contains("SLW_SIZE(struct slw_event, 160)", Header, StringComparison.Ordinal);
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Slipway.Agent.Configuration;
 using Slipway.Agent.Filtering;
+using Slipway.Agent.Stake;
 using Slipway.Xdp;
 using Slipway.Xdp.Limits;
 using Slipway.Xdp.Reference;
@@ -12,6 +13,7 @@ namespace Slipway.Tests.Xdp.Limits;
 public sealed class DefaultLimitsTests
 {
     private const int Hz = 250;
+    private const int Stakeholders = 1100;
     private static readonly FilterTables s_tables = new()
     {
         Mode = FilterMode.Enforce,
@@ -43,7 +45,6 @@ public sealed class DefaultLimitsTests
             var (_, dropped) = node.Send(seconds: 1, (perSecond, number => number % senders)).Single();
             Assert.Equal(0, dropped);
             // A burst can hide a rate that is too low.
-            Assert.InRange(2 * each, 0, node.Limit.SourceRate!.Value);
             Assert.InRange(perSecond, 0, node.Limit.TotalRate!.Value);
         }
     }
@@ -85,45 +86,66 @@ public sealed class DefaultLimitsTests
     }
 
     [Theory]
-    [InlineData(1, 2_000)]
-    [InlineData(20, 2_000)]
-    [InlineData(3_000, 40)]
-    public void Forged_stakeholders_are_limited_and_take_nothing_from_a_slower_one(int forged, int honestPerSecond)
+    [InlineData(PortRole.Vote, 0, 700)]
+    [InlineData(PortRole.Gossip, 0, 700)]
+    [InlineData(PortRole.Tvu, 0, 4_000)]
+    [InlineData(PortRole.Guarded, Stakeholders - 1, 50)]
+    public void Forged_stakeholders_take_nothing_from_one_whose_rate_follows_its_stake(PortRole role, int honest, int perSecond)
     {
-        var node = new Node(PortRole.Gossip, PeerGroup.Staked);
+        var node = new Node(role, PeerGroup.Staked, Stakeholders, poolShare: 32);
 
-        var found = node.Send(seconds: 2, (600_000, number => 1 + number % forged), (honestPerSecond, _ => 0));
+        var found = node.Send(seconds: 3, (400_000, number => 1 + number % 1000), (perSecond, _ => honest));
 
-        Assert.InRange(found[0].Passed, 1, Math.Min(forged * (2 * 33_246 + 16_622), 2 * 207_792 + 131_072));
+        Assert.InRange(found[0].Dropped, 1, int.MaxValue);
         Assert.Equal(0, found[1].Dropped);
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(20)]
-    public void A_forged_stakeholder_takes_nothing_from_one_whose_credit_has_the_same_place(int forged)
+    [InlineData(PortRole.Guarded, PeerGroup.Staked, 80_000)]
+    [InlineData(PortRole.Gossip, PeerGroup.Known, 200_000)]
+    [InlineData(PortRole.TpuQuic, PeerGroup.Unknown, 20_000)]
+    [InlineData(PortRole.Rpc, PeerGroup.Unknown, 2_000)]
+    public void One_address_loses_nothing_while_its_pool_has_room(PortRole role, PeerGroup group, int perSecond) =>
+        Assert.Equal(0, new Node(role, group).Send(seconds: 3, (perSecond, _ => 0)).Single().Dropped);
+
+    [Fact]
+    public void One_loud_stranger_gets_what_the_others_leave_of_the_pool()
     {
-        var node = new Node(PortRole.Gossip, PeerGroup.Staked);
-        var honest = Enumerable.Range(forged, int.MaxValue - forged).First(sender => (Key(sender) ^ Key(0)) % 65536 == 32768);
+        var node = new Node(PortRole.Gossip, PeerGroup.Unknown);
 
-        var found = node.Send(seconds: 2, (400_000, number => number % forged), (2_750, _ => honest));
+        var found = node.Send(seconds: 3, (300_000, _ => 0), (30_000, number => 1 + number % 10));
 
-        Assert.InRange(found[0].Passed, 1, forged * (2 * 33_246 + 16_622));
+        Assert.InRange(found[0].Passed, 3 * 11_000, 3 * 11_558 + node.Limit.TotalBurst!.Value);
         Assert.Equal(0, found[1].Dropped);
+    }
 
-        static ulong Key(int sender) => s_tables.Hash.Key(PacketAddress.From(new IPAddress((uint)sender)), new Service(PortRole.Gossip));
+    [Theory]
+    [InlineData(4_400, 0UL, 41_558)]
+    [InlineData(100_000, 0UL, 41_558)]
+    [InlineData(100_000, 1UL, 41_558 + 4_000 * 64)]
+    public void The_sum_of_the_reserves_is_bounded_however_many_peers_there_are(int peers, ulong lamports, int most)
+    {
+        var addresses = Enumerable.Range(1, peers).Select(number => StakedAddress.Create(new IPAddress((uint)number), lamports));
+        var limit = new Node(PortRole.Gossip, lamports > 0 ? PeerGroup.Staked : PeerGroup.Known).Limit;
+
+        var sum = new PlannedPeers([], [.. addresses])
+            .ForTable()
+            .Where(peer => peer.Part > 0)
+            .Sum(peer => Math.Max(limit.ReservesRate!.Value * Math.Pow(peer.Part / 256.0, 2), limit.LeastReserveRate ?? 0));
+
+        Assert.InRange(sum, 0, most);
     }
 
     [Fact]
     public void Ports_without_a_role_leave_room_for_shreds_only_until_their_port_is_learnt()
     {
-        Assert.InRange(Guarded([]), 327_680, 600_000);
-        Assert.InRange(Guarded(LimitTable.LearntRoles), 2 * 9_708, 50_000);
+        Assert.InRange(Guarded([]), 2 * 327_680, 3_000_000);
+        Assert.InRange(Guarded(LimitTable.LearntRoles), 2 * 97_080, 500_000);
 
         static int Guarded(IEnumerable<PortRole> learnt) =>
             LimitTable
                 .Create([], learnt)
-                .Single(entry => entry is { Role: PortRole.Guarded, Group: PeerGroup.Staked, Scope: LimitScope.Source })
+                .Single(entry => entry is { Role: PortRole.Guarded, Group: PeerGroup.Staked, Scope: LimitScope.Total })
                 .Limit!.PacketsPerSecond;
     }
 
@@ -141,7 +163,9 @@ public sealed class DefaultLimitsTests
             .Create(new LimitsConfig { Overrides = overrides }, [], isOurs: true, isCurrent: true)
             .ToDictionary(limit => (limit.Role, limit.Group));
 
-        Assert.True(limits[(PortRole.Vote, PeerGroup.Unknown)] is { TotalRate: 7, NewcomerRate: 5_000, SourceRate: 20_000 });
+        Assert.True(
+            limits[(PortRole.Vote, PeerGroup.Unknown)] is { TotalRate: 7, NewcomerRate: 5_000, SourceRate: 20_000, IsSourceSoft: true }
+        );
         Assert.True(limits[(PortRole.Tvu, PeerGroup.Unknown)] is { TotalRate: null, NewcomerRate: null });
         Assert.True(limits[(PortRole.Vote, PeerGroup.Staked)] is { SourceRate: 5, IsFlat: false });
         Assert.True(limits[(PortRole.Tvu, PeerGroup.Staked)].IsFlat);
@@ -151,11 +175,27 @@ public sealed class DefaultLimitsTests
     private sealed class Node
     {
         private readonly Buckets _buckets = new();
+        private readonly FilterTables _tables;
         private readonly LimitPair _limits;
         private uint _tick = 1_000_000;
 
-        public Node(PortRole role, PeerGroup group)
+        /// <param name="stakeholders">So many senders have stake; the first has 3.6 % of 1,100.</param>
+        public Node(PortRole role, PeerGroup group, int stakeholders = 0, uint poolShare = Buckets.WholePool)
         {
+            var stakes = Enumerable
+                .Range(0, stakeholders)
+                .Select(rank => StakedAddress.Create(new IPAddress((uint)rank), (ulong)(7e16 / (rank + 5))));
+            _tables = s_tables with
+            {
+                PoolShare = poolShare,
+                Peers = new PlannedPeers([], [.. stakes])
+                    .ForTable()
+                    .Index()
+                    .ToDictionary(
+                        one => PacketAddress.From(one.Item.Network.BaseAddress),
+                        one => new PeerMeta(one.Item.Class) { Part = one.Item.Part, Number = one.Index }
+                    ),
+            };
             Limit = PlannedLimits
                 .Create(new LimitsConfig(), [], isOurs: true, isCurrent: true)
                 .Single(limit => limit.Role == role && limit.Group == group);
@@ -165,7 +205,7 @@ public sealed class DefaultLimitsTests
         public LimitStatus Limit { get; }
 
         public bool Passes(int sender) =>
-            _buckets.TakeTokens(s_tables, PacketAddress.From(new IPAddress((uint)sender)), Limit.Role, Limit.Group, _limits, 1, _tick)
+            _buckets.TakeTokens(_tables, PacketAddress.From(new IPAddress((uint)sender)), Limit.Role, Limit.Group, _limits, 1, _tick)
                 is null;
 
         /// <summary>Within a tick, each stream sends all its packets before the next: the last is worst off.</summary>

@@ -162,7 +162,7 @@ internal static class FilterCriteria
             _ when dropped > 0 => Verdict.Counted(dropped, "packets dropped over a limit"),
             _ when quarantined > 0 => Verdict.Counted(quarantined, "packets over a limit sent to the quarantine CPU"),
             _ when last.Mode == FilterMode.Guard => Verdict.NotApplicable(
-                "the guard drops only while the node loses packets, and has not dropped any over a limit yet; --provoke-guard tries it"
+                "the guard drops only in a flood, and has not dropped any packet over a limit yet; --provoke-guard tries it"
             ),
             _ => Verdict.Skipped($"no source has exceeded a limit yet: 'slipway verify --provoke-guard {node.Name}' tries it"),
         };

@@ -58,9 +58,8 @@ internal sealed class GuardProvoker(ICluster kubernetes, ITalosFleet fleet, Desi
 
             var load = PriorityTrial.PlanLoad(tables, address, spec.Xdp.Quarantine && NodeQuarantine.ChooseCpus(node) is not null);
             var overflowed = before!.Mode == FilterMode.Guard ? await CountAsync(probes, Loser, GuardTrial.Overflow(spec.Policies)) : 0;
-            // The load comes first: its drops keep the guard armed, whatever the limits of RPC are.
             long? datagrams = load is null ? null : await CountAsync(probes, Stranger, load);
-            var sent = await CountAsync(probes, Stranger, GuardTrial.Knock(spec.Policies, address));
+            var sent = load is null ? await CountAsync(probes, Stranger, GuardTrial.Knock(spec.Policies, address)) : 0;
             var (after, problem) = await ReadNextStatusAsync(node, cancellationToken);
             return after is null
                 ? NotMeasured(problem)

@@ -129,5 +129,8 @@ internal sealed record PodRouting
     /// <summary>For ports that are open to everybody: whoever reaches the tunnel can put packets into the pods' network.</summary>
     public IEnumerable<PortRange> WithoutTunnel(PortRange udp) => TunnelPort is { } port ? udp.Without(new PortRange(port, port)) : [udp];
 
+    /// <summary>The packet filter knows the usual ports of tunnels. On any other it would limit what nodes send each other.</summary>
+    internal IEnumerable<PortRange> ToFilter(PortRange udp) => TunnelPort is VxlanPort or GenevePort ? [udp] : WithoutTunnel(udp);
+
     private static bool HasIpv4Pods(ClusterSpec spec) => spec.Network.PodCidrs.Any(cidr => !cidr.Contains(':'));
 }

@@ -15,4 +15,15 @@ internal sealed record PortLimits(IReadOnlyList<GuardedPort>? Ports, IReadOnlyLi
 internal sealed record GuardedPort(string? Protocol, int First, string? Role);
 
 /// <param name="SourceRate">Packets a second of one sender; null for no limit.</param>
-internal sealed record SourceLimit(string? Role, string? Group, int? SourceRate, int? SourceBurst);
+internal sealed record SourceLimit(string? Role, string? Group, int? SourceRate, int? SourceBurst)
+{
+    public int? TotalRate { get; init; }
+
+    public int? TotalBurst { get; init; }
+
+    /// <summary>A sender may exceed its own limit while half of the total's burst is left.</summary>
+    public bool IsSourceSoft { get; init; }
+
+    /// <summary>The most that passes of one sender.</summary>
+    public (int? Rate, int? Burst) OfOneSender => IsSourceSoft ? (TotalRate, TotalBurst / 2) : (SourceRate, SourceBurst);
+}

@@ -1,3 +1,4 @@
+using Slipway.Core.Cilium;
 using Slipway.Core.Configs.Generation;
 using Slipway.Core.Layouts;
 using Slipway.Core.Policies;
@@ -105,7 +106,11 @@ internal static class PatchVariables
             values["agent-config"] = Tree.Block(
                 request.Spec.Xdp.Mode == FilterMode.Off
                     ? AgentConfigJson.RenderOff(request.Node)
-                    : AgentConfigJson.Render(request.Spec, request.Node)
+                    : AgentConfigJson.Render(
+                        request.Spec,
+                        request.Node,
+                        PodRouting.For(request.Spec).ToFilter(request.Spec.Policies.Gossip)
+                    )
             );
             if (request.StakeList is { } list)
             {

@@ -1,0 +1,33 @@
+using Slipway.Xdp;
+using Slipway.Xdp.Status;
+
+namespace Slipway.Agent.Guarding;
+
+/// <summary>Subtracts two readings of the program's counters.</summary>
+internal static class CounterGrowth
+{
+    /// <summary>The cells that have grown. One that has shrunk belongs to new tables, and counts whole.</summary>
+    public static IEnumerable<CounterStatus> Between(IReadOnlyList<CounterStatus> before, IReadOnlyList<CounterStatus> after)
+    {
+        var former = before.ToDictionary(KeyFor);
+        return after.Select(Growth).Where(cell => cell.Packets > 0);
+
+        CounterStatus Growth(CounterStatus cell) =>
+            former.TryGetValue(KeyFor(cell), out var first) && first.Packets <= cell.Packets
+                ? cell with
+                {
+                    Packets = cell.Packets - first.Packets,
+                    Bytes = cell.Bytes - first.Bytes,
+                }
+                : cell;
+    }
+
+    private static int KeyFor(CounterStatus cell) =>
+        (int)cell.Role << 24 | (int)cell.Group << 16 | (int)cell.Verdict << 8 | (int)cell.Reason;
+}
+
+/// <summary>How fast a cell of the counters grows.</summary>
+internal sealed record CounterRate(CounterStatus Cell, double PerSecond)
+{
+    public bool IsOfPeers => Cell.Group is PeerGroup.Known or PeerGroup.Staked;
+}

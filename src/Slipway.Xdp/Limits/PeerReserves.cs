@@ -1,0 +1,33 @@
+using Slipway.Xdp.Maps;
+
+namespace Slipway.Xdp.Limits;
+
+/// <summary>What the peers of a group may send to one port while its pool is empty, in packets a second.</summary>
+/// <param name="Shared">Stakeholders share it by stake, and other peers equally.</param>
+/// <param name="Least">The reserve of a stakeholder whose part is smaller.</param>
+internal sealed record PeerReserves(PortRole Role, PeerGroup Group, int Shared, int? Least)
+{
+    /// <summary>So many of the largest stakeholders have a reserve, which bounds the sum: twice Agave's 2,000 validators.</summary>
+    public const int Stakeholders = 4000;
+
+    /// <summary>A little more than Alpenglow's VOTOR_RATE_LIMIT_PPS of 50, the highest rate of votes on one port.</summary>
+    public const int Votes = 64;
+
+    /// <summary>MAX_VOTES_PER_SECOND 20 of each of 2,000 validators.</summary>
+    private const int AllVotes = 40_000;
+
+    /// <summary>A fifth of the pool, or up to half where that is too little for all votes. Null for strangers or no pool.</summary>
+    public static PeerReserves? Beside(LimitEntry pool) =>
+        pool is { Group: not PeerGroup.Unknown, Scope: LimitScope.Total, Limit.PacketsPerSecond: var rate }
+            ? new(pool.Role, pool.Group, Math.Max(rate / 5, Math.Min(rate / 2, AllVotes)), MayCarryVotes(pool) ? Votes : null)
+            : null;
+
+    /// <summary>A stakeholder's <see cref="Peer.Part"/>.</summary>
+    /// <param name="rank">0 for the largest.</param>
+    /// <param name="fraction">Of all stake.</param>
+    public static byte PartOfStakeholder(int rank, double fraction) =>
+        rank < Stakeholders ? Math.Max(Peer.PartFor(fraction), (byte)1) : (byte)0;
+
+    private static bool MayCarryVotes(LimitEntry pool) =>
+        pool is { Group: PeerGroup.Staked, Role: not (PortRole.Rpc or PortRole.Fragment) };
+}
