@@ -1,4 +1,3 @@
-using System.Net;
 using Slipway.Benchmarks.Xdp;
 using Slipway.Kernel.Tests.Machine;
 
@@ -30,9 +29,8 @@ internal sealed record FloodKind(string Key, string Name, int Sources)
     /// <summary>Its packets are later fragments of datagrams that never complete.</summary>
     public bool IsFragments { get; private init; }
 
-    /// <summary>Those of its sources that have stake, as send_mixed of priority.bpf.c makes them.</summary>
-    public IEnumerable<IPAddress> StakedSources =>
-        Enumerable.Range(0, IsStaked ? Sources : 0).Select(number => new IPAddress([11, 0, (byte)(number >> 8), (byte)number]));
+    /// <summary>It forges the addresses of stakeholders, the large ones first.</summary>
+    public bool IsStaked { get; private init; }
 
-    private bool IsStaked { get; init; }
+    public uint FirstSource => IsStaked ? HonestSenders.FirstForged : 0x0e000000;
 }

@@ -17,18 +17,18 @@ internal sealed unsafe class FloodedQueue : IDisposable
 {
     private const int Cpu = 1;
     private const int Batch = PacketGenerator.Batch;
-    private const int StakedPerSecond = 10_000;
-    private const int UnstakedPerSecond = 1000;
     private const int AttachBpf = 50; // SO_ATTACH_BPF
 
-    /// <summary>In nanoseconds, as Stopwatch and BPF both count on Linux. The kernel interrupts a real-time thread after 0.95 s.</summary>
-    private const long RoundLength = 500_000_000;
+    /// <summary>Stopwatch and BPF both count nanoseconds on Linux.</summary>
+    private const long Second = 1_000_000_000;
 
     private readonly VethPair _wire;
     private readonly MappedMemory _memory;
     private readonly PacketGenerator _generator;
     private readonly Socket _sink;
     private readonly byte[] _frame;
+    private readonly (IPAddress Address, Sender Sender)[] _turns;
+    private long _missed;
 
     /// <param name="programs">priority.bpf.c, loaded.</param>
     public FloodedQueue(VethPair wire, BpfObject programs, FloodKind flood)
@@ -36,6 +36,13 @@ internal sealed unsafe class FloodedQueue : IDisposable
         _wire = wire;
         using var map = programs.Map(".data.stream");
         _memory = MappedMemory.Map(map, sizeof(State));
+        _turns = HonestSenders.Turns(flood);
+        foreach (var (turn, (address, sender)) in _turns.Index())
+        {
+            (Shared->Turns[2 * turn], Shared->Turns[2 * turn + 1]) = (BitConverter.ToUInt32(address.GetAddressBytes()), (uint)sender);
+        }
+
+        Shared->FirstSource = flood.FirstSource;
         Shared->Sources = flood.Sources;
         Shared->IsFragments = flood.IsFragments ? 1 : 0;
         _generator = new PacketGenerator(wire, programs, "send_mixed");
@@ -49,33 +56,41 @@ internal sealed unsafe class FloodedQueue : IDisposable
 
     private State* Shared => (State*)_memory.Pointer;
 
-    private Span<uint> Delays => new(Shared->Delays, 3 * Tally.Steps);
+    private Span<uint> Delays => new(Shared->Delays, Tallies.Senders * Tally.Steps);
+
+    /// <summary>Packets that found the ring full since the last call, as a driver would report them.</summary>
+    public ulong TakeMissed() => (ulong)Interlocked.Exchange(ref _missed, 0);
 
     /// <summary>Floods for one round, and adds what became of each sender's packets to the tallies.</summary>
-    /// <param name="isLasting">Half a round comes first that is not counted, and uses up the bursts of the limits.</param>
-    public void Flood(int perSecond, int ring, Tallies tallies, bool isLasting = false)
+    public void Flood(int perSecond, Round round, Tallies tallies)
     {
-        Shared->Interval = 1_000_000_000 / perSecond;
+        Shared->Interval = Second / perSecond;
         // An odd distance puts the honest packets at every place of a batch in turn.
-        Shared->StakedEvery = (perSecond / StakedPerSecond) | 1;
-        Shared->UnstakedEvery = Shared->StakedEvery * (StakedPerSecond / UnstakedPerSecond);
-        var packets = RoundLength / Shared->Interval / Batch * Batch;
+        var every = Shared->HonestEvery = (perSecond / HonestSenders.PerSecond) | 1;
+        var (uncounted, counted) = (PacketsIn(round.Uncounted), PacketsIn(round.Counted));
+        Delays.Clear();
         _wire.World.Inside(() =>
         {
             Libc.StayOn(Cpu);
-            Libc.Before(priority: 1);
-            Poll(isLasting ? packets / Batch / 2 * Batch : 0, ring);
-            Delays.Clear();
-            Poll(packets, ring);
-            Libc.Before(priority: 0);
+            Libc.Favour();
+            Poll(uncounted, uncounted + counted, round.Ring);
         });
 
         // The quarantine empties its queue, and the kernel's own threads get their turn.
         Thread.Sleep(100);
-        var (staked, unstaked) = (1 + ((packets - 1) / Shared->StakedEvery), 1 + ((packets - 2) / Shared->UnstakedEvery));
-        tallies.Staked.Add(staked, Delays[..Tally.Steps]);
-        tallies.Unstaked.Add(unstaked, Delays.Slice(Tally.Steps, Tally.Steps));
-        tallies.Flood.Add(packets - staked - unstaked, Delays[^Tally.Steps..]);
+        var sent = new long[Tallies.Senders];
+        for (var turn = (uncounted + every - 1) / every; turn * every < uncounted + counted; turn++)
+        {
+            sent[(int)_turns[turn % _turns.Length].Sender]++;
+        }
+
+        sent[(int)Sender.Flood] = counted - sent.Sum();
+        foreach (var sender in Enum.GetValues<Sender>())
+        {
+            tallies[sender].Add(sent[(int)sender], Delays.Slice((int)sender * Tally.Steps, Tally.Steps));
+        }
+
+        long PacketsIn(double seconds) => (long)(seconds * Second) / Shared->Interval / Batch * Batch;
     }
 
     public void Dispose()
@@ -85,10 +100,11 @@ internal sealed unsafe class FloodedQueue : IDisposable
         _memory.Dispose();
     }
 
-    private void Poll(long packets, int ring)
+    private void Poll(long uncounted, long packets, int ring)
     {
         var waiting = new Queue<long>(ring / Batch);
         Shared->Began = Stopwatch.GetTimestamp();
+        Shared->CountedFrom = Shared->Began + uncounted * Shared->Interval;
         for (var next = 0L; next < packets || waiting.Count > 0; )
         {
             var arrived = Math.Min(packets, (Stopwatch.GetTimestamp() - Shared->Began) / Shared->Interval);
@@ -98,6 +114,10 @@ internal sealed unsafe class FloodedQueue : IDisposable
                 if (waiting.Count + 1 < ring / Batch)
                 {
                     waiting.Enqueue(next);
+                }
+                else
+                {
+                    Interlocked.Add(ref _missed, Batch);
                 }
             }
 
@@ -116,21 +136,28 @@ internal sealed unsafe class FloodedQueue : IDisposable
         public long Began;
         public long Interval;
         public long Number;
-        public long StakedEvery;
-        public long UnstakedEvery;
+        public long CountedFrom;
+        public long HonestEvery;
+        public long FirstSource;
         public long Sources;
         public long IsFragments;
-        public fixed uint Delays[3 * Tally.Steps];
+        public fixed uint Turns[2 * HonestSenders.PerSecond];
+        public fixed uint Delays[Tallies.Senders * Tally.Steps];
     }
 }
 
+/// <param name="Ring">Packets that the queue's ring holds.</param>
+/// <param name="Uncounted">Seconds at the start, in which the guard arms and the bursts of the limits pass.</param>
+/// <param name="Counted">The seconds after those.</param>
+internal sealed record Round(int Ring, double Uncounted, double Counted);
+
 internal sealed class Tallies
 {
-    public Tally Staked { get; } = new();
+    public const int Senders = (int)Sender.Flood + 1;
 
-    public Tally Unstaked { get; } = new();
+    private readonly Tally[] _all = [.. Enumerable.Range(0, Senders).Select(_ => new Tally())];
 
-    public Tally Flood { get; } = new();
+    public Tally this[Sender sender] => _all[(int)sender];
 }
 
 /// <summary>Adds up one sender's packets over all rounds.</summary>

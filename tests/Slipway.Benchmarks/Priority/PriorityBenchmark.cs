@@ -5,13 +5,16 @@ using Slipway.Kernel.Tests.Machine;
 
 namespace Slipway.Benchmarks.Priority;
 
-/// <summary>Measures what a staked and an unstaked sender lose in a flood of one queue, and how long their packets wait.</summary>
+/// <summary>Measures what honest senders lose in a flood of one queue, and how long their packets wait.</summary>
 internal static class PriorityBenchmark
 {
     private const int CalmPerSecond = 50_000;
 
     /// <summary>The flood is this many times what the unprotected node takes, which then loses half.</summary>
     private const double Overload = 2;
+
+    /// <summary>A flood that the node bears is this share of what it takes.</summary>
+    private const double Bearable = 0.6;
 
     /// <summary>The ring's CPU also makes the packets. Near all that it can make, any filter's loss is that of the benchmark.</summary>
     private const double ShareOfIdeal = 2.0 / 3;
@@ -20,38 +23,52 @@ internal static class PriorityBenchmark
     [
         (Protection.None, "no filter"),
         (Protection.Nft, "nft, limit per source"),
-        (Protection.Filter, "ours"),
-        // Between our two rows, so that each begins with rested buckets.
+        (Protection.Guard, "guard"),
         (Protection.Ideal, "ideal filter"),
-        (Protection.Quarantine, "ours with quarantine"),
+        (Protection.Enforce, "enforce"),
+        (Protection.Quarantine, "guard with quarantine"),
+    ];
+
+    private static readonly (Protection Protection, string Name)[] s_bearableRows =
+    [
+        (Protection.None, "no filter"),
+        (Protection.Guard, "guard"),
     ];
 
     public static Command Command()
     {
         var ring = new Option<int>("--ring") { Description = "packets that the queue's ring holds", DefaultValueFactory = _ => 4096 };
-        var rounds = new Option<int>("--rounds") { Description = "of half a second, for each row", DefaultValueFactory = _ => 8 };
-        var lasting = new Option<bool>("--lasting") { Description = "leave out the start of the flood in each round" };
+        var rounds = new Option<int>("--rounds") { Description = "for each row", DefaultValueFactory = _ => 2 };
+        var start = new Option<double>("--start") { Description = "seconds of each round that do not count", DefaultValueFactory = _ => 3 };
+        var seconds = new Option<double>("--seconds") { Description = "of each round that count", DefaultValueFactory = _ => 2 };
         var floods = new Option<string[]>("--flood") { Description = "only this flood; may be repeated" };
         floods.AcceptOnlyFromAmong([.. FloodKind.All.Select(flood => flood.Key)]);
         var command = new Command("priority", "loss and delay of staked and unstaked senders in a flood; as root")
         {
             ring,
             rounds,
-            lasting,
+            start,
+            seconds,
             floods,
         };
         command.SetAction(parsed =>
-            Run(parsed.GetValue(ring), parsed.GetValue(rounds), parsed.GetValue(lasting), parsed.GetValue(floods) ?? [])
+            Run(
+                new(parsed.GetValue(ring), parsed.GetValue(start), parsed.GetValue(seconds)),
+                parsed.GetValue(rounds),
+                parsed.GetValue(floods) ?? []
+            )
         );
         return command;
     }
 
-    private static void Run(int ring, int rounds, bool isLasting, string[] floods)
+    private static void Run(Round round, int rounds, string[] floods)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(ring, 2 * PacketGenerator.Batch);
+        ArgumentOutOfRangeException.ThrowIfLessThan(round.Ring, 2 * PacketGenerator.Batch);
         ArgumentOutOfRangeException.ThrowIfLessThan(rounds, 1);
+        ArgumentOutOfRangeException.ThrowIfNegative(round.Uncounted);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(round.Counted);
         Root.Require();
-        Console.Out.WriteLine($"{Machine.This()}; a ring of {ring} packets");
+        Console.Out.WriteLine($"{Machine.This()}; a ring of {round.Ring} packets");
         var work = Directory.CreateTempSubdirectory("slipway-priority-");
         try
         {
@@ -61,8 +78,7 @@ internal static class PriorityBenchmark
                 using var programs = new BpfObject(senders);
                 using var node = new ProtectedNode(filter, programs, flood);
                 using var queue = new FloodedQueue(node.Wire, programs, flood);
-                Console.Out.WriteLine();
-                Measure(flood.Name, node, queue, ring, rounds, isLasting).Write(Console.Out);
+                Measure(flood.Name, node, queue, round, rounds);
             }
         }
         finally
@@ -71,50 +87,60 @@ internal static class PriorityBenchmark
         }
     }
 
-    private static Table Measure(string flood, ProtectedNode node, FloodedQueue queue, int ring, int rounds, bool isLasting)
+    private static void Measure(string flood, ProtectedNode node, FloodedQueue queue, Round round, int rounds)
     {
-        // The filter has heard the unstaked sender before the flood. A newcomer would share the fate of forged sources.
-        node.Protect(Protection.Filter);
-        queue.Flood(CalmPerSecond, ring, new Tallies());
-        node.Protect(Protection.None);
-        var unprotected = FindCapacity(queue, ring, rounds: 9);
-        node.Protect(Protection.Ideal);
-        var perSecond = (int)Math.Min(Overload * unprotected, ShareOfIdeal * FindCapacity(queue, ring, rounds: 5)) / 1000 * 1000;
-        var rows = s_rows.Select(row => (row.Protection, row.Name, Tallies: new Tallies())).ToList();
-        for (var round = 0; round < rounds; round++)
+        var brief = round with { Uncounted = 0, Counted = 0.5 };
+        // The filter has heard the stranger before the flood. A newcomer would share the fate of forged sources.
+        node.Flood(Protection.Enforce, queue, HonestSenders.PerSecond, brief, new Tallies());
+        var unprotected = FindCapacity(Protection.None, trials: 9);
+        Compare(s_rows, Math.Min(Overload * unprotected, ShareOfIdeal * FindCapacity(Protection.Ideal, trials: 5)));
+        Compare(s_bearableRows, Bearable * unprotected);
+
+        void Compare((Protection Protection, string Name)[] rows, double strength)
         {
-            foreach (var (protection, _, tallies) in rows)
+            var (perSecond, tallies) = ((int)strength / 1000 * 1000, rows.Select(_ => new Tallies()).ToList());
+            foreach (var (row, of) in Enumerable.Repeat(rows.Zip(tallies), rounds).SelectMany(turn => turn))
             {
-                node.Protect(protection);
-                queue.Flood(perSecond, ring, tallies, isLasting);
+                node.Flood(row.Protection, queue, perSecond, round, of);
             }
+
+            Write($"{flood}, {Figures.Text(perSecond, "N0")}/s", rows.Select(row => row.Name).Zip(tallies), rounds);
         }
 
-        var heading = $"{flood}, {Figures.Text(perSecond, "N0")}/s";
-        var table = new Table(heading, "staked: lost %", "P99 ms", "clean rounds", "unstaked: lost %", "P99 ms", "flood: lost %");
-        foreach (var (_, name, of) in rows)
+        // Raises the flood until it settles. These rounds also fill the table of connections, which costs more when full.
+        double FindCapacity(Protection protection, int trials)
         {
-            var clean = $"{of.Staked.CleanRounds} of {rounds}";
-            table.Add(name, Loss(of.Staked), Delay(of.Staked), clean, Loss(of.Unstaked), Delay(of.Unstaked), Loss(of.Flood));
+            List<int> strengths = [10 * CalmPerSecond];
+            while (strengths.Count <= trials)
+            {
+                var tallies = new Tallies();
+                node.Flood(protection, queue, strengths[^1], brief, tallies);
+                strengths.Add(Math.Max(CalmPerSecond, (int)(Overload * strengths[^1] * (1 - tallies[Sender.Fast].Loss)) / 1000 * 1000));
+            }
+
+            return strengths.TakeLast(3).Max() / Overload;
         }
-
-        return table;
-
-        static string Loss(Tally tally) => Figures.Text(100 * tally.Loss, "0.00");
-        static string Delay(Tally tally) => Figures.Text(tally.P99Milliseconds, "0.00");
     }
 
-    /// <summary>Raises the flood until it settles. These rounds also fill the table of connections, which costs more when full.</summary>
-    private static double FindCapacity(FloodedQueue queue, int ring, int rounds)
+    private static void Write(string heading, IEnumerable<(string Name, Tallies Of)> rows, int rounds)
     {
-        List<int> strengths = [10 * CalmPerSecond];
-        while (strengths.Count <= rounds)
+        var table = new Table(heading, "by stake: lost %", "P99 ms", "clean rounds", "fast", "owners", "stranger", "flood");
+        foreach (var (name, of) in rows)
         {
-            var tallies = new Tallies();
-            queue.Flood(strengths[^1], ring, tallies);
-            strengths.Add(Math.Max(CalmPerSecond, (int)(Overload * strengths[^1] * (1 - tallies.Staked.Loss)) / 1000 * 1000));
+            var byStake = of[Sender.ByStake];
+            var others = Enum.GetValues<Sender>().Skip(1).Select(sender => Loss(of[sender]));
+            table.Add([
+                name,
+                Loss(byStake),
+                Figures.Text(byStake.P99Milliseconds, "0.00"),
+                $"{byStake.CleanRounds} of {rounds}",
+                .. others,
+            ]);
         }
 
-        return strengths.TakeLast(3).Max() / Overload;
+        Console.Out.WriteLine();
+        table.Write(Console.Out);
+
+        static string Loss(Tally tally) => double.IsNaN(tally.Loss) ? "" : Figures.Text(100 * tally.Loss, "0.00");
     }
 }

@@ -1,6 +1,6 @@
 using Slipway.Agent.Configuration;
 using Slipway.Agent.Filtering;
-using Slipway.Agent.Stake;
+using Slipway.Agent.Guarding;
 using Slipway.Benchmarks.Xdp;
 using Slipway.Core.Layouts;
 using Slipway.Kernel.Tests.Machine;
@@ -8,6 +8,8 @@ using Slipway.Xdp;
 using Slipway.Xdp.Interop;
 using Slipway.Xdp.Loading;
 using Slipway.Xdp.Maps;
+using Slipway.Xdp.Status;
+using Libc = Slipway.Kernel.Tests.Machine.Libc;
 
 namespace Slipway.Benchmarks.Priority;
 
@@ -15,7 +17,8 @@ internal enum Protection
 {
     None,
     Nft,
-    Filter,
+    Guard,
+    Enforce,
     Quarantine,
     Ideal,
 }
@@ -26,13 +29,6 @@ internal sealed class ProtectedNode : IDisposable
     private const uint DriverMode = 4; // XDP_FLAGS_DRV_MODE
 
     private static readonly QuarantineConfig s_lane = new() { Cpus = [0], PacketsPerSecond = NodeQuarantine.PacketsPerSecond };
-
-    /// <summary>Strangers have limits only while the node itself is in the table.</summary>
-    private static readonly StakeTable s_stake = StakeTable.Empty with
-    {
-        Stakes = [StakedAddress.Create(FilterUnderTest.Stakeholder, lamports: 1), StakedAddress.Create(FilterUnderTest.Node, lamports: 1)],
-        IsCurrent = true,
-    };
 
     private readonly ushort _port;
     private readonly PortRole _role;
@@ -51,7 +47,7 @@ internal sealed class ProtectedNode : IDisposable
         Nft("add set ip node sources { type ipv4_addr; size 65536; flags dynamic; timeout 10s; }");
         _filter = XdpFilter.Load(FilterObject.FromFile(filterObject), [ProgramVariant.Frags], FilterSizes.Default);
         _filter.SetPorts(new PortRoles { Udp = new Dictionary<ushort, PortRole> { [_port] = _role } });
-        _filter.SetPeers(flood.StakedSources.Append(FilterUnderTest.Stakeholder).Select(address => Peer.At(address, PeerClass.Staked)));
+        _filter.SetPeers(new PlannedPeers([], HonestSenders.Stakes.Stakes).ForTable());
         (_attached, _ideal) = (_filter.Program(ProgramVariant.Frags), programs.Program("ideal"));
         var nic = (uint)Wire.Nic.Index;
         _link = Wire.Node.Inside(() =>
@@ -63,17 +59,51 @@ internal sealed class ProtectedNode : IDisposable
 
     public VethPair Wire { get; } = new();
 
-    public void Protect(Protection protection)
+    /// <summary>Floods the node for one round. The agent's own guard watches the ring meanwhile, from the other CPU.</summary>
+    public void Flood(Protection protection, FloodedQueue queue, int perSecond, Round round, Tallies tallies)
+    {
+        var mode = protection switch
+        {
+            Protection.Guard or Protection.Quarantine => FilterMode.Guard,
+            Protection.Enforce => FilterMode.Enforce,
+            // A veth takes XDP frames only while it has a program. One that is off returns at once.
+            _ => FilterMode.Off,
+        };
+        Protect(protection);
+        Arming.None.ApplyTo(_filter, mode);
+        queue.TakeMissed();
+        using var end = new ManualResetEventSlim();
+        var agent = new Thread(Watch);
+        agent.Start();
+        queue.Flood(perSecond, round, tallies);
+        end.Set();
+        agent.Join();
+
+        void Watch()
+        {
+            Libc.StayOn(0);
+            var guard = new FloodGuard(_ => { }, TimeProvider.System);
+            for (var reading = 0; mode != FilterMode.Off && !end.IsSet; reading++, end.Wait(FloodGuard.Interval))
+            {
+                guard.Update(mode, queue.TakeMissed() is > 0 and var missed ? new LossStatus { NicMissed = missed } : null, obstacle: null);
+                guard.Arming.ApplyTo(_filter, mode);
+                if (reading % (int)(TimeSpan.FromSeconds(1) / FloodGuard.Interval) == 0)
+                {
+                    guard.Count(KernelDataplane.ReadCounters(_filter));
+                }
+            }
+        }
+    }
+
+    private void Protect(Protection protection)
     {
         var config = AgentConfig.Default with
         {
             OwnAddresses = [FilterUnderTest.Node],
             Quarantine = protection == Protection.Quarantine ? s_lane : null,
         };
-        var plan = FilterPlan.Create(config, s_stake, []);
+        var plan = FilterPlan.Create(config, HonestSenders.Stakes, []);
         _filter.SetPolicy(PlannedPolicy.Create(plan, config));
-        // A veth takes XDP frames only while it has a program. One that is off returns at once.
-        _filter.Mode = protection is Protection.Filter or Protection.Quarantine ? FilterMode.Enforce : FilterMode.Off;
         var program = protection == Protection.Ideal ? _ideal : _filter.Program(ProgramVariant.Frags);
         CheckAttached(Bpf.TryLinkReplace(_link, program, _attached));
         _attached = program;

@@ -43,13 +43,15 @@ internal sealed class FilterUnderTest : IDisposable
             stakeholders
                 .Append(Stakeholder)
                 .Append(Stakeholder6)
-                .Select((address, number) => Peer.At(address, PeerClass.Staked, number % 8))
+                .Select((address, number) => Peer.At(address, PeerClass.Staked, number % 8) with { Part = 1 })
         );
         var huge = new RoleLimits(s_huge, s_huge) { Newcomers = s_huge, IsFlat = true };
         var tight = new RoleLimits(BucketLimit.Create(200, 400), BucketLimit.Create(20_000, 256))
         {
             Newcomers = BucketLimit.Create(2_000, 400),
             IsFlat = true,
+            IsSourceSoft = true,
+            LeastReserve = BucketLimit.Create(64, 64),
         };
         _filter.SetPolicy(
             new FilterPolicy
@@ -59,6 +61,7 @@ internal sealed class FilterUnderTest : IDisposable
                 {
                     [(PortRole.Gossip, PeerGroup.Staked)] = huge,
                     [(PortRole.Vote, PeerGroup.Staked)] = tight,
+                    [(PortRole.Tvu, PeerGroup.Staked)] = tight with { Source = BucketLimit.None },
                     [(PortRole.Gossip, PeerGroup.Unknown)] = tight,
                     [(PortRole.Rpc, PeerGroup.Unknown)] = tight,
                     [(PortRole.Tvu, PeerGroup.Unknown)] = huge,

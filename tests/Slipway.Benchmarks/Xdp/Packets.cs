@@ -31,6 +31,8 @@ internal static class Packets
 
     public static byte[] Shred { get; } = Frames.Udp(s_stranger, FilterUnderTest.Node, 5000, Shreds, ShredPayload());
 
+    public static byte[] StakedShred { get; } = Frames.Udp(FilterUnderTest.Stakeholder, FilterUnderTest.Node, 5000, Shreds, ShredPayload());
+
     /// <summary>With a VLAN tag.</summary>
     public static byte[] Tagged { get; } = Tag(FromStakeholder);
 

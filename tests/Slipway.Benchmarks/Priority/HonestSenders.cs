@@ -1,0 +1,81 @@
+using System.Net;
+using Slipway.Agent.Stake;
+using Slipway.Benchmarks.Xdp;
+
+namespace Slipway.Benchmarks.Priority;
+
+/// <summary>enum sender of priority.bpf.c.</summary>
+internal enum Sender
+{
+    /// <summary>Stakeholders whose rates follow their stake, and whose addresses the flood does not use.</summary>
+    ByStake,
+
+    /// <summary>The smallest stakeholder, which sends fast.</summary>
+    Fast,
+
+    /// <summary>Like <see cref="ByStake"/>, but the flood forges their addresses.</summary>
+    Owner,
+
+    /// <summary>A stranger that was heard before the flood.</summary>
+    Stranger,
+
+    Flood,
+}
+
+/// <summary>1,100 stakeholders, of which the largest has 3.6 %, and the others that send inside a flood.</summary>
+internal static class HonestSenders
+{
+    /// <summary>Packets a second of them all: TURNS of priority.bpf.c.</summary>
+    public const int PerSecond = ByStakePerSecond + FastPerSecond + StrangerPerSecond;
+
+    /// <summary>Floods forge the addresses from this one on.</summary>
+    public const uint FirstForged = 0x0b000000;
+
+    private const int Stakeholders = 1100,
+        ByStakePerSecond = 20_000,
+        FastPerSecond = 10_000,
+        StrangerPerSecond = 1000;
+
+    /// <summary>No flood forges every eleventh stakeholder.</summary>
+    private const int Spared = 11;
+
+    /// <summary>Strangers have limits only while the node itself is in the table.</summary>
+    public static StakeTable Stakes { get; } =
+        StakeTable.Empty with
+        {
+            Stakes = StakeTable.Sorted([
+                .. Enumerable.Range(0, Stakeholders).Select(rank => StakedAddress.Create(AddressOf(rank), LamportsOf(rank))),
+                StakedAddress.Create(FilterUnderTest.Stakeholder, LamportsOf(Stakeholders)),
+                StakedAddress.Create(FilterUnderTest.Node, lamports: 0),
+            ]),
+            IsCurrent = true,
+        };
+
+    /// <summary>The honest packets of one second, in a random order that is the same in each run.</summary>
+    public static (IPAddress Address, Sender Sender)[] Turns(FloodKind flood)
+    {
+        var allStake = Enumerable.Range(0, Stakeholders).Sum(rank => (double)LamportsOf(rank));
+        List<(IPAddress, Sender)> turns = [];
+        var upTo = 0.0;
+        for (var rank = 0; rank < Stakeholders; rank++)
+        {
+            upTo += ByStakePerSecond * (LamportsOf(rank) / allStake);
+            var sender = flood.IsStaked && ForgedAs(rank) < flood.Sources ? Sender.Owner : Sender.ByStake;
+            turns.AddRange(Enumerable.Repeat((AddressOf(rank), sender), (int)Math.Round(upTo) - turns.Count));
+        }
+
+        turns.AddRange(Enumerable.Repeat((FilterUnderTest.Stakeholder, Sender.Fast), FastPerSecond));
+        turns.AddRange(Enumerable.Repeat((IPAddress.Parse("12.0.0.1"), Sender.Stranger), StrangerPerSecond));
+        var shuffled = turns.ToArray();
+        new Random(1).Shuffle(shuffled);
+        return shuffled;
+    }
+
+    private static ulong LamportsOf(int rank) => (ulong)(7e16 / (rank + 5));
+
+    /// <summary>Its place among the addresses that floods forge; null for none.</summary>
+    private static int? ForgedAs(int rank) => rank % Spared == 0 ? null : rank - rank / Spared - 1;
+
+    private static IPAddress AddressOf(int rank) =>
+        ForgedAs(rank) is { } place ? new([11, 0, (byte)(place >> 8), (byte)place]) : new([13, 0, 0, (byte)(rank / Spared)]);
+}
