@@ -168,10 +168,11 @@ internal sealed class Tally
     private const double StepMilliseconds = 0.01;
 
     private readonly long[] _delays = new long[Steps];
+    private readonly List<double> _losses = [];
     private long _sent;
 
-    /// <summary>So many rounds lost nothing. It tells a single stall of the machine from a steady loss.</summary>
-    public int CleanRounds { get; private set; }
+    /// <summary>The loss of the median round. It tells a stall of the machine from a steady loss.</summary>
+    public double MedianLoss => _losses.Order().ElementAt(_losses.Count / 2);
 
     public double Loss => 1 - (_delays.Sum() / (double)_sent);
 
@@ -200,6 +201,6 @@ internal sealed class Tally
             lost -= delays[step];
         }
 
-        CleanRounds += lost == 0 ? 1 : 0;
+        _losses.Add(lost / (double)sent);
     }
 }

@@ -38,9 +38,13 @@ internal static class PriorityBenchmark
     public static Command Command()
     {
         var ring = new Option<int>("--ring") { Description = "packets that the queue's ring holds", DefaultValueFactory = _ => 4096 };
-        var rounds = new Option<int>("--rounds") { Description = "for each row", DefaultValueFactory = _ => 2 };
-        var start = new Option<double>("--start") { Description = "seconds of each round that do not count", DefaultValueFactory = _ => 3 };
-        var seconds = new Option<double>("--seconds") { Description = "of each round that count", DefaultValueFactory = _ => 2 };
+        var rounds = new Option<int>("--rounds") { Description = "for each row", DefaultValueFactory = _ => 3 };
+        var start = new Option<double>("--start")
+        {
+            Description = "seconds of each round that do not count",
+            DefaultValueFactory = _ => 2.5,
+        };
+        var seconds = new Option<double>("--seconds") { Description = "of each round that count", DefaultValueFactory = _ => 1.5 };
         var floods = new Option<string[]>("--flood") { Description = "only this flood; may be repeated" };
         floods.AcceptOnlyFromAmong([.. FloodKind.All.Select(flood => flood.Key)]);
         var command = new Command("priority", "loss and delay of staked and unstaked senders in a flood; as root")
@@ -104,7 +108,7 @@ internal static class PriorityBenchmark
                 node.Flood(row.Protection, queue, perSecond, round, of);
             }
 
-            Write($"{flood}, {Figures.Text(perSecond, "N0")}/s", rows.Select(row => row.Name).Zip(tallies), rounds);
+            Write($"{flood}, {Figures.Text(perSecond, "N0")}/s", rows.Select(row => row.Name).Zip(tallies));
         }
 
         // Raises the flood until it settles. These rounds also fill the table of connections, which costs more when full.
@@ -122,25 +126,19 @@ internal static class PriorityBenchmark
         }
     }
 
-    private static void Write(string heading, IEnumerable<(string Name, Tallies Of)> rows, int rounds)
+    private static void Write(string heading, IEnumerable<(string Name, Tallies Of)> rows)
     {
-        var table = new Table(heading, "by stake: lost %", "P99 ms", "clean rounds", "fast", "owners", "stranger", "flood");
+        var table = new Table(heading, "by stake: lost %", "median round", "P99 ms", "fast", "owners", "stranger", "flood");
         foreach (var (name, of) in rows)
         {
             var byStake = of[Sender.ByStake];
-            var others = Enum.GetValues<Sender>().Skip(1).Select(sender => Loss(of[sender]));
-            table.Add([
-                name,
-                Loss(byStake),
-                Figures.Text(byStake.P99Milliseconds, "0.00"),
-                $"{byStake.CleanRounds} of {rounds}",
-                .. others,
-            ]);
+            var others = Enum.GetValues<Sender>().Skip(1).Select(sender => Percent(of[sender].Loss));
+            table.Add([name, Percent(byStake.Loss), Percent(byStake.MedianLoss), Figures.Text(byStake.P99Milliseconds, "0.00"), .. others]);
         }
 
         Console.Out.WriteLine();
         table.Write(Console.Out);
 
-        static string Loss(Tally tally) => double.IsNaN(tally.Loss) ? "" : Figures.Text(100 * tally.Loss, "0.00");
+        static string Percent(double loss) => double.IsNaN(loss) ? "" : Figures.Text(100 * loss, "0.00");
     }
 }
