@@ -109,22 +109,31 @@ internal sealed partial class RehearsedNode
         }
     }
 
-    public string StartService(string id) => ForExtension(id, "Running", "Service \"{0}\" started");
+    /// <summary>Talos answers before the service runs, and leaves one alone that has not ended (system/system.go, Start).</summary>
+    public string StartService(string id) =>
+        ForExtension(id, "started", service =>
+        {
+            if (service.State is "Finished" or "Failed")
+            {
+                Service(id, "Preparing", "Running pre state", null);
+                After(Takes(1, 2, "start"), () => Service(id, "Running", "Started task " + id, null));
+            }
+        });
 
-    public string StopService(string id) => ForExtension(id, "Finished", "Service \"{0}\" stopped");
+    public string StopService(string id) => ForExtension(id, "stopped", _ => Service(id, "Finished", "by request", null));
 
-    private string ForExtension(string id, string state, string answer)
+    private string ForExtension(string id, string done, Action<ServiceState> act)
     {
         lock (_simulation.Gate)
         {
-            KnownService(id);
+            var service = KnownService(id);
             if (!id.StartsWith("ext-", StringComparison.Ordinal))
             {
                 throw new Refusal(RefusalCode.Unknown, $"service \"{id}\" doesn't support this operation via API");
             }
 
-            Service(id, state, "by request", null);
-            return string.Format(System.Globalization.CultureInfo.InvariantCulture, answer, id);
+            act(service);
+            return $"Service \"{id}\" {done}";
         }
     }
 

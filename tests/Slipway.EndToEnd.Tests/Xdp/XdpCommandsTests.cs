@@ -67,7 +67,7 @@ public sealed class XdpCommandsTests
         Assert.Contains("mode: observe", await File.ReadAllTextAsync(spec, cancellationToken), StringComparison.Ordinal);
 
         var guard = await XdpAsync(lab, "mode", "guard", "--yes", "--progress", "plain");
-        Assert.Contains("agent on w1 reports its settings (mode: guard)", guard.Out + guard.Error, StringComparison.Ordinal);
+        Assert.Contains("ok w1: change the filter's settings", guard.Error, StringComparison.Ordinal);
         Assert.Contains("guard ready; it has not armed yet", (await XdpAsync(lab, "status")).Out, StringComparison.Ordinal);
         var report = await XdpAsync(lab, "report", "--min-observed", "1s");
         Assert.True(report.ExitCode == 0, report.Out + report.Error);
