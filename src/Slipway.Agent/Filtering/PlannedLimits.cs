@@ -38,7 +38,7 @@ internal static class PlannedLimits
                 NewcomerRate = newcomers?.PacketsPerSecond,
                 NewcomerBurst = newcomers?.Burst,
                 IsFlat = group == PeerGroup.Staked && !(config.IsWeighted && isCapped),
-                IsSourceSoft = group == PeerGroup.Unknown && !isCapped,
+                IsSourceSoft = group == PeerGroup.Unknown && !isCapped && total is not null,
                 ReservesRate = reserves?.Shared,
                 LeastReserveRate = reserves?.Least,
             };

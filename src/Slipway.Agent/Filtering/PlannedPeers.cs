@@ -18,6 +18,7 @@ internal sealed class PlannedPeers(IReadOnlyList<(IPNetwork Network, PeerClass C
     private readonly IReadOnlyList<(IPNetwork Network, PeerClass Class)> _networks = networks;
     private readonly IReadOnlyList<StakedAddress> _addresses = addresses;
     private readonly double _allStake = addresses.Sum(address => (double)address.Lamports);
+    private readonly int _named = networks.Count(network => IsWelcome(network.Class));
     private readonly int _unstaked = addresses.Count(address => address.Lamports == 0);
 
     public int Count => _networks.Count + _addresses.Count;
@@ -50,11 +51,14 @@ internal sealed class PlannedPeers(IReadOnlyList<(IPNetwork Network, PeerClass C
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
+    private static bool IsWelcome(PeerClass peerClass) => peerClass is PeerClass.Operator or PeerClass.Node or PeerClass.Known;
+
     private Peer PeerAt(int index)
     {
         if (index < _networks.Count)
         {
-            return new Peer(_networks[index].Network, _networks[index].Class);
+            var (network, peerClass) = _networks[index];
+            return new Peer(network, peerClass) { Part = IsWelcome(peerClass) ? Peer.PartFor(1.0 / _named) : (byte)0 };
         }
 
         var rank = index - _networks.Count;

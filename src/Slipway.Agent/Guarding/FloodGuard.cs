@@ -7,7 +7,7 @@ namespace Slipway.Agent.Guarding;
 /// <summary>
 /// Decides whose packets mode guard drops, and how wide the pools of peers are. A client discards a flood in its own queues, where the
 /// kernel sees no loss, so strangers far above their limits are dropped in any case. Peers are dropped only after a loss, and only their
-/// own drops prolong that: otherwise a cheap flood of strangers would switch their limits on.
+/// own excess prolongs that: otherwise a cheap flood of strangers, or a trickle of junk, would keep their limits on.
 /// </summary>
 internal sealed class FloodGuard(Action<string> log, TimeProvider time)
 {
@@ -72,15 +72,19 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
     }
 
     /// <param name="counters">The program's, about a second after the last call.</param>
-    public void Count(IReadOnlyList<CounterStatus> counters)
+    public void Count(IReadOnlyList<CounterStatus> counters, IReadOnlyList<LimitStatus> limits)
     {
         if (_counted is var (before, at) && time.GetElapsedTime(at).TotalSeconds is > 0 and var seconds)
         {
             var rates = CounterGrowth.Between(before, counters).Select(cell => new CounterRate(cell, cell.Packets / seconds)).ToList();
             var drops = rates.FindAll(one => one.Cell.Verdict is Verdict.Drop or Verdict.Quarantine);
             _strangers.CountDrops(drops.Sum(one => one.PerSecond));
-            _peers.CountDrops(drops.Where(one => one.IsOfPeers).Sum(one => one.PerSecond));
-            _pools.Count(rates);
+            _peers.CountDrops(
+                drops
+                    .Where(one => one is { IsOfPeers: true, Cell.Reason: Reason.SourceLimit or Reason.ClassLimit })
+                    .Sum(one => one.PerSecond)
+            );
+            _pools.Count(rates, limits);
             _strangersFlood = FindStrangersFlood(rates);
         }
 
@@ -151,6 +155,7 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
             ChangedAt = time.GetUtcNow(),
             Cause = Status.Armed && sparesPeers ? _strangersFlood ?? "the filter still drops their packets" : cause,
             Arms = Status.Arms + (Status.Armed ? 0 : 1),
+            ArmsByLoss = Status.ArmsByLoss + (armed && !sparesPeers ? 1 : 0),
             StandDowns = Status.StandDowns + (armed ? 0 : 1),
         };
     }

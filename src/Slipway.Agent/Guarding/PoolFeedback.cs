@@ -1,4 +1,5 @@
 using Slipway.Xdp;
+using Slipway.Xdp.Status;
 
 namespace Slipway.Agent.Guarding;
 
@@ -21,16 +22,18 @@ internal sealed class PoolFeedback(TimeProvider time)
 
     private const double DeepestCut = 0.5;
 
+    /// <summary>What peers send to their busiest pool, as a multiple of its limit.</summary>
+    private double _demand;
+
     private long _strainedAt;
     private double _packetsPerReading;
-    private double _demand = 1;
     private bool _isExhausted;
 
     /// <summary>The factor of the pools' rates.</summary>
     public double Share { get; private set; } = 1;
 
     /// <summary>Widens the pools to what peers send now. A guard begins there, so that one stall of the node costs them little.</summary>
-    public void MeetDemand() => Share = Math.Min(_demand, Most);
+    public void MeetDemand() => Share = Math.Clamp(_demand, 1, Most);
 
     public void Reset() => Share = 1;
 
@@ -38,32 +41,33 @@ internal sealed class PoolFeedback(TimeProvider time)
     /// <param name="mayExceedLimits">The pools go on growing while peers send more than their limits, and the node bears it.</param>
     public void Update(double lost, bool mayExceedLimits)
     {
-        if (lost > 0 || _isExhausted)
+        // While peers hardly use their pools, a cut would mend nothing, and leave too little for the next leader slot.
+        var cuts = lost > 0 && _demand > Least;
+        if (cuts || _isExhausted)
         {
             _strainedAt = time.GetTimestamp();
         }
 
         Share = Share switch
         {
-            _ when lost > 0 => Math.Max(Share * (1 - Math.Min(CutPerLoss * lost / _packetsPerReading, DeepestCut)), Least),
+            _ when cuts => Math.Max(Share * (1 - Math.Min(CutPerLoss * lost / _packetsPerReading, DeepestCut)), Least),
             _ when _isExhausted && mayExceedLimits => Math.Min(Share * (1 + Growth), Most),
             < 1 when time.GetElapsedTime(_strainedAt) < Latch.Calm => Math.Min(Share * (1 + Growth), 1),
             _ => mayExceedLimits ? Math.Max(Share, 1) : 1,
         };
     }
 
-    public void Count(IReadOnlyList<CounterRate> rates)
+    public void Count(IReadOnlyList<CounterRate> rates, IReadOnlyList<LimitStatus> limits)
     {
         var pools = (
-            from one in rates
-            where one.IsOfPeers
-            group one by (one.Cell.Role, one.Cell.Group) into pool
-            let passed = pool.Where(one => one.Cell.Verdict == Verdict.Pass).Sum(one => one.PerSecond)
-            let refused = pool.Where(one => one.Cell.Reason == Reason.ClassLimit).Sum(one => one.PerSecond)
-            where refused >= Latch.FloodRate
-            select (passed + refused) / passed
+            from limit in limits
+            let cells = rates.Where(one => one.IsOfPeers && (one.Cell.Role, one.Cell.Group) == (limit.Role, limit.Group)).ToList()
+            let passed = cells.Where(one => one.Cell.Verdict == Verdict.Pass).Sum(one => one.PerSecond)
+            let refused = cells.Where(one => one.Cell.Reason == Reason.ClassLimit).Sum(one => one.PerSecond)
+            select (Demand: (passed + refused) / limit.TotalRate ?? 0, IsExhausted: refused >= Latch.FloodRate)
         ).ToList();
-        (_isExhausted, _demand) = (pools.Count > 0, pools.DefaultIfEmpty(1).Max());
+        _demand = pools.Select(pool => pool.Demand).DefaultIfEmpty().Max();
+        _isExhausted = pools.Exists(pool => pool.IsExhausted);
         _packetsPerReading = rates.Sum(one => one.PerSecond) * FloodGuard.Interval.TotalSeconds;
     }
 }

@@ -69,7 +69,7 @@ internal sealed partial class AgentLoop
             return null;
         }
 
-        _guard.Count(counters);
+        _guard.Count(counters, _plan!.Limits);
         _observation ??= new Observation(counters, time);
         return _observation.Advance(counters, hasStake: StakeGap is null && _interfaces.Any(nic => nic.Attach != "none"));
     }

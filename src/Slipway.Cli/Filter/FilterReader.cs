@@ -57,7 +57,14 @@ internal sealed class FilterReader(ITalosFleet fleet, TimeProvider time)
                 report = report with { Tables = AgentFiles.Tables(text) };
             }
 
-            return Evaluate(report, read, began);
+            report = Evaluate(report, read, began);
+            // A stopped agent's last status looks fresh for a while.
+            return (await port.ServicesAsync(cancellationToken)).Any(FilterJudge.IsStopped)
+                ? report with
+                {
+                    Problems = [$"the agent is stopped; 'slipway service {node.Name} --start {FilterExtension.Service}' starts it"],
+                }
+                : report;
         }
         catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
         {

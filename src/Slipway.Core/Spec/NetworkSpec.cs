@@ -39,7 +39,7 @@ public sealed record NetworkSpec
 
     public IReadOnlyList<string> ServiceCidrs { get; init; } = [DefaultServiceCidr];
 
-    /// <summary>Networks of operators. Always allowed by policies and filter; empty causes a warning.</summary>
+    /// <summary>Networks of operators. Always allowed, except on the validator's UDP ports; empty causes a warning.</summary>
     public IReadOnlyList<string> OperatorCidrs { get; init; } = [];
 
     /// <summary>Where etcd, kubelet and Cilium take their address; empty for the networks of each node's private interface.</summary>

@@ -110,8 +110,7 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>Talos answers before the service runs, and leaves one alone that has not ended (system/system.go, Start).</summary>
-    public string StartService(string id) =>
-        ForExtension(id, "started", service =>
+    public string StartService(string id) => ForExtension(id, "started", service =>
         {
             if (service.State is "Finished" or "Failed")
             {

@@ -3,7 +3,7 @@ using Slipway.Xdp.Maps;
 namespace Slipway.Xdp.Limits;
 
 /// <summary>What the peers of a group may send to one port while its pool is empty, in packets a second.</summary>
-/// <param name="Shared">Stakeholders share it by stake, and other peers equally.</param>
+/// <param name="Shared">Stakeholders share it by stake. Other nodes in gossip share it equally, and so do the spec's networks.</param>
 /// <param name="Least">The reserve of a stakeholder whose part is smaller.</param>
 internal sealed record PeerReserves(PortRole Role, PeerGroup Group, int Shared, int? Least)
 {

@@ -22,6 +22,9 @@ internal sealed class PeerImage
     /// <summary>SLW_PEER_META_MASK.</summary>
     private const ulong MetaMask = (1 << 30) - 1;
 
+    /// <summary>The prefix length of one address, as <see cref="AddressKey"/> counts it.</summary>
+    private const int SingleLength = 128;
+
     private PeerImage(int setsLog2)
     {
         SetsLog2 = setsLog2;
@@ -82,26 +85,33 @@ internal sealed class PeerImage
             // The program spares peers the check for a source that cannot exist, so none may have one.
             if (peer.Class > PeerClass.Staked || !IsMartian(address))
             {
-                Place(hash.Compute(address), address, peer.ToMeta(numbers.TryGetValue(address, out var number) ? number : null));
+                Place(hash.Compute(address), address, MetaOf(peer, address, SingleLength));
             }
         }
 
         foreach (var ((network, length), peer) in plan.Prefixes)
         {
-            Prefixes.Add((network, length, peer.ToMeta(number: null)));
+            Prefixes.Add((network, length, MetaOf(peer, network, length)));
             Hint(network, length);
         }
+
+        uint MetaOf(Peer peer, AddressKey address, int length) =>
+            peer.ToMeta(numbers.TryGetValue((address, length), out var number) ? number : null);
     }
 
     /// <summary>
-    /// Gives each peer with a part a reserve of its own, while there are any. Each takes the first free one from its hash on, and the
-    /// largest choose first: so a stakeholder rarely gets another's used reserve when other peers come or go.
+    /// Gives each address or network with a part a reserve of its own, while there are any. Each takes the first free one from its hash on,
+    /// and the largest choose first: so a stakeholder rarely gets another's used reserve when others come or go.
     /// </summary>
-    private static Dictionary<AddressKey, int> NumberReserves(PeerPlan plan, PeerHash hash)
+    private static Dictionary<(AddressKey, int), int> NumberReserves(PeerPlan plan, PeerHash hash)
     {
-        var (numbers, isTaken) = (new Dictionary<AddressKey, int>(), new bool[Buckets.ReserveNumbers]);
-        var entitled = plan.Singles.Where(pair => pair.Value.Part > 0).OrderByDescending(pair => (pair.Value.HasStake, pair.Value.Part));
-        foreach (var (address, _) in entitled.Take(isTaken.Length))
+        var (numbers, isTaken) = (new Dictionary<(AddressKey, int), int>(), new bool[Buckets.ReserveNumbers]);
+        var entitled = plan
+            .Singles.Select(pair => (Address: pair.Key, Length: SingleLength, Peer: pair.Value))
+            .Concat(plan.Prefixes.Select(pair => (Address: pair.Key.Network, pair.Key.Length, Peer: pair.Value)))
+            .Where(one => one.Peer.Part > 0)
+            .OrderByDescending(one => (one.Peer.HasStake, one.Peer.Part));
+        foreach (var (address, length, _) in entitled.Take(isTaken.Length))
         {
             var number = (int)(hash.Compute(address) >> 16 & Buckets.ReserveNumbers - 1);
             while (isTaken[number])
@@ -109,7 +119,7 @@ internal sealed class PeerImage
                 number = (number + 1) % isTaken.Length;
             }
 
-            (isTaken[number], numbers[address]) = (true, number);
+            (isTaken[number], numbers[(address, length)]) = (true, number);
         }
 
         return numbers;

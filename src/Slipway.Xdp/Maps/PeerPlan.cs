@@ -53,7 +53,8 @@ internal sealed class PeerPlan
             {
                 if (shelters.TryGetValue((address.Masked(length), length), out var shelter))
                 {
-                    singles[address] = PeerRanks.Stronger(singles[address], shelter);
+                    // The network has one reserve. With a copy for each address in it, their sum would have no bound.
+                    singles[address] = PeerRanks.Stronger(singles[address], shelter with { Part = 0 });
                 }
             }
         }

@@ -8,7 +8,7 @@ namespace Slipway.Xdp.Status;
 /// <summary>Converts the agent's tables file for the reference implementation of the filter.</summary>
 public static class AgentTablesReader
 {
-    /// <summary>Mode guard is read as armed: the verdicts say what the filter does to a packet while the node loses packets.</summary>
+    /// <summary>Mode guard is read as armed: the verdicts say what the filter does to a packet during a flood.</summary>
     /// <exception cref="FormatException">An address, peer or key is invalid.</exception>
     public static FilterTables Read(AgentTables tables, bool agentIsSilent)
     {

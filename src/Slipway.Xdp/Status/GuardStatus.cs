@@ -18,5 +18,8 @@ public sealed record GuardStatus
     /// <summary>Since the agent started.</summary>
     public long Arms { get; init; }
 
+    /// <summary>How often a loss has armed it against peers too.</summary>
+    public long ArmsByLoss { get; init; }
+
     public long StandDowns { get; init; }
 }

@@ -69,7 +69,7 @@ internal sealed class ProtectedNode : IDisposable
             // A veth takes XDP frames only while it has a program. One that is off returns at once.
             _ => FilterMode.Off,
         };
-        Protect(protection);
+        var limits = Protect(protection);
         Arming.None.ApplyTo(_filter, mode);
         queue.TakeMissed();
         using var end = new ManualResetEventSlim();
@@ -89,13 +89,13 @@ internal sealed class ProtectedNode : IDisposable
                 guard.Arming.ApplyTo(_filter, mode);
                 if (reading % (int)(TimeSpan.FromSeconds(1) / FloodGuard.Interval) == 0)
                 {
-                    guard.Count(KernelDataplane.ReadCounters(_filter));
+                    guard.Count(KernelDataplane.ReadCounters(_filter), limits);
                 }
             }
         }
     }
 
-    private void Protect(Protection protection)
+    private IReadOnlyList<LimitStatus> Protect(Protection protection)
     {
         var config = AgentConfig.Default with
         {
@@ -116,6 +116,8 @@ internal sealed class ProtectedNode : IDisposable
                     + $"{{ ip saddr limit rate over {limit.SourceRate}/second burst {limit.SourceBurst} packets }} drop"
             );
         }
+
+        return plan.Limits;
     }
 
     public void Dispose()

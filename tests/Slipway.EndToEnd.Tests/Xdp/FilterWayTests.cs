@@ -135,6 +135,7 @@ public sealed class FilterWayTests
 
         node.StopService(FilterExtension.Service);
         Assert.Matches(@"filter +stopped on w1\n", (await lab.SlipwayAsync("status")).Out);
+        Assert.Contains("the agent is stopped", (await lab.SlipwayAsync("xdp", "status")).Out, StringComparison.Ordinal);
         Assert.Contains("start the filter's agent, which was stopped", (await lab.PlanAsync()).Out, StringComparison.Ordinal);
         await SucceedAsync("up");
         Assert.Null(node.FilterAgent!.EndedAt);
@@ -157,6 +158,20 @@ public sealed class FilterWayTests
         Assert.Equal("Enforce", node.FilterAgent!.Mode);
         Assert.Equal(FilterSettings.Document, Assert.Single(ConfigDiff.Between(before, node.Active!.Text)).Document);
         Assert.Equal(pending, (await lab.PlanAsync()).Out);
+
+        await lab.ChangeSpecAsync(spec => spec + "policies: {gossip: 9000-9030}\n", cancellationToken);
+        var moving = await lab.SlipwayAsync("xdp", "mode", "guard", "--dry-run");
+        Assert.Contains("the filter on w1 moves", moving.Out, StringComparison.Ordinal);
+        Assert.Contains("a daemon that", moving.Error, StringComparison.Ordinal);
+
+        // The way out works beside a staged config, and does not bring it into force.
+        before = node.Active!.Text;
+        var staged = before.Replace("\nmachine:\n", "\nmachine:\n  env: {STAGED: x}\n", StringComparison.Ordinal);
+        Assert.NotEqual(before, staged);
+        node.Apply(staged, ApplyMode.Staged, dryRun: false, trial: null, admin: true);
+        Assert.Equal(7, (await lab.SlipwayAsync("xdp", "mode", "guard", "--yes")).ExitCode);
+        await SucceedAsync("xdp", "mode", "observe");
+        Assert.Equal(FilterSettings.Document, Assert.Single(ConfigDiff.Between(before, node.Active!.Text)).Document);
 
         async Task SucceedAsync(params string[] command)
         {

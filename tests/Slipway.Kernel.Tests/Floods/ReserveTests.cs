@@ -26,6 +26,7 @@ public sealed class ReserveTests
     private static readonly ushort[] s_ports = [8000, 8004, 8011];
     private static readonly IPAddress s_node = IPAddress.Parse("10.77.0.1");
     private static readonly IPAddress s_spare = IPAddress.Parse("10.77.0.2");
+    private static readonly IPAddress s_feed = IPAddress.Parse("203.0.113.1");
 
     /// <summary>With 16 buckets, every peer shares its bucket with forged addresses.</summary>
     [Theory]
@@ -99,6 +100,23 @@ public sealed class ReserveTests
     }
 
     [Fact]
+    public void The_networks_of_the_configuration_have_reserves_although_gossip_lacks_them()
+    {
+        var stakes = Stakes(new Random(1));
+        using var filter = Guard(stakes);
+
+        var passed = PinnedThread.Run(0, () =>
+        {
+            Assert.Contains(false, Enumerable.Range(0, 2 * Pool).Select(_ => Passes(filter, stakes[^1].Address, s_ports[0])));
+            return new[] { s_spare, s_feed }
+                .Select(named => Enumerable.Range(0, Pool).Count(_ => Passes(filter, named, s_ports[0])))
+                .ToList();
+        });
+
+        Assert.All(passed, count => Assert.InRange(count, 0.95 * Pool / 4, Pool / 4));
+    }
+
+    [Fact]
     public void A_cap_holds_although_pool_and_reserve_have_room()
     {
         var stakes = Stakes(new Random(1));
@@ -135,6 +153,7 @@ public sealed class ReserveTests
         {
             OwnAddresses = [s_node],
             ClusterNodes = [IPNetwork.Parse("10.77.0.0/24")],
+            Known = [new(s_feed, 32)],
             Ports = [new() { Ports = new(TransportProtocol.Udp, 8000, 10_000), Role = PortRole.Guarded }],
             Limits = new() { Overrides = limits, IsWeighted = false },
         };

@@ -38,6 +38,20 @@ public sealed class PriorityTrialTests
     }
 
     [Fact]
+    public void A_guard_that_only_the_load_has_armed_proves_nothing()
+    {
+        var trial = Trial();
+        var (before, after) = (Read(arms: 0), Read(arms: 1));
+
+        var line = Evaluate(trial with { Before = trial.Before with { Guard = before }, After = trial.After with { Guard = after } });
+
+        Assert.Equal(EvidenceOutcome.Failed, line.Outcome);
+
+        static FilterGuard? Read(int arms) =>
+            FilterStatus.Read($$"""{"schema": 1, "config": {}, "guard": {"arms": {{arms}}, "armsByLoss": 0} }""")!.Guard;
+    }
+
+    [Fact]
     public void A_quarantined_packet_is_not_lost()
     {
         var trial = Trial(strangers: 30_000);

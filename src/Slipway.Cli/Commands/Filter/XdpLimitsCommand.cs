@@ -68,16 +68,20 @@ internal sealed class XdpLimitsCommand()
         console.Paragraph("", "* once the agent has learnt the other ports from the node's own validator.");
         console.Paragraph("", "These are the limits of this release's extension; 'slipway xdp status' names nodes with an older one.");
         console.WriteLine();
+        console.Paragraph(
+            "",
+            "Beside an empty pool, peers share these reserves: by stake, or else equally. "
+                + "A stakeholder gets the last column even where that exceeds them."
+        );
         console.Table(
             limits.Reserves.GroupBy(reserves => reserves.Role),
             new("RESERVES", role => Choice.Format(role.Key)),
-            new("KNOWN", role => $"{Of(role, PeerGroup.Known)?.Shared}"),
-            new("STAKED", role => $"{Of(role, PeerGroup.Staked)?.Shared}"),
-            new("EACH STAKED AT LEAST", role => $"{Of(role, PeerGroup.Staked)?.Least}")
+            new("KNOWN", role => Number(Of(role, PeerGroup.Known)?.Shared)),
+            new("STAKED", role => Number(Of(role, PeerGroup.Staked)?.Shared)),
+            new("EACH STAKED AT LEAST", role => Number(Of(role, PeerGroup.Staked)?.Least))
         );
         console.WriteLine();
-        console.Paragraph("", "While a pool is empty, its peers share these packets a second: by stake, or else equally.");
-        console.Paragraph("", $"Defaults are {limits.Headroom} times these rates; paths are those of Agave 4.2.1:");
+        console.Paragraph("", $"Defaults are {limits.Headroom} times the following rates; paths are those of Agave 4.2.1:");
         foreach (var (index, basis) in bases.Index())
         {
             console.Paragraph($"[{index + 1}] ", basis);
@@ -90,6 +94,8 @@ internal sealed class XdpLimitsCommand()
     }
 
     private static PeerReserves? Of(IEnumerable<PeerReserves> role, PeerGroup group) => role.FirstOrDefault(one => one.Group == group);
+
+    private static string? Number(int? rate) => rate is null ? null : $"{rate}";
 
     private static string Figures(RateLimit? limit) => limit is null ? "none" : $"{limit.PacketsPerSecond}/{limit.Burst}";
 

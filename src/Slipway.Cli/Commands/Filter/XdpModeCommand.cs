@@ -24,7 +24,7 @@ internal sealed class XdpModeCommand : OperationCommand
 
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway xdp mode guard -f cluster.yaml", "drop floods when they hurt; check first with 'slipway xdp report'"),
+        new("slipway xdp mode guard -f cluster.yaml", "drop floods; check first with 'slipway xdp report'"),
         new("slipway xdp mode observe -f cluster.yaml --yes", "stop dropping packets at once; also works while 'slipway up' is running"),
     ];
 

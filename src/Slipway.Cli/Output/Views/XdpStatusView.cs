@@ -34,6 +34,14 @@ internal static class XdpStatusView
                 console.Paragraph("", $"{report.Node} ({report.Address}): guard {guard}");
             }
 
+            if (report.Status?.PoolPercent is { } percent)
+            {
+                console.Paragraph(
+                    "",
+                    $"{report.Node} ({report.Address}): after losses, the pools of peers have {percent} % of their limits"
+                );
+            }
+
             if (report.Status is { Counters.Count: > 0, Observation: null, Problems.Count: 0 })
             {
                 console.EndLine(0, $"{report.Node} ({report.Address}): an older agent, with other limits than 'slipway xdp limits' prints");

@@ -58,7 +58,7 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
             { Mode: FilterMode.Enforce, Stake.HasNode: true } => null,
             { Mode: FilterMode.Enforce } => "strangers have no limit while the stake table lacks this node",
             { Mode: not FilterMode.Guard } or { Guard: null } => "the node's filter is not in mode guard or enforce yet; run 'slipway up'",
-            { Guard.Armed: true } => "the guard is armed already, and a node that loses packets gets no more load",
+            { Guard.Armed: true } => "the guard is armed already, and a node in a flood gets no more load",
             { Stake: not { HasNode: true } } => "the guard cannot arm while the stake table lacks this node",
             { Stake.Stale: { } stale } => $"the guard cannot arm: {stale}",
             _ => null,
@@ -138,7 +138,9 @@ internal sealed record GuardTrial(FilterStatus Before, FilterStatus After, long 
 
     private bool IsEnforced => Before.Mode == FilterMode.Enforce;
 
-    private bool HasArmed => IsEnforced || After.Guard?.Arms > Before.Guard?.Arms;
+    /// <summary>The load alone arms it against strangers. That shows neither that it sees a loss nor what stakeholders lose.</summary>
+    private bool HasArmed =>
+        IsEnforced || (After.Guard?.ArmsByLoss ?? After.Guard?.Arms) > (Before.Guard?.ArmsByLoss ?? Before.Guard?.Arms);
 
     private bool HasRestarted =>
         After.Guard?.Arms < Before.Guard?.Arms || After.Observation?.Seconds < Before.Observation?.Seconds || Count(_ => true) < 0;

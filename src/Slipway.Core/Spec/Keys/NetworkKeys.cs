@@ -31,7 +31,7 @@ internal static class NetworkKeys
             .Key(
                 "operatorCIDRs",
                 Networks(),
-                "Networks you administer from. Always allowed by policies and filter.",
+                "Networks you administer from. Always allowed by policies; the filter judges them only on the validator's UDP ports.",
                 network => network.OperatorCidrs,
                 (network, ranges) => network with { OperatorCidrs = ranges }
             )

@@ -11,6 +11,7 @@ public sealed class FloodGuardTests
     private readonly List<string> _log = [];
     private readonly FloodGuard _guard;
     private readonly Dictionary<(PeerGroup Group, Verdict Verdict), ulong> _counted = [];
+    private Reason _refusal = Reason.ClassLimit;
     private int _readings;
 
     public FloodGuardTests() => _guard = new FloodGuard(_log.Add, _time);
@@ -140,6 +141,17 @@ public sealed class FloodGuardTests
     }
 
     [Fact]
+    public void A_trickle_of_junk_from_the_address_of_a_peer_does_not_keep_it_armed_against_peers()
+    {
+        _refusal = Reason.GossipTag;
+
+        Run(seconds: 1, flood: 40, overloads: true);
+        Run(seconds: 10, flood: 40, overloads: false);
+
+        Assert.Equal((true, 1), (_guard.Status.SparesPeers, _guard.Status.ArmsByLoss));
+    }
+
+    [Fact]
     public void One_short_stall_in_a_flood_that_the_node_bears_costs_peers_little()
     {
         FloodPools(FilterMode.Guard, sent: 2, bearable: 3, seconds: 3);
@@ -160,12 +172,13 @@ public sealed class FloodGuardTests
     }
 
     [Theory]
-    [InlineData(FilterMode.Enforce, PoolFeedback.Least)]
-    [InlineData(FilterMode.Observe, 1)]
-    public void Losses_that_no_pool_mends_leave_an_eighth_of_the_pools_and_they_are_whole_soon_after(FilterMode mode, double least)
+    [InlineData(FilterMode.Enforce, 0.5, PoolFeedback.Least)]
+    [InlineData(FilterMode.Enforce, 0.1, 1)]
+    [InlineData(FilterMode.Observe, 0.5, 1)]
+    public void Losses_cut_only_busy_pools_and_leave_an_eighth_and_they_are_whole_soon_after(FilterMode mode, double sent, double least)
     {
-        Assert.Equal(least, FloodPools(mode, sent: 0.1, bearable: 0, seconds: 60).Min());
-        Assert.Equal(1, FloodPools(mode, sent: 0.1, bearable: 1, seconds: 11)[^1]);
+        Assert.Equal(least, FloodPools(mode, sent, bearable: 0, seconds: 60).Min());
+        Assert.Equal(1, FloodPools(mode, sent: 0.1, bearable: 1, seconds: 12)[^1]);
         Assert.Equal(1, FloodPools(mode, sent: 5, bearable: 5, seconds: 60).Max());
     }
 
@@ -217,15 +230,25 @@ public sealed class FloodGuardTests
         _counted[(group, verdict)] = _counted.GetValueOrDefault((group, verdict)) + packets;
 
     private void Count() =>
-        _guard.Count([
-            .. _counted.Select(cell => new CounterStatus
-            {
-                Role = PortRole.Gossip,
-                Group = cell.Key.Group,
-                Verdict = cell.Key.Verdict,
-                Reason = cell.Key.Verdict == Verdict.Pass ? Reason.Accepted : Reason.ClassLimit,
-                Packets = cell.Value,
-                Bytes = 0,
-            }),
-        ]);
+        _guard.Count(
+            [
+                .. _counted.Select(cell => new CounterStatus
+                {
+                    Role = PortRole.Gossip,
+                    Group = cell.Key.Group,
+                    Verdict = cell.Key.Verdict,
+                    Reason = cell.Key.Verdict == Verdict.Pass ? Reason.Accepted : _refusal,
+                    Packets = cell.Value,
+                    Bytes = 0,
+                }),
+            ],
+            [
+                new LimitStatus
+                {
+                    Role = PortRole.Gossip,
+                    Group = PeerGroup.Staked,
+                    TotalRate = 200_000,
+                },
+            ]
+        );
 }

@@ -166,7 +166,7 @@ public sealed class DefaultLimitsTests
         Assert.True(
             limits[(PortRole.Vote, PeerGroup.Unknown)] is { TotalRate: 7, NewcomerRate: 5_000, SourceRate: 20_000, IsSourceSoft: true }
         );
-        Assert.True(limits[(PortRole.Tvu, PeerGroup.Unknown)] is { TotalRate: null, NewcomerRate: null });
+        Assert.True(limits[(PortRole.Tvu, PeerGroup.Unknown)] is { TotalRate: null, NewcomerRate: null, IsSourceSoft: false });
         Assert.True(limits[(PortRole.Vote, PeerGroup.Staked)] is { SourceRate: 5, IsFlat: false });
         Assert.True(limits[(PortRole.Tvu, PeerGroup.Staked)].IsFlat);
     }

@@ -5,6 +5,7 @@ using Slipway.Core.Filter.Effects;
 using Slipway.Core.Layouts;
 using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Observing;
+using Slipway.Core.Planning;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
@@ -15,6 +16,9 @@ namespace Slipway.Core.Operating;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FilterModeOperation
 {
+    private const string DaemonGoesOn =
+        "a daemon that 'slipway xdp mode' has held goes on after this, and applies what else is new in its spec; 'slipway pause' holds it";
+
     /// <summary>The change of the spec, from which the runner's desired state is to be built.</summary>
     /// <exception cref="BadInputException">The text has no place for the mode.</exception>
     public static SpecEdit Edit(SpecSource source, FilterMode mode)
@@ -44,11 +48,15 @@ public static class FilterModeOperation
             var seen = nodes.ConvertAll(node => observed.Nodes[node.Name]);
             var without =
                 mode == FilterMode.Off ? [] : seen.FindAll(one => (one.IsBlank || one.Config is not null) && !one.HasFilterExtension);
-            var plan = FilterModePhase.Prepare(nodes, readOnly.Desired, observed).Plan with
+            var sent = FilterModePhase.Prepare(nodes, readOnly.Desired, observed).Plan;
+            var plan = sent with
             {
                 Warnings =
                 [
                     .. FilterSettings.Warnings(readOnly.Desired, observed),
+                    .. sent
+                        .Actions.Where(action => MovesFilter(action, observed.Nodes[action.Target]))
+                        .Select(action => DescribeMove(action.Target)),
                     .. without.Select(one => $"{one.Name} has no filter yet, and gets it with 'slipway up'"),
                 ],
             };
@@ -65,6 +73,7 @@ public static class FilterModeOperation
                 Refusal = without.Count == nodes.Count ? NoFilter(name) : FindUnsettled(seen, name),
                 Begin = Edit(source, mode).Write,
                 Unchanged = ObserveSwitch.Unchanged,
+                Notes = spec.Daemon.Policy == DaemonPolicy.Observe ? [] : [DaemonGoesOn],
             };
         };
 
@@ -94,6 +103,16 @@ public static class FilterModeOperation
             throw Bad(file, "no node in the spec is marked as a validator, so no node has the filter", "a node with a validator's profile");
         }
     }
+
+    /// <summary>Its ports and links follow other parts of the spec, which this run does not apply.</summary>
+    private static bool MovesFilter(PlannedAction action, NodeObservation seen) =>
+        FilterSettings.ReadMode(seen.Config!) is not (null or FilterMode.Off)
+        && action.Changes.Any(change =>
+            change.Path.Contains(".ports", StringComparison.Ordinal) || change.Path.Contains(".interfaces", StringComparison.Ordinal)
+        );
+
+    private static string DescribeMove(string node) =>
+        $"the filter on {node} moves to the spec's ports and links; if the node does not have those yet, run 'slipway up' first";
 
     private static SlipwayException NoFilter(string mode) =>
         new(FailureReason.Unsafe, $"no node has the extension {FilterExtension.Name} yet") { Hint = SuggestUp(mode) };

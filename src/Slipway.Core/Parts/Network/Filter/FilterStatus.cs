@@ -121,7 +121,12 @@ internal sealed record NodeLosses(long UdpReceiveErrors, long SoftnetDrops, long
 /// <param name="Armed">True while the filter drops.</param>
 /// <param name="Arms">How often it armed since the agent started.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FilterGuard(bool Armed, long Arms);
+public sealed record FilterGuard(bool Armed, long Arms)
+{
+    /// <summary>Null from agents before 0.5.0, which only a loss arms.</summary>
+    [JsonInclude]
+    internal long? ArmsByLoss { get; init; }
+}
 
 /// <param name="Slot">Requested mode: <c>own</c>, <c>follow</c>, <c>tcx</c>, <c>off</c>.</param>
 /// <param name="Attach">Actual mode; <c>none</c> when the filter is not before this interface.</param>

@@ -76,7 +76,8 @@ public sealed class FilterSettingsChange
                 unknown.Add(new UnknownPart(node.Name, seen.Failure?.Message ?? "cannot read the filter settings from its machine config"));
             }
 
-            if (seen.Config is not { } live || change(node, seen) is not { } config)
+            // On the saved config, the change would bring a staged one into force, or be refused for the reboot that this needs.
+            if ((seen.ActiveConfig ?? seen.Config) is not { } live || change(node, seen with { Config = live }) is not { } config)
             {
                 continue;
             }
@@ -85,7 +86,10 @@ public sealed class FilterSettingsChange
             var start = FilterSettings.FindStart(config, seen);
             if (ConfigDiff.Between(live.Reveal(), config.Reveal()) is { Count: > 0 } changes)
             {
-                var consequences = FilterSettings.DescribeSlotChange(config, seen).Append(start).OfType<string>();
+                var unsettled = seen.ActiveConfig is null
+                    ? null
+                    : "saves the active config: a staged one is discarded, and one on trial stays";
+                var consequences = FilterSettings.DescribeSlotChange(config, seen).Concat([start, unsettled]).OfType<string>();
                 actions.Add(Action(node, changes) with { Consequences = [.. consequences] });
             }
             else if (start is not null)
