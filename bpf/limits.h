@@ -143,10 +143,11 @@ static __always_inline int check_stranger(__u32 key, __u64 near, __u64 role, __u
 	own = READ(limits->of[SLW_GROUP_UNKNOWN].source);
 	debt = debt_of(seen, ticks_since(seen, tick) * DRAIN_OF(own)) + cost;
 	all = READ(limits->of[SLW_GROUP_UNKNOWN].total);
-	if (likely(debt > BURST_OF(own)) && likely(own))
-		return READ(limits->soft) && try_charge(pool_of(service, role, SLW_GROUP_UNKNOWN), first_half(all), cost) ?
-			       WITHIN :
-			       SLW_SOURCE_LIMIT;
+	if (likely(debt > BURST_OF(own)) && likely(own)) {
+		if (READ(slw_config.caps_strangers) || !READ(limits->soft))
+			return SLW_SOURCE_LIMIT;
+		return try_charge(pool_of(service, role, SLW_GROUP_UNKNOWN), first_half(all), cost) ? WITHIN : SLW_SOURCE_LIMIT;
+	}
 	if (!try_charge(pool_of(service, role, SLW_GROUP_UNKNOWN), all, cost))
 		return SLW_CLASS_LIMIT;
 	if (own)

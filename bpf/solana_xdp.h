@@ -220,8 +220,9 @@ struct slw_config {
 	__u64 peers_generation; /* for people and metrics; the program does not read it */
 	__u64 zero;		/* is 0 and stays 0: keeps the verifier from counting cases */
 	__u64 credit_shift; /* credit of a CPU is at most burst >> this: 3 + log2 of the CPUs, so an eighth for all of them */
-	__u64 spares_peers; /* not 0: packets of peers pass in mode enforce too */
-	__u64 pool_share;   /* the pools of peers drain at this many SLW_WHOLE_POOLths of their rate */
+	__u32 spares_peers;   /* not 0: packets of peers pass in mode enforce too */
+	__u32 caps_strangers; /* not 0: no role is soft */
+	__u64 pool_share;     /* the pools of peers drain at this many SLW_WHOLE_POOLths of their rate */
 	struct slw_policy bank[2];
 };
 
@@ -371,6 +372,7 @@ SLW_AT(struct slw_config, last, 80);
 SLW_AT(struct slw_config, peers_generation, 88);
 SLW_AT(struct slw_config, credit_shift, 104);
 SLW_AT(struct slw_config, spares_peers, 112);
+SLW_AT(struct slw_config, caps_strangers, 116);
 SLW_AT(struct slw_config, pool_share, 120);
 SLW_AT(struct slw_config, bank, 128);
 SLW_AT(struct slw_policy, own6, 32);

@@ -28,6 +28,10 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
 
     private readonly Latch _strangers = new(time);
     private readonly Latch _peers = new(time);
+
+    /// <summary>Set by a loss, in mode enforce too: a node that loses packets has no room for strangers beyond their own limits.</summary>
+    private readonly Latch _caps = new(time);
+
     private readonly PoolFeedback _pools = new(time);
     private int _reading;
     private string? _strangersFlood;
@@ -35,7 +39,7 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
 
     public GuardStatus Status { get; private set; } = new() { Armed = false };
 
-    public Arming Arming => new(Status.Armed, Status.SparesPeers, _pools.Share);
+    public Arming Arming => new(Status.Armed, Status.SparesPeers, _pools.Share) { CapsStrangers = _caps.IsSet };
 
     /// <param name="lost">Since the last call; null for nothing.</param>
     /// <param name="obstacle">Why it must not be armed; null when it may.</param>
@@ -56,6 +60,15 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
             var need = shortage ?? _strangersFlood;
             var (strangersEnd, peersEnd) = (_strangers.Update(need is not null), _peers.Update(shortage is not null));
             Report(shortage ?? peersEnd ?? strangersEnd ?? need);
+        }
+
+        if (Status.Armed || mode == FilterMode.Enforce)
+        {
+            _caps.Update(shortage is not null);
+        }
+        else
+        {
+            _caps.Open();
         }
 
         if (_peers.IsSet || mode == FilterMode.Enforce)
@@ -84,6 +97,9 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
                     .Where(one => one is { IsOfPeers: true, Cell.Reason: Reason.SourceLimit or Reason.ClassLimit })
                     .Sum(one => one.PerSecond)
             );
+            _caps.CountDrops(
+                drops.Where(one => one.Cell.Reason is Reason.SourceLimit or Reason.QuarantineSource).Sum(one => one.PerSecond)
+            );
             _pools.Count(rates, limits);
             _strangersFlood = FindStrangersFlood(rates);
         }
@@ -94,6 +110,7 @@ internal sealed class FloodGuard(Action<string> log, TimeProvider time)
     public void StandDown(string cause)
     {
         OpenLatches(cause);
+        _caps.Open();
         _pools.Reset();
     }
 
@@ -167,8 +184,11 @@ internal sealed record Arming(bool IsArmed, bool SparesPeers, double PoolShare)
 {
     public static Arming None { get; } = new(IsArmed: false, SparesPeers: false, PoolShare: 1);
 
+    public bool CapsStrangers { get; init; }
+
     public void ApplyTo(XdpFilter filter, FilterMode mode)
     {
+        filter.CapStrangers(CapsStrangers);
         // In this order, no packet of a peer is dropped between the two steps.
         if (mode == FilterMode.Guard && !IsArmed)
         {

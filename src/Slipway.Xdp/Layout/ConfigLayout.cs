@@ -22,7 +22,8 @@ internal unsafe struct ConfigLayout
     public ulong PeersGeneration;
     public ulong Zero;
     public ulong CreditShift;
-    public ulong SparesPeers;
+    public uint SparesPeers;
+    public uint CapsStrangers;
     public ulong PoolShare;
     public PolicyLayout Bank0;
     public PolicyLayout Bank1;

@@ -131,6 +131,9 @@ public sealed class XdpFilter : IDisposable
     /// <param name="poolShare">The factor of the rate of their pools.</param>
     internal void TreatPeers(bool areSpared, double poolShare) => (_config.SparesPeers, _config.PoolShare) = (areSpared, poolShare);
 
+    /// <summary>Holds each stranger to its own limit, also while its pool has room. It takes effect at once.</summary>
+    internal void CapStrangers(bool areCapped) => _config.CapsStrangers = areCapped;
+
     /// <summary>Replaces all peers at once. Takes some milliseconds, and for 100,000 peers some ten.</summary>
     /// <exception cref="XdpException">They do not fit; the table in use stays.</exception>
     public PeerTableFill SetPeers(IEnumerable<Peer> peers) => _peers.Replace(peers, IsLive);

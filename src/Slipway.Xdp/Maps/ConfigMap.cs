@@ -43,6 +43,12 @@ internal sealed unsafe class ConfigMap : IDisposable
         set => Volatile.Write(ref Layout->SparesPeers, value ? 1u : 0);
     }
 
+    public bool CapsStrangers
+    {
+        get => Volatile.Read(ref Layout->CapsStrangers) != 0;
+        set => Volatile.Write(ref Layout->CapsStrangers, value ? 1u : 0);
+    }
+
     /// <summary>The factor of the rate of the peers' pools.</summary>
     public double PoolShare
     {

@@ -61,6 +61,7 @@ public sealed class Buckets
         var lane = service.UdpPort is { } port && tables.PortsApart.Contains(port) ? service : new Service(service.Role);
         if (group == PeerGroup.Unknown)
         {
+            limits = limits with { IsSourceSoft = limits.IsSourceSoft && !tables.CapsStrangers };
             return ChargeStranger(index, tables.Hash.Near(source), lane, limits, packets * Limit.UnitsPerPacket, tick);
         }
 

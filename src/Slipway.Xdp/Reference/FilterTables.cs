@@ -46,6 +46,9 @@ public sealed record FilterTables
     /// <summary>Packets of peers pass in mode enforce too.</summary>
     internal bool SparesPeers { get; init; }
 
+    /// <summary>No stranger exceeds its own limit, also where that is soft.</summary>
+    internal bool CapsStrangers { get; init; }
+
     /// <summary>The pools of peers drain at this many 256ths of their rate.</summary>
     internal uint PoolShare { get; init; } = Buckets.WholePool;
 

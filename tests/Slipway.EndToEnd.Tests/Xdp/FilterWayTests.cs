@@ -166,7 +166,7 @@ public sealed class FilterWayTests
 
         // The way out works beside a staged config, and does not bring it into force.
         before = node.Active!.Text;
-        var staged = before.Replace("\nmachine:\n", "\nmachine:\n  env: {STAGED: x}\n", StringComparison.Ordinal);
+        var staged = before.Replace("\nmachine:\n", "\nmachine:\n    env: {STAGED: x}\n", StringComparison.Ordinal);
         Assert.NotEqual(before, staged);
         node.Apply(staged, ApplyMode.Staged, dryRun: false, trial: null, admin: true);
         Assert.Equal(7, (await lab.SlipwayAsync("xdp", "mode", "guard", "--yes")).ExitCode);

@@ -75,7 +75,7 @@ public sealed class RandomPacketTests(ITestOutputHelper output)
                 PortsApart = new HashSet<ushort> { TestNetwork.Guarded, TestNetwork.Tvu },
             }
         );
-        Parallel(InLimitedWorlds / Threads, Crowded with { Limits = limits, Mode = FilterMode.Observe });
+        Parallel(InLimitedWorlds / Threads, Crowded with { Limits = limits, Mode = FilterMode.Observe, CapsStrangers = true });
     }
 
     private void Parallel(int packets, FilterTables tables)

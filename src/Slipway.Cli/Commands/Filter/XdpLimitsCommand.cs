@@ -63,7 +63,7 @@ internal sealed class XdpLimitsCommand()
         );
         console.WriteLine();
         console.Paragraph("", "Packets a second / burst. Newcomers are strangers that were not heard before, all together.");
-        console.Paragraph("", "A default under EACH holds only when half of the pool is used up; a limit of the spec always does.");
+        console.Paragraph("", "A default under EACH holds once half of the pool is gone, or after a loss; the spec's always does.");
         console.Paragraph("", $"Known are {string.Join(", ", limits.Known.Prepend("nodes in gossip without stake"))}.");
         console.Paragraph("", "* once the agent has learnt the other ports from the node's own validator.");
         console.Paragraph("", "These are the limits of this release's extension; 'slipway xdp status' names nodes with an older one.");

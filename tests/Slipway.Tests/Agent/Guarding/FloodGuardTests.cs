@@ -151,6 +151,28 @@ public sealed class FloodGuardTests
         Assert.Equal((true, 1), (_guard.Status.SparesPeers, _guard.Status.ArmsByLoss));
     }
 
+    [Theory]
+    [InlineData(FilterMode.Guard)]
+    [InlineData(FilterMode.Enforce)]
+    public void After_a_loss_a_loud_stranger_is_held_to_its_own_limit_until_it_is_quiet(FilterMode mode)
+    {
+        _refusal = Reason.SourceLimit;
+
+        Assert.False(IsCappedAfter(refused: 100_000, lost: null));
+        Assert.True(IsCappedAfter(refused: 100_000, new LossStatus { NicMissed = 1 }));
+        Assert.False(IsCappedAfter(refused: 0, lost: null));
+
+        bool IsCappedAfter(ulong refused, LossStatus? lost)
+        {
+            for (var reading = 0; reading < 4 * 30; reading++)
+            {
+                Read(PeerGroup.Unknown, passed: 1000, refused, reading == 0 ? lost : null, mode);
+            }
+
+            return _guard.Arming.CapsStrangers;
+        }
+    }
+
     [Fact]
     public void One_short_stall_in_a_flood_that_the_node_bears_costs_peers_little()
     {
