@@ -35,11 +35,14 @@ public sealed class SilentHolderTests
         await RunAsync("up", ExitCodes.Ok, "no Secret yet");
         var key = $"--from-literal=identity.json=[{string.Join(',', RandomNumberGenerator.GetBytes(64))}]";
         await lab.KubectlAsync("create", "secret", "generic", "main-keys", "-n", "validators", key);
+        await lab.Lab.ChangeSpecAsync(spec => spec.Replace("8030}", "8030, rpcClients: [operators]}", StringComparison.Ordinal), Cancel);
         await RunAsync("up", ExitCodes.Ok, "main votes");
 
         lab.Lab.Host.BeginPhase(hang.Phase);
 
         await RunAsync("up", ExitCodes.Preflight, "slipway validator switch main --to w2");
+        await RunAsync("rollback", ExitCodes.Preflight, "slipway validator switch main --to w2");
+        await RunAsync("rollback --skip-catch-up", ExitCodes.Ok, "main is not seen to vote");
 
         async Task RunAsync(string command, int exitCode, string says)
         {

@@ -41,6 +41,7 @@ public static class PhaseIds
     internal const string ValidatorStart = "validator-start";
     internal const string ValidatorRun = "validator-run";
     internal const string ValidatorEmpty = "validator-empty";
+    internal const string Votes = "votes";
 
     /// <summary>Tells whether a phase acts on validators alone, and needs nothing of the machines.</summary>
     internal static bool IsOfValidators(string phase) =>

@@ -113,10 +113,15 @@ public sealed record Rollback(DesiredState Desired, RunPhases Phases, Plan Plan)
             .. lasting.Select(change => $"cannot be undone: {change}"),
             .. owner is null ? (string[])[] : [$"cannot be undone: the change of Cilium, because {owner.Name} manages it now"],
         ];
+        PhaseDefinition[] votes = now.Spec.Validators.Any(validator => validator.VoteAccount is not null)
+            ? [new(PhaseIds.Votes, "Validators vote", null, VoteConditions.For)]
+            : [];
         return new Rollback(
             desired,
-            new RunPhases(phases.All)
+            new RunPhases([.. phases.All, .. votes])
             {
+                // A rollback that failed for lack of votes has no change left, and must not end well without them.
+                AlwaysRuns = votes.Length > 0 && interrupted is not null,
                 Begin = phases.Begin,
                 Work = new("rollback") { LeavesSpec = true },
                 Remaining = (_, _) => new Plan([], remains),

@@ -74,7 +74,7 @@ internal sealed class VerifyPhase(
                 {
                     Then = new Verification([.. criteria.Create(), .. connected.Create()], connected.Patience + clock.Options.VerifyTimeout)
                     {
-                        Then = votes.Create(),
+                        Then = votes.Verify(),
                     },
                 },
             },

@@ -8,14 +8,14 @@ using Slipway.Core.Timing;
 
 namespace Slipway.Core.Validators.Effects;
 
-/// <summary>The last conditions of an operator's 'up': each validator votes, unless it cannot be expected to.</summary>
+/// <summary>The last conditions of an operator's 'up' or 'rollback': each validator votes, unless it cannot be expected to.</summary>
 internal sealed class VoteConditions(
     DesiredState desired,
     PairAccess pairs,
     Func<IReadOnlyList<NodeSpec>, CancellationToken, Task<IReadOnlyList<ValidatorReport>>> survey,
     RunLog log,
     RunClock clock
-)
+) : Phase
 {
     /// <summary>This outlasts a switch beside the run, and kubelet's first restart of a container.</summary>
     private static readonly TimeSpan s_longestSilence = TimeSpan.FromSeconds(15);
@@ -24,7 +24,7 @@ internal sealed class VoteConditions(
         new(run.Wanted, PairAccess.For(run), (nodes, token) => ValidatorSurvey.AskAsync(run, nodes, token), run.Log, run.Clock);
 
     /// <summary>The daemon and a run for some nodes change no validator. A run that has left out a node fails anyway.</summary>
-    public Verification Create() =>
+    public override Verification Verify() =>
         new(
             [
                 .. from validator in desired.Spec.Validators
