@@ -1,0 +1,68 @@
+using System.Globalization;
+using Slipway.MachineConfig.Diagnostics;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>Finds numbers and words that Agave refuses as an option's value (Agave 4.3: validator/src/commands/run).</summary>
+internal static class ValueFindings
+{
+    public const ulong LeastBlockstoreSize = 100_000_000;
+
+    public static PodFinding? Check(FinalPod pod, AgaveOption option)
+    {
+        return option.Name switch
+        {
+            // A missing value and a variable that nothing sets have their own findings.
+            _ when !option.IsKnown || option.Values.Count == 0 || option.Value.Contains('$', StringComparison.Ordinal) => null,
+            AgaveOption.BlockstoreSize => CheckNumber(LeastBlockstoreSize),
+            AgaveOption.LedgerSize => CheckNumber(50_000_000),
+            "--maximum-full-snapshots-to-retain" or "--maximum-incremental-snapshots-to-retain" => CheckNumber(1),
+            "--maximum-local-snapshot-age" or "--maximum-snapshot-download-abort" or "--health-check-slot-distance" => CheckNumber(0),
+            "--log-messages-bytes-limit" or "--accounts-db-cache-limit-mb" or "--accounts-index-scan-results-limit-mb" => CheckNumber(0),
+            "--rpc-threads" or "--rpc-pubsub-worker-threads" or "--rpc-pubsub-notification-threads" => CheckNumber(0),
+            "--rpc-send-retry-ms" or "--rpc-send-leader-count" or "--rpc-bigtable-timeout" => CheckNumber(0),
+            "--rpc-send-batch-ms" => CheckNumber(1, 100_000),
+            "--rpc-send-batch-size" => CheckNumber(1, 10_000),
+            var name when name.Split('-') is [.., "threads" or "workers"] => CheckNumber(1),
+            var name when name.Split('-').Any(word => word is "max" or "capacity") => CheckNumber(0),
+            "--accounts-index-bins" => ChainValueFindings.CheckValues(pod, option, text => ulong.IsPow2(Read(text) ?? 0), "a power of 2"),
+            "--account-index" => CheckWord("program-id", "spl-token-owner", "spl-token-mint"),
+            "--accounts-index-limit" => CheckWord("minimal", "25GB", "50GB", "100GB", "200GB", "400GB", "800GB", "unlimited"),
+            "--accounts-shrink-optimize-total-space" or "--vote-use-quic" => CheckWord("true", "false"),
+            "--block-production-method" => CheckWord("central-scheduler-greedy", "central-scheduler"),
+            "--block-verification-method" when pod.Request.IsAtLeast(4, 0) => CheckWord("unified-scheduler"),
+            "--rocksdb-ledger-compression" => CheckWord("none", "lz4", "snappy", "zlib"),
+            "--rocksdb-shred-compaction" => CheckWord("level"),
+            "--snapshot-archive-format" => CheckWord("zstd", "lz4"),
+            "--use-snapshot-archives-at-startup" => CheckWord("always", "never", "when-newest"),
+            "--wal-recovery-mode" => CheckWord(
+                "tolerate_corrupted_tail_records",
+                "absolute_consistency",
+                "point_in_time",
+                "skip_any_corrupted_record"
+            ),
+            _ => null,
+        };
+
+        PodFinding? CheckNumber(ulong least, ulong most = ulong.MaxValue) =>
+            ChainValueFindings.CheckValues(
+                pod,
+                option,
+                text => Read(text) is { } number && number >= least && number <= most,
+                most == ulong.MaxValue ? $"{least} or more, in digits alone" : $"{least} to {most}"
+            );
+
+        // These are the words of 3.0 to 4.3. Another release may know more, and must stay usable.
+        PodFinding? CheckWord(params string[] words) =>
+            ChainValueFindings.CheckValues(
+                pod,
+                option,
+                text => words.Contains(text),
+                string.Join(" or ", words),
+                pod.Request.Version is { Major: 3 } or { Major: 4, Minor: <= 3 } ? Severity.Error : Severity.Warning
+            );
+    }
+
+    private static ulong? Read(string text) =>
+        ulong.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : null;
+}
