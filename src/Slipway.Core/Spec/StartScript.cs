@@ -24,6 +24,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
     private readonly Dictionary<string, ArgumentWord> _assigned = [];
     private readonly HashSet<string> _exported = [];
     private readonly HashSet<string> _used = [];
+    private readonly HashSet<string> _inserted = [];
 
     /// <summary>Lines that are a problem only together with variables of the whole script.</summary>
     private readonly List<(ScriptProblem Problem, Func<bool> Matters)> _doubts = [];
@@ -46,13 +47,18 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
 
         foreach (var text in texts)
         {
-            if (node is YamlScalarNode || OptionAndMore().IsMatch(text.Value!))
+            if (node is YamlScalarNode || ScriptLine().IsMatch(text.Value!))
             {
                 ReadText(text);
             }
             else
             {
-                _words.Add(new([.. ItemTokens().Matches(text.Value!).Select(token => ToPart(token, false))], Locate(text, 0), false));
+                _words.Add(
+                    new([.. ItemTokens().Matches(text.Value!).Select(token => ToPart(token, false))], Locate(text, 0), false)
+                    {
+                        IsQuoted = text.Style != ScalarStyle.Plain,
+                    }
+                );
             }
         }
 
@@ -89,6 +95,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
             Exports = exports,
             Locals = [.. _assigned.Keys.Except(_exported)],
             Used = _used,
+            Inserted = _inserted,
             Problems = [.. _problems.DistinctBy(problem => problem.Place)],
         };
     }
@@ -103,18 +110,18 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
     {
         List<ArgumentWord> line = [];
         List<WordPart> parts = [];
-        var (lineBreaks, start) = (0, 0);
+        var (lineBreaks, start, depth, isQuoted) = (0, 0, 0, false);
         var isUnit = SystemdUnit.IsOne(text.Value!);
         foreach (Match token in Tokens().Matches($"{(isUnit ? SystemdUnit.ToScript(text.Value!) : text.Value)}\n"))
         {
-            start = parts.Count == 0 ? lineBreaks : start;
+            (start, isQuoted) = parts.Count == 0 ? (lineBreaks, token.Value is ['"' or '\'', ..]) : (start, isQuoted);
             if (!token.Groups["gap"].Success)
             {
                 AddParts(parts, token, Locate(text, lineBreaks), isQuoted: false);
             }
             else if (parts.Count > 0)
             {
-                line.Add(new([.. parts], Locate(text, start), true));
+                line.Add(new([.. parts], Locate(text, start), true) { IsQuoted = isQuoted });
                 parts.Clear();
             }
 
@@ -130,7 +137,15 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
                 );
             }
 
-            if (token.Value is "\n" or ";")
+            depth = token.Value switch
+            {
+                "(" or "$(" => depth + 1,
+                ")" when depth > 0 => depth - 1,
+                _ => depth,
+            };
+
+            // The options in an array belong to its line, and do not begin the client's command.
+            if (depth == 0 && token.Value is "\n" or ";")
             {
                 ReadLine(line, isUnit);
                 line.Clear();
@@ -158,6 +173,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         else if (_expanded <= MostCharacters && _assigned.TryGetValue(token.Groups["name"].Value, out var value))
         {
             _used.Add(token.Groups["name"].Value);
+            _inserted.Add(value.Text);
             _expanded += value.Parts.Sum(part => part.Text.Length + 1);
             parts.AddRange(value.Parts.Select(part => part with { Splits = !isQuoted }));
         }
@@ -249,6 +265,10 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
                 "another program starts the client here, and Slipway runs none",
                 "remove the words before agave-validator"
             ),
+            _ when line.Exists(word => Program().IsMatch(word.Text)) => (
+                "the client or one of its options already stands above this line",
+                "name agave-validator once, before all options"
+            ),
             ["ExecStart", ..] when !_hasBegun => (
                 "this unit starts a script or another program, which Slipway cannot read",
                 "paste the script that has the options of agave-validator instead"
@@ -328,8 +348,15 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
     [GeneratedRegex(Variable + @"|(?<text>[^$]+|\$\$?)")]
     private static partial Regex ItemTokens();
 
-    [GeneratedRegex(@"^--?[A-Za-z][\w-]*\s")]
-    private static partial Regex OptionAndMore();
+    /// <summary>An item of a list that is a line of a script, and not one word.</summary>
+    [GeneratedRegex(
+        """
+            ^--?[A-Za-z][\w-]* (?: \s | =(?:".*"|'.*')(?:\s|$) | =\S*\s+--[a-z] | (?:=.*)?\\$ )
+            | \s\\\s*$
+            """,
+        RegexOptions.IgnorePatternWhitespace
+    )]
+    private static partial Regex ScriptLine();
 
     /// <summary>A 'set' that neither exports all variables nor gives the script arguments.</summary>
     [GeneratedRegex(@"^set( [-+][b-zA-Z]+| \+a| (?!allexport)[a-z]+)*$")]

@@ -28,6 +28,9 @@ internal sealed record WrittenArguments
     /// <summary>The variables whose values it uses.</summary>
     public IReadOnlySet<string> Used { get; init; } = new HashSet<string>();
 
+    /// <summary>The values that the script's own variables had where it used them.</summary>
+    public IReadOnlySet<string> Inserted { get; init; } = new HashSet<string>();
+
     public IReadOnlyList<ScriptProblem> Problems { get; init; } = [];
 }
 
@@ -35,6 +38,9 @@ internal sealed record WrittenArguments
 /// <param name="IsOfScript">False for an item of a list, in which a dollar sign need not begin a variable.</param>
 internal sealed record ArgumentWord(IReadOnlyList<WordPart> Parts, (int Line, int Column) Place, bool IsOfScript)
 {
+    /// <summary>It begins with a quote.</summary>
+    public bool IsQuoted { get; init; }
+
     public string Text => string.Concat(Parts.Select(part => part.Text));
 
     /// <summary>The text split at blanks: a variable may hold many options.</summary>

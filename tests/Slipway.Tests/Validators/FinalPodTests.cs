@@ -70,6 +70,8 @@ public sealed class FinalPodTests
     [InlineData("arguments: |\n  R=a\n  --a $R\nnodeArguments: {w2: export R=b}", "--a,a")]
     [InlineData("arguments: --a $R\nnodeArguments: {w1: Environment=R=b}", "--a,b")]
     [InlineData("arguments: export N=4; --a $N", "--a,4")]
+    [InlineData("arguments:\n- agave-validator \\\n- --a=8 \\\n- --b=\"c d\" \\\n- --e\\\n- --f='g'", "--a=8,--b=c d,--e,--f=g")]
+    [InlineData("arguments:\n- --a=1 --b=2\n- --c=d e\n- --f={\"g\":1}\n- --h=i\\j", "--a=1,--b=2,--c=d e,--f={\"g\":1},--h=i\\j")]
     public void Arguments_are_read_as_people_have_them(string keys, string expected) =>
         Assert.Equal(expected.Split(','), ListWritten(Build(Agave + keys)));
 

@@ -74,6 +74,7 @@ public sealed class PastedScriptTests
     [InlineData("set -- --no-snapshot-fetch", "reads only")]
     [InlineData("set -e exec agave-validator --rpc-threads 8", "reads only")]
     [InlineData("export A=1 exec agave-validator --rpc-threads 8", "reads only")]
+    [InlineData("--private-rpc\nexec agave-validator", "before all options")]
     [InlineData("if [ -d a ]; then", "the branch that applies")]
     [InlineData("exec taskset -c 2 agave-validator", "the words before")]
     [InlineData("--vote-account $HOME/vote.json", "under voteAccount")]
@@ -86,6 +87,30 @@ public sealed class PastedScriptTests
 
         var finding = Assert.Single(all, one => one.Line == With(script).Split('\n').Length);
         Assert.Contains(expected, finding.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("A=(\n--rpc-threads 8\n)")]
+    [InlineData("A+=(--private-rpc\n--rpc-threads $(nproc --all)\n--no-voting)")]
+    [InlineData("declare -a A=(\n\"--private-rpc\" # 1)\n--no-voting\n)")]
+    [InlineData("A=$(nproc\n--all)")]
+    public void The_lines_after_an_array_are_not_blamed_for_it(string array)
+    {
+        var findings = SpecReader.Read("cluster.yaml", With($"{array}\nexport B=1\nexec agave-validator")).Findings;
+
+        Assert.Contains(findings, one => one.Message.Contains("a shell", StringComparison.Ordinal));
+        Assert.DoesNotContain(findings, one => one.Line > With(array).Split('\n').Length);
+    }
+
+    [Fact]
+    public void A_value_that_Agave_refuses_stops_only_its_validator()
+    {
+        var spec = SpecReader.Read("cluster.yaml", With("--limit-blockstore-size 50000000")).Spec!;
+
+        var finding = Assert.Single(SpecValidatorFindings.Check(spec, "c"), one =>
+            one.Message.Contains("50000000", StringComparison.Ordinal)
+        );
+        Assert.Equal(FaultScope.Validator("main"), finding.Stops);
     }
 
     [Fact]
