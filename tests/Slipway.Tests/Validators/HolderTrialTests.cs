@@ -51,6 +51,18 @@ public sealed class HolderTrialTests
     }
 
     [Fact]
+    public async Task A_failed_trial_quotes_the_panic_of_a_pod_that_is_gone()
+    {
+        using var bench = new PairBench { Outdated = "w2", Log = ["thread 'a' panicked at a.rs:1:2:", "no bank", "stack backtrace:"] };
+        bench.After[Watches] = () => bench.Clients.Inflict("w1", ClientFaults.Frozen);
+
+        var error = await bench.TryHolderAsync();
+
+        Assert.EndsWith("panicked at a.rs:1:2: no bank", error?.Found, StringComparison.Ordinal);
+        Assert.Equal("w1", bench.Ended);
+    }
+
+    [Fact]
     public async Task A_holder_that_skips_its_blocks_gets_a_second_window()
     {
         using var bench = new PairBench

@@ -63,6 +63,8 @@ internal sealed class PairBench : IDisposable
 
     internal interface IUrgentCluster : ICluster, IUrgentPods;
 
+    internal interface ILoggingCluster : IUrgentCluster, IPodLogs;
+
     public static ValidatorSpec Validator => s_spec.Validators[0];
 
     public static IReadOnlyList<Manifest> Sets { get; } =
@@ -126,6 +128,11 @@ internal sealed class PairBench : IDisposable
     /// <summary>So many looks at w1 run into their deadline.</summary>
     public int HangingLooks { get; set; }
 
+    /// <summary>The log of a client, until a pod is deleted.</summary>
+    public IReadOnlyList<string> Log { get; init; } = [];
+
+    public KeepingJournal Journal { get; } = new();
+
     public FakeLease Lease { get; } = new();
 
     public string Holders => string.Join(' ', _pods.Keys.Where(Clients.IsHolder));
@@ -146,11 +153,12 @@ internal sealed class PairBench : IDisposable
     /// <summary>Fails the test when a switch does harm, also by a call that is carried out after its end.</summary>
     private async Task<SlipwayException?> RunAsync(bool hurries, Func<IdentitySwitch, HolderTrial, CancellationToken, Task> run)
     {
-        var cluster = Stub.Create<IUrgentCluster>(
+        var cluster = Stub.Create<ILoggingCluster>(
             (method, args) =>
                 method.Name switch
                 {
                     nameof(ICluster.ExecAsync) => ExecAsync(args),
+                    nameof(IPodLogs.StreamLogAsync) => Log.Where(_ => Deleted.Count == 0).ToAsyncEnumerable(),
                     nameof(IUrgentPods.StartAsync) => Locked(() => Task.FromResult(Start(args))),
                     _ => Locked(() => Call(method.Name, args)),
                 }
@@ -170,7 +178,7 @@ internal sealed class PairBench : IDisposable
         var pairs = new PairAccess(s_spec, cluster, new(s_spec, cluster, agents, _time), new(s_spec with { Nodes = [] }, null!), _time);
         var waits = new SwitchWaits(pairs, cluster, log, clock);
 
-        var effects = new EffectRecorder(Stub.Create<IJournal>((_, _) => default(EffectId)), log, _time);
+        var effects = new EffectRecorder(Journal, log, _time);
         var steps = new SwitchSteps(new(s_spec.Policies, cluster), cluster, effects, log, _time);
         var identities = new IdentitySwitch(
             pairs,
@@ -182,7 +190,7 @@ internal sealed class PairBench : IDisposable
             log,
             clock
         );
-        var trial = new HolderTrial(pairs, identities, log, clock);
+        var trial = new HolderTrial(pairs, identities, new(cluster, effects, log, _time), log, clock);
 
         var error = await Record.ExceptionAsync(() => run(identities, trial, TestContext.Current.CancellationToken));
 

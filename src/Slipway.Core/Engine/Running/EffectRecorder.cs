@@ -31,6 +31,9 @@ internal sealed class EffectRecorder(
     /// <summary>Every effect that the run has had so far, in the order in which they were done.</summary>
     public ConcurrentQueue<PlannedAction> Done { get; } = new();
 
+    /// <inheritdoc cref="IJournal.Folder"/>
+    public string Folder => journal.Folder;
+
     /// <summary>Awaited before each effect is recorded.</summary>
     public Func<Task> BeforeEach { get; set; } = () => Task.CompletedTask;
 

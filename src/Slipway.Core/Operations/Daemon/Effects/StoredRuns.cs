@@ -158,7 +158,7 @@ public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFold
     private static List<SealedFile> WithoutProgress(List<SealedFile> files) =>
         [
             .. files
-                .Where(file => file.Name is not ("plan.json" or "report.json"))
+                .Where(file => file.Name is not ("plan.json" or "report.json") && Path.GetExtension(file.Name) != ".log")
                 .Select(file =>
                     file.Name == FileJournal.FileName
                         ? file with

@@ -1,3 +1,6 @@
+using Slipway.Core.Support;
+using Slipway.MachineConfig;
+
 namespace Slipway.Core.Validators;
 
 /// <summary>Says which of a validator's settings may hold a secret: all that are not known to be harmless.</summary>
@@ -16,14 +19,35 @@ internal static class ValidatorSecrets
 
     public static bool IsInVariable(string name, string value) => name != "RUST_LOG" || IsInText(value);
 
+    public static bool IsKnown(AgaveOption option) => option.IsKnown || JitoOptions.Names.Contains(option.Name);
+
     /// <param name="variables">Those that the option's values may be made of.</param>
     public static bool IsInOption(AgaveOption option, IEnumerable<KeyValuePair<string, string>> variables)
     {
-        var isKnown = option.IsKnown || JitoOptions.Names.Contains(option.Name);
         var values = string.Join(' ', option.Values);
         var secrets = variables.Where(one => one.Value.Length >= Shortest && IsInVariable(one.Key, one.Value));
         return values.Length > 0
-            && (!isKnown || IsInText(values) || secrets.Any(one => values.Contains(one.Value, StringComparison.Ordinal)));
+            && (!IsKnown(option) || IsInText(values) || secrets.Any(one => values.Contains(one.Value, StringComparison.Ordinal)));
+    }
+
+    /// <summary>Masks the secrets of a pod's settings in its client's log, and all that has the form of a secret.</summary>
+    public static string MaskLog(string log, PodView pod)
+    {
+        var secrets = PodJson
+            .FindContainer(pod.Spec)
+            .FieldItems("env")
+            .Where(one => IsInVariable(one.FieldText("name"), one.FieldText("value")))
+            .Select(one => PodVariables.Unescape(one.FieldText("value")))
+            .Concat(pod.Options.Where(option => IsInOption(option, [])).SelectMany(option => option.Values));
+
+        // At its start the client lists its arguments, one a line and in quotes, with the values of Secrets filled in.
+        log = string.Join('\n', log.Split('\n').Where(line => !line.StartsWith("        \"", StringComparison.Ordinal)));
+        foreach (var secret in secrets.Where(one => one.Length >= Shortest).OrderByDescending(one => one.Length))
+        {
+            log = log.Replace(secret, Sensitive.Mask, StringComparison.Ordinal);
+        }
+
+        return SecretPatterns.Mask(log);
     }
 
     /// <summary>Tells whether the values in and below a field of a pod are shown. The outermost field that says so decides.</summary>

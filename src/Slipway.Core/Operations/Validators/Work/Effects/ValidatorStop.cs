@@ -9,10 +9,17 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Operating;
 
 /// <summary>This class stops validators. Votes end only when the operator has named all nodes of a validator (law 6).</summary>
-internal sealed class ValidatorStop(ICluster kubernetes, PairAccess pairs, IdentitySwitch identities, IdentityLock locks, WorkPods pods)
+internal sealed class ValidatorStop(
+    ICluster kubernetes,
+    PairAccess pairs,
+    IdentitySwitch identities,
+    IdentityLock locks,
+    WorkPods pods,
+    CrashLog crashes
+)
 {
     public static ValidatorStop For(RunContext run) =>
-        new(run.Kubernetes, PairAccess.For(run), IdentitySwitch.For(run), run.Identities, WorkPods.For(run));
+        new(run.Kubernetes, PairAccess.For(run), IdentitySwitch.For(run), run.Identities, WorkPods.For(run), CrashLog.For(run));
 
     public async Task<IReadOnlyList<WorkStep>> PlanAsync(IReadOnlyList<WorkTarget> targets, CancellationToken cancellationToken)
     {
@@ -85,6 +92,7 @@ internal sealed class ValidatorStop(ICluster kubernetes, PairAccess pairs, Ident
 
     private async Task MarkAsync(WorkTarget target, CancellationToken cancellationToken)
     {
+        await crashes.KeepIfCrashedAsync(target.Name, cancellationToken);
         await kubernetes.PatchAsync(target.Set.Id, StopMarks.CreatePatch(StopMarks.Stopped), dryRun: false, cancellationToken);
         await pods.RemoveAsync(target, cancellationToken);
     }

@@ -8,12 +8,13 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>A switch may run while another run waits. This barrier keeps that run from stopping the new holder.</summary>
-internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, IdentityLock identities, IFacts latest)
+internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, IdentityLock identities, CrashLog crashes, IFacts latest)
 {
     /// <summary>This map has the last role that was seen of each node.</summary>
     private readonly ConcurrentDictionary<string, PairRole> _roles = [];
 
-    public static SwitchBarrier For(RunContext run) => new(run.Desired.Spec, PairAccess.For(run), run.Identities, run.Facts);
+    public static SwitchBarrier For(RunContext run) =>
+        new(run.Desired.Spec, PairAccess.For(run), run.Identities, CrashLog.For(run), run.Facts);
 
     /// <exception cref="SlipwayException">Unsafe: the node was a spare earlier in this run, and is the holder now.</exception>
     public async Task<PairRole> CheckRoleAsync(NodeSpec node, CancellationToken cancellationToken)
@@ -35,6 +36,12 @@ internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, Identity
     /// <inheritdoc cref="Rollouts.IValidatorGate.BlockSwitchesAsync"/>
     public async Task<IAsyncDisposable?> BlockAsync(NodeSpec node, CancellationToken cancellationToken)
     {
+        // Every restart, drain and reboot passes here just before the pod goes.
+        if (latest.Cluster.ApiReady)
+        {
+            await crashes.KeepIfCrashedAsync(node.Name, cancellationToken);
+        }
+
         if (FindPair(node) is not { } validator)
         {
             return null;

@@ -50,6 +50,9 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     )
     {
         SwitchSteps.ThrowIfRestartsStaked(pair, member);
+
+        // Kubelet keeps the log of one ended container, so the kill would already displace that of a crash.
+        await KeepLogAsync(member, cancellationToken);
         var kill = member.IsOutOfReach ? KillResult.Unreachable : await KillAsync(pair, member, cancellationToken);
         if (kill == KillResult.Revoked)
         {
@@ -84,6 +87,9 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
         Task CutPowerAsync(string cause, bool isPodDeleted) =>
             rights.CutPowerAsync?.Invoke(isPodDeleted, cancellationToken) ?? throw SwitchFailures.NotSwitchedOff(pair, member.Node, cause);
     }
+
+    public Task KeepLogAsync(PairMember member, CancellationToken cancellationToken) =>
+        new CrashLog(kubernetes, effects, log, time).KeepAsync(member, cancellationToken);
 
     public Task DeletePodAsync(PairMember member, CancellationToken cancellationToken) =>
         effects.StepAsync(member.Node, "delete the pod of its validator", () =>

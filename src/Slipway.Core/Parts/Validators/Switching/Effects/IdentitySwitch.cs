@@ -115,6 +115,7 @@ internal sealed class IdentitySwitch(
         {
             // The rival has ended it, and kubelet's backoff may last for minutes.
             case [{ Pod: { Phase: PodPhase.Running, ClientRuns: false } } crashed, _]:
+                await ladder.KeepLogAsync(crashed, cancellationToken);
                 await ladder.DeletePodAsync(crashed, cancellationToken);
                 break;
             case [{ Pod: not null } holder, ..] when pair.Term == 0:

@@ -1,0 +1,107 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+using Slipway.Core.Ports;
+using Slipway.Core.Reporting;
+using Slipway.Core.Running;
+using Slipway.MachineConfig.Yaml;
+
+namespace Slipway.Core.Validators.Effects;
+
+/// <summary>Copies the end of a client's log into the run's folder before its pod is deleted. A failure to do so is ignored.</summary>
+internal sealed partial class CrashLog(ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
+{
+    /// <summary>A backtrace and the lines of other threads follow a panic.</summary>
+    private const int MostLines = 1000;
+
+    private const int LongestLine = 1000;
+
+    private const int LongestCause = 400;
+
+    /// <summary>A failover waits for the log.</summary>
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(1.5);
+
+    public static CrashLog For(RunContext run) => new(run.Kubernetes, run.Effects, run.Log, run.Clock.Time);
+
+    /// <summary>Keeps the log of a member that has failed, whether or not its pod's status shows that yet.</summary>
+    /// <returns>The cause of the client's last crash; null when the log names none.</returns>
+    public async Task<string?> KeepAsync(PairMember member, CancellationToken cancellationToken) =>
+        member is { IsOutOfReach: false, Pod: { } pod }
+            ? await TryAsync(token => CopyAsync(member.Set, pod, token), cancellationToken)
+            : null;
+
+    public Task KeepIfCrashedAsync(string node, CancellationToken cancellationToken) =>
+        TryAsync(
+            async token =>
+                (await kubernetes.ValidatorsAsync(token)).FirstOrDefault(one => one.Node == node) is { } set
+                && await kubernetes.FindPodAsync(set.PodId, token) is { Client: { Restarts: > 0 } or { ExitCode: not null } } pod
+                && !await kubernetes.IsNodeLostAsync(node, token)
+                    ? await CopyAsync(set, pod, token)
+                    : null,
+            cancellationToken
+        );
+
+    private async Task<string?> TryAsync(Func<CancellationToken, Task<string?>> keep, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(s_timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return kubernetes is IPodLogs ? await keep(either.Token) : null;
+        }
+        catch (Exception error) when (error is SlipwayException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    private async Task<string?> CopyAsync(SetView set, PodView pod, CancellationToken cancellationToken)
+    {
+        var both = await Task.WhenAll(
+            ReadAsync(set, isPrevious: true, cancellationToken),
+            ReadAsync(set, isPrevious: false, cancellationToken)
+        );
+
+        // Between two starts kubelet gives the same log twice.
+        var logs = both.Where(text => text.Length > 0).Distinct().Select(text => ValidatorSecrets.MaskLog(text, pod)).ToList();
+        if (logs.Count == 0)
+        {
+            return null;
+        }
+
+        var found = logs.Select(text => Cause().Match(text)).LastOrDefault(match => match.Success);
+        var cause = found is null ? null : Excerpt.Clean(found.Value.Replace('\n', ' '), LongestCause);
+        var name = string.Create(CultureInfo.InvariantCulture, $"{set.PodId.Name}-{time.GetUtcNow():HHmmss}.log");
+        effects.Keep(name, string.Join("--- the container was restarted ---\n", logs));
+        var kept = $"{set.Node}: saved the end of its client's log as {Path.Combine(effects.Folder, name)}";
+        log.Notice(cause is null ? kept : $"{kept}; its last crash: {cause}");
+        return cause;
+    }
+
+    private async Task<string> ReadAsync(SetView set, bool isPrevious, CancellationToken cancellationToken)
+    {
+        var reader = new PodLog(kubernetes, new(MostLines, Follows: false, isPrevious));
+        List<string> lines = [];
+        try
+        {
+            await foreach (var line in reader.ReadAsync(set.PodId, ValidatorObjects.Container, cancellationToken).Take(MostLines))
+            {
+                lines.Add($"{Excerpt.Clean(line, LongestLine)}\n");
+            }
+        }
+        catch (Exception error) when (error is SlipwayException or OperationCanceledException)
+        {
+            // A container that never restarted has no previous log, and a part of a log is better than none.
+        }
+
+        return string.Concat(lines);
+    }
+
+    /// <summary>The lines with which Agave ends. Rust prints the message of a panic below its place.</summary>
+    [GeneratedRegex(
+        @"(panicked at (.*:\n)?|Failed to start validator|Validator command failed|duplicate running instances|memory allocation of ).*"
+    )]
+    private static partial Regex Cause();
+}
