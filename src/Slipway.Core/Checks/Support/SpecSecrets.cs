@@ -90,8 +90,14 @@ internal sealed class SpecSecrets
     private void MaskArguments(YamlNode node, IEnumerable<KeyValuePair<string, string>> variables)
     {
         var written = StartScript.Read(node);
-        var options = AgaveOption.Parse(written.Words.SelectMany(word => word.Pieces));
-        var secret = options.Where(option => ValidatorSecrets.IsInOption(option, variables.Concat(written.Exports))).ToList();
+        var options = ReadOptions(written);
+
+        // A variable may hold one value, or options with theirs.
+        var inserted = written
+            .Inserted.SelectMany(text => AgaveOption.Parse(["--", .. text.Split()]).SelectMany(option => option.Values).Append(text))
+            .Select(text => KeyValuePair.Create("", text));
+        variables = [.. variables, .. written.Exports, .. inserted];
+        var secret = options.Where(option => ValidatorSecrets.IsInOption(option, variables)).ToList();
         string[] hidden =
         [
             .. written.Exports.Where(one => ValidatorSecrets.IsInVariable(one.Key, one.Value)).Select(one => one.Value),
@@ -101,7 +107,7 @@ internal sealed class SpecSecrets
         _hidden.AddRange(hidden.Select(text => new Sensitive(text)));
 
         var lines = options.Select(option =>
-            string.Join(' ', (secret.Contains(option) ? [Sensitive.Mask] : option.Values).Prepend(option.Written))
+            string.Join(' ', (secret.Contains(option) ? [Sensitive.Mask] : option.Values).Prepend(option.Written)).TrimStart()
         );
         if (node is YamlScalarNode script)
         {
@@ -112,6 +118,37 @@ internal sealed class SpecSecrets
             list.Children.Clear();
             lines.ToList().ForEach(list.Add);
         }
+    }
+
+    /// <summary>Groups words into options. An unknown option counts as a value if it is quoted, or where a value may be due.</summary>
+    private static List<AgaveOption> ReadOptions(WrittenArguments written)
+    {
+        List<AgaveOption> options = [];
+        foreach (var word in written.Words)
+        {
+            var keepsBlanks = word.Parts.Any(part => !part.Splits && part.Text.Any(char.IsWhiteSpace));
+            foreach (var text in keepsBlanks ? [word.Text] : word.Pieces)
+            {
+                var (read, last) = (AgaveOption.Parse([text])[0], options.LastOrDefault());
+                var isKnown = ValidatorSecrets.IsKnown(read) && text is ['-', '-', ..] or ['-', _];
+                var mayBeValue = word.IsQuoted || read.Written.Any(char.IsWhiteSpace) || last is { IsSwitch: false, Values.Count: 0 };
+                if (isKnown || (read.Name.Length > 0 && !mayBeValue))
+                {
+                    options.Add(read);
+                }
+                else if (last is null)
+                {
+                    options.Add(new("", "", [text]));
+                }
+                else
+                {
+                    // An option without a name is unknown, so its values are masked.
+                    options[^1] = last with { Name = read.Name.Length > 0 ? "" : last.Name, Values = [.. last.Values, text] };
+                }
+            }
+        }
+
+        return options;
     }
 
     private void MaskPod(YamlNode? node, bool? isShown)
