@@ -24,8 +24,8 @@ public sealed class HandoverTests
                     SwitchMove.HandOver => pair is (Spare or Released, Holder or Stuck),
                     SwitchMove.Finish => pair is (Holder or Releasing, not (Holder or Stuck or Releasing or Taking)),
                     SwitchMove.DisplaceOther => pair is (Spare or Released, not Holder),
-                    SwitchMove.FenceOther => pair is (_, Taking) or (Holder or Stuck or Releasing, _),
-                    SwitchMove.FenceTarget => pair.Target is Silent or Taking,
+                    SwitchMove.EndOther => pair is (_, Taking) or (Holder or Stuck or Releasing, _),
+                    SwitchMove.EndTarget => pair.Target is Silent or Taking,
                     SwitchMove.Free => pair.Target is Stuck,
                     _ => pair.Target is Gone or Starting or Silent,
                 }
@@ -40,8 +40,8 @@ public sealed class HandoverTests
                 (target, other) = Handover.NextMove(target, other) switch
                 {
                     SwitchMove.Wait => (Spare, other),
-                    SwitchMove.FenceTarget => (Gone, other),
-                    SwitchMove.FenceOther or SwitchMove.DisplaceOther => (target, Gone),
+                    SwitchMove.EndTarget => (Gone, other),
+                    SwitchMove.EndOther or SwitchMove.DisplaceOther => (target, Gone),
                     SwitchMove.Free => (Released, other),
                     SwitchMove.HandOver => (Holder, Released),
                     _ => (Holder, other),

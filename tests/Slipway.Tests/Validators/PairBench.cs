@@ -143,7 +143,7 @@ internal sealed class PairBench : IDisposable
 
     public Task<SlipwayException?> SwitchAsync(string target = "w2", bool hurries = false, bool isStuck = false) =>
         RunAsync(hurries, (identities, _, token) =>
-            identities.MoveAsync(new(Validator, target) { FencesSilent = true, IsTargetStuck = isStuck }, token)
+            identities.MoveAsync(new(Validator, target) { EndsSilent = true, IsTargetStuck = isStuck }, token)
         );
 
     /// <summary>Runs the trial that comes before w2 goes down.</summary>

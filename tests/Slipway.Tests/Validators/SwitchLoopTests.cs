@@ -63,7 +63,7 @@ public sealed class SwitchLoopTests
     }
 
     [Fact]
-    public async Task A_fenced_holder_that_starts_with_the_old_term_is_fenced_off_again()
+    public async Task An_ended_holder_that_starts_with_the_old_term_is_ended_again()
     {
         using var bench = new PairBench { TermLagsUntil = 1050 };
         bench.Clients.Inflict("w1", ClientFaults.Frozen | ClientFaults.DiskFull);
@@ -221,7 +221,7 @@ public sealed class SwitchLoopTests
     [Theory]
     [InlineData(2, "")]
     [InlineData(3, "w1")]
-    public async Task A_holder_is_fenced_off_at_the_third_look_that_hangs(int looks, string ended)
+    public async Task A_holder_is_ended_at_the_third_look_that_hangs(int looks, string ended)
     {
         using var bench = new PairBench { HangingLooks = looks };
 

@@ -31,9 +31,6 @@ internal enum OutageKind
 /// <summary>Decides when the daemon may start a switch. How the identity then moves is up to <see cref="Handover"/>.</summary>
 internal static class FailoverRule
 {
-    /// <summary>A vote account shows a vote up to this many slots late.</summary>
-    private const int LateVoteSlots = 8;
-
     /// <summary>Under TowerBFT a slot is final after 32 more.</summary>
     private const int MostUnfinalSlots = 64;
 
@@ -90,7 +87,7 @@ internal static class FailoverRule
     /// <param name="holderSlot">The slot that a standing holder tells now.</param>
     public static bool Lasts(Outage outage, VoteProgress? votes, long? holderSlot) =>
         votes is { HasStake: true }
-        && votes.Final > outage.Since + LateVoteSlots
+        && votes.Final > outage.Since + CatchUp.LateVoteSlots
         && votes.Slot - votes.Final <= MostUnfinalSlots
         && (outage.Kind == OutageKind.Stands ? holderSlot == outage.Since : votes.LastVote <= outage.Since);
 

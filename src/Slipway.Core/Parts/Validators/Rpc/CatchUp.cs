@@ -10,7 +10,10 @@ internal static class CatchUp
 {
     public const int MostSlotsBehind = ValidatorScripts.MostSlotsBehind;
 
-    /// <summary>A holder has failed after this many slots without work. The last vote of a healthy one is up to 8 slots old.</summary>
+    /// <summary>A vote account shows a vote up to this many slots late.</summary>
+    public const int LateVoteSlots = 8;
+
+    /// <summary>A holder has failed after this many slots without work.</summary>
     public const int MostSlotsMissed = 32;
 
     /// <summary>getHealth says "ok" from here on.</summary>

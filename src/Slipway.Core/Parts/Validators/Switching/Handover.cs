@@ -7,7 +7,7 @@ namespace Slipway.Core.Validators;
 /// <summary>A member is in one of these states. The later a state stands here, the more it stands in the way of a new holder.</summary>
 internal enum MemberState
 {
-    /// <summary>There is no such member, or this switch has fenced it off and it does not answer yet.</summary>
+    /// <summary>There is no such member, or this switch has ended it and it does not answer yet.</summary>
     Gone,
 
     /// <summary>Its client does not answer, and its record says that it has not started with the identity.</summary>
@@ -42,12 +42,12 @@ internal enum SwitchMove
     Wait,
 
     /// <summary>The target's record is revoked, and its pod is ended. It starts again as a spare.</summary>
-    FenceTarget,
+    EndTarget,
 
     /// <summary>The same is done to the other member.</summary>
-    FenceOther,
+    EndOther,
 
-    /// <summary>The other member may still vote, so it is fenced off only when the target is known to be able to take over.</summary>
+    /// <summary>The other member may still vote, so it is ended only when the target is known to be able to take over.</summary>
     DisplaceOther,
 
     /// <summary>The target lets go, so that it catches up without the identity.</summary>
@@ -78,7 +78,7 @@ internal abstract record MoveResult
 
 /// <summary>
 /// Decides how a staked identity gets to a node from where it is now. An identity has at most one holder: every other member has let go,
-/// or is fenced off, before one takes it. The disks and the clients decide, so a switch that was killed needs no journal to be finished.
+/// or is ended, before one takes it. The disks and the clients decide, so a switch that was killed needs no journal to be finished.
 /// </summary>
 /// <param name="Source">The member with the current vote history; null when nobody can vouch for one.</param>
 /// <param name="Unseen">The members that are <see cref="Silent"/> while no other is seen to have the identity.</param>
@@ -88,22 +88,22 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
     public static SwitchMove NextMove(MemberState target, MemberState other) =>
         (target, other) switch
         {
-            (Taking, _) => SwitchMove.FenceTarget,
-            (_, Taking) => SwitchMove.FenceOther,
+            (Taking, _) => SwitchMove.EndTarget,
+            (_, Taking) => SwitchMove.EndOther,
 
             (Gone or Starting, _) => SwitchMove.Wait,
 
             (Silent, Holder or Stuck or Releasing) => SwitchMove.Wait,
-            (Silent, _) => SwitchMove.FenceTarget,
+            (Silent, _) => SwitchMove.EndTarget,
 
             (Spare or Released, Holder or Stuck) => SwitchMove.HandOver,
             (Spare or Released, Silent or Releasing) => SwitchMove.DisplaceOther,
             (Spare or Released, Gone or Starting or Spare or Released) => SwitchMove.Take,
 
-            (Stuck, Silent or Releasing) => SwitchMove.FenceOther,
+            (Stuck, Silent or Releasing) => SwitchMove.EndOther,
             (Stuck, _) => SwitchMove.Free,
 
-            (Holder or Releasing, Holder or Stuck or Releasing) => SwitchMove.FenceOther,
+            (Holder or Releasing, Holder or Stuck or Releasing) => SwitchMove.EndOther,
             (Holder or Releasing, _) => SwitchMove.Finish,
 
             _ => throw new ArgumentOutOfRangeException(nameof(target)),

@@ -8,8 +8,8 @@ namespace Slipway.Core.Validators;
 /// <param name="stuck">The holder that the plan has found stuck, or null.</param>
 internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stuck)
 {
-    /// <summary>How each member was fenced off. That holds until it answers, or until another run raises the term.</summary>
-    private readonly Dictionary<string, HolderEnd> _fenced = [];
+    /// <summary>How each member was ended. That holds until it answers, or until another run raises the term.</summary>
+    private readonly Dictionary<string, HolderEnd> _ended = [];
 
     /// <summary>These members have refused a step, which a record on a full disk cannot show.</summary>
     private readonly HashSet<string> _refusing = [];
@@ -17,9 +17,9 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
     private readonly HashSet<string> _silentInPlan = [.. silentInPlan];
     private readonly Dictionary<string, Streak> _silences = [];
     private string? _stuck = stuck;
-    private long _fenceTerm;
+    private long _endTerm;
 
-    public int Fences { get; private set; }
+    public int Ends { get; private set; }
 
     public MemberState StateOf(PairObservation pair, PairMember? member, string target) =>
         Handover.StateOf(pair, member) switch
@@ -41,7 +41,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
             ),
         ];
 
-    public HolderEnd? FindEnd(PairMember member) => _fenced.TryGetValue(member.Node, out var end) ? end : null;
+    public HolderEnd? FindEnd(PairMember member) => _ended.TryGetValue(member.Node, out var end) ? end : null;
 
     public bool IsSilentSincePlan(PairMember member) => _silentInPlan.Contains(member.Node);
 
@@ -59,9 +59,9 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
     public void NoteLook(PairObservation pair, string target)
     {
         _stuck = pair.Voter?.Node == _stuck ? _stuck : null;
-        foreach (var node in _fenced.Keys.Where(node => pair.Term > _fenceTerm || pair.On(node)?.Identity is not null).ToList())
+        foreach (var node in _ended.Keys.Where(node => pair.Term > _endTerm || pair.On(node)?.Identity is not null).ToList())
         {
-            _fenced.Remove(node);
+            _ended.Remove(node);
         }
 
         foreach (var member in pair.Members.Where(member => StateOf(pair, member, target) != MemberState.Silent))
@@ -70,11 +70,11 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
         }
     }
 
-    public void NoteFence(PairMember member, long term, HolderEnd end)
+    public void NoteEnd(PairMember member, long term, HolderEnd end)
     {
-        Fences++;
-        _fenceTerm = term;
-        _fenced[member.Node] = end;
+        Ends++;
+        _endTerm = term;
+        _ended[member.Node] = end;
         _refusing.Remove(member.Node);
         ForgetSilence(member);
     }

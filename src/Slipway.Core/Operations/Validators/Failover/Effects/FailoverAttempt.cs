@@ -82,7 +82,7 @@ internal sealed class FailoverAttempt(
         var request = new SwitchRequest(validator, outage.Target)
         {
             Reason = outage.Reason,
-            FencesSilent = true,
+            EndsSilent = true,
             Silent = holder is { Identity: null } ? [holder] : [],
             PlannedAt = seenAt,
         };

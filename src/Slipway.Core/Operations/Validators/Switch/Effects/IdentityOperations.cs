@@ -65,7 +65,7 @@ internal static class IdentityOperations
             refusal ??= switchedOff && pair.Voter is { } voter && voter.Node != target ? Answers(voter.Node) : null;
             var request = new SwitchRequest(validator, target)
             {
-                FencesSilent = true,
+                EndsSilent = true,
                 Silent = silent,
                 PlannedAt = readOnly.Clock.Now,
                 Alternatives =
@@ -208,13 +208,13 @@ internal static class IdentityOperations
             _ => $"record {target} as the holder of the staked identity",
         };
         var margin = pair.Voter is null || request.IsTargetStuck || window.Skip ? LeaderMargin.Least : LeaderMargin.Full;
-        List<string> fences = [.. pair.Members.Select(DescribeFence).OfType<string>()];
-        var hasHistory = source is not null && fences.Count == 0 && pair.Members.Count > 1;
+        List<string> ends = [.. pair.Members.Select(DescribeEnd).OfType<string>()];
+        var hasHistory = source is not null && ends.Count == 0 && pair.Members.Count > 1;
         string?[] consequences =
         [
             $"it waits until {target} has caught up, and the next leader slot is {margin.Before} slots away",
             request.Alternatives.Count > 1 ? "if the other node catches up first, that one takes the identity" : null,
-            .. fences,
+            .. ends,
             hasHistory ? $"{target} votes with the vote history of {source!.Node}" : ValidatorPlanner.NoHistory,
             source is not null && source.Node != target && !Handover.ObeysRecord(source)
                 ? $"the validator of {source.Node} restarts, since 'validator manifest' made its pod; then take a new snapshot of etcd"
@@ -224,10 +224,10 @@ internal static class IdentityOperations
         return PlannedAction.Execute(ValidatorObjects.TargetOf(pair.Name), summary) with
         {
             TargetKind = TargetKind.KubernetesObject,
-            Consequences = pair.Voter?.Node == target && !request.IsTargetStuck ? fences : [.. consequences.OfType<string>()],
+            Consequences = pair.Voter?.Node == target && !request.IsTargetStuck ? ends : [.. consequences.OfType<string>()],
         };
 
-        string? DescribeFence(PairMember member)
+        string? DescribeEnd(PairMember member)
         {
             const string Ending = "its pod is deleted, and starts again as a spare";
             var node = member.Node;

@@ -199,8 +199,8 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
     /// <summary>A holder that shows up by itself keeps the identity.</summary>
     public bool AcceptsAnyHolder { get; init; }
 
-    /// <summary>A member that is silent is fenced off. Otherwise it is waited for, unless this switch has made a holder let go.</summary>
-    public bool FencesSilent { get; init; }
+    /// <summary>A member that is silent is ended. Otherwise it is waited for, unless this switch has made a holder let go.</summary>
+    public bool EndsSilent { get; init; }
 
     /// <summary>The plan has found these members silent, so they get no more time to answer.</summary>
     public IReadOnlyList<PairMember> Silent { get; init; } = [];

@@ -148,12 +148,12 @@ internal sealed class SwitchLoop(
         {
             SwitchMove.Wait => await waits.ExplainSilenceAsync(pair, target, cancellationToken),
 
-            // A fence would also revoke the record with which the holder is starting.
-            SwitchMove.FenceTarget when other is not null && other == pair.Recorded && pair is { Voter: null, Rival: null } =>
+            // Ending the target would also revoke the record with which the holder is starting.
+            SwitchMove.EndTarget when other is not null && other == pair.Recorded && pair is { Voter: null, Rival: null } =>
                 await waits.ExplainSilenceAsync(pair, target, cancellationToken),
-            SwitchMove.FenceTarget => FindReasonToDelayFence(pair, asked, target),
-            SwitchMove.FenceOther => FindReasonToDelayFence(pair, asked, other!),
-            SwitchMove.DisplaceOther => FindReasonToDelayFence(pair, asked, other!)
+            SwitchMove.EndTarget => FindReasonToDelayEnd(pair, asked, target),
+            SwitchMove.EndOther => FindReasonToDelayEnd(pair, asked, other!),
+            SwitchMove.DisplaceOther => FindReasonToDelayEnd(pair, asked, other!)
                 ?? await waits.FindObstacleAsync(pair, target, replays, cancellationToken),
             SwitchMove.HandOver or SwitchMove.Take => await waits.FindObstacleAsync(pair, target, replays, cancellationToken),
             SwitchMove.Free => await waits.FindKeyObstacleAsync(pair, target, cancellationToken),
@@ -176,15 +176,15 @@ internal sealed class SwitchLoop(
         return result is MoveResult.Waiting(var reason) ? await WaitOrTurnBackAsync(pair, reason) : result;
     }
 
-    /// <returns>Why a member is not fenced off yet. One lost answer is no reason to end a validator.</returns>
-    private string? FindReasonToDelayFence(PairObservation pair, Asked asked, PairMember member)
+    /// <returns>Why a member is not ended yet. One lost answer is no reason to end a validator.</returns>
+    private string? FindReasonToDelayEnd(PairObservation pair, Asked asked, PairMember member)
     {
         if (course.StateOf(pair, member) != MemberState.Silent || course.Memory.IsSilentSincePlan(member))
         {
             return null;
         }
 
-        if (!request.FencesSilent && !course.HasBegun)
+        if (!request.EndsSilent && !course.HasBegun)
         {
             return $"{SwitchWaits.DescribeSilence(pair, member)}; 'slipway validator switch {Name}' does not wait for it";
         }

@@ -20,7 +20,7 @@ internal sealed class SwitchMoves(
 )
 {
     /// <summary>Each of two nodes may be ended twice.</summary>
-    private const int MostFences = 4;
+    private const int MostEnds = 4;
 
     /// <summary>Nobody starts the identity elsewhere this soon after its holder was seen to have it.</summary>
     private static readonly TimeSpan s_shortGap = TimeSpan.FromSeconds(30);
@@ -38,8 +38,8 @@ internal sealed class SwitchMoves(
     ) =>
         move switch
         {
-            SwitchMove.FenceTarget => RestartAsync(pair, other, cancellationToken),
-            SwitchMove.FenceOther => FenceAsync(pair, other!, cancellationToken),
+            SwitchMove.EndTarget => RestartAsync(pair, other, cancellationToken),
+            SwitchMove.EndOther => EndAsync(pair, other!, cancellationToken),
             SwitchMove.DisplaceOther => DisplaceAsync(pair, other!, cancellationToken),
             SwitchMove.Free => FreeAsync(pair, target, cancellationToken),
             SwitchMove.HandOver => HandOverAsync(pair, other!, cancellationToken),
@@ -111,9 +111,9 @@ internal sealed class SwitchMoves(
             return new MoveResult.Waiting(obstacle);
         }
 
-        // A kubelet whose copy of the ConfigMap lags may have started a fenced member with the identity again.
-        var fenced = pair.Members.Where(member => course.Memory.FindEnd(member) == HolderEnd.PodEnded);
-        if (await pairs.AnyClaimsIdentityAsync(pair, fenced, cancellationToken))
+        // A kubelet whose copy of the ConfigMap lags may have started an ended member with the identity again.
+        var ended = pair.Members.Where(member => course.Memory.FindEnd(member) == HolderEnd.PodEnded);
+        if (await pairs.AnyClaimsIdentityAsync(pair, ended, cancellationToken))
         {
             return MoveResult.LookAgain;
         }
@@ -137,7 +137,7 @@ internal sealed class SwitchMoves(
         }
         catch (SlipwayException error) when (error.Kind is SwitchFault.Refused)
         {
-            return await FenceAsync(await pairs.ObserveAsync(request.Validator, cancellationToken), target, cancellationToken);
+            return await EndAsync(await pairs.ObserveAsync(request.Validator, cancellationToken), target, cancellationToken);
         }
     }
 
@@ -145,7 +145,7 @@ internal sealed class SwitchMoves(
     {
         await steps.PrepareAsync(pair, pair.On(Target)!, steps.NextTerm(pair), cancellationToken);
         await ConfirmAsync(pair, other, cancellationToken);
-        return await FenceAsync(pair, other, cancellationToken);
+        return await EndAsync(pair, other, cancellationToken);
     }
 
     private async Task<MoveResult> RestartAsync(PairObservation pair, PairMember? other, CancellationToken cancellationToken)
@@ -157,12 +157,12 @@ internal sealed class SwitchMoves(
             await (!course.HasBegun ? waits.ThrowIfVotingAsync(pair, target, other, cancellationToken) : Task.CompletedTask);
         }
 
-        return await FenceAsync(pair, target, cancellationToken);
+        return await EndAsync(pair, target, cancellationToken);
     }
 
-    private async Task<MoveResult> FenceAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
+    private async Task<MoveResult> EndAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
     {
-        if (course.Memory.Fences == MostFences)
+        if (course.Memory.Ends == MostEnds)
         {
             throw SwitchFailures.KeepsFailing(pair.Name, member.Node);
         }
@@ -170,7 +170,7 @@ internal sealed class SwitchMoves(
         course.NoteMove(member.Node);
         var term = member == pair.Rival ? pair.NewestTerm : steps.NextTerm(pair);
         var end = await ladder.EndAsync(pair, member, term, request.FindRights(pair, member), cancellationToken);
-        course.Memory.NoteFence(member, term, end);
+        course.Memory.NoteEnd(member, term, end);
         if (end == HolderEnd.SwitchedOff)
         {
             course.NotePowerCut();

@@ -10,10 +10,7 @@ namespace Slipway.Core.Validators.Effects;
 /// <summary>Finds out whether a switch may make its next step, and waits where that takes seconds. It changes nothing.</summary>
 internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog log, RunClock clock)
 {
-    /// <summary>A vote of a former holder for a later slot than this, counted from when it was gone, is another holder's.</summary>
-    private const int LateVoteSlots = 8;
-
-    /// <summary>By then such a vote is in the vote account, which shows votes up to 8 slots late.</summary>
+    /// <summary>After this many slots, the vote account shows any vote that is too new to be a former holder's.</summary>
     private const int WatchedSlots = 24;
 
     /// <summary>
@@ -270,7 +267,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             (first, replayed) = (first ?? Math.Max(votes.Slot, votes.Newest), votes.Slot);
             return votes switch
             {
-                _ when votes.LastVote > first + LateVoteSlots => throw SwitchFailures.VotesElsewhere(pair, votes.LastVote),
+                _ when votes.LastVote > first + CatchUp.LateVoteSlots => throw SwitchFailures.VotesElsewhere(pair, votes.LastVote),
                 _ when votes.Slot < first + WatchedSlots => $"it has not replayed slot {first + WatchedSlots}",
                 _ when !vacancy.HasHistory && votes.Final <= first + QuietSlots => $"slot {first + QuietSlots + 1} is not final yet",
                 _ => null,
@@ -344,12 +341,12 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             }
 
             first ??= Math.Max(votes.Slot, votes.Newest);
-            (hasStake, stands) = (votes.HasStake, votes.Slot <= first + LateVoteSlots);
+            (hasStake, stands) = (votes.HasStake, votes.Slot <= first + CatchUp.LateVoteSlots);
             return votes switch
             {
                 { HasStake: false } => null,
                 _ when stands => $"its replay stands at slot {votes.Slot}",
-                _ when votes.LastVote <= first + LateVoteSlots =>
+                _ when votes.LastVote <= first + CatchUp.LateVoteSlots =>
                     $"the last vote is for slot {votes.LastVote}, and it is at slot {votes.Slot}",
                 _ => null,
             };
