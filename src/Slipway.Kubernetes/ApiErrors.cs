@@ -76,9 +76,13 @@ internal static class ApiErrors
             ),
             _ => (FailureReason.Kubernetes, (string?)null),
         };
+        var isRefusal =
+            reason is FailureReason.PermissionDenied or FailureReason.Rejected
+            || Message(answer).Contains("failed calling webhook", StringComparison.Ordinal);
         return new SlipwayException(reason, $"{what}: the Kubernetes API answered {(int)answer.Status} {Reason(answer)}: {Message(answer)}")
         {
             Hint = hint,
+            Kind = isRefusal ? ApiFault.Refused : null,
         };
     }
 

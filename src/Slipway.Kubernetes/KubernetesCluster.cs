@@ -117,7 +117,7 @@ internal sealed partial class KubernetesCluster(KubernetesApiClient api) : IClus
             {
                 Hint = "Cilium's operator registers its resource types when it starts",
             };
-        var answer = await SendApplyAsync(path, manifest, force: false, cancellationToken);
+        var answer = await SendApplyAsync(path, manifest, force: manifest.ForcesConflicts, cancellationToken);
         if (answer.Status == HttpStatusCode.Conflict)
         {
             answer = await ServerSideApply.MayForceAsync(this, manifest, cancellationToken)

@@ -25,6 +25,7 @@ internal static class ServerSideApply
             causes.Count > 0 ? string.Join("; ", causes.Select(cause => $"{cause.Field} ({cause.Message})")) : ApiErrors.Message(answer);
         return new SlipwayException(FailureReason.Kubernetes, $"applying {id}: fields belong to another manager: {found}")
         {
+            Kind = ApiFault.Refused,
             Expected = "an object created by Slipway, or fields without other owners",
             Found = found,
             Hint =

@@ -63,7 +63,34 @@ public sealed partial class PairTests
         var holder = await StrikeHolderAsync(KillAndReplay);
         await TestCluster.UntilAsync("the holder replays its ledger", () => TryExecAsync(holder, "[[ $(</tmp/progress) == *' 0' ]]"));
 
+        var term = await ReadAsync("ConfigMap", "main-holder", "data", "term");
+        await cluster.KubectlAsync("""patch -n pair configmap/main-holder -p {"immutable":true}""");
+        await AssertSaysAsync(["validator", "switch", "--yes"], "refuses a new term", "immutable");
+        Assert.StartsWith("holder ", Record(holder), StringComparison.Ordinal);
+
+        await cluster.KubectlAsync("delete -n pair configmap/main-holder");
+        await cluster.KubectlAsync($"create -n pair configmap main-holder --from-literal=term={term}");
         await SwitchAsync(holder);
+
+        var logs = Directory.GetFiles(cluster.Folder.At(".slipway"), $"{holder}-0-*.log", SearchOption.AllDirectories);
+        Assert.Contains(logs, log => File.ReadAllText(log).Contains("starting as the holder", StringComparison.Ordinal));
+    }
+
+    private async Task SpareAVoterBehindADeafKubeletAsync()
+    {
+        await AwaitSpareAsync();
+        var (process, cause) = (Chain("gossip"), $"cannot reach the kubelet of {Voter}");
+        using var cut = TrafficCut.ToKubelet(cluster.HostOf(Voter));
+
+        await AssertSaysAsync(["validator", "switch", "--yes"], "the identity of main votes", cause);
+
+        Assert.Equal(process, Chain("gossip"));
+    }
+
+    private async Task AssertSaysAsync(string[] words, params string[] texts)
+    {
+        var run = await cluster.SlipwayAsync(words);
+        Assert.All(texts, text => Assert.Contains(text, run.Out + run.Error, StringComparison.Ordinal));
     }
 
     /// <summary>

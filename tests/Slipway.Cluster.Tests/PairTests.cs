@@ -79,6 +79,7 @@ public sealed partial class PairTests(RealCluster cluster)
         await StepAsync(FailOverFromACrashAsync);
         await StepAsync(FailOverFromAFrozenPodOfFormat4Async);
         await StepAsync(FailOverFromAStandingHolderAsync);
+        await StepAsync(SpareAVoterBehindADeafKubeletAsync);
         await StepAsync(FailOverFromAStartingHolderAsync);
         await StepAsync(EndASecondHolderAsync);
         await WithDaemonsAsync(FailOverUnattendedAsync);

@@ -78,7 +78,7 @@ internal sealed partial class PairGame
         if (words is null)
         {
             Daemons.Run(_spec, Fence.Works);
-            await NeedNewsAsync(NewsKind.WellAgain);
+            await NeedNewsAsync(NewsKind.Mended);
         }
         else
         {

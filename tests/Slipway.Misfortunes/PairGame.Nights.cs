@@ -56,13 +56,14 @@ internal sealed partial class PairGame
         ("a holder that is lost while a killed switch is closed", game => game.LoseHolderAfterKillAsync()),
     ];
 
-    public static IEnumerable<string> Nights => s_nights.Concat(s_lastNights).Select(night => $"night: {night.Name}");
+    public static IEnumerable<string> Nights =>
+        s_nights.Concat(s_doubleNights).Concat(s_lastNights).Select(night => $"night: {night.Name}");
 
     private Watchers Daemons => field ??= new(_desk, _site, _story);
 
     private Action<Machine>[] Failures => [StartSlowly, FillDisk, Freeze, Stand, Mute, Stall, LosePower, Isolate];
 
-    /// <summary>The seed chooses the first night and the last, so that a row of seeds plays them all. The dice choose the others.</summary>
+    /// <summary>The seed chooses one night of each list, so that a row of seeds plays them all. The dice choose the others.</summary>
     public async Task<Story> PlayNightsAsync(int seed)
     {
         _spec = _spec with { Failover = "on" };
@@ -72,6 +73,10 @@ internal sealed partial class PairGame
             var (name, play) = night switch
             {
                 0 => s_nights[Math.Abs(seed % s_nights.Length)],
+                NightsPerSeed - 2 => ("a second misfortune during a failover", game => game.FailTwiceAsync()),
+
+                // Every third seed has late answers, and each of these nights must be played with and without them.
+                NightsPerSeed - 1 => s_doubleNights[Math.Abs(seed / 3 % s_doubleNights.Length)],
                 NightsPerSeed => s_lastNights[Math.Abs(seed % s_lastNights.Length)],
                 _ => _random.Pick(s_nights),
             };
@@ -110,7 +115,7 @@ internal sealed partial class PairGame
         await WatchAsync(_spec, fence);
         var holder = Holder;
         _random.Pick<Action<Machine>>([LosePower, Isolate])(holder);
-        await NeedPersonAsync(NewsKind.NeedsPerson, holder);
+        await NeedPersonAsync(NewsKind.NeedsPerson);
 
         // A fence that is still on its way would hit the next night.
         await PassAsync(fence == Fence.Late ? 45 : 0);
@@ -128,10 +133,14 @@ internal sealed partial class PairGame
         return KeepOutAsync("a holder that votes");
     }
 
-    private Task LoseSpareAsync()
+    private async Task LoseSpareAsync()
     {
-        _random.Pick(Failures)(Spare);
-        return KeepOutAsync("a holder that votes");
+        var spare = Spare;
+        _random.Pick(Failures)(spare);
+        await KeepOutAsync("a holder that votes");
+
+        // Nothing shows that a spare could not send votes.
+        await (_pods.On(spare)?.Trouble == Trouble.Mute ? Task.CompletedTask : NeedNewsAsync(NewsKind.CannotFailOver));
     }
 
     /// <summary>The holder recovers at the latest while the spare is prepared, which is before the daemon's last look at it.</summary>
@@ -244,7 +253,7 @@ internal sealed partial class PairGame
         var holder = Holder;
         Daemons.Bans.Add(ban);
         _random.Pick(Failures)(holder);
-        return NeedPersonAsync(kind, holder);
+        return NeedPersonAsync(kind);
     }
 
     private async Task FailInVainAsync(bool killsLeader)
@@ -260,7 +269,7 @@ internal sealed partial class PairGame
         }
 
         await KeepOutAsync(VainFailover);
-        await NeedPersonAsync(NewsKind.NeedsPerson, holder);
+        await NeedPersonAsync(NewsKind.NeedsPerson);
     }
 
     private async Task FailInVainAfterKillAsync()
@@ -291,49 +300,39 @@ internal sealed partial class PairGame
         await PassAsync(1);
         Daemons.AtLine(0, null);
         Mend();
-        Off?.Reboot();
+        Workers.FindAll(machine => machine.Power == Power.Off).ForEach(machine => machine.Reboot());
         await NeedAsync("both nodes are well", () => IsWell && _site.Clock.Elapsed >= _site.ApiReturns, 180);
-        var rested = _site.Reply.PromptTime + TimeSpan.FromSeconds(30);
-        while (_site.Reply.PromptTime < rested)
-        {
-            await PassAsync(5);
-        }
-
+        await PassPromptlyAsync(30);
         Daemons.Bans.Clear();
-        if (Daemons.News.FindLast(news => news.Kind is NewsKind.StoppedVoting or NewsKind.ResumedVoting)?.Kind == NewsKind.StoppedVoting)
+        if (
+            Daemons.News is [.., var last]
+            && last is not { Kind: NewsKind.ResumedVoting or NewsKind.WellAgain, Command: null }
+            && Daemons.AreRunning
+        )
         {
-            _story.Fault("nobody is told that the validator votes again");
+            _story.Fault($"the validator is well, and the last message is: {last.Text}");
         }
     }
 
-    /// <summary>A person wakes up, and does exactly as the first call says.</summary>
-    private async Task NeedPersonAsync(NewsKind kind, Machine former)
+    private async Task PassPromptlyAsync(int seconds)
+    {
+        var end = _site.Reply.PromptTime + TimeSpan.FromSeconds(seconds);
+        while (_site.Reply.PromptTime < end)
+        {
+            await PassAsync(5);
+        }
+    }
+
+    private async Task NeedPersonAsync(NewsKind kind)
     {
         await NeedNewsAsync(kind);
         await PassAsync(_random.Next(0, 90));
-        if (Daemons.News.Find(news => news.Kind == kind) is not { } call)
-        {
-            return;
-        }
-
         if (_pods.Voter is not null)
         {
             _story.Fault("the identity has moved without the person");
         }
 
-        if (call.Text.Contains($"{former.Saved!.Hostname} is switched off, then", StringComparison.Ordinal))
-        {
-            SwitchOff(former);
-        }
-        else if (call.Text.Contains($"{former.Saved.Hostname} is running, then", StringComparison.Ordinal) && Off is not null)
-        {
-            former.Reach = Reach.All;
-            await SwitchOnAsync();
-        }
-
-        // A person asks for the other node now, and the daemon may finish that switch.
-        Daemons.Bans.Remove(VainFailover);
-        await NeedWayOutAsync("the line of the daemon", call.Command!.ToString().Split(' ')[1..]);
+        await FollowLastMessageAsync();
     }
 
     private Task KeepOutAsync(string ban)

@@ -166,7 +166,7 @@ internal sealed partial class PairGame
     {
         _story.Step("all troubles pass");
         _pods.FullDisks.Clear();
-        Workers.ForEach(machine => machine.Reach = Reach.All);
+        Workers.ForEach(machine => (machine.Reach, machine.Kubelet) = (Reach.All, KubeletTrouble.None));
         foreach (var client in Workers.Select(_pods.On).OfType<PairClient>())
         {
             client.Trouble = Trouble.None;

@@ -31,6 +31,7 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
 
     private (Sheet? Spec, Fence Fence) _setup;
     private (int Lines, Action? Strike) _ambush;
+    private (NewsKind Kind, Action Strike)? _newsAmbush;
     private TimeSpan _election;
 
     public List<ValidatorNews> News { get; } = [];
@@ -49,10 +50,17 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
         }
     }
 
+    public bool AreRunning => _processes.Count > 0;
+
     public void Add() => _ = ServeAsync();
 
     /// <summary>Strikes once, at this line of the journals from now on. Each effect has one line before it and one after.</summary>
     public void AtLine(int line, Action? strike) => _ambush = (line, strike);
+
+    /// <summary>Strikes once, right after the next message of this kind.</summary>
+    public void AtNews(NewsKind kind, Action strike) => _newsAmbush = (kind, strike);
+
+    public void Elect() => _election = site.Clock.Elapsed;
 
     /// <summary>The leader sends nothing more, and gives no lease back. A follower leads after the delay, or else a new daemon.</summary>
     public void KillLeader(TimeSpan delay)
@@ -74,6 +82,14 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
 
     public async Task<string?> CutPowerAsync(NodeSpec node, CancellationToken cancellationToken)
     {
+        var standing = News.AsEnumerable()
+            .Reverse()
+            .TakeWhile(news => news.Kind is not (NewsKind.CalledOff or NewsKind.PowerCut or NewsKind.ResumedVoting));
+        if (!standing.Any(news => news.Text.Contains($"about to cut the power of {node.Name}", StringComparison.Ordinal)))
+        {
+            story.Fault($"the power of {node.Name} is cut unannounced");
+        }
+
         await Task.Delay(TimeSpan.FromSeconds(_setup.Fence == Fence.Unreachable ? 50 : 0), site.Clock, cancellationToken);
         _referee.JudgeDisplacement("cuts the power of", node.Name);
         var (fence, machine) = (_setup.Fence, site.Machines.Single(one => one.Address == node.Address));
@@ -104,7 +120,8 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
         using var process = new CancellationTokenSource();
         _processes.Add(process);
         var killed = process.Token;
-        var watch = new VoteWatch(_setup.Fence == Fence.Missing ? null : this, Tell, site.Clock);
+        var judge = new NewsReferee(site, story);
+        var watch = new VoteWatch(_setup.Fence == Fence.Missing ? null : this, news => Tell(news, judge), site.Clock);
         var runner = desk.OpenDaemon(_setup.Spec!, site, _referee, killed) with
         {
             Journal = file => new Journal(file.Folder, this, killed),
@@ -115,6 +132,7 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
             try
             {
                 var leads = _processes[0] == process && site.Clock.Elapsed >= _election;
+                judge.BeginStep();
                 wait = await watch.StepAsync(runner.Desired.Spec.Validators[0], runner, leads, killed);
             }
             catch (SlipwayException error)
@@ -130,10 +148,16 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
         }
     }
 
-    private void Tell(ValidatorNews news)
+    private void Tell(ValidatorNews news, NewsReferee judge)
     {
         News.Add(news);
         story.Step($"daemon: {news.Text} {news.Command}".TrimEnd());
+        judge.Judge(news);
+        if (_newsAmbush is var (kind, strike) && kind == news.Kind)
+        {
+            _newsAmbush = null;
+            strike();
+        }
     }
 
     private void CountLine(CancellationToken killed)

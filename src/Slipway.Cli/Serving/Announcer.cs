@@ -32,7 +32,7 @@ internal sealed partial class Announcer(Webhook? webhook, Counter failovers, Red
         var level = news.Kind switch
         {
             NewsKind.NeedsPerson => LogLevel.Error,
-            NewsKind.ResumedVoting or NewsKind.WellAgain => LogLevel.Information,
+            NewsKind.ResumedVoting or NewsKind.Mended or NewsKind.WellAgain => LogLevel.Information,
             _ => LogLevel.Warning,
         };
         Log(level, $"{news.Text} {news.Command}".TrimEnd());

@@ -121,8 +121,7 @@ internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions
             var announcer = new Announcer(webhook, _metrics.Failovers, context.Output.Redactor, GetLog<Announcer>(provider));
             return new FailoverService(cluster, CreateLoop, hasWebhook: webhook is not null, _time);
 
-            VoteLoop CreateLoop() =>
-                new(context, cluster, watcher, provider.GetRequiredService<RepairService>(), leadership, settings.Fence, announcer);
+            VoteLoop CreateLoop() => new(context, cluster, watcher, leadership, settings.Fence, announcer);
         });
     }
 

@@ -25,7 +25,7 @@ internal sealed record ClusterView(ClusterStatus Status, DateTimeOffset Time, IR
     /// <summary>False once a later check has ended without a result.</summary>
     public bool IsCurrent { get; init; } = true;
 
-    /// <summary>The verdict of page and messages, with what only this process knows.</summary>
+    /// <summary>The verdict of the page, with what only this process knows.</summary>
     /// <param name="filters">Null where they were not asked.</param>
     public ClusterVerdict Judge(RepairState repairs, IReadOnlyList<NodeFilterReport>? filters = null) =>
         ClusterVerdict.Decide(

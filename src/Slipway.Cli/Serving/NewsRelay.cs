@@ -28,7 +28,7 @@ internal sealed class NewsRelay(Action<ValidatorNews> send, TimeSpan takeover, T
         _held = null;
         _owesEnd = news.Kind switch
         {
-            NewsKind.StoppedVoting => role == DaemonRole.CutOff,
+            NewsKind.StoppedVoting or NewsKind.NeedsPerson => role == DaemonRole.CutOff,
             NewsKind.ResumedVoting => false,
             _ => _owesEnd,
         };

@@ -15,7 +15,6 @@ internal sealed class VoteLoop(
     CommandContext context,
     WatchedCluster cluster,
     DriftWatcher watcher,
-    RepairService repairs,
     Leadership leadership,
     IPowerFence? fence,
     Announcer announcer
@@ -49,9 +48,7 @@ internal sealed class VoteLoop(
 
     string ILeader.Name => leadership.State.Me;
 
-    private VoteWatch Watch => field ??= new(fence, Tell, _time);
-
-    private VerdictNews Findings => field ??= new(Tell, watcher.ReportValidators, _time);
+    private VoteWatch Watch => field ??= new(fence, Tell, _time) { ListReports = () => watcher.Latest?.Status.Validators ?? [] };
 
     private NewsRelay Relay => field ??= new(news => announcer.Send(_clusterName, news), leadership.Pause * PausesToTakeOver, _time);
 
@@ -78,7 +75,7 @@ internal sealed class VoteLoop(
             Relay.CatchUp(Role);
             TellOfSpec(validator);
             var pause = cluster.HasKeys ? await StepAsync(validator, lease, cancellationToken) : s_retry;
-            TellOfVerdict(validator);
+            RenewPage();
             await Task.Delay(pause, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -123,8 +120,8 @@ internal sealed class VoteLoop(
         }
     }
 
-    /// <summary>The watch only knows that something has changed. What it means is the verdict's to say, as on the status page.</summary>
-    private void TellOfVerdict(ValidatorSpec validator)
+    /// <summary>No watch of Kubernetes reports a change of the clients.</summary>
+    private void RenewPage()
     {
         if (_signs is { } before && before != Watch.Signs)
         {
@@ -132,10 +129,6 @@ internal sealed class VoteLoop(
         }
 
         _signs = Watch.Signs;
-        if (watcher.Latest is { IsCurrent: true } view)
-        {
-            Findings.Note(validator, view.Judge(repairs.State), view.ValidatorsTime);
-        }
     }
 
     private void TellOfSpec(ValidatorSpec validator)

@@ -20,6 +20,8 @@ internal sealed class TrafficCut : IDisposable
 
     public static TrafficCut ToTalos(NodeHost host) => new(host.Network, "input", "tcp dport 50000 reject with tcp reset");
 
+    public static TrafficCut ToKubelet(NodeHost host) => new(host.Network, "input", "tcp dport 10250 reject with tcp reset");
+
     /// <summary>Nobody reaches the API server, which shares the network of the tests.</summary>
     public static TrafficCut ToApi(Uri endpoint) =>
         new("/proc/self/ns/net", "input", $"ip daddr {endpoint.Host} tcp dport {endpoint.Port} reject with tcp reset");

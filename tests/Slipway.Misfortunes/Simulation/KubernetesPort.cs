@@ -64,7 +64,13 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
     public Task<IReadOnlyList<KubernetesNode>> NodesAsync(CancellationToken cancellationToken) =>
         ListAsync(
             () =>
-                Data.Nodes.Select(node => new KubernetesNode(node.Key, IsReady(node.Key), null, node.Value.Kubelet, [node.Value.Address])
+                Data.Nodes.Select(node => new KubernetesNode(
+                    node.Key,
+                    IsReady(node.Key),
+                    FindComplaint(node.Key),
+                    node.Value.Kubelet,
+                    [node.Value.Address]
+                )
                 {
                     SystemUuid = node.Value.Uuid,
                     IsCordoned = node.Value.IsCordoned,
@@ -198,6 +204,7 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
         AskAsync(
             () =>
             {
+                ThrowIfRefused(manifest.Id);
                 if (manifest.Id.IsPolicy)
                 {
                     referee.JudgeDaemon($"{manifest.Id}", null);
@@ -227,6 +234,12 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
                 {
                     site.Pair?.NotePatch(before);
                     Data = Data with { Objects = Data.Objects.Replace(before, new(id, MergePatch.Apply(live, patch)!.AsObject())) };
+                    return live;
+                }
+
+                ThrowIfRefused(id);
+                if (dryRun)
+                {
                     return live;
                 }
 
@@ -270,7 +283,12 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
         CancellationToken cancellationToken
     )
     {
-        if (!IsAway && site.Machines.Exists(machine => machine.Reach != Reach.All && machine.Saved?.Hostname == pod.Node))
+        if (
+            !IsAway
+            && site.Machines.Exists(machine =>
+                (machine.Reach != Reach.All || machine.Kubelet == KubeletTrouble.Deaf) && machine.Saved?.Hostname == pod.Node
+            )
+        )
         {
             await Task.Delay(deadline, site.Clock, cancellationToken);
             throw new SlipwayException(FailureReason.TimedOut, "Kubernetes: no answer in time");
@@ -357,8 +375,12 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
 
     private CommandResult Run(string node, string container, IReadOnlyList<string> command, ReadOnlyMemory<byte> input)
     {
-        var machine = site.Behind(node) ?? throw new SlipwayException(FailureReason.Kubernetes, "error dialing backend: no route to host");
-        if (command is [_, _, _, _, _, HolderScripts.Name, "release" or "kill", ..])
+        var machine = site.Behind(node)
+            ?? throw new SlipwayException(FailureReason.Kubernetes, $"dial tcp {node}:10250: connect: no route to host");
+        if (
+            command is [_, _, _, _, _, HolderScripts.Name, "release" or "kill", ..]
+            && !(command[6] == "release" && site.Pair!.IsDeleted(machine))
+        )
         {
             referee.JudgeDisplacement($"sends '{command[6]}' to", node);
         }
@@ -403,7 +425,7 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
 
     private IEnumerable<Manifest> Heartbeats() =>
         from node in Data.Nodes.Keys
-        where site.Behind(node) is not null
+        where site.Behind(node) is { Kubelet: not KubeletTrouble.LacksApi }
         select new Manifest(
             new("coordination.k8s.io/v1", "Lease", "kube-node-lease", node),
             new JsonObject { ["spec"] = new JsonObject { ["renewTime"] = $"{site.Clock.Elapsed}" } }
@@ -417,8 +439,19 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
             : null;
     }
 
+    private string? FindComplaint(string node) => site.Behind(node)?.Kubelet == KubeletTrouble.NotReady ? "PLEG is not healthy" : null;
+
+    private void ThrowIfRefused(ManifestId id)
+    {
+        if (id.Name == "main-holder" && site.Pair is { RefusesTerm: true })
+        {
+            throw new SlipwayException(FailureReason.Rejected, "data: Forbidden: field is immutable") { Kind = ApiFault.Refused };
+        }
+    }
+
     private bool IsReady(string node) =>
         !Data.Releases.IsEmpty
+        && FindComplaint(node) is null
         && (
             site.Behind(node) is not null
             || site.Machines.Exists(one => one.Saved?.Hostname == node && site.Clock.Elapsed < one.LooksReadyUntil)

@@ -20,6 +20,21 @@ internal enum Reach
     None,
 }
 
+/// <summary>The troubles of a kubelet whose machine works.</summary>
+internal enum KubeletTrouble
+{
+    None,
+
+    /// <summary>It hears the API server, which cannot reach its port.</summary>
+    Deaf,
+
+    /// <summary>It runs commands and containers, but hears of no change and renews no Lease.</summary>
+    LacksApi,
+
+    /// <summary>It works, and reports that its Node is not ready.</summary>
+    NotReady,
+}
+
 internal sealed class Disk(string device, string serial, ulong size)
 {
     public string Device { get; } = device;
@@ -62,6 +77,8 @@ internal sealed class Machine(Site site, int number, string address, string imag
 
     /// <summary>Until this time Kubernetes has not noticed that its kubelet is silent.</summary>
     public TimeSpan LooksReadyUntil { get; set; }
+
+    public KubeletTrouble Kubelet { get; set; }
 
     public int Boots { get; private set; }
 

@@ -56,6 +56,11 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
     /// <summary>A client that starts on this machine has a long download ahead.</summary>
     public Machine? SlowStarter { get; set; }
 
+    /// <summary>Happens once, when a switch prepares its target.</summary>
+    public Action? AtPrepare { get; set; }
+
+    public bool RefusesTerm { get; set; }
+
     public bool IsAdmitted { get; set; } = true;
 
     public long Slot => Chain.SlotAt(site.Clock.Elapsed);
@@ -67,6 +72,8 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
         _clients.Find(client => IsHolder(client) && client.CastsVotes && client.KeepsUp && client.Machine != Usurper);
 
     public PairClient? On(Machine machine) => _clients.Find(client => client.Machine == machine);
+
+    public bool IsDeleted(Machine machine) => On(machine) is { } client && _deadlines.ContainsKey(client.Uid);
 
     public void LoseBlocks(Machine machine) => _blockstores.Remove(machine);
 
@@ -157,6 +164,12 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
             client.Trouble = Trouble.None;
         }
 
+        if (words[0] == "prepare")
+        {
+            AtPrepare?.Invoke();
+            AtPrepare = null;
+        }
+
         if (words[0] == "kill")
         {
             client.Machine.ValidatorStarted = null;
@@ -216,9 +229,9 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
     private bool IsOnStoppedMachine(Manifest one) =>
         one.Id.Kind == "Pod" && site.Machines.Exists(machine => !machine.Runs && one.Id.Name == $"{machine.Saved?.Hostname}-0");
 
-    private JsonObject? ReadMount(Manifest pod)
+    private JsonObject? ReadMount(Manifest pod, Machine machine)
     {
-        if (site.Clock.Elapsed >= _mounts.GetValueOrDefault(UidOf(pod)).Until)
+        if (site.Clock.Elapsed >= _mounts.GetValueOrDefault(UidOf(pod)).Until && machine.Kubelet != KubeletTrouble.LacksApi)
         {
             _mounts[UidOf(pod)] = (Find("ConfigMap", "main-holder")?.Content, site.Clock.Elapsed + s_kubeletSync);
         }
@@ -281,7 +294,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
 
     private bool HasEnded(Manifest pod) =>
         pod.Content["metadata"]!["deletionTimestamp"] is not null
-        && site.Behind((string)pod.Content["spec"]!["nodeName"]!) is { } machine
+        && site.Behind((string)pod.Content["spec"]!["nodeName"]!) is { Kubelet: not KubeletTrouble.LacksApi } machine
         && (On(machine)?.Trouble != Trouble.Frozen || site.Clock.Elapsed >= _deadlines[UidOf(pod)]);
 
     private void RunKubelet(Machine machine, Etcd etcd)
@@ -297,9 +310,11 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
             return;
         }
 
-        var (mount, isInBackoff) = (ReadMount(pod), site.Clock.Elapsed < _backoffs.GetValueOrDefault(UidOf(pod)));
+        var (mount, isInBackoff) = (ReadMount(pod, machine), site.Clock.Elapsed < _backoffs.GetValueOrDefault(UidOf(pod)));
         // A container that has waited for its term starts its client only now.
-        _clients.RemoveAll(client => client.Machine == machine && mount is not null && Identities.IsWaiting(client.Node));
+        _clients.RemoveAll(client =>
+            client.Machine == machine && (string?)mount?["data"]!["term"] is not (null or "0") && Identities.IsWaiting(client.Node)
+        );
         if (On(machine) is null && !FullDisks.Contains(machine) && !isInBackoff && FindObstacle(pod.Content) is null)
         {
             Start(machine, pod, mount);

@@ -1,11 +1,8 @@
-using Microsoft.Extensions.Time.Testing;
 using Slipway.Cli.Output;
 using Slipway.Cli.Output.Views;
 using Slipway.Cli.Serving;
 using Slipway.Core.Cilium;
 using Slipway.Core.Daemon;
-using Slipway.Core.Failover;
-using Slipway.Core.Failover.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
@@ -53,13 +50,6 @@ public sealed class ClusterVerdictTests
         SlotsWithoutVote = 90,
         Conflict = "is a spare, and sees that main has cast no vote for 90 slots",
     };
-
-    private readonly FakeTimeProvider _time = new();
-    private readonly List<ValidatorNews> _heard = [];
-    private readonly VerdictNews _news;
-    private DateTimeOffset _look;
-
-    public ClusterVerdictTests() => _news = new(_heard.Add, () => _look = _time.GetUtcNow(), _time);
 
     [Theory]
     [InlineData("well", "voting with a spare", null, null)]
@@ -164,31 +154,6 @@ public sealed class ClusterVerdictTests
     }
 
     [Fact]
-    public void The_webhook_hears_once_of_a_spare_that_keeps_crashing_and_then_of_its_return()
-    {
-        Pass("crashed spare", seconds: 10);
-        Pass("well", seconds: 10);
-        Assert.Empty(_heard);
-
-        Pass("crashed spare", seconds: 300);
-        Pass("well", seconds: 10);
-
-        Assert.Equal([NewsKind.CannotFailOver, NewsKind.WellAgain], _heard.Select(news => news.Kind));
-        Assert.Matches("^main votes without a spare: .* No failover is possible now", _heard[0].Text);
-        Assert.Equal("slipway validator logs w2", _heard[0].Command?.ToString());
-    }
-
-    [Theory]
-    [InlineData(true, null)]
-    [InlineData(false, SwitchedOff)]
-    public void The_webhook_gets_the_switch_for_a_dead_holder_unless_the_daemon_decides_that(bool failsOver, string? command)
-    {
-        Pass("dead holder", seconds: 60, failsOver);
-
-        Assert.Equal(command, _heard.SingleOrDefault()?.Command?.ToString());
-    }
-
-    [Fact]
     public void A_missing_Cilium_comes_first_and_nobody_blames_a_validator_that_only_its_agent_could_ask()
     {
         var unasked = new ValidatorReport
@@ -211,7 +176,7 @@ public sealed class ClusterVerdictTests
     public void A_node_that_only_lacks_the_network_plugin_is_not_lost(string reason, bool isLost) =>
         Assert.Equal(isLost, new KubernetesNode("w1", Ready: false, reason, "", []).IsLost);
 
-    private static ClusterStatus Status(string day) =>
+    internal static ClusterStatus Status(string day) =>
         day switch
         {
             "well" => Status([s_holder, s_spare]),
@@ -288,7 +253,12 @@ public sealed class ClusterVerdictTests
             SlotsBehind = state == ValidatorState.CaughtUp ? 0 : null,
         };
 
-    private static ValidatorReport Lost(string node) => Member(node, ValidatorState.Silent) with { Detail = RawError, IsNodeLost = true };
+    private static ValidatorReport Lost(string node) =>
+        Member(node, ValidatorState.Silent) with
+        {
+            Detail = RawError,
+            Loss = $"Kubernetes does not hear from {node}",
+        };
 
     private static string Print(ClusterStatus status)
     {
@@ -301,14 +271,4 @@ public sealed class ClusterVerdictTests
 
     private static string Render(ClusterStatus status) =>
         new StatusPage(new(new(status, default, Drift.Find(status)), null, new RepairState()), new Redactor(), default).Render();
-
-    private void Pass(string day, int seconds, bool failsOver = true)
-    {
-        var (verdict, validator) = (Status(day).Judge(), s_main with { Failover = failsOver ? FailoverMode.On : FailoverMode.Off });
-        for (var second = 0; second < seconds; second += 2)
-        {
-            _time.Advance(TimeSpan.FromSeconds(2));
-            _news.Note(validator, verdict, _look);
-        }
-    }
 }

@@ -163,7 +163,7 @@ public sealed class HandoverTests
             {
                 "disk" => member with { Identity = null, Problem = "crashed", Record = null, DiskRecord = member.Record },
                 "stopped" => member with { Identity = null, Problem = StopMarks.Reason, IsStopped = true },
-                "unread" => member with { Identity = null, Problem = "dead", IsNodeLost = true },
+                "unread" => member with { Identity = null, Problem = "dead", Loss = "dead" },
                 _ => member with { IsLevel = member.Identity == "level" },
             };
 

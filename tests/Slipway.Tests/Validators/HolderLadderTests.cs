@@ -5,6 +5,7 @@ using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
 using Slipway.Core.Running;
+using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 using Slipway.Rehearsal;
 using Slipway.Tests.Running;
@@ -14,6 +15,23 @@ namespace Slipway.Tests.Validators;
 public sealed class HolderLadderTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("error dialing backend: dial tcp 10.0.0.21:10250: connect: no route to host", "Missed")]
+    [InlineData("dial tcp [fd00::21]:10250: i/o timeout", "Missed")]
+    [InlineData("failed calling webhook: dial tcp 10.96.0.7:443: connect: connection refused", "None")]
+    [InlineData("Error while dialing: dial unix /run/containerd/containerd.sock: connect: connection refused", "None")]
+    [InlineData("error dialing backend: remote error: tls: internal error", "None")]
+    [InlineData("container not found (\"validator\")", "Answered")]
+    public void Only_a_failed_dial_to_its_own_port_speaks_against_a_kubelet(string message, string sign) =>
+        Assert.Equal(sign, $"{KubeletSigns.Read(new(FailureReason.Kubernetes, message))}");
+
+    [Theory]
+    [InlineData("None", "PLEG is not healthy", "w1 is not ready: PLEG is not healthy")]
+    [InlineData("None", "Kubelet stopped posting node status.", "Kubernetes does not hear from w1")]
+    [InlineData("Answered", "Kubelet stopped posting node status.", null)]
+    public void A_Node_that_is_not_ready_counts_with_its_own_reason_unless_its_kubelet_answers(string sign, string reason, string? loss) =>
+        Assert.Equal(loss, KubeletSigns.FindLoss(Enum.Parse<KubeletSign>(sign), "w1", new("w1", false, reason, "", [])));
 
     [Theory]
     [InlineData("container not found", true, 3, null)]
@@ -35,6 +53,7 @@ public sealed class HolderLadderTests
                 {
                     nameof(ICluster.GetAsync) => FindPodSlowlyAsync(),
                     nameof(IUrgentPods.StartAsync) => throw new SlipwayException(FailureReason.Kubernetes, refusal),
+                    nameof(ICluster.ApplyAsync) or nameof(ICluster.PatchAsync) => Task.FromResult(new JsonObject()),
                     nameof(ICluster.ObjectsAsync) => Task.FromResult<IReadOnlyList<Manifest>>([]),
                     _ => Task.FromResult<IReadOnlyList<KubernetesNode>>([new("w1", true, null, "v1.34.1", [])]),
                 }

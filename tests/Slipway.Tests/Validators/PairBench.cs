@@ -57,7 +57,7 @@ internal sealed class PairBench : IDisposable
         Clients = new(_harm.Add);
         Advance();
         Clients.Step("w1", ["take", "", "", "", _heldKey, "-", "holder 1 x"], "end\n", "own");
-        Clients.IsLeaderSlot = slot => slot % LeadsEvery < 4;
+        Clients.IsLeaderSlot = slot => slot % LeadsEvery < LeaderSlots;
         Clients.SlotsBehind = node => Slot - Replayed(node);
     }
 
@@ -75,6 +75,10 @@ internal sealed class PairBench : IDisposable
     public long Slot => Math.Min(HaltsAt, 1000 + (long)(_time.Elapsed.TotalSeconds * 4));
 
     public long HaltsAt { get; set; } = long.MaxValue;
+
+    public int LeaderSlots { get; init; } = 4;
+
+    public List<string> Notices { get; } = [];
 
     public int LeadsEvery { get; set; } = 400;
 
@@ -163,7 +167,7 @@ internal sealed class PairBench : IDisposable
                     _ => Locked(() => Call(method.Name, args)),
                 }
         );
-        var log = new RunLog(new RecordingReporter { OnEvent = told => RunAfter((told as NodeProgress)?.State ?? "") }, _time);
+        var log = new RunLog(new RecordingReporter { OnEvent = Hear }, _time);
         var clock = new RunClock(
             _time,
             new()
@@ -259,6 +263,7 @@ internal sealed class PairBench : IDisposable
             ),
             (nameof(ICluster.ApplyAsync), Manifest map) => Task.FromResult(_maps[map.Id.Name] = map.Content),
             (nameof(IUrgentPods.EndAsync), ManifestId id) => EndAsync(id.Name[..2]),
+            (nameof(ICluster.PatchAsync), ManifestId id) => Task.FromResult(_maps[id.Name]),
             (nameof(ICluster.ExistsAsync), _) => Task.FromResult(true),
             _ => Task.FromResult<IReadOnlyList<ClusterPod>>([]),
         };
@@ -309,7 +314,7 @@ internal sealed class PairBench : IDisposable
     {
         if (ExecFails || node == DeadNode || (_pods[node] < TermLagsUntil && Slot < _pods[node] + 12))
         {
-            throw new SlipwayException(FailureReason.Kubernetes, "error dialing backend");
+            throw new SlipwayException(FailureReason.Kubernetes, $"dial tcp {node}:10250: connect: no route to host");
         }
 
         var answers = Slot - _pods[node] >= SlotsToStart && !Clients.Has(node, ClientFaults.Frozen);
@@ -325,6 +330,12 @@ internal sealed class PairBench : IDisposable
         _heldKey = words[6] == "take" ? SecretKey : _heldKey;
         RunAfter(words[6]);
         return result;
+    }
+
+    private void Hear(RunEvent told)
+    {
+        Notices.AddRange(told is Notice notice ? [notice.Message] : []);
+        RunAfter((told as NodeProgress)?.State ?? "");
     }
 
     private void RunAfter(string key)

@@ -41,7 +41,7 @@ public sealed class RecordedRpcTests : IDisposable
         var rpc = Play(slotMilliseconds: 250);
 
         var status = await rpc.AskStatusAsync(Cancel);
-        var report = ValidatorSurvey.Report(_world.Nodes["w1"].Spec, status, await rpc.FindOutlookAsync(Identity, true, Cancel));
+        var report = ValidatorSurvey.Report("w1", status, await rpc.FindOutlookAsync(Identity, true, Cancel));
 
         var next = Answer("leader-schedule")["result"]![Identity]!.AsArray().Select(slot => (long)slot!).First(slot => slot >= report.Slot);
         Assert.Equal(

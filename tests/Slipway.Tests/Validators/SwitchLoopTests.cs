@@ -102,7 +102,10 @@ public sealed class SwitchLoopTests
     {
         using var bench = new PairBench { ExecFails = true };
 
-        Assert.Equal(("error dialing backend", ""), ((await bench.SwitchAsync("w1"))?.Found, bench.Ended));
+        Assert.Equal(
+            ("Kubernetes cannot reach the kubelet of w1 on port 10250", ""),
+            ((await bench.SwitchAsync("w1"))?.Found, bench.Ended)
+        );
     }
 
     [Fact]
@@ -173,6 +176,30 @@ public sealed class SwitchLoopTests
         }
     }
 
+    /// <summary>The identity leads the slots 1060 to 1107, and the watch ends within their margin.</summary>
+    [Fact]
+    public async Task The_take_follows_leader_slots_at_once_and_no_second_watch()
+    {
+        using var bench = new PairBench { LeadsEvery = 1060, LeaderSlots = 48 };
+        var (taken, watches) = (0L, 1);
+        bench.Clients.Inflict("w1", ClientFaults.Frozen);
+        bench.After["take"] = () => taken = bench.Slot;
+        bench.After[WatchesSilence] = () => bench.After[WatchesSilence] = () => watches++;
+
+        Assert.Equal((null, 1112, 1), (await bench.SwitchAsync(), taken, watches));
+    }
+
+    [Fact]
+    public async Task The_time_without_a_holder_counts_from_the_first_one_that_let_go()
+    {
+        using var bench = new PairBench { TakeDelay = TimeSpan.FromSeconds(4) };
+        bench.Clients.Inflict("w2", ClientFaults.Mute);
+
+        await bench.SwitchAsync();
+
+        Assert.Matches(@"^w1 is the holder of main, after at most 2\d\.", bench.Notices[^1]);
+    }
+
     [Fact]
     public async Task A_gap_that_the_schedule_does_not_have_is_not_waited_for()
     {
@@ -224,6 +251,7 @@ public sealed class SwitchLoopTests
     public async Task A_holder_is_ended_at_the_third_look_that_hangs(int looks, string ended)
     {
         using var bench = new PairBench { HangingLooks = looks };
+        bench.Clients.Inflict("w1", ClientFaults.Mute);
 
         Assert.Equal((null, "w2", ended), ((await bench.SwitchAsync())?.Message, bench.Holders, bench.Ended));
     }

@@ -135,12 +135,12 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
         var report = (await AskAsync("w1"))[0];
 
         Assert.Equal(("stands still", isHealthy, true), (ValidatorsView.Health(report), report.Healthy, report.IsFailing));
-        Assert.Contains("it makes no blocks; to free it, run 'slipway validator switch main'", ValidatorsView.Notes(report));
+        Assert.Contains("to vote on w2, run 'slipway validator switch main --to w2'", ValidatorsView.Notes(report));
     }
 
     [Theory]
-    [InlineData(true, "w2", "nobody votes for main; to vote on w2, run 'slipway validator switch main --to w2'")]
-    [InlineData(false, "w1", "the spare has caught up; to let it vote, run 'slipway validator switch main --to w2'")]
+    [InlineData(true, "w2", "to vote on w2, run 'slipway validator switch main --to w2'")]
+    [InlineData(false, "w1", "to vote on w2, run 'slipway validator switch main --to w2'")]
     public async Task Votes_that_have_stopped_are_a_failure_with_a_next_step(bool isFrozen, string node, string advice)
     {
         (_keys["w1"], _keys["w2"]) = (s_staked with { LastVote = 5, IsFrozen = isFrozen }, _keys["w2"] with { LastVote = 5 });

@@ -1,78 +1,86 @@
 using Microsoft.Extensions.Time.Testing;
 using Slipway.Core.Failover;
 using Slipway.Core.Failover.Effects;
-using Slipway.Core.Policies;
 using Slipway.Core.Timing;
-using Slipway.Core.Validators;
+using Slipway.Tests.Doctor;
 
 namespace Slipway.Tests.Validators;
 
 public sealed class VoteNewsTests
 {
     private readonly FakeTimeProvider _time = new();
-    private readonly VoteTally _tally = new();
     private readonly List<ValidatorNews> _heard = [];
-    private readonly VoteNews _news;
 
-    public VoteNewsTests() => _news = new(_heard.Add, _time);
+    private VoteNews News => field ??= new(_heard.Add, _time);
+
+    private string Kinds => string.Join(' ', _heard.Select(news => news.Kind));
 
     [Fact]
-    public async Task A_lasting_silence_is_told_every_half_hour()
+    public async Task A_lasting_silence_is_told_every_half_hour_with_the_command_of_the_status()
     {
-        for (var minute = 0; minute < 70; minute++)
-        {
-            await LookAsync([.. PairBench.Sets], []);
-        }
+        await PassAsync("dead holder", seconds: 70 * 60, hasVotes: false);
 
-        Assert.Equal(Enumerable.Repeat(NewsKind.StoppedVoting, 3), _heard.Select(news => news.Kind));
+        Assert.Equal(
+            Enumerable.Repeat("slipway validator switch main --switched-off --to w2", 3),
+            _heard.Select(news => $"{news.Command}")
+        );
     }
 
     [Fact]
-    public async Task Deleted_StatefulSets_are_news_and_those_that_never_were_are_not()
+    public async Task A_spare_that_keeps_crashing_is_told_once_and_then_its_return()
     {
-        await LookAsync([], new() { ["w1"] = new(1000, 1000, true) });
-        await LookAsync([.. PairBench.Sets], new() { ["w1"] = new(1008, 1008, true) });
+        await PassAsync("crashed spare", seconds: 10);
+        await PassAsync("well", seconds: 10);
         Assert.Empty(_heard);
 
-        await LookAsync([], []);
-        Assert.Contains("are gone", Assert.Single(_heard).Text, StringComparison.Ordinal);
+        await PassAsync("crashed spare", seconds: 300);
+        await PassAsync("well", seconds: 12);
+
+        Assert.Equal(("CannotFailOver WellAgain", "slipway validator logs w2"), (Kinds, $"{_heard[0].Command}"));
+    }
+
+    [Fact]
+    public async Task No_message_says_that_it_votes_without_a_new_vote()
+    {
+        await PassAsync("dead spare", seconds: 60, hasVotes: false);
+
+        Assert.Empty(_heard);
     }
 
     [Theory]
-    [InlineData(true, 1)]
-    [InlineData(false, 0)]
-    public async Task A_node_that_crawls_needs_a_person_if_it_is_the_holder(bool isHolder, int calls)
+    [InlineData(60, "")]
+    [InlineData(62, "NeedsPerson")]
+    public async Task A_holder_that_is_unwell_while_the_votes_go_on_gets_a_minute(int seconds, string kinds)
     {
-        for (var look = 0; look < 20; look++)
-        {
-            await LookAsync(
-                [.. PairBench.Sets],
-                new()
-                {
-                    ["w1"] = new(look, look, true) { IsHolder = isHolder },
-                    ["w2"] = new(16 * look, 16 * look, true),
-                }
-            );
-        }
+        await PassAsync("crashed holder", seconds);
 
-        Assert.Equal(calls, _heard.Count(news => news.Kind == NewsKind.NeedsPerson));
+        Assert.Equal(kinds, Kinds);
     }
 
     [Fact]
-    public void The_failure_of_a_failover_is_told_after_an_earlier_call_and_only_once()
+    public async Task A_failover_that_keeps_failing_is_told_once_and_the_state_comes_last()
     {
-        NewsKind[] kinds = [NewsKind.NeedsPerson, NewsKind.FailingOver, NewsKind.NeedsPerson, NewsKind.FailingOver, NewsKind.NeedsPerson];
+        await PassAsync("dead holder", seconds: 2, hasVotes: false);
+        for (var minute = 0; minute < 3; minute++)
+        {
+            News.TellDeed(new(NewsKind.CuttingPower, "main", ""));
+            await PassAsync("dead holder", seconds: 60, hasVotes: false, new(AttemptEnd.Failed, "It has failed."));
+        }
 
-        Array.ForEach(kinds, kind => _news.TellOnce(new(kind, "main", "")));
+        await PassAsync("well", seconds: 2);
+        News.TellDeed(new(NewsKind.CuttingPower, "main", ""));
 
-        Assert.Equal(kinds[..3], _heard.Select(news => news.Kind));
+        Assert.Equal("NeedsPerson CuttingPower NeedsPerson ResumedVoting CuttingPower", Kinds);
     }
 
-    private async Task LookAsync(List<Manifest> sets, Dictionary<string, Pulse> pulses)
+    private async Task PassAsync(string day, int seconds, bool hasVotes = true, AttemptResult? attempt = null)
     {
-        _time.Advance(TimeSpan.FromMinutes(1));
-        _tally.Add(pulses);
-        var (_, asked) = await _time.AskAsync(() => Task.FromResult(sets));
-        _news.NoteLook("main", _tally, sets?.ConvertAll(set => new SetView(set)), asked);
+        var condition = ClusterVerdictTests.Status(day).Judge().Validators[0];
+        for (var second = 0; second < seconds; second += 2)
+        {
+            _time.Advance(TimeSpan.FromSeconds(2));
+            var (_, asked) = await _time.AskAsync(() => Task.FromResult(condition));
+            News.NoteState(condition, asked, new() { HasNewVote = hasVotes, Attempt = attempt });
+        }
     }
 }

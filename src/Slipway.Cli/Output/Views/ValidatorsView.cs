@@ -7,7 +7,7 @@ namespace Slipway.Cli.Output.Views;
 /// <summary>Prints how each validator is, then who it is, and below the tables why one is not well.</summary>
 internal static class ValidatorsView
 {
-    /// <param name="isExplained">Tells whether a verdict says why a validator does not work.</param>
+    /// <param name="isExplained">Tells whether a verdict says why a validator does not work.  Null prints each pair's state.</param>
     public static void Write(
         IAnsiConsole console,
         IReadOnlyList<ValidatorReport> validators,
@@ -52,12 +52,24 @@ internal static class ValidatorsView
             );
         }
 
+        var conditions = validators
+            .Select(report => report.Condition)
+            .OfType<ValidatorCondition>()
+            .Where(_ => isExplained is null)
+            .Distinct()
+            .ToList();
+        isExplained ??= report => report.Condition?.Explained.Contains(report.Node) == true;
         foreach (var report in validators)
         {
-            foreach (var note in isExplained?.Invoke(report) == true ? ListUpkeep(report) : Notes(report))
+            foreach (var note in isExplained(report) ? ListUpkeep(report) : Notes(report))
             {
                 console.EndLine(0, $"{report.Node}: {note}");
             }
+        }
+
+        foreach (var condition in conditions.Where(condition => condition.Fault is not null))
+        {
+            console.EndLine(0, $"{condition.Title}: {condition.Fault}");
         }
     }
 

@@ -120,6 +120,7 @@ internal sealed class ClusterVerdict
             _ when validator.IsOnPurpose => FindingKind.StoppedOnPurpose,
             VotingState.RunningTwice => FindingKind.RunningTwice,
             VotingState.Silent => FindingKind.Silent,
+            _ when validator.IsAtRisk => FindingKind.Unmet,
             VotingState.VotingWithoutSpare => FindingKind.NoSpare,
             _ => FindingKind.HolderUnseen,
         };

@@ -71,3 +71,10 @@ public static class ConnectionText
         };
     }
 }
+
+/// <summary>The kinds of the Kubernetes API's failures that their reason does not tell.</summary>
+internal enum ApiFault
+{
+    /// <summary>The server has got the request, and would refuse it again.</summary>
+    Refused,
+}

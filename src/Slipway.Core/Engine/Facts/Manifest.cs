@@ -17,6 +17,9 @@ public sealed record ManifestId(string ApiVersion, string Kind, string Namespace
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Manifest(ManifestId Id, JsonObject Content)
 {
+    /// <summary>The object is one of Slipway's own records, so it is written also when somebody else has restored it.</summary>
+    internal bool ForcesConflicts { get; init; }
+
     /// <summary>Takes the id from the object; missing parts are empty.</summary>
     public static Manifest Read(JsonObject content) => Read($"{content["apiVersion"]}", $"{content["kind"]}", content);
 

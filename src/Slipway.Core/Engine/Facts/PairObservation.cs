@@ -120,16 +120,14 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
     /// <summary>The question to its container ran into its deadline.</summary>
     public bool HasTimedOut { get; init; }
 
-    /// <summary>Nothing shows that the question has reached its kubelet.</summary>
-    public bool IsUnreachable { get; init; }
+    public KubeletSign Kubelet { get; init; }
 
-    /// <summary>Its client does not answer, and Kubernetes does not hear from its node.</summary>
-    public bool IsNodeLost { get; init; }
+    /// <summary>Why its pod cannot be counted on to start or to end; null when it can.</summary>
+    public string? Loss { get; init; }
 
     public bool IsUnread => Problem is not null && DiskRecord is null;
 
-    /// <summary>Its pod cannot be counted on to start or to end.</summary>
-    public bool IsOutOfReach => IsUnreachable || IsNodeLost;
+    public bool IsOutOfReach => Loss is not null;
 
     /// <summary>
     /// Its record as Talos has read it. That is tried when its container does not run and another member claims the identity.
@@ -153,8 +151,22 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
 
     public VoteProgress? Votes { get; init; }
 
+    public bool IsHealthy { get; init; }
+
     /// <summary>At this look its client was healthy, and at the cluster's newest block.</summary>
     public bool IsLevel { get; init; }
+}
+
+/// <summary>What a command in a pod has shown of the node's kubelet.</summary>
+internal enum KubeletSign
+{
+    /// <summary>No command was sent, or it has failed for a reason that may lie elsewhere.</summary>
+    None,
+
+    Answered,
+
+    /// <summary>The command has timed out, or the API server could not connect to the kubelet.</summary>
+    Missed,
 }
 
 /// <summary>How far the cluster and one vote account are, as a validator sees them.</summary>

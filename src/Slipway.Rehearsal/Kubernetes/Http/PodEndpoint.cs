@@ -92,7 +92,11 @@ internal sealed class PodEndpoint(KubernetesStore store, IContainers containers)
         var node = store.Find(BuiltInResources.Nodes, "", pod.Text("spec", "nodeName") ?? "")?.Json;
         if (node.Items("status", "conditions").Any(condition => condition.Text("type") == "Ready" && condition.Text("status") == "Unknown"))
         {
-            throw new ApiException(500, "InternalError", "error dialing backend: dial tcp: connect: no route to host");
+            throw new ApiException(
+                500,
+                "InternalError",
+                $"error dialing backend: dial tcp {node.Text("metadata", "name")}:10250: connect: no route to host"
+            );
         }
 
         return pod.Text("status", "phase") == "Running"

@@ -9,11 +9,16 @@ namespace Slipway.Core.Failover;
 /// <param name="Since">The slot of the last vote, or the one at which the holder stands.</param>
 internal sealed record Outage(OutageKind Kind, string? From, string Target, long Since)
 {
+    /// <summary>The pod of <see cref="From"/> was deleted before, so the missing votes may be another node's.</summary>
+    public bool IsFromEnded { get; init; }
+
     public string Reason =>
         Kind switch
         {
+            OutageKind.NoVotes when IsFromEnded => $"{Target} saw no vote for {VoteTally.Limit} slots",
             OutageKind.NoVotes => $"{Target} saw no vote of {From} for {VoteTally.Limit} slots",
             OutageKind.Stands => $"the replay of {From} stood still for {VoteTally.Limit} slots",
+            OutageKind.Ending => $"{From} votes again in a pod that the last failover has deleted",
             _ => "the identity was left without a holder",
         };
 }
@@ -26,6 +31,9 @@ internal enum OutageKind
     Stands,
 
     NoHolder,
+
+    /// <summary>The holder votes, and stops as soon as its kubelet hears that a failover has deleted its pod.</summary>
+    Ending,
 }
 
 /// <summary>Decides when the daemon may start a switch. How the identity then moves is up to <see cref="Handover"/>.</summary>
@@ -59,12 +67,21 @@ internal static class FailoverRule
                 target,
                 tally.Pulses[target].LastVote
             ),
-            (_, true) => new(OutageKind.NoVotes, holder, target, tally.Pulses[target].LastVote),
+            (_, true) => new(OutageKind.NoVotes, holder, target, tally.Pulses[target].LastVote)
+            {
+                IsFromEnded = pair.On(holder) is { Pod.IsEnding: true },
+            },
             ({ } node, _) when pair.Voter is not null && tally.Stands(node) => new(
                 OutageKind.Stands,
                 node,
                 target,
                 tally.Pulses[node].Slot
+            ),
+            _ when pair.Voter is { Pod.IsEnding: true } && last is { IsFailover: true } && last.IsOpen() => new(
+                OutageKind.Ending,
+                holder,
+                target,
+                0
             ),
             _ => null,
         };
@@ -78,18 +95,29 @@ internal static class FailoverRule
     }
 
     /// <summary>The first holder is an operator's choice, since the identity may still run elsewhere. So is the end of a stop.</summary>
-    public static bool IsMeantToVote(PairObservation pair, SwitchEntry? last) =>
+    private static bool IsMeantToVote(PairObservation pair, SwitchEntry? last) =>
         (pair.HasHadHolder || last is { Result: SwitchResult.Done }) && !IsStopped(pair);
 
     public static bool IsStopped(PairObservation pair) => pair.Members.Any(member => member.Set.IsScaledToZero);
 
     /// <summary>Tells whether the target sees the chain finalize slots without the holder's work.</summary>
-    /// <param name="holderSlot">The slot that a standing holder tells now.</param>
+    /// <param name="holderSlot">The slot that the holder tells now; null when it does not answer.</param>
     public static bool Lasts(Outage outage, VoteProgress? votes, long? holderSlot) =>
         votes is { HasStake: true }
         && votes.Final > outage.Since + CatchUp.LateVoteSlots
         && votes.Slot - votes.Final <= MostUnfinalSlots
-        && (outage.Kind == OutageKind.Stands ? holderSlot == outage.Since : votes.LastVote <= outage.Since);
+        && !IsOver(outage, votes, holderSlot)
+        && (outage.Kind != OutageKind.Stands || holderSlot is not null || votes.Slot - votes.LastVote >= VoteTally.Limit);
+
+    /// <summary>Tells whether the holder is seen to work again. No answer shows nothing.</summary>
+    /// <inheritdoc cref="Lasts"/>
+    public static bool IsOver(Outage outage, VoteProgress? votes, long? holderSlot) =>
+        outage.Kind switch
+        {
+            OutageKind.Ending => false,
+            OutageKind.Stands => holderSlot > outage.Since,
+            _ => votes?.LastVote > outage.Since,
+        };
 
     /// <returns>Why a person must decide; null when the daemon may.</returns>
     public static string? FindObjection(ValidatorSpec validator, PairObservation pair, Outage outage, SwitchEntry? last) =>
@@ -97,15 +125,16 @@ internal static class FailoverRule
         {
             _ when !pair.Members.All(member => Handover.IsAsInSpec(member, validator)) => "it does not run as the daemon's spec says",
             { Result: SwitchResult.VotedElsewhere } => "the identity has voted on another machine, which must be stopped for good first",
-            { IsFailover: true } when last.IsOpen() && (last.Result == SwitchResult.Failed || WouldGoBack(outage, last)) =>
+
+            // A target that has died since is fenced like any other holder, and cannot get the identity back.
+            { IsFailover: true }
+                when last.IsOpen()
+                    && pair.On(last.To) is not { IsOutOfReach: true }
+                    && (last.Result == SwitchResult.Failed || WouldGoBack(outage, last)) =>
                 $"the failover to {last.To} did not help, and is not repeated",
             _ when outage.From is null => "no switch left it so, and the identity may be meant to run elsewhere",
             _ => null,
         };
-
-    /// <summary>Tells whether the holder that a failover has made misses its own votes. That takes no spare to see.</summary>
-    public static bool WasInVain(SwitchEntry last, PairObservation pair, VoteTally tally) =>
-        last.IsOpenFailoverTo(pair.Voter?.Node) && tally.MissesVotes(last.To);
 
     /// <summary>'up' or 'validator start' is giving the identity to a node.</summary>
     private static bool IsBeingStarted(SwitchEntry? last) => last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };

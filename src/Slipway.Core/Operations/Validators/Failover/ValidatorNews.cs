@@ -26,9 +26,12 @@ internal enum NewsKind
     ResumedVoting,
     CannotFailOver,
     FailingOver,
+    CuttingPower,
+    PowerCut,
     FailedOver,
     CalledOff,
     WouldFailOver,
     NeedsPerson,
+    Mended,
     WellAgain,
 }

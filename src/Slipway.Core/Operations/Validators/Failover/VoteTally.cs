@@ -43,6 +43,8 @@ internal sealed class VoteTally
     /// <summary>A node has just fallen silent, or a count is on its way to the limit, so it is worth looking more often.</summary>
     public bool IsCounting => _hasLostPulse || Pulses.Keys.Any(node => _counts[node] is { Passed: > 0, Silent: >= Limit / 2 and < Limit });
 
+    public bool IsStill(string node) => Pulses.ContainsKey(node) && !Replays(node);
+
     public bool Replays(string node) => Pulses.ContainsKey(node) && _counts[node].Passed > 0;
 
     /// <summary>Tells whether a node replays, and has seen no vote for <see cref="Limit"/> slots.</summary>

@@ -34,8 +34,16 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
     /// <summary>The fix is a switch, which a daemon that fails over decides by itself.</summary>
     public bool NeedsSwitch { get; private init; }
 
+    /// <summary>It votes, but its records or its pod put that at risk.</summary>
+    public bool IsAtRisk { get; private init; }
+
+    /// <summary>Only the spare's view of the vote account shows that it votes.</summary>
+    public bool IsHolderUnseen => State == VotingState.VotingWithSpare && Fault is not null && !IsAtRisk;
+
     /// <summary>An operator has stopped what is missing.</summary>
     public bool IsOnPurpose { get; private init; }
+
+    public bool Votes => State is VotingState.VotingWithSpare or VotingState.VotingWithoutSpare;
 
     public string StateText =>
         State switch
@@ -44,6 +52,23 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             VotingState.VotingWithoutSpare => "voting without a spare",
             VotingState.Silent => "silent",
             _ => "running twice",
+        };
+
+    /// <summary>The same state, for somebody who must not advise its switch.</summary>
+    public ValidatorCondition WithoutSwitch() =>
+        this with
+        {
+            Fault = Fault! with { Step = new("to see its nodes, run", AdvisedCommand.ValidatorStatus(Name)) },
+            NeedsSwitch = false,
+        };
+
+    /// <summary>The state of a validator whose nodes can tell nothing of its votes.</summary>
+    public static ValidatorCondition ForUnseen(string name, Advice fault, bool isOnPurpose = false) =>
+        new(name, VotingState.Silent)
+        {
+            Title = $"{name} is not seen to vote",
+            Fault = fault,
+            IsOnPurpose = isOnPurpose,
         };
 
     /// <summary>Decides the state of each validator that has a vote account and a report.</summary>
@@ -73,7 +98,8 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
         IReadOnlyList<NodeCondition> nodes
     )
     {
-        private ValidatorReport? Spare => members.Find(member => member is { Role: ValidatorRoles.Spare, State: ValidatorState.CaughtUp });
+        private ValidatorReport? Spare =>
+            members.Find(member => member is { Role: ValidatorRoles.Spare, State: ValidatorState.CaughtUp, IsEnding: false });
 
         public ValidatorCondition Decide()
         {
@@ -104,7 +130,8 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 ?? members
                     .Where(member => member.Role is null && member.State != ValidatorState.Absent)
                     .OrderBy(member => member.StoppedOnPurpose)
-                    .ThenBy(member => FindFault(member).AwayNode is null)
+                    .ThenByDescending(member => member.ClaimsIdentity)
+                    .ThenByDescending(IsLost)
                     // A wiped machine can be brought back at once.
                     .ThenBy(member => FindNode(member)?.State != NodeState.Wiped)
                     .ThenBy(member => member.Starting)
@@ -126,6 +153,17 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
 
         private ValidatorCondition Voting(ValidatorReport holder)
         {
+            if (FindRisk(holder) is { } risk)
+            {
+                return new(name, Spare is null ? VotingState.VotingWithoutSpare : VotingState.VotingWithSpare)
+                {
+                    Title = $"{name} votes, but is at risk",
+                    Fault = risk,
+                    Explained = [holder.Node],
+                    IsAtRisk = true,
+                };
+            }
+
             if (Spare is not null)
             {
                 return new(name, VotingState.VotingWithSpare);
@@ -145,6 +183,14 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             };
         }
 
+        private Advice? FindRisk(ValidatorReport holder) =>
+            holder.IsEnding
+                ? new(
+                    $"the pod of its holder {holder.Node} was deleted, and may end at any moment",
+                    Spare is null ? NextStep.SeeWhy(AdvisedCommand.Doctor(holder.Node)) : SwitchHint.Create(name, Spare.Node, null)
+                )
+                : holder.RecordFault?.Advice;
+
         /// <summary>Neither a switch nor an install may be advised: each would start a second voter.</summary>
         private ValidatorCondition VotingElsewhere(NodeCondition wiped) =>
             new(name, VotingState.VotingWithSpare)
@@ -163,23 +209,32 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             var isUnseen = holder is { State: ValidatorState.Silent or ValidatorState.CaughtUp, Delinquent: not true, Starting: false };
             var obstacle = members.Find(member => member.MissingIdentity is not null && FindFault(member).AwayNode is null);
             var fault = (obstacle ?? holder) is { } cause ? FindFault(cause) : FindVacancy();
-            var step = holder is not null && obstacle is null ? FindSwitch(holder, fault) : null;
+            var step =
+                obstacle is null && members.TrueForAll(member => member is { ClusterHalted: false, Pair: not null })
+                    ? FindSwitch(holder)
+                    : null;
+            var isInDoubt = isUnseen && Spare?.Conflict is null;
+
+            // The verdict has a finding of its own for each node that is away.
+            var others = members
+                .Where(member => member != holder && member.State != ValidatorState.CaughtUp && !isStopped && obstacle is null)
+                .Select(FindFault)
+                .Where(other => other.AwayNode is null);
             return new(name, VotingState.Silent)
             {
                 Title = holder switch
                 {
                     _ when isStopped => $"{name} is stopped on purpose",
-                    { State: ValidatorState.Behind, Starting: false } => $"{name} does not keep up",
-                    _ when isUnseen && Spare?.Conflict is null => $"{name} is not seen to vote",
+                    { State: ValidatorState.Behind, Starting: false, SlotsWithoutVote: null } => $"{name} does not keep up",
+                    _ when isInDoubt => $"{name} is not seen to vote",
                     _ => $"{name} does not vote",
                 },
-                Fault = fault with { Step = step ?? fault.Step },
-                Explained =
-                [
-                    .. members
-                        .Where(member => member == holder || member.State is ValidatorState.CaughtUp or ValidatorState.Absent)
-                        .Select(member => member.Node),
-                ],
+                Fault = fault with
+                {
+                    Cause = string.Join("; ", others.Prepend(fault).Select(one => one.Cause).Distinct()),
+                    Step = (isInDoubt ? step?.After("check with 'solana vote-account' that its votes have stopped") : step) ?? fault.Step,
+                },
+                Explained = [.. members.Select(member => member.Node)],
                 NeedsSwitch = step is not null,
                 IsOnPurpose = isStopped,
             };
@@ -191,32 +246,70 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 : new("no node has its staked identity", new("make sure that the identity runs nowhere else, then run", AdvisedCommand.Up));
 
         /// <returns>Null when no other node can take the identity, or a switch is not the way.</returns>
-        private NextStep? FindSwitch(ValidatorReport holder, Advice fault)
+        private NextStep? FindSwitch(ValidatorReport? holder)
         {
-            var target = members.Find(member =>
-                member != holder && (member.Identity is not null || member.Starting) && FindFault(member).AwayNode is null
-            );
-            if (target is null || holder.StoppedOnPurpose || members.Exists(member => member.ClusterHalted))
+            if (holder is null)
             {
-                return null;
+                return Spare is { HasHadHolder: true }
+                    ? SwitchHint.Create(name, Spare.Node, null).After("make sure that the identity runs nowhere else")
+                    : null;
             }
 
-            // A machine that runs at another address, or as another node, must be set right first: the switch would be refused.
-            return (fault.AwayNode is null ? null : FindNode(holder)) switch
+            var other = members.Find(member => member != holder);
+            return holder switch
             {
-                { State: NodeState.Wiped } => SwitchHint.AfterWipe(name, holder.Node, target.Node),
-                { State: NodeState.Moved } or { CanBeSpared: false, IsSilent: false } => null,
-                not null => SwitchHint.Create(name, target.Node, holder.Node),
-                null when holder is { IsNodeLost: true, Identity: null } => SwitchHint.Create(name, target.Node, holder.Node),
-                null when holder.AccountIdentity is { } named && named != holder.Identity => null,
-                null when target == Spare && holder.State != ValidatorState.CaughtUp => SwitchHint.Create(name, target.Node, null),
-                null => null,
+                { StoppedOnPurpose: true } or { State: ValidatorState.CaughtUp } => null,
+                { AccountIdentity: { } named, Stuck: false } when named != holder.Identity => null,
+                { RecordFault.NeedsPerson: true } => holder.RecordFault.Step,
+                _ when IsLost(holder) => other is null || IsLost(other) ? null : FindSwitchBeside(holder, other),
+                _ when other is not null && IsLost(other) => FindSwitchBeside(other, holder),
+                _ when Spare is not null => SwitchHint.Create(name, Spare.Node, null),
+                { Stuck: true } => new(
+                    "if that lasts, let it catch up without the identity with",
+                    AdvisedCommand.Switch(name, holder.Node)
+                ),
+                { Starting: true } or { State: ValidatorState.Behind, SlotsWithoutVote: null } => null,
+                { State: ValidatorState.Silent } when other is { Identity: not null } or { Starting: true } => new(
+                    "to vote on the node that is ready first, run",
+                    AdvisedCommand.Switch(name, target: null)
+                ),
+                { State: ValidatorState.Silent } => SwitchHint.Create(name, holder.Node, null),
+                { State: ValidatorState.Stopped, Pod: null or { State: "not ready" } } when other is null => new(
+                    "read its log; if its vote history is lost or damaged, run",
+                    AdvisedCommand.Switch(name, target: null)
+                ),
+                _ => other is not null && CanVoteAfterSwitch(other) ? SwitchHint.Create(name, other.Node, null) : null,
             };
         }
 
+        /// <summary>One node is lost. The last one gets the identity if it can vote, or else the lost one must come back.</summary>
+        private NextStep? FindSwitchBeside(ValidatorReport lost, ValidatorReport last)
+        {
+            var canVote = CanVoteAfterSwitch(last);
+
+            // A machine that runs at another address, or as another node, must be set right first: the switch would be refused.
+            return (FindFault(lost).AwayNode is null ? null : FindNode(lost)) switch
+            {
+                { State: NodeState.Wiped } => canVote ? SwitchHint.AfterWipe(name, lost.Node, last.Node) : null,
+                { State: NodeState.Moved } or { CanBeSpared: false, IsSilent: false } => null,
+                _ => canVote ? SwitchHint.Create(name, last.Node, lost.Node) : SwitchHint.AfterStart(name, lost.Node),
+            };
+        }
+
+        /// <summary>A switch frees a holder that is stuck, restarts a client that hangs, and waits for one that catches up.</summary>
+        private static bool CanVoteAfterSwitch(ValidatorReport member) =>
+            member switch
+            {
+                { Role: ValidatorRoles.Holder } => member.Stuck,
+                { Starting: true } => !member.ClaimsIdentity,
+                { State: ValidatorState.Behind } => member is { SlotsBehind: not null, Stuck: false },
+                _ => member.State is ValidatorState.CaughtUp or ValidatorState.Silent,
+            };
+
+        private bool IsLost(ValidatorReport member) => member.Loss is not null || FindFault(member).AwayNode is not null;
+
         private NodeCondition? FindNode(ValidatorReport member) => nodes.FirstOrDefault(node => node.Node.Name == member.Node);
 
-        /// <summary>Only etcd knows that a holder which was switched off has lost the identity.</summary>
         private Advice FindFault(ValidatorReport member)
         {
             var node = FindNode(member);
@@ -224,7 +317,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             return members.Count > 1 && fault.AwayNode is not null && node is { IsSilent: true, State: not NodeState.Moved }
                 ? fault with
                 {
-                    Step = fault.Step.After($"if a switch took the identity from {member.Node}, first take a snapshot of etcd"),
+                    Step = SwitchHint.AfterSnapshot(fault.Step, member.Node),
                 }
                 : fault;
         }
@@ -242,17 +335,18 @@ internal static class ValidatorFault
         {
             // A client that Kubernetes still reaches has a fault of its own, also where the node's Talos API is silent.
             { Identity: null, Starting: false, StoppedOnPurpose: false }
-                when node is { IsAway: true } && (report.IsNodeLost || report.State == ValidatorState.Silent) => node.Advice!,
+                when node is { IsAway: true } && (report.Loss is not null || report.State == ValidatorState.Silent) => node.Advice!,
             { MissingIdentity: { } missing } => missing,
             { RecordFault: { } fault, Identity: null, Starting: false } => fault.Advice,
             { State: ValidatorState.Absent } => new($"no validator is deployed on {report.Node}", NextStep.Run(AdvisedCommand.Up)),
+            { IsEnding: true } => new($"the pod of {report.Node} is ending", logs),
             { State: ValidatorState.CaughtUp, Delinquent: true } => new($"the validator of {report.Node} is delinquent", logs),
             { State: ValidatorState.CaughtUp } => new($"the validator of {report.Node} does not tell who votes", logs),
-            { IsNodeLost: true, Identity: null, StoppedOnPurpose: false } => new(
-                $"Kubernetes does not hear from {report.Node}",
-                NextStep.SeeWhy(AdvisedCommand.Doctor(report.Node))
+            { Loss: { } loss, StoppedOnPurpose: false } => new(loss, NextStep.SeeWhy(AdvisedCommand.Doctor(report.Node))),
+            _ => new(
+                report.Pod is { Problem: { } problem } pod ? $"{cause}; pod {pod.Name}: {problem}" : cause,
+                ValidatorRoles.FindOwnStep(report) ?? logs
             ),
-            _ => new(report.Pod is { Problem: { } problem } pod ? $"{cause}; pod {pod.Name}: {problem}" : cause, report.Step ?? logs),
         };
     }
 

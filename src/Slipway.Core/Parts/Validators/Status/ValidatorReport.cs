@@ -103,8 +103,20 @@ public sealed record ValidatorReport
     /// <summary>It has caught up, and sees a recent vote in its vote account.</summary>
     internal bool SeesVotes { get; init; }
 
-    /// <summary>Kubernetes does not hear from its node, so a switch cannot end its pod.</summary>
-    internal bool IsNodeLost { get; init; }
+    /// <inheritdoc cref="PairMember.Loss"/>
+    internal string? Loss { get; init; }
+
+    /// <summary>Its pod was deleted, and has not ended yet.</summary>
+    internal bool IsEnding { get; init; }
+
+    /// <summary>Its record calls it the holder.</summary>
+    internal bool ClaimsIdentity { get; init; }
+
+    /// <summary>A node of its pair has had the identity.</summary>
+    internal bool HasHadHolder { get; init; }
+
+    /// <summary>The state of its pair; null for a validator that does not vote.</summary>
+    internal ValidatorCondition? Condition { get; init; }
 
     [JsonInclude]
     internal string? VoteAccount { get; init; }
@@ -143,7 +155,29 @@ public sealed record ValidatorReport
         || Starting
         || Delinquent == true
         || Conflict is not null
-        || MissingIdentity is not null;
+        || MissingIdentity is not null
+        || IsEnding;
+
+    /// <summary>Adds the age of its vote account's last vote, which only a client that has caught up can tell.</summary>
+    internal ValidatorReport WithVoteAge(long? slots) =>
+        this with
+        {
+            SlotsWithoutVote = slots > CatchUp.MostSlotsBehind ? slots : null,
+            SeesVotes = slots <= CatchUp.MostSlotsBehind,
+        };
+
+    internal ValidatorReport WithRecords(PairObservation pair, DateTimeOffset now)
+    {
+        var isUnending = Identity is null && pair.On(Node)?.Pod?.IsOverdue(now) == true;
+        var claims = pair.Claimants.Any(member => member.Node == Node);
+        return this with
+        {
+            Loss = Loss ?? (isUnending ? $"the kubelet of {Node} does not end the pod that was deleted" : null),
+            ClaimsIdentity = claims,
+            HasHadHolder = pair.HasHadHolder,
+            RecordFault = claims ? RecordFault.Find(pair) : null,
+        };
+    }
 }
 
 /// <param name="Name">With its namespace: <c>validators/w1-0</c>.</param>

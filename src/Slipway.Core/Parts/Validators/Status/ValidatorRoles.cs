@@ -1,4 +1,5 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Spec;
 
 namespace Slipway.Core.Validators;
 
@@ -17,9 +18,32 @@ internal static class ValidatorRoles
         : account.Identity is not null || isInPair ? Spare
         : null;
 
+    /// <summary>Adds to each report its conflict, its next step and the state of its pair.</summary>
+    public static List<ValidatorReport> JudgeAll(IReadOnlyList<ValidatorSpec> specs, List<ValidatorReport> reports)
+    {
+        var judged = reports.ConvertAll(one =>
+            one with
+            {
+                Conflict = FindConflict(one, reports.FindAll(other => other.Node != one.Node)),
+                Step = FindOwnStep(one),
+            }
+        );
+        var conditions = ValidatorCondition.DecideAll(specs, judged, []);
+        return
+        [
+            .. from report in judged
+            let condition = conditions.FirstOrDefault(one => one.Members.Contains(report.Node))
+            select report with
+            {
+                Condition = condition,
+                Step = report.Step ?? (condition is { NeedsSwitch: true } ? condition.Fault!.Step : null),
+            },
+        ];
+    }
+
     /// <param name="others">Of these, only identity, pair, role and state count.</param>
     /// <returns>Follows "its validator" in a sentence; null when none was seen.</returns>
-    public static string? FindConflict(ValidatorReport report, IReadOnlyList<ValidatorReport> others)
+    private static string? FindConflict(ValidatorReport report, List<ValidatorReport> others)
     {
         var twins = others.Where(other => report.Identity is not null && other.Identity == report.Identity).Select(other => other.Node);
         if (string.Join(" and ", twins) is { Length: > 0 } nodes)
@@ -50,63 +74,21 @@ internal static class ValidatorRoles
             : null;
     }
 
-    /// <param name="report">With its conflict.</param>
-    /// <returns>The next step that brings the votes back; null when there is none.</returns>
-    public static NextStep? FindStep(ValidatorReport report, IReadOnlyList<ValidatorReport> others)
-    {
-        if ((report.MissingIdentity ?? report.RecordFault?.Advice) is { } advice)
+    /// <returns>The next step for a trouble that the other node of its pair has no part in; null when there is none.</returns>
+    public static NextStep? FindOwnStep(ValidatorReport report) =>
+        report switch
         {
-            return advice.Step.After(advice.Cause);
-        }
-
-        if (report.StoppedOnPurpose)
-        {
-            return new("to start it, run", AdvisedCommand.StartValidator(report.Node));
-        }
-
-        if (report is { ClusterHalted: true, Starting: false })
-        {
-            return "if a restart of the Solana cluster is announced, follow docs/cluster-restart.md";
-        }
-
-        if (report.Pair is not { } pair)
-        {
-            return report.LacksOwnBlock ? new("to free it, give it an identity without stake until it has caught up") : null;
-        }
-
-        var mates = others.Where(other => other.Pair == pair).ToList();
-        var spare = mates.Find(mate => mate is { Role: Spare, State: ValidatorState.CaughtUp })?.Node;
-        var command = AdvisedCommand.Switch(pair, target: null);
-        var lost = mates.Find(mate => mate is { IsNodeLost: true, Identity: null })?.Node;
-        var takeOver = SwitchHint.Create(pair, report.Node, lost);
-        return report switch
-        {
-            // No node could take the identity.
-            _ when mates.Exists(mate => mate.ClusterHalted) => null,
-            { LacksOwnBlock: true } => new("it makes no blocks; to free it, run", command),
+            _ when (report.MissingIdentity ?? report.RecordFault?.Advice) is { } advice => advice.Step.After(advice.Cause),
+            { StoppedOnPurpose: true } => new("to start it, run", AdvisedCommand.StartValidator(report.Node)),
+            { ClusterHalted: true, Starting: false } => new(
+                "if a restart of the Solana cluster is announced, follow docs/cluster-restart.md"
+            ),
+            { LacksOwnBlock: true, Pair: null } => new("if that lasts, give it an identity without stake until it has caught up"),
             { Role: Holder, AccountIdentity: { } next } when next != report.Identity => new(
                 $"its vote account names the new identity {next}; to finish the change, see docs/switching.md#change-the-identity"
             ),
-            { Role: Holder, State: ValidatorState.Behind, Starting: false } when spare is not null => new(
-                "the spare has caught up; to let it vote, run",
-                AdvisedCommand.Switch(pair, spare)
-            ),
-            { Role: Spare, Conflict: not null, SlotsWithoutVote: not null } => takeOver.After($"nobody votes for {pair}"),
-            { State: ValidatorState.Silent, Starting: false, IsNodeLost: false } when lost is not null => new(
-                $"no node is seen to vote for {pair}; if that lasts, {takeOver.Text}",
-                takeOver.Command
-            ),
-            // Without --switched-off a switch would be refused, and no node is seen to be able to take over.
-            _ when report.IsNodeLost || lost is not null => null,
-            { State: ValidatorState.Stopped, Pod.State: "not ready", VoteAccount: not null } when mates.Count == 0 => new(
-                $"nobody votes for {pair} until this pod starts; if its vote history is lost or damaged, run",
-                command
-            ),
-            { State: ValidatorState.Silent, Starting: false } when mates is [{ Role: not Holder, State: not ValidatorState.CaughtUp }] =>
-                new($"no node is seen to vote for {pair}; if that lasts, run", command),
             _ => null,
         };
-    }
 
     /// <summary>One that does not answer is reported as unknown by itself.</summary>
     private static bool MayHold(ValidatorReport report, string? staked) =>

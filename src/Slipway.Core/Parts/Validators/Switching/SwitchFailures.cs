@@ -1,5 +1,6 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
+using Slipway.Core.Policies;
 
 namespace Slipway.Core.Validators;
 
@@ -27,8 +28,11 @@ internal enum SwitchFault
     /// <summary>The identity votes, and no member is seen to have it.</summary>
     VotesElsewhere,
 
-    /// <summary>The reason for a failover is not seen any more.</summary>
+    /// <summary>The validator is seen to work again, so its failover ends.</summary>
     CalledOff,
+
+    /// <summary>A failover sees neither its outage nor a recovery, so the daemon must look again.</summary>
+    Unconfirmed,
 }
 
 /// <summary>Words the failures of a switch, and tells their kinds apart. A failure names a node when that node is its cause.</summary>
@@ -38,7 +42,7 @@ internal static class SwitchFailures
         error switch
         {
             { Kind: SwitchFault kind } => kind,
-            { IsBusy: true } => SwitchFault.Final,
+            { IsBusy: true } or { Kind: ApiFault.Refused } => SwitchFault.Final,
             { Reason: FailureReason.Unreachable or FailureReason.TimedOut or FailureReason.Kubernetes } => SwitchFault.CallLost,
             { Reason: FailureReason.NotFound or FailureReason.NotYet } => SwitchFault.CallLost,
             _ => SwitchFault.Final,
@@ -111,9 +115,9 @@ internal static class SwitchFailures
         }
     }
 
-    public static Advice LostSpare(string validator, string node) =>
+    public static Advice LostSpare(string validator, string node, string loss) =>
         new(
-            $"Kubernetes does not hear from {node}",
+            loss,
             $"start {node}, and run the same command again; if it is gone for good, take it out of the nodes of {validator} in the spec"
         );
 
@@ -153,17 +157,27 @@ internal static class SwitchFailures
             Hint = $"'slipway validator status' shows why; mend that, and run 'slipway validator switch {validator}'",
         };
 
-    public static SlipwayException NotSwitchedOff(PairObservation pair, string node, string? found = null) =>
+    public static SlipwayException NotSwitchedOff(PairObservation pair, string node, string found) =>
         new(FailureReason.Unsafe, $"{node} may still run with the identity of {pair.Name}, and cannot be made to let go")
         {
             Kind = SwitchFault.NotEnded,
             Node = node,
             Expected = "a holder that answers, or one that is switched off",
-            Found = found ?? $"Kubernetes does not hear from {node}",
+            Found = found,
             Hint = pair.Members.FirstOrDefault(member => member.Node != node) is { } other
                 ? "switch its machine off, at the console or at the hoster; "
                     + $"then run: slipway validator switch {pair.Name} --switched-off --to {other.Node}"
                 : $"restart its machine, at the console or at the hoster; then run: slipway validator switch {pair.Name}",
+        };
+
+    public static SlipwayException TermRefused(string validator, ManifestId map, SlipwayException refusal) =>
+        new(refusal.Reason, $"Kubernetes refuses a new term for {validator}, so no client is ended", refusal)
+        {
+            Kind = SwitchFault.Final,
+            Found = refusal.Message,
+            Hint =
+                $"allow changes of the ConfigMap {map.Name} in {map.Namespace}, or delete it if it is immutable; "
+                + "then run the same command again",
         };
 
     public static SlipwayException NoVoteAccount(PairObservation pair) =>
@@ -217,11 +231,17 @@ internal static class SwitchFailures
             Hint = "stop that validator, make sure that it does not start again with this identity, and run the same command again",
         };
 
-    public static SlipwayException SilentButVoting(string validator, string silent, string spare, string? found) =>
-        new(FailureReason.Unsafe, $"the validator of {silent} was not ended: it does not answer, but the identity of {validator} votes")
+    public static SlipwayException SilentButVoting(string validator, PairMember silent, string spare) =>
+        new(
+            FailureReason.Unsafe,
+            $"the validator of {silent.Node} was not ended: it does not answer, but the identity of {validator} votes"
+        )
         {
-            Found = found,
-            Hint = $"to end it and vote on the spare, run: slipway validator switch {validator} --to {spare}",
+            Found = silent.Problem,
+            Hint = silent.Problem is null
+                ? $"to end it and vote on the spare, run: slipway validator switch {validator} --to {spare}"
+                : "when 'kubectl exec' reaches its pod, run the same command again. To move the identity before that, "
+                    + SwitchHint.Create(validator, spare, silent.Node),
         };
 
     public static SlipwayException NoVotes(PairObservation pair, string holder, string found, bool stands) =>

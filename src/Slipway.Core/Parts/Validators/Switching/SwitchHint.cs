@@ -12,6 +12,13 @@ internal static class SwitchHint
             AdvisedCommand.Switch(validator, target, switchedOff: lost is not null)
         );
 
+    public static NextStep AfterStart(string validator, string lost) =>
+        AfterSnapshot(new($"make sure that the machine {lost} is running, then run", AdvisedCommand.Switch(validator, lost)), lost);
+
+    /// <summary>Only etcd knows that a holder which was switched off has lost the identity.</summary>
+    public static NextStep AfterSnapshot(NextStep start, string lost) =>
+        start.After($"if a switch took the identity from {lost}, first take a snapshot of etcd");
+
     /// <summary>Any machine in maintenance mode can claim to be the holder's.</summary>
     public static NextStep AfterWipe(string validator, string wiped, string target) =>
         new($"make sure at its console that {wiped} was wiped, then run", AdvisedCommand.Switch(validator, target, switchedOff: true));

@@ -6,7 +6,8 @@ namespace Slipway.Core.Validators;
 /// <summary>Remembers what one switch has learnt about the members, and what a single look cannot show.</summary>
 /// <param name="silentInPlan">The members that did not answer the plan either.</param>
 /// <param name="stuck">The holder that the plan has found stuck, or null.</param>
-internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stuck)
+/// <param name="hung">The target that the plan has found to hang as a spare, or null.</param>
+internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stuck, string? hung)
 {
     /// <summary>How each member was ended. That holds until it answers, or until another run raises the term.</summary>
     private readonly Dictionary<string, HolderEnd> _ended = [];
@@ -26,6 +27,9 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
         {
             MemberState.Gone => MemberState.Gone,
             _ when FindEnd(member!) is not null && member!.Record?.State != HolderRecord.Holder => MemberState.Gone,
+
+            // Like one that may take the identity late, it is of no use before a restart.
+            MemberState.Starting when member!.Node == hung && Ends == 0 => MemberState.Taking,
             MemberState.Holder or MemberState.Releasing when member!.Node == _stuck => MemberState.Stuck,
             not MemberState.Taking when member!.Node != target && _refusing.Contains(member.Node) => MemberState.Releasing,
             var state => state,

@@ -9,6 +9,9 @@ internal sealed class PodView(JsonNode json)
     /// <summary>This leaves room for a node's clock that differs from ours.</summary>
     private static readonly TimeSpan s_longReady = TimeSpan.FromSeconds(30);
 
+    /// <summary>A kubelet that works ends a pod in 2 to 4 seconds.</summary>
+    private static readonly TimeSpan s_slowestEnd = TimeSpan.FromSeconds(8);
+
     /// <summary>The whole object, for code that copies or compares it.</summary>
     public JsonNode Json => json;
 
@@ -81,6 +84,11 @@ internal sealed class PodView(JsonNode json)
 
     /// <returns>Null without the option.</returns>
     public string? FindOption(string name) => Options.FirstOrDefault(option => option.Name == name)?.Value;
+
+    /// <summary>Tells whether it was deleted, and is still there well after its grace period.</summary>
+    public bool IsOverdue(DateTimeOffset now) =>
+        DateTimeOffset.TryParse(json.FieldText("metadata", "deletionTimestamp"), CultureInfo.InvariantCulture, out var due)
+        && now - due >= s_slowestEnd;
 
     /// <summary>Tells whether the readiness probe has seen the client settle. The probe of format 4 does not wait for that.</summary>
     public bool HasSettled(DateTimeOffset now)

@@ -44,7 +44,10 @@ internal static class ValidatorObjects
             $"{validator}-holder",
             "data",
             new JsonObject { [HolderScripts.TermKey] = term.ToString(CultureInfo.InvariantCulture) }
-        );
+        ) with
+        {
+            ForcesConflicts = true,
+        };
 
     /// <summary>Creates the StatefulSet that a node is to have.</summary>
     /// <param name="live">What is there, or null. Its selector cannot change, and its checksum stays while the settings do.</param>

@@ -11,82 +11,78 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>
-/// Examines a validator whose tally has reached its limit, and then starts the switch, calls for a person, or does nothing.
-/// </summary>
+/// <summary>Examines a validator whose tally has reached its limit, and then runs the switch or says why it does not.</summary>
+/// <param name="tell">Gets the steps of the failover. The validator's state is not told here.</param>
 internal sealed class FailoverAttempt(
     ValidatorSpec validator,
     OperationRunner runner,
     PairAccess pairs,
     ICluster kubernetes,
     IPowerFence? fence,
+    Func<SetView, CancellationToken, Task<Pulse?>> takePulse,
     Action<ValidatorNews> tell
 )
 {
-    /// <summary>The votes have been missing for so long that people would expect a failover by now.</summary>
-    public bool IsOverdue { get; init; }
+    /// <summary>A target that replays no slot for this long has failed. This outlasts several absent leaders in a row.</summary>
+    private static readonly TimeSpan s_stall = TimeSpan.FromSeconds(8);
+
+    private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(2);
 
     private string Name => validator.Name;
 
-    public async Task<AttemptResult> RunAsync(VoteTally tally, CancellationToken cancellationToken)
+    private TimeProvider Time => runner.Ports.Time;
+
+    /// <param name="pair">A look that has just ended.</param>
+    public async Task<AttemptResult> RunAsync(PairObservation pair, VoteTally tally, CancellationToken cancellationToken)
     {
-        List<string> pulseless = [.. validator.Nodes.Except(tally.Pulses.Keys)];
-        var looking = pairs.ObserveAsync(validator, new() { Suspects = pulseless }, cancellationToken);
-        var record = new DaemonRecords(kubernetes).FindAsync(cancellationToken);
-        await Task.WhenAll(looking, record);
-        var (pair, seenAt, last) = (await looking, new Moment(runner.Ports.Time), await FindLastSwitchAsync(cancellationToken));
+        var seenAt = new Moment(Time);
+        var (history, record) = (FindLastSwitchAsync(cancellationToken), new DaemonRecords(kubernetes).FindAsync(cancellationToken));
+        await Task.WhenAll(history, record);
+        var last = await history;
         if (FailoverRule.FindOutage(validator, pair, tally, last) is not { } outage)
         {
-            if (last is not null && FailoverRule.WasInVain(last, pair, tally))
-            {
-                TellOfFailedTarget($"{Name} needs a person: the failover to {last.To} did not help.", last.To);
-            }
-            else if (pair is { Voter: not null, Rival: null } && tally.IsSilent && FailoverRule.IsMeantToVote(pair, last))
-            {
-                TellOfDelay("no spare follows the chain");
-            }
-
-            return AttemptResult.Declined;
+            return new(AttemptEnd.Declined);
         }
 
-        if (await FindDoubtAsync(pair, outage, cancellationToken) is { } doubt)
+        if (!await IsConfirmedAsync(pair, outage, cancellationToken))
         {
-            TellOfDelay($"{outage.Target} {doubt}");
-            return AttemptResult.Unproven;
+            return new(AttemptEnd.Unproven);
         }
 
-        var holder = outage.Kind == OutageKind.NoVotes ? pair.On(outage.From!) : null;
-        var isLost = holder is { IsOutOfReach: true };
         var objection = FailoverRule.FindObjection(validator, pair, outage, last)
             ?? (await record is { Pause: not null } ? "the daemon is paused" : null);
         if (objection is not null)
         {
-            TellWithSwitchCommand(NewsKind.NeedsPerson, $"{Name} needs a person: {outage.Reason}, but {objection}.", outage, isLost);
-            return AttemptResult.Declined;
+            return new(AttemptEnd.Declined, $"There is no failover: {objection}.");
         }
 
-        var deed =
-            (isLost && fence is not null ? $"cut the power of {outage.From} and " : "") + $"move the identity of {Name} to {outage.Target}";
+        var holder = outage.Kind == OutageKind.NoVotes ? pair.On(outage.From!) : null;
         if (validator.Failover == FailoverMode.Report)
         {
-            TellWithSwitchCommand(
-                NewsKind.WouldFailOver,
-                $"With 'failover: on' the daemon would now {deed}, because {outage.Reason}.",
-                outage,
-                isLost
-            );
-            return AttemptResult.Declined;
+            var cut = holder is { IsOutOfReach: true } && fence is not null ? $"cut the power of {outage.From} and " : "";
+            return new(AttemptEnd.Reported, $"With 'failover: on' the daemon would now {cut}move the identity to {outage.Target}.");
         }
 
-        tell(new(NewsKind.FailingOver, Name, $"Failover: the daemon is about to {deed}, because {outage.Reason}."));
         var request = new SwitchRequest(validator, outage.Target)
         {
             Reason = outage.Reason,
             EndsSilent = true,
             Silent = holder is { Identity: null } ? [holder] : [],
             PlannedAt = seenAt,
+            LeavesEndingPod = pair.Voter is { Pod.IsEnding: true },
         };
-        return await runner.RunUnattendedAsync(run => SwitchAsync(run, request, outage, cancellationToken), cancellationToken);
+
+        // A switch may be stopped at any step, and its own deadlines are too long for a validator that does not vote.
+        using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var switching = runner.RunUnattendedAsync(run => SwitchAsync(run, request, outage, race.Token), race.Token);
+        var watching = AwaitStallAsync(pair.On(outage.Target)!.Set, race.Token);
+        await Task.WhenAny(switching, watching);
+        await race.CancelAsync();
+        await Task.WhenAll(switching, watching)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        return watching.IsCompletedSuccessfully && !switching.IsCompletedSuccessfully
+            ? new(AttemptEnd.BrokenOff, $"The failover was broken off: {outage.Target} told no new slots.")
+            : await switching;
     }
 
     /// <summary>Once the validator works again, a switch that did not end well no longer stands in the way of the next failover.</summary>
@@ -101,100 +97,106 @@ internal sealed class FailoverAttempt(
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
 
         // A holder that stands still votes too.
-        var voter = pair.Voter is { Node: var node } && tally.Replays(node) ? node : null;
-        if (pair.IsSeenVacant || voter is not null)
+        if (pair.IsSeenVacant || (pair.Voter is { Node: var node } && tally.Replays(node)))
         {
             await runner.RunUnattendedAsync(CloseAsync, cancellationToken);
-        }
-
-        if (voter is not null && last is { IsFailover: true, Result: SwitchResult.Unfinished })
-        {
-            tell(new(NewsKind.ResumedVoting, Name, $"{Name} votes on {voter}, after a failover that was interrupted."));
         }
 
         return false;
 
         async Task<bool> CloseAsync(RunContext run)
         {
-            await IdentitySwitch.For(run).NoteRecoveryAsync(validator, cancellationToken);
+            if (
+                await IdentitySwitch.For(run).NoteRecoveryAsync(validator, cancellationToken) is
+                { IsFailover: true, Result: SwitchResult.Unfinished }
+            )
+            {
+                tell(new(NewsKind.Mended, Name, $"The daemon has closed a failover of {Name} that was interrupted."));
+            }
+
             return true;
         }
     }
 
-    /// <returns>Why the target does not confirm the outage; null when it does.</returns>
-    private async Task<string?> FindDoubtAsync(PairObservation pair, Outage outage, CancellationToken cancellationToken)
+    private async Task<bool> IsConfirmedAsync(PairObservation pair, Outage outage, CancellationToken cancellationToken)
     {
         var (target, rpc) = (pair.On(outage.Target)!, pairs.FindRpc(pair, outage.Target));
-        if (!target.IsLevel && await rpc.AskStatusAsync(cancellationToken) is { State: not ValidatorState.CaughtUp } behind)
+        if (!target.IsLevel && await rpc.AskStatusAsync(cancellationToken) is { State: not ValidatorState.CaughtUp })
         {
-            return behind.Reason;
+            return false;
         }
 
         var votes = target.IsLevel ? target.Votes : await rpc.FindVotesAsync(pair.VoteAccount!, cancellationToken);
-        return FailoverRule.Lasts(outage, votes, pair.Voter?.Votes?.Slot ?? outage.Since) ? null : "sees no new final slots";
+        return FailoverRule.Lasts(outage, votes, pair.Voter?.Votes?.Slot);
+    }
+
+    private async Task AwaitStallAsync(SetView target, CancellationToken cancellationToken)
+    {
+        var (slot, moved, pause) = (0L, new Moment(Time), Task.Delay(s_poll, Time, cancellationToken));
+        while (true)
+        {
+            await pause;
+            pause = Task.Delay(s_poll, Time, cancellationToken);
+            var (pulse, asked) = await Time.AskAsync(() => takePulse(target, cancellationToken));
+            if (pulse?.Slot > slot)
+            {
+                (slot, moved) = (pulse.Slot, new Moment(Time));
+            }
+            else if (asked.IsAfter(moved, s_stall))
+            {
+                return;
+            }
+        }
     }
 
     private async Task<AttemptResult> SwitchAsync(RunContext run, SwitchRequest request, Outage outage, CancellationToken cancellationToken)
     {
-        var guard = FailoverGuard.For(run, outage, fence);
+        var guard = FailoverGuard.For(run, Name, outage, fence, tell);
         try
         {
             if (!await IdentitySwitch.For(run).MoveAsync(request with { Failover = guard }, cancellationToken))
             {
-                tell(new(NewsKind.CalledOff, Name, $"The failover of {Name} is called off: {outage.Target} is the holder already."));
-                return AttemptResult.Switched;
+                return CallOff($"{outage.Target} is the holder already");
             }
-        }
-        catch (SlipwayException error) when (error.Kind is SwitchFault.CalledOff)
-        {
-            tell(new(NewsKind.CalledOff, Name, $"The failover of {Name} is called off: {error.Message}."));
-            return AttemptResult.Declined;
         }
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested)
         {
             var cause = error.Found is { } found ? $"{error.Message}: {found}" : error.Message;
-            var text = $"{Name} needs a person: the failover has failed: {cause}.";
-            if (error.Node == outage.Target)
+            var outlook = fence is null ? "The daemon has no command to cut its power." : "The daemon runs the fence again every minute.";
+            return SwitchFailures.KindOf(error) switch
             {
-                var caution = guard.HasCutPower ? $" Pause the daemon and take a snapshot of etcd before you switch {outage.From} on." : "";
-                TellOfFailedTarget(text + caution, outage.Target);
-                return AttemptResult.Failed;
-            }
-
-            var needsPowerCut = guard.HasCutPower || error.Kind is SwitchFault.NotEnded || request.Silent is [{ IsOutOfReach: true }];
-            var lack = needsPowerCut && fence is null ? " The daemon has no command to cut its power." : "";
-            TellWithSwitchCommand(NewsKind.NeedsPerson, text + lack, outage, needsPowerCut);
-            return SwitchFailures.KindOf(error) == SwitchFault.CallLost ? AttemptResult.Declined : AttemptResult.Failed;
+                SwitchFault.CalledOff => CallOff(error.Message),
+                SwitchFault.Unconfirmed or SwitchFault.CallLost => new(AttemptEnd.BrokenOff, $"The failover was broken off: {cause}."),
+                SwitchFault.NotEnded when error.Node != outage.Target => new(
+                    AttemptEnd.Failed,
+                    $"The failover has failed: {cause}. {outlook}"
+                ),
+                _ => new(AttemptEnd.Failed, $"The failover has failed: {cause}."),
+            };
         }
 
-        var advice = guard.HasCutPower ? $" Take a new snapshot of etcd before you switch {outage.From} on again." : "";
-        tell(new(NewsKind.FailedOver, Name, $"Failover done: {outage.Target} is the holder of {Name}.{advice}"));
-        return AttemptResult.Switched;
+        tell(new(NewsKind.FailedOver, Name, $"Failover done: {outage.Target} is the holder of {Name}."));
+        return new(AttemptEnd.Over);
+
+        AttemptResult CallOff(string reason)
+        {
+            if (guard.HasBegun)
+            {
+                tell(new(NewsKind.CalledOff, Name, $"The failover of {Name} is called off: {reason}."));
+            }
+
+            return new(AttemptEnd.Over);
+        }
     }
 
     private Task<SwitchEntry?> FindLastSwitchAsync(CancellationToken cancellationToken) =>
         new SwitchHistory(kubernetes).FindLastAsync(validator, cancellationToken);
-
-    private void TellOfDelay(string reason)
-    {
-        if (IsOverdue)
-        {
-            tell(new(NewsKind.CannotFailOver, Name, $"{Name} cannot fail over yet: {reason}. The daemon keeps watching."));
-        }
-    }
-
-    /// <summary>The line names no node, so the switch chooses the one that is best when the person runs it.</summary>
-    private void TellOfFailedTarget(string text, string target)
-    {
-        var step = $"make sure that the machine {validator.Nodes.FirstOrDefault(node => node != target, target)} is running, then run";
-        tell(new ValidatorNews(NewsKind.NeedsPerson, Name, text).With(new(step, AdvisedCommand.Switch(Name, target: null))));
-    }
-
-    private void TellWithSwitchCommand(NewsKind kind, string text, Outage outage, bool isLost) =>
-        tell(new ValidatorNews(kind, Name, text).With(SwitchHint.Create(Name, outage.Target, isLost ? outage.From : null)));
 }
 
-internal enum AttemptResult
+/// <param name="Remark">Sentences that say why the daemon does not bring the votes back; null when the validator's state says that.</param>
+internal sealed record AttemptResult(AttemptEnd End, string? Remark = null);
+
+internal enum AttemptEnd
 {
     /// <summary>The spare does not confirm the outage yet.</summary>
     Unproven,
@@ -202,7 +204,13 @@ internal enum AttemptResult
     /// <summary>There is no outage, or the daemon leaves it alone for now.</summary>
     Declined,
 
-    Switched,
+    Reported,
+
+    /// <summary>The validator works again, with or without a switch.</summary>
+    Over,
+
+    /// <summary>The pair has changed under the switch, or a call was lost.</summary>
+    BrokenOff,
 
     Failed,
 }

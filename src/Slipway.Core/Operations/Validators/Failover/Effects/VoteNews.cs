@@ -4,108 +4,152 @@ using Slipway.Core.Validators;
 
 namespace Slipway.Core.Failover.Effects;
 
-/// <summary>Decides what people are told of one validator: each thing once in an outage, and again when the outage lasts.</summary>
+/// <summary>
+/// Tells people each change of one validator's state, and each deed of the daemon. It alone remembers what was told. The state follows
+/// every failover, so the last message always has the command that is right now.
+/// </summary>
 internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
 {
-    /// <summary>Where no client can count slots, people are told after this long without a vote. Nothing is done on that ground.</summary>
-    private static readonly TimeSpan s_unseen = TimeSpan.FromSeconds(30);
-
     /// <summary>A message may have been lost in the very outage that it told of.</summary>
-    public static readonly TimeSpan Reminder = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan s_reminder = TimeSpan.FromMinutes(30);
 
-    private readonly HashSet<(NewsKind Kind, AdvisedCommand? Command)> _told = [];
+    /// <summary>One look may fall into a switch, or just before a client has caught up.</summary>
+    private static readonly TimeSpan s_lasting = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan s_doubt = TimeSpan.FromSeconds(18);
 
     /// <summary>A holder that has just started is behind for a while, and needs nobody.</summary>
-    private readonly Streak _lag = new(TimeSpan.FromMinutes(1));
-    private Moment _lastVote = new(time);
-    private Moment _lastTold = new(time);
-    private bool _hasStopped;
-    private bool _hasExisted;
+    private static readonly TimeSpan s_catchingUp = TimeSpan.FromMinutes(1);
 
-    public bool IsVoteOverdue(Asked asked) => asked.IsAfter(_lastVote, s_unseen);
+    /// <summary>The announcements of a failover that has not ended. An attempt that fails every minute does not repeat them.</summary>
+    private readonly HashSet<ValidatorNews> _announced = [];
 
-    /// <param name="sets">The validator's StatefulSets; null when Kubernetes does not answer.</param>
-    /// <returns>True when no outage is going on.</returns>
-    public bool NoteLook(string name, VoteTally tally, List<SetView>? sets, Asked asked)
+    /// <summary>Null after a deed, which has outdated it.</summary>
+    private Gist? _told = Gist.Well;
+    private Moment _toldAt = new(time);
+    private (Gist Gist, Moment Since)? _seen;
+
+    /// <summary>People have heard that the votes stopped, and not yet that they are back.</summary>
+    private bool _owesResumption;
+
+    /// <summary>The validator is well, and people know that.</summary>
+    public bool IsCalm => _told == Gist.Well && _seen?.Gist == Gist.Well;
+
+    public void TellDeed(ValidatorNews deed)
     {
-        _hasExisted |= sets is not [];
-        if (!_lastTold.IsWithin(Reminder) && !IsSilenceExpected(tally, sets))
+        if (deed.Kind is not (NewsKind.FailingOver or NewsKind.CuttingPower))
         {
-            Forget();
+            _announced.Clear();
         }
-
-        if (!tally.HasNewVote)
-        {
-            if (_hasExisted && (tally.IsSilent || IsVoteOverdue(asked)))
-            {
-                _hasStopped = true;
-                _lag.Break();
-                TellWithStatus(NewsKind.StoppedVoting, name, DescribeSilence(tally, sets));
-            }
-
-            return false;
-        }
-
-        var laggard = tally.Pulses.Keys.FirstOrDefault(node => tally.Pulses[node].IsHolder && tally.Lags(node));
-        var staysBehind = _lag.HasHeld(asked, laggard is not null);
-        var isOver = _hasStopped || (laggard is null && tally.Pulses.Keys.Count(tally.Replays) == sets?.Count);
-        if (_hasStopped)
-        {
-            tell(new(NewsKind.ResumedVoting, name, $"{name} votes again."));
-        }
-
-        (_lastVote, _hasStopped) = (new Moment(time), false);
-        if (isOver)
-        {
-            Forget();
-        }
-        else if (staysBehind && _told.All(told => told.Kind != NewsKind.NeedsPerson))
-        {
-            TellWithStatus(NewsKind.NeedsPerson, name, $"needs a person: its holder {laggard} votes, but is too far behind to make blocks");
-        }
-
-        return isOver;
-    }
-
-    public void TellOnce(ValidatorNews news)
-    {
-        if (!_told.Add((news.Kind, news.Command)))
+        else if (!_announced.Add(deed))
         {
             return;
         }
 
-        switch (news.Kind)
-        {
-            // Whoever hears that a failover begins must also hear how it ends.
-            case NewsKind.FailingOver:
-                _told.RemoveWhere(told => told.Kind == NewsKind.NeedsPerson);
-                break;
-            case NewsKind.FailedOver:
-                _told.RemoveWhere(told => told.Kind != NewsKind.StoppedVoting);
-                break;
-        }
-
-        _lastTold = new Moment(time);
-        tell(news);
+        (_told, _seen) = (null, null);
+        _owesResumption |= deed.Kind != NewsKind.Mended;
+        tell(deed);
     }
 
-    private void Forget() => _told.Clear();
-
-    private void TellWithStatus(NewsKind kind, string name, string state) =>
-        TellOnce(new ValidatorNews(kind, name, $"{name} {state}.").WithStatusCommand());
-
-    private static bool IsSilenceExpected(VoteTally tally, List<SetView>? sets) =>
-        sets is [_, ..] && (sets.TrueForAll(set => set.IsStoppedOnPurpose) || tally.Pulses.Values.Any(pulse => !pulse.HasStake));
-
-    private static string DescribeSilence(VoteTally tally, List<SetView>? sets) =>
-        sets switch
+    /// <summary>Tells the state once it has lasted, unless it is the one that was told last.</summary>
+    public void NoteState(ValidatorCondition condition, Asked asked, NewsContext context)
+    {
+        if (condition.Votes && !context.HasNewVote)
         {
-            null => "is not seen to vote: the Kubernetes API does not answer, and without it there is no failover",
-            [] => "has stopped voting: its StatefulSets are gone",
-            _ when sets.TrueForAll(set => set.IsStoppedOnPurpose) => "has stopped voting: it was stopped on purpose",
-            _ when tally.IsSilent => $"has stopped voting: its last vote is for slot {tally.Pulses.Values.Max(pulse => pulse.LastVote)}",
-            _ when tally.Pulses.Count == 0 => "is not seen to vote: none of its clients answers",
-            _ when tally.Pulses.Values.All(pulse => !pulse.HasStake) => "is not seen to vote: its account has no stake or is not admitted",
-            _ => "is not seen to vote: the Solana cluster stands still, or the clients that answer do not follow it",
+            return;
+        }
+
+        var remark = condition.Fault is null ? null : context.Attempt?.Remark;
+        var gist = condition.Fault is { } fault
+            ? new Gist(ChooseKind(condition, context), condition.State, fault.Step.Command, HasRemark: remark is not null)
+            : Gist.Well;
+        _seen = _seen?.Gist == gist ? _seen : (gist, new Moment(time));
+        var resumes = condition.Votes && !condition.IsAtRisk && _owesResumption;
+
+        // The end of a remark is no news.
+        var isSame =
+            gist == _told
+            || (_told is { HasRemark: true } && !gist.HasRemark && (gist.State, gist.Command) == (_told.State, _told.Command));
+        var isKnown = isSame && !resumes && (gist == Gist.Well || condition.IsOnPurpose || _toldAt.IsWithin(s_reminder));
+        if (isKnown || !asked.IsAfter(_seen!.Value.Since, remark is null ? FindDelay(condition, context, resumes) : TimeSpan.Zero))
+        {
+            return;
+        }
+
+        (_told, _toldAt) = (gist, new Moment(time));
+        _owesResumption = !resumes && (_owesResumption || condition.State == VotingState.Silent);
+        if (resumes)
+        {
+            _announced.Clear();
+        }
+
+        var name = condition.Name;
+        var warning =
+            condition.IsHolderUnseen && context.MayCutPower ? "If its votes stop now, a failover cuts the power of that machine." : null;
+        var news = new ValidatorNews(
+            resumes ? NewsKind.ResumedVoting : gist.Kind,
+            name,
+            Describe(condition, gist.Kind, resumes, remark ?? warning)
+        );
+        tell(condition.Fault is null ? news : news.With(condition.Fault.Step));
+    }
+
+    private static NewsKind ChooseKind(ValidatorCondition condition, NewsContext context) =>
+        condition switch
+        {
+            _ when context.Attempt?.End == AttemptEnd.Reported => NewsKind.WouldFailOver,
+            { State: VotingState.VotingWithoutSpare, IsAtRisk: false } => NewsKind.CannotFailOver,
+            { State: VotingState.Silent, NeedsSwitch: false } when context.Attempt?.Remark is null => NewsKind.StoppedVoting,
+            _ => NewsKind.NeedsPerson,
         };
+
+    private static string Describe(ValidatorCondition condition, NewsKind kind, bool resumes, string? remark)
+    {
+        var name = condition.Name;
+        string?[] sentences =
+        [
+            kind switch
+            {
+                _ when resumes => $"{name} votes again.",
+                NewsKind.WellAgain => $"{name} is well again: {condition.StateText}.",
+                NewsKind.NeedsPerson => $"{name} needs a person.",
+                _ => null,
+            },
+            condition.Fault is { } fault ? $"{condition.Title}: {fault.Cause}." : null,
+            remark,
+        ];
+        return string.Join(' ', sentences.OfType<string>());
+    }
+
+    private TimeSpan FindDelay(ValidatorCondition condition, NewsContext context, bool resumes) =>
+        condition.State switch
+        {
+            VotingState.RunningTwice => TimeSpan.Zero,
+            VotingState.Silent when context.HasNewVote => s_catchingUp,
+            VotingState.Silent when context.IsInDoubt => s_doubt,
+            VotingState.Silent when _told?.State != VotingState.Silent => TimeSpan.Zero,
+            _ when resumes && !condition.IsHolderUnseen => TimeSpan.Zero,
+            _ => s_lasting,
+        };
+
+    /// <summary>The part of a state whose change is news. A cause changes with every slot.</summary>
+    private sealed record Gist(NewsKind Kind, VotingState? State = null, AdvisedCommand? Command = null, bool HasRemark = false)
+    {
+        public static Gist Well { get; } = new(NewsKind.WellAgain);
+    }
+}
+
+/// <summary>What the daemon knows beside the state of a validator.</summary>
+internal sealed record NewsContext
+{
+    /// <summary>The last attempt at a failover, while it still counts.</summary>
+    public AttemptResult? Attempt { get; init; }
+
+    public bool HasNewVote { get; init; }
+
+    /// <summary>A node is out of reach, and a failover would run the fence for it.</summary>
+    public bool MayCutPower { get; init; }
+
+    /// <summary>The state may pass without a person: a failover is about to begin, or the daemon has only lost sight of the pair.</summary>
+    public bool IsInDoubt { get; init; }
 }

@@ -1,4 +1,5 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Core.Operating;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -9,8 +10,8 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Failover.Effects;
 
 /// <summary>
-/// Watches one vote account for the daemon: it takes the pulse of the validator's clients, tells when the votes stop and resume, and makes
-/// a <see cref="FailoverAttempt"/> when the holder seems to have failed.
+/// Watches one vote account for the daemon: it takes the pulse of the validator's clients, makes a <see cref="FailoverAttempt"/> when the
+/// holder seems to have failed, and gives the validator's state to <see cref="VoteNews"/>.
 /// </summary>
 /// <param name="tell">This must return at once.</param>
 internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, TimeProvider time)
@@ -24,12 +25,31 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
     /// <summary>Each look starts programs on the validator's CPUs, and a message alone is in no hurry.</summary>
     private static readonly TimeSpan s_withoutFailover = TimeSpan.FromSeconds(5);
 
-    private readonly VoteTally _tally = new();
+    /// <summary>Where no client can count slots, the pair is looked at after this long without a vote, only to tell people.</summary>
+    private static readonly TimeSpan s_unseen = TimeSpan.FromSeconds(12);
 
+    /// <summary>While the pulses and the term stay the same, a pair is looked at this often.</summary>
+    private static readonly TimeSpan s_lookWhileWell = TimeSpan.FromSeconds(30),
+        s_lookInTrouble = TimeSpan.FromSeconds(5);
+
+    private readonly VoteTally _tally = new();
     private readonly VoteNews _news = new(tell, time);
-    private readonly RecordWatch _records = new(tell, time);
-    private (Moment? Since, TimeSpan Length) _rest;
+    private Moment _lastVote = new(time);
+    private (Moment At, object Signs)? _lastLook;
+    private (AttemptResult Result, Moment Since, TimeSpan Length)? _attempt;
+    private bool _wasSuspect;
+    private bool _hasExisted;
     private bool _isHistoryClosed;
+
+    /// <summary>Lists the newest reports of all nodes, since one outside the pair may run with the same identity.</summary>
+    public Func<IReadOnlyList<ValidatorReport>> ListReports { get; init; } = () => [];
+
+    private RecordWatch Records => field ??= new(_news.TellDeed);
+
+    private bool Works => _tally.HasNewVote && !_tally.Pulses.Any(one => one.Value.IsHolder && _tally.Stands(one.Key));
+
+    /// <summary>The result of the last attempt, while the daemon rests after it.</summary>
+    private AttemptResult? Resting => _attempt is var (result, since, rest) && since.IsWithin(rest) ? result : null;
 
     /// <summary>Changes when a client falls silent, lags or returns, and when the votes stop or resume.</summary>
     public (int Following, bool IsSuspect) Signs => (_tally.Pulses.Keys.Count(node => !_tally.Lags(node)), _tally.IsSuspect);
@@ -42,58 +62,161 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
     /// <exception cref="SlipwayException">Kubernetes has failed in the middle. The next call goes on.</exception>
     public async Task<TimeSpan> StepAsync(ValidatorSpec validator, OperationRunner runner, bool leads, CancellationToken cancellationToken)
     {
-        var look = runner.ReadOnlyContext();
+        var (look, began) = (runner.ReadOnlyContext(), new Moment(time));
         var (sets, asked) = await time.AskAsync(() => TakePulsesAsync(validator, look, cancellationToken));
-        var isLate = _news.IsVoteOverdue(asked);
-        if (_news.NoteLook(validator.Name, _tally, sets, asked))
+        _hasExisted |= sets is not [];
+        _lastVote = _tally.HasNewVote || !_hasExisted ? began : _lastVote;
+        _attempt = Works && _wasSuspect ? null : _attempt;
+        _wasSuspect = !Works && (_wasSuspect || _tally.IsSuspect);
+        _isHistoryClosed &= leads && !_wasSuspect;
+
+        // A look takes seconds beside a dead node, and would hold up the count. After a switch, people wait for it.
+        var isOverdue = asked.IsAfter(_lastVote, s_unseen);
+        var isCounting = _tally.IsCounting && _lastLook is not null;
+        if (sets is [_, ..] && !_tally.IsSuspect && (isCounting || !(Works || isOverdue)))
         {
-            _rest = default;
+            return s_alert;
         }
 
-        _isHistoryClosed &= leads && !_tally.IsSilent;
-        if (leads && validator.Failover != FailoverMode.Off && _rest.Since?.IsWithin(_rest.Length) != true)
+        if (sets is not [_, ..] && isOverdue)
         {
-            await ActAsync(
-                validator,
-                new(validator, runner, PairAccess.For(look), look.Kubernetes, fence, _news.TellOnce) { IsOverdue = isLate },
-                cancellationToken
-            );
+            Advice fault = sets is null
+                ? new("the Kubernetes API does not answer, and without it there is no failover", NextStep.SeeWhy(AdvisedCommand.Status))
+                : new("its StatefulSets are gone", NextStep.Run(AdvisedCommand.Up));
+            _news.NoteState(ValidatorCondition.ForUnseen(validator.Name, fault), asked, new() { IsInDoubt = true });
         }
 
-        if (leads && sets is [_, ..] && !_tally.IsCounting)
+        if (sets is [_, ..] && await LookAsync(validator, runner, sets, leads, cancellationToken))
         {
-            await _records.StepAsync(validator, runner, _tally, cancellationToken);
+            _lastLook = null;
+            return s_alert;
         }
 
-        var calm = validator.Failover == FailoverMode.Off ? s_withoutFailover : s_calm;
-        return _tally.IsCounting ? s_alert : calm;
+        return validator.Failover == FailoverMode.Off ? s_withoutFailover : s_calm;
     }
 
-    private async Task ActAsync(ValidatorSpec validator, FailoverAttempt attempt, CancellationToken cancellationToken)
+    /// <returns>True when a switch has run, so that all that was seen is out of date.</returns>
+    private async Task<bool> LookAsync(
+        ValidatorSpec validator,
+        OperationRunner runner,
+        List<SetView> sets,
+        bool leads,
+        CancellationToken cancellationToken
+    )
     {
-        if (_tally.HasNewVote && !_isHistoryClosed && validator.Failover == FailoverMode.On)
+        var look = runner.ReadOnlyContext();
+        var mayAct = leads && validator.Failover != FailoverMode.Off && Resting is null;
+        if (!(mayAct && _tally.IsSuspect) && !await IsLookDueAsync(validator, look, leads, cancellationToken))
+        {
+            return false;
+        }
+
+        var pairs = PairAccess.For(look);
+        var options = new LookOptions
+        {
+            Sets = sets,
+            Suspects = [.. validator.Nodes.Except(_tally.Pulses.Keys)],
+            AsksEndingPods = true,
+        };
+        var (pair, asked) = await time.AskAsync(() => pairs.ObserveAsync(validator, options, cancellationToken));
+        var attempt = new FailoverAttempt(
+            validator,
+            runner,
+            pairs,
+            look.Kubernetes,
+            fence,
+            (set, token) => TakePulseAsync(validator, look, set, token),
+            _news.TellDeed
+        );
+        if (
+            mayAct
+            && (_tally.IsSuspect || pair.Voter is { Pod.IsEnding: true })
+            && NoteAttempt(await attempt.RunAsync(pair, _tally, cancellationToken))
+        )
+        {
+            return true;
+        }
+
+        var result = Resting;
+        var reports = await ValidatorSurvey.ReportLookAsync(look, pair, _tally.IsStill, cancellationToken);
+        NoteState(validator, reports, asked, result, leads);
+        if (leads && validator.Failover == FailoverMode.On && Works && !_isHistoryClosed)
         {
             _isHistoryClosed = await attempt.NoteRecoveryAsync(_tally, cancellationToken);
         }
 
-        if (!_tally.IsSuspect)
+        await (leads ? Records.MendAsync(validator, runner, pair, asked, cancellationToken) : Task.CompletedTask);
+        return false;
+    }
+
+    private async Task<bool> IsLookDueAsync(ValidatorSpec validator, RunContext look, bool leads, CancellationToken cancellationToken)
+    {
+        var (term, _) = await look.Kubernetes.ReadTermAsync(validator, cancellationToken);
+        var signs = (Signs, Works, leads, term, Holders: _tally.Pulses.Values.Count(pulse => pulse.IsHolder));
+        if (_lastLook is { } last && signs.Equals(last.Signs) && last.At.IsWithin(_news.IsCalm ? s_lookWhileWell : s_lookInTrouble))
         {
-            return;
+            return false;
         }
 
-        _isHistoryClosed = false;
-        var result = await attempt.RunAsync(_tally, cancellationToken);
-        var seconds = result switch
+        _lastLook = (new Moment(time), signs);
+        return true;
+    }
+
+    /// <returns>True when a switch has run.</returns>
+    private bool NoteAttempt(AttemptResult result)
+    {
+        var seconds = result.End switch
         {
-            AttemptResult.Failed => 60,
-            AttemptResult.Declined => 5,
+            AttemptEnd.Failed => 60,
+
+            // The second one in a row leaves time to tell people.
+            AttemptEnd.BrokenOff when _attempt?.Result.End == AttemptEnd.BrokenOff => 15,
+            AttemptEnd.Declined or AttemptEnd.Reported => 5,
             _ => 0,
         };
-        _rest = (new Moment(time), TimeSpan.FromSeconds(seconds));
-        if (result == AttemptResult.Switched)
+        _attempt = (result, new Moment(time), TimeSpan.FromSeconds(seconds));
+        if (result.End == AttemptEnd.Over)
         {
+            _lastVote = new Moment(time);
             _tally.Restart();
         }
+
+        return result.End is AttemptEnd.Over or AttemptEnd.BrokenOff or AttemptEnd.Failed;
+    }
+
+    private void NoteState(ValidatorSpec validator, ValidatorReport[] reports, Asked asked, AttemptResult? result, bool leads)
+    {
+        var outsiders = ListReports().Where(other => reports.All(report => report.Node != other.Node));
+        var condition = ValidatorRoles.JudgeAll([validator], [.. reports, .. outsiders])[0].Condition!;
+        if (
+            condition.State != VotingState.RunningTwice
+            && _tally.Pulses.Count > 0
+            && _tally.Pulses.Values.All(pulse => !pulse.HasStake)
+            && !Works
+        )
+        {
+            var fault = new Advice("its vote account has no stake or is not admitted", NextStep.SeeWhy(AdvisedCommand.Doctor(node: null)));
+            condition = ValidatorCondition.ForUnseen(validator.Name, fault, isOnPurpose: true);
+        }
+
+        var mayFailOver =
+            validator.Failover != FailoverMode.Off
+            && condition.NeedsSwitch
+            && reports.Any(report => report is { Role: ValidatorRoles.Spare, State: ValidatorState.CaughtUp });
+
+        // Only the leader knows whether a person must switch.
+        condition = mayFailOver && !leads ? condition.WithoutSwitch() : condition;
+        _news.NoteState(
+            condition,
+            asked,
+            new()
+            {
+                Attempt = result,
+                HasNewVote = Works,
+                MayCutPower = validator.Failover == FailoverMode.On && fence is not null && reports.Any(report => report.Loss is not null),
+                IsInDoubt = mayFailOver && leads,
+            }
+        );
     }
 
     /// <returns>The validator's StatefulSets; null when Kubernetes does not answer.</returns>

@@ -33,7 +33,7 @@ internal static class IdentityOperations
             // A dead machine takes the whole deadline of each question, so Talos is asked while the pods are.
             List<string> suspects = switchedOff ? [.. validator.Nodes.Where(node => node != to)] : [];
             var answers = suspects.ToDictionary(node => node, node => AnswersAsync(readOnly, node, cancellationToken));
-            var pair = await pairs.ObserveAsync(validator, new() { Suspects = suspects }, cancellationToken);
+            var pair = await pairs.ObserveAsync(validator, new() { Suspects = suspects, AsksEndingPods = true }, cancellationToken);
             await Task.WhenAll(answers.Values);
             var target = to ?? await ChooseTargetAsync(readOnly, validator, pair, cancellationToken);
 
@@ -46,9 +46,19 @@ internal static class IdentityOperations
                 .. pair.Members.Where(member => Handover.StateOf(pair, member) == MemberState.Silent && (pair.Voter is null || mustRetake)),
             ];
             var (off, refusal) = (new List<string>(), FindRefusal(validator, pair, target, readOnly.Facts.Cluster));
-            foreach (var node in silent.Select(member => member.Node))
+            var isVoting =
+                pair.Voter is null
+                && silent.Count > 0
+                && pair.On(target) is { IsLevel: true }
+                && await SwitchWaits.For(readOnly).KeepsVotingAsync(pair, target, cancellationToken);
+            foreach (var member in silent)
             {
-                if (
+                var node = member.Node;
+                if (isVoting && member.Problem is not null)
+                {
+                    refusal ??= SwitchFailures.SilentButVoting(pair.Name, member, target);
+                }
+                else if (
                     switchedOff
                     && node != target
                     && !await (answers.GetValueOrDefault(node) ?? AnswersAsync(readOnly, node, cancellationToken))
@@ -56,9 +66,12 @@ internal static class IdentityOperations
                 {
                     off.Add(node);
                 }
-                else if (!readOnly.Facts.Cluster.Nodes!.Any(known => known.Name == node && !known.IsLost))
+                else if (
+                    member.Loss is { } loss
+                    && KubeletSigns.IsUnheard(readOnly.Facts.Cluster.Nodes!.FirstOrDefault(known => known.Name == node))
+                )
                 {
-                    refusal ??= switchedOff ? Answers(node) : SwitchFailures.NotSwitchedOff(pair, node);
+                    refusal ??= switchedOff ? Answers(node) : SwitchFailures.NotSwitchedOff(pair, node, loss);
                 }
             }
 
@@ -74,10 +87,12 @@ internal static class IdentityOperations
                         : [],
                 SwitchedOff = off,
                 IsTargetStuck = mustRetake,
+                IsTargetHung = await IsHungSpareAsync(pairs, pair, target, cancellationToken),
+                LeavesEndingPod = pair.Voter is { Pod.IsEnding: true },
             };
             var phases = Phases(
                 "Switch the identity",
-                IsSettled(pair, target) && !mustRetake ? [] : [PlanSwitch(pair, request, readOnly.Options.Drain.RestartWindow)],
+                IsSettled(pair, target) && !mustRetake ? [] : [PlanSwitch(pair, request, isVoting, readOnly.Options.Drain.RestartWindow)],
                 (run, token) => IdentitySwitch.For(run).MoveAsync(request, token),
                 effects => effects.Keep(TargetFile, $"{validator.Name} {target}")
             );
@@ -190,18 +205,34 @@ internal static class IdentityOperations
         return status.IsStuck || (status.IsStarting && PodTrouble.HasFailedRepeatedly(holder.Pod));
     }
 
+    /// <summary>Tells whether the target hangs as a spare. Beside a holder that votes or starts, it is only waited for.</summary>
+    private static async Task<bool> IsHungSpareAsync(
+        PairAccess pairs,
+        PairObservation pair,
+        string target,
+        CancellationToken cancellationToken
+    ) =>
+        Handover.StateOf(pair, pair.On(target)) == MemberState.Starting
+        && (
+            pair is { Voter: null, Recorded: null }
+            || (pair.Voter?.Votes is { } votes && votes.Slot - votes.LastVote > CatchUp.MostSlotsMissed)
+        )
+        && await pairs.FindRpc(pair, target).IdentifyAsync(cancellationToken) is { Hangs: true };
+
     private static bool IsSettled(PairObservation pair, string target) =>
         pair.Voter?.Node == target
         && pair.Voter == pair.Recorded
         && PairObservation.TermOf(pair.Voter) == pair.Term
         && pair.Members.All(member => Handover.StateOf(pair, member) != MemberState.Taking);
 
-    private static PlannedAction PlanSwitch(PairObservation pair, SwitchRequest request, RestartWindowOptions window)
+    /// <param name="isVoting">The target sees the votes of a holder that does not answer.</param>
+    private static PlannedAction PlanSwitch(PairObservation pair, SwitchRequest request, bool isVoting, RestartWindowOptions window)
     {
         var (target, source) = (request.Target, Handover.Find(pair).Source);
         var summary = pair.Voter?.Node switch
         {
             _ when pair.Rival is not null => $"end one of two holders, and leave the staked identity to {target}",
+            null when isVoting => $"move the staked identity from {request.Silent[0].Node}, which votes but does not answer, to {target}",
             null => $"give the staked identity, which no node is seen to have, to {target}",
             var holder when holder != target => $"move the staked identity from {holder} to {target}",
             _ when request.IsTargetStuck => $"let {target} catch up without the staked identity, and take it again",
@@ -238,6 +269,7 @@ internal static class IdentityOperations
                 MemberState.Silent when member.IsStopped && request.Silent.Contains(member) =>
                     $"{node} stays stopped, and will start as a spare",
                 MemberState.Silent when request.Silent.Contains(member) => $"the validator of {node} does not answer: {Ending}",
+                MemberState.Starting when node == target && request.IsTargetHung => $"the validator of {node} hangs: {Ending}",
                 MemberState.Releasing when node != target => $"the validator of {node} has not let go: {Ending}",
                 MemberState.Taking when member == pair.Rival => $"{node} is a second holder, of an older term: {Ending}",
                 MemberState.Taking => $"the validator of {node} may still take the identity late: {Ending}",
@@ -258,10 +290,11 @@ internal static class IdentityOperations
             return SwitchFailures.Stopped(validator.Name, target);
         }
 
-        return taker.Identity is null && cluster.Nodes!.All(node => node.Name != target || node.IsLost)
+        return taker.IsOutOfReach && cluster.Nodes!.All(node => node.Name != target || node.IsLost)
             ? new(FailureReason.Unsafe, $"{target} cannot take the identity of {validator.Name}: the node is not ready")
             {
                 Node = target,
+                Found = taker.Loss,
                 Hint = "'slipway validator status' shows the validators, and --to names another node",
             }
             : null;

@@ -15,11 +15,11 @@ internal sealed class ValidatorStop(
     IdentitySwitch identities,
     IdentityLock locks,
     WorkPods pods,
-    CrashLog crashes
+    ClientLogKeeper crashes
 )
 {
     public static ValidatorStop For(RunContext run) =>
-        new(run.Kubernetes, PairAccess.For(run), IdentitySwitch.For(run), run.Identities, WorkPods.For(run), CrashLog.For(run));
+        new(run.Kubernetes, PairAccess.For(run), IdentitySwitch.For(run), run.Identities, WorkPods.For(run), ClientLogKeeper.For(run));
 
     public async Task<IReadOnlyList<WorkStep>> PlanAsync(IReadOnlyList<WorkTarget> targets, CancellationToken cancellationToken)
     {

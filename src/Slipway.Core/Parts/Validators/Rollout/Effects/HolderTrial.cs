@@ -12,7 +12,7 @@ namespace Slipway.Core.Validators.Effects;
 /// Keeps the last pod with a validator's old settings until the holder has proven the new ones, and gives it the identity back if the
 /// holder fails. The pods tell whether a trial is due, so the next run repeats one that was interrupted.
 /// </summary>
-internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, CrashLog crashes, RunLog log, RunClock clock)
+internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, ClientLogKeeper crashes, RunLog log, RunClock clock)
 {
     /// <summary>A lost answer is forgiven. A second one within this time is a client that keeps crashing.</summary>
     private static readonly TimeSpan s_crashLoop = TimeSpan.FromMinutes(2);
@@ -28,7 +28,7 @@ internal sealed class HolderTrial(PairAccess pairs, IdentitySwitch identities, C
     private readonly ConcurrentBag<string> _provenNodes = [];
 
     public static HolderTrial For(RunContext run) =>
-        new(PairAccess.For(run), IdentitySwitch.For(run), CrashLog.For(run), run.Log, run.Clock);
+        new(PairAccess.For(run), IdentitySwitch.For(run), ClientLogKeeper.For(run), run.Log, run.Clock);
 
     private RestartWindowOptions Options => clock.Options.Drain.RestartWindow;
 

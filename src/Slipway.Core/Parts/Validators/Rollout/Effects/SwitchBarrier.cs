@@ -8,13 +8,13 @@ using Slipway.Core.Spec;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>A switch may run while another run waits. This barrier keeps that run from stopping the new holder.</summary>
-internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, IdentityLock identities, CrashLog crashes, IFacts latest)
+internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, IdentityLock identities, ClientLogKeeper crashes, IFacts latest)
 {
     /// <summary>This map has the last role that was seen of each node.</summary>
     private readonly ConcurrentDictionary<string, PairRole> _roles = [];
 
     public static SwitchBarrier For(RunContext run) =>
-        new(run.Desired.Spec, PairAccess.For(run), run.Identities, CrashLog.For(run), run.Facts);
+        new(run.Desired.Spec, PairAccess.For(run), run.Identities, ClientLogKeeper.For(run), run.Facts);
 
     /// <exception cref="SlipwayException">Unsafe: the node was a spare earlier in this run, and is the holder now.</exception>
     public async Task<PairRole> CheckRoleAsync(NodeSpec node, CancellationToken cancellationToken)

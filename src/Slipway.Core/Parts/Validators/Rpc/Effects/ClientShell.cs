@@ -1,6 +1,7 @@
 using Slipway.Core.Evidence.Answers;
 using Slipway.Core.Evidence.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 
 namespace Slipway.Core.Validators.Effects;
@@ -35,6 +36,9 @@ internal sealed class ClientShell(ICluster kubernetes, SetView? set, Func<Cancel
 
     /// <summary>Kubernetes says that the validator's container does not run.</summary>
     public bool IsStopped { get; private set; }
+
+    /// <summary>What the last command in the pod has shown.</summary>
+    public KubeletSign Kubelet { get; private set; }
 
     public async Task ReadPodAsync(CancellationToken cancellationToken)
     {
@@ -86,12 +90,14 @@ internal sealed class ClientShell(ICluster kubernetes, SetView? set, Func<Cancel
         {
             var deadline = TimeSpan.FromSeconds(2 * Seconds);
             var result = await kubernetes.ExecInClientAsync(set!, command, deadline, cancellationToken);
+            Kubelet = KubeletSign.Answered;
             return result.ExitCode == 0
                 ? (Answer.Read(line, result.Output, read), true)
                 : (AgentQueries.Failed<T>(line, result), result.ExitCode is not (CannotRun or NotFound));
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
         {
+            Kubelet = KubeletSigns.Read(error);
             return (new(line, null, error.Message), error.Reason == FailureReason.TimedOut);
         }
     }

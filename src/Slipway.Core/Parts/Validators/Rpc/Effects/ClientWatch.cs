@@ -156,7 +156,9 @@ internal sealed class ClientWatch(ValidatorRpc rpc, string identity, TimeProvide
     {
         var outlook = await rpc.FindOutlookAsync(identity, measures: false, cancellationToken);
         var own = outlook is null ? null : CatchUp.FindMissingOwnBlock(now, outlook.Schedule);
-        var cause = own is null ? " while the cluster goes on" : $": it lacks block {own} of its own identity, and cannot fetch it";
+        var cause = own is null
+            ? " while the cluster goes on"
+            : $": its own identity leads slot {own}, and it cannot fetch a block of that slot if there is one";
         return new(ValidatorState.Behind, $"stands still at slot {now.Replayed}{cause}")
         {
             IsStuck = true,

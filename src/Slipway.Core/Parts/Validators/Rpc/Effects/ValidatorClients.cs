@@ -26,6 +26,10 @@ internal sealed class ValidatorClients(ClusterSpec spec, ICluster kubernetes, Ag
         return new(new(kubernetes, member?.Set, findAgent: null) { Pod = member?.Pod }, spec.Policies, time, _ => Task.FromResult(other));
     }
 
+    /// <summary>Finds the RPC of a member that may hang, for a caller that cannot wait.</summary>
+    public ValidatorRpc FindBriefly(PairMember member) =>
+        new(ClientShell.ForWitness(kubernetes, member.Set, seconds: 2), spec.Policies, time);
+
     public async Task<ValidatorRpc> FindAsync(NodeSpec node, CancellationToken cancellationToken)
     {
         IReadOnlyList<SetView> sets;

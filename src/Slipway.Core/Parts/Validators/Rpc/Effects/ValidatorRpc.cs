@@ -22,6 +22,11 @@ internal sealed class ValidatorRpc(
 
     public bool HasBamUrl => shell.Pod?.FindOption("--bam-url") is not null;
 
+    public bool IsEnding => shell.Pod is { IsEnding: true };
+
+    /// <inheritdoc cref="ClientShell.Kubelet"/>
+    public KubeletSign Kubelet => shell.Kubelet;
+
     private int Port => shell.Pod?.RpcPort ?? policies.Rpc.First;
 
     public async Task<RpcAnswers> AskAllAsync(RpcQuestion[] questions, CancellationToken cancellationToken) =>
@@ -43,7 +48,10 @@ internal sealed class ValidatorRpc(
         }
 
         // A validator that starts has its sockets, and no RPC. Where nobody can tell, one may run.
-        var sockets = (await shell.RunAsync(["cat", "/proc/net/udp", "/proc/net/udp6"], text => text, cancellationToken)).Value;
+        var sockets =
+            Kubelet == KubeletSign.Missed
+                ? null
+                : (await shell.RunAsync(["cat", "/proc/net/udp", "/proc/net/udp6"], text => text, cancellationToken)).Value;
         var mayRun = sockets is null ? !shell.IsStopped : ValidatorAnswers.HasSocket(sockets, policies.Gossip.First, policies.Gossip.Last);
         var isRefused = sockets is not null && identity.Problem?.EndsWith("Connection refused", StringComparison.Ordinal) == true;
         return (mayRun, isRefused) switch

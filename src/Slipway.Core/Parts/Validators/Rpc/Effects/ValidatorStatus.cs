@@ -27,7 +27,7 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
     public static ValidatorStatus NoAnswer(string? problem) => new(ValidatorState.Silent, $"does not answer: {problem}");
 
     public static ValidatorStatus NotVoting(long lag) =>
-        new(ValidatorState.Behind, $"keeps up, but its last vote is {lag} slots old") { SlotsBehind = lag };
+        new(ValidatorState.Behind, $"keeps up, but its last vote is {lag} slots old") { SlotsBehind = lag, HasStoppedVoting = true };
 
     /// <summary>A StatefulSet of <c>slipway validator manifest</c> runs it.</summary>
     public bool IsDeployed { get; init; }
@@ -41,6 +41,8 @@ internal sealed record ValidatorStatus(ValidatorState State, string Reason)
 
     /// <summary>This sign shows that its whole cluster stands still; null without one.</summary>
     public HaltSign? Halt { get; init; }
+
+    public bool HasStoppedVoting { get; private init; }
 
     public bool IsStarting { get; init; }
 

@@ -30,7 +30,7 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
         var stopped = sets.FirstOrDefault(one => one.Node == node.Name && one.IsStoppedOnPurpose);
         if (set is null && stopped is not null && status.Identity is null)
         {
-            return ValidatorSurvey.Report(node, ValidatorStatus.StoppedOnPurpose) with
+            return ValidatorSurvey.Report(node.Name, ValidatorStatus.StoppedOnPurpose) with
             {
                 StoppedOnPurpose = true,
                 Pair = stopped.Pair,
@@ -40,16 +40,21 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
 
         var gossip = isWhole && status.Identity is not null ? await rpc.FindInGossipAsync(status.Identity, cancellationToken) : null;
         var outlook = isWhole && status.Identity is { } key ? await rpc.FindOutlookAsync(key, !status.IsDown, cancellationToken) : null;
-        var report = ValidatorSurvey.Report(node, status, outlook) with
+        var loss = status.Identity is null ? KubeletSigns.FindLoss(rpc.Kubelet, node.Name, cluster.NodeFor(node)) : null;
+        var report = ValidatorSurvey.Report(node.Name, status, outlook) with
         {
             Pod = pod,
-            IsNodeLost = cluster.NodeFor(node) is not { IsLost: false },
+            Loss = loss,
+            IsEnding = status.Identity is not null && rpc.IsEnding,
             Client = gossip?.Client,
             Version = gossip?.Version,
             BamConnected = rpc.HasBamUrl || gossip?.IsBamConnected == true ? gossip?.IsBamConnected : null,
             SecondHolder = set is null ? null : SecondHolders.Find(set, sets),
             Pair = set?.Pair,
-            Disks = isWhole && status.State != ValidatorState.Absent ? await FindDisksAsync(node, cancellationToken) : null,
+            Disks =
+                isWhole && status.State != ValidatorState.Absent && rpc.Kubelet != KubeletSign.Missed
+                    ? await FindDisksAsync(node, cancellationToken)
+                    : null,
         };
         var named = set?.VoteAccount;
 
@@ -67,14 +72,13 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
         }
 
         var role = ValidatorRoles.Find(identity, account, isInPair: named is not null && report.Pair is not null);
-        var voteAge = status.State == ValidatorState.CaughtUp ? status.Slot - account.LastVote : null;
-        report = report with
+        // A holder whose votes have stopped counts as behind, by the age of its last vote.
+        var keepsUp = status.State == ValidatorState.CaughtUp || status.HasStoppedVoting;
+        report = report.WithVoteAge(keepsUp ? status.Slot - account.LastVote : null) with
         {
             Role = role,
             VoteAccount = account.Address,
             AccountIdentity = account.Identity,
-            SlotsWithoutVote = voteAge > CatchUp.MostSlotsBehind ? voteAge : null,
-            SeesVotes = voteAge <= CatchUp.MostSlotsBehind,
             Delinquent = role == ValidatorRoles.Spare ? null : report.Delinquent,
         };
         return isWhole && role == ValidatorRoles.Holder ? await WithAccountsAsync(report, identity, rpc, cancellationToken) : report;

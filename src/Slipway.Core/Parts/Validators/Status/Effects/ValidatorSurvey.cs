@@ -43,26 +43,26 @@ public static class ValidatorSurvey
         List<NodeSpec> chosen = [.. nodes.Where(node => DeployedValidator.MayRunOn(node, cluster, sets))];
         if (gap is not null || chosen.Count == 0)
         {
-            return [.. chosen.Select(node => Report(node, new(ValidatorState.Silent, $"cannot be looked up: {gap}")))];
+            return [.. chosen.Select(node => Report(node.Name, new(ValidatorState.Silent, $"cannot be looked up: {gap}")))];
         }
 
         // An identity may run twice, and a holder be missing, also when somebody asks about one node.
         var others = run.Desired.Spec.Nodes.Where(node =>
             !chosen.Exists(one => one.Name == node.Name) && DeployedValidator.MayRunOn(node, cluster, sets)
         );
+        var pairs = chosen.SelectMany(sets.WantedOn).Select(set => set.Pair).OfType<string>().ToList();
         var examiner = new ValidatorExaminer(run.Kubernetes, run.Ports.Fleet, cluster, sets);
         var clients = ValidatorClients.For(run);
         var seen = await InParallel.SelectAsync(
             chosen.Concat(others).ToList(),
-            async (node, token) =>
-                await examiner.ExamineAsync(node, await clients.FindAsync(node, sets, token), isWhole: chosen.Contains(node), token),
+            async (node, token) => await examiner.ExamineAsync(node, await clients.FindAsync(node, sets, token), IsWhole(node), token),
             cancellationToken,
             AtOnce
         );
         var reports = seen.ToList();
         foreach (var validator in run.Desired.Spec.Validators.Where(one => one.VoteAccount is not null))
         {
-            await AddRecordsAsync(PairAccess.For(run), validator, reports, sets, cancellationToken);
+            await AddRecordsAsync(run, validator, reports, sets, cancellationToken);
         }
 
         foreach (var (index, node) in chosen.Index())
@@ -75,30 +75,92 @@ public static class ValidatorSurvey
             }
         }
 
-        return
-        [
-            .. from one in reports.Take(chosen.Count)
-            let rest = reports.FindAll(other => other.Node != one.Node)
-            let judged = one with
+        return [.. ValidatorRoles.JudgeAll(run.Desired.Spec.Validators, reports).Take(chosen.Count)];
+
+        bool IsWhole(NodeSpec node) => chosen.Contains(node) || sets.WantedOn(node).Any(set => pairs.Contains(set.Pair!));
+    }
+
+    /// <summary>Makes the reports of a pair from one look, for the daemon, which cannot wait for a survey.</summary>
+    /// <param name="stands">Tells whether the replay of a node has not advanced since the look before.</param>
+    internal static Task<ValidatorReport[]> ReportLookAsync(
+        RunContext run,
+        PairObservation pair,
+        Func<string, bool> stands,
+        CancellationToken cancellationToken
+    )
+    {
+        return Task.WhenAll(pair.Members.Select(ReportAsync));
+
+        async Task<ValidatorReport> ReportAsync(PairMember member)
+        {
+            var status = member switch
             {
-                Conflict = ValidatorRoles.FindConflict(one, rest),
-            }
-            select judged with
+                { IsStopped: true } => ValidatorStatus.StoppedOnPurpose,
+                { Votes: { } votes } => JudgeReplay(pair, member, votes, stands(member.Node)),
+                { Identity: not null } => ValidatorStatus.NoAnswer("it tells no slots"),
+                { Problem: null } => await ValidatorClients.For(run).FindBriefly(member).IdentifyAsync(cancellationToken) switch
+                {
+                    { Hangs: true } hung => hung,
+                    _ => ValidatorStatus.Loading,
+                },
+                { Pod: null or { IsUp: false }, IsOutOfReach: false } => new(
+                    ValidatorState.Stopped,
+                    $"does not run: {PodTrouble.Find(member.Pod)?.Cause ?? member.Problem}"
+                ),
+                _ => ValidatorStatus.NoAnswer(member.Problem),
+            };
+            var keepsUp = status.State == ValidatorState.CaughtUp || status.HasStoppedVoting;
+            var role = pair.IsStaked(member) ? ValidatorRoles.Holder : ValidatorRoles.Spare;
+            var report = Report(member.Node, status).WithVoteAge(keepsUp ? member.Votes!.Slot - member.Votes.LastVote : null) with
             {
-                Step = ValidatorRoles.FindStep(judged, rest),
+                Pair = pair.Name,
+                VoteAccount = pair.VoteAccount,
+                Identity = member.Identity,
+                AccountIdentity = member.AccountIdentity,
+                Role = member.Identity is null ? null : role,
+                Loss = member.Loss,
+                IsEnding = member is { Identity: not null, Pod.IsEnding: true },
+                StoppedOnPurpose = member.IsStopped,
+                MissingIdentity =
+                    pair.Voter is null && member.SecretKey is null && !member.IsOutOfReach
+                        ? await run.Kubernetes.FindMissingIdentityAsync(member.Set, cancellationToken)
+                        : null,
+            };
+            return report.WithRecords(pair, run.Ports.Time.GetUtcNow());
+        }
+    }
+
+    private static ValidatorStatus JudgeReplay(PairObservation pair, PairMember member, VoteProgress votes, bool stands)
+    {
+        var behind = pair.Members.Where(other => other.Pod?.Genesis == member.Pod?.Genesis).Max(other => other.Votes?.Newest) - votes.Slot;
+        var (isBehind, voteAge) = (!member.IsLevel && (behind > CatchUp.MostSlotsBehind || !member.IsHealthy), votes.Slot - votes.LastVote);
+        return (Stands: stands && !member.IsLevel, isBehind) switch
+        {
+            _ when votes.Newest == 0 => ValidatorStatus.Replaying,
+            (Stands: true, true) => new(ValidatorState.Behind, $"stands still at slot {votes.Slot} while the cluster goes on")
+            {
+                IsStuck = true,
             },
-        ];
+            (Stands: true, false) => new(
+                ValidatorState.Behind,
+                $"gets no blocks after slot {votes.Slot}: it is cut off, or the Solana cluster stands still"
+            ),
+            (Stands: false, true) => new(ValidatorState.Behind, "has not caught up") { SlotsBehind = behind },
+            _ when pair.IsStaked(member) && voteAge > CatchUp.MostSlotsBehind => ValidatorStatus.NotVoting(voteAge),
+            _ => ValidatorStatus.CaughtUp,
+        };
     }
 
     /// <summary>Adds what only the records tell to the reports of one validator.</summary>
     private static async Task AddRecordsAsync(
-        PairAccess pairs,
+        RunContext run,
         ValidatorSpec validator,
         List<ValidatorReport> reports,
         IReadOnlyList<SetView> sets,
         CancellationToken cancellationToken
     )
     {
+        var pairs = PairAccess.For(run);
         PairObservation pair;
         try
         {
@@ -121,21 +183,16 @@ public static class ValidatorSurvey
             var known = isUnnamedHolder
                 ? await ValidatorExaminer.AsHolderAsync(report, pairs.FindRpc(pair, report.Node), cancellationToken)
                 : report;
-            reports[index] = pair.Claimants.Any(member => member.Node == report.Node)
-                ? known with
-                {
-                    RecordFault = RecordFault.Find(pair),
-                }
-                : known;
+            reports[index] = known.WithRecords(pair, run.Ports.Time.GetUtcNow());
         }
     }
 
-    internal static ValidatorReport Report(NodeSpec node, ValidatorStatus status, LeaderOutlook? outlook = null)
+    internal static ValidatorReport Report(string node, ValidatorStatus status, LeaderOutlook? outlook = null)
     {
         var next = outlook?.Schedule.Next(outlook.Slot);
         return new()
         {
-            Node = node.Name,
+            Node = node,
             State = status.State,
             Detail = status.Reason,
             Identity = status.Identity,

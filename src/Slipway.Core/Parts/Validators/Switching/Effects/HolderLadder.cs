@@ -27,18 +27,6 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
 
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(250);
 
-    private enum KillResult
-    {
-        Revoked,
-
-        /// <summary>Its kubelet has answered, and the client may run on or start again.</summary>
-        Unproven,
-
-        /// <summary>The call has failed, perhaps before it left the API server.</summary>
-        Lost,
-        Unreachable,
-    }
-
     /// <param name="term">The records of earlier terms are revoked.</param>
     /// <exception cref="SlipwayException">The member may still run with the identity.</exception>
     public async Task<HolderEnd> EndAsync(
@@ -50,20 +38,22 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     )
     {
         SwitchSteps.ThrowIfRestartsStaked(pair, member);
+        await steps.CheckTermAsync(pair, term, cancellationToken);
 
         // Kubelet keeps the log of one ended container, so the kill would already displace that of a crash.
         await KeepLogAsync(member, cancellationToken);
-        var kill = member.IsOutOfReach ? KillResult.Unreachable : await KillAsync(pair, member, cancellationToken);
-        if (kill == KillResult.Revoked)
+        await (rights.MayWork ? rights.ConfirmAsync(cancellationToken) : Task.CompletedTask);
+        var (sign, isRevoked) = member.IsOutOfReach ? (member.Kubelet, false) : await KillAsync(pair, member, cancellationToken);
+        if (isRevoked)
         {
             await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
             return HolderEnd.Killed;
         }
 
         // A deletion cannot be taken back. A kubelet that gets it late would end a client that votes again by then.
-        if (!await IsKubeletAliveAsync(member, kill, rights, cancellationToken))
+        if (await FindLossAsync(member, sign, rights, cancellationToken) is { } loss)
         {
-            await CutPowerAsync($"Kubernetes does not hear from {member.Node}", isPodDeleted: member.Pod is { IsEnding: true });
+            await CutPowerAsync(loss, isPodDeleted: member.Pod is { IsEnding: true });
             await RevokeAndDeleteAsync(pair, member, term, cancellationToken);
             return HolderEnd.SwitchedOff;
         }
@@ -76,7 +66,7 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
         }
 
         // A container that was between two starts may run by now, with the term that it had mounted.
-        if (await KillAsync(pair, member, cancellationToken) == KillResult.Revoked)
+        if ((await KillAsync(pair, member, cancellationToken)).IsRevoked)
         {
             return HolderEnd.Killed;
         }
@@ -85,26 +75,32 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
         return HolderEnd.SwitchedOff;
 
         Task CutPowerAsync(string cause, bool isPodDeleted) =>
-            rights.CutPowerAsync?.Invoke(isPodDeleted, cancellationToken) ?? throw SwitchFailures.NotSwitchedOff(pair, member.Node, cause);
+            rights.CutPowerAsync?.Invoke(cause, isPodDeleted, cancellationToken)
+            ?? throw SwitchFailures.NotSwitchedOff(pair, member.Node, cause);
     }
 
     public Task KeepLogAsync(PairMember member, CancellationToken cancellationToken) =>
-        new CrashLog(kubernetes, effects, log, time).KeepAsync(member, cancellationToken);
+        new ClientLogKeeper(kubernetes, effects, log, time).KeepAsync(member, cancellationToken);
 
     public Task DeletePodAsync(PairMember member, CancellationToken cancellationToken) =>
         effects.StepAsync(member.Node, "delete the pod of its validator", () =>
             IUrgentPods.For(kubernetes).EndAsync(member.Set.PodId, cancellationToken)
         );
 
-    private async Task<KillResult> KillAsync(PairObservation pair, PairMember member, CancellationToken cancellationToken)
+    /// <returns>Unless its record is revoked, the client may run on or start again.</returns>
+    private async Task<(KubeletSign Sign, bool IsRevoked)> KillAsync(
+        PairObservation pair,
+        PairMember member,
+        CancellationToken cancellationToken
+    )
     {
-        var result = KillResult.Unproven;
-        if (member.Pod is { ClientRuns: true } or { Phase: PodPhase.Running })
+        var (sign, isRevoked) = (KubeletSign.None, false);
+        if (HasStarted(member))
         {
             await effects.StepAsync(member.Node, "kill its client, if one runs", TryAsync);
         }
 
-        return result;
+        return (sign, isRevoked);
 
         async Task TryAsync()
         {
@@ -115,24 +111,18 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
                 pair.VoteAccount!,
                 [SwitchSteps.NewRecord(HolderRecord.Spare, 0).Text]
             );
-            var isAccepted = false;
             try
             {
                 using var kill = await kubernetes.StartInClientAsync(member.Set, command, s_killDeadline, cancellationToken);
-                isAccepted = true;
+                sign = KubeletSign.Answered;
 
                 // The exit code tells nothing, because the command may end with its container.
                 var answer = await kill.FinishAsync("\n"u8.ToArray(), cancellationToken);
-                result = answer.Output == HolderScripts.Revoked && Handover.ObeysRecord(member) ? KillResult.Revoked : KillResult.Unproven;
+                isRevoked = answer.Output == HolderScripts.Revoked && Handover.ObeysRecord(member);
             }
             catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
             {
-                result = error switch
-                {
-                    _ when isAccepted || PodSteps.FoundNoContainer(error) => KillResult.Unproven,
-                    _ when PodSteps.MissedKubelet(error) => KillResult.Unreachable,
-                    _ => KillResult.Lost,
-                };
+                sign = sign == KubeletSign.None ? KubeletSigns.Read(error) : sign;
             }
         }
     }
@@ -140,21 +130,15 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
     /// <summary>
     /// A kubelet that runs no command may still hear Kubernetes. That is waited for, unless it was unreachable and the power can be cut.
     /// </summary>
-    private async Task<bool> IsKubeletAliveAsync(
-        PairMember member,
-        KillResult kill,
-        LadderRights rights,
-        CancellationToken cancellationToken
-    )
+    /// <returns>Why its kubelet would not end the pod; null when it is alive.</returns>
+    private async Task<string?> FindLossAsync(PairMember member, KubeletSign sign, LadderRights rights, CancellationToken cancellationToken)
     {
-        if (await kubernetes.IsNodeLostAsync(member.Node, cancellationToken))
+        var node = await kubernetes.FindNodeAsync(member.Node, cancellationToken);
+        var loss = KubeletSigns.FindLoss(sign, member.Node, node);
+        var isAlive = sign == KubeletSign.Answered || (loss is null && !HasStarted(member));
+        if (isAlive || KubeletSigns.IsUnheard(node) || (sign == KubeletSign.Missed && rights.CutPowerAsync is not null))
         {
-            return false;
-        }
-
-        if (kill == KillResult.Unproven || (kill == KillResult.Unreachable && rights.CutPowerAsync is not null))
-        {
-            return kill == KillResult.Unproven;
+            return loss;
         }
 
         Report(member, "waiting for a sign of its kubelet", s_nextHeartbeat);
@@ -164,12 +148,14 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
             if ((await kubernetes.ReadHeartbeatsAsync(cancellationToken)).GetValueOrDefault(member.Node) is { } next && next != last)
             {
                 await rights.ConfirmAsync(cancellationToken);
-                return true;
+                return null;
             }
         }
 
-        return false;
+        return KubeletSigns.DescribeUnheard(member.Node);
     }
+
+    private static bool HasStarted(PairMember member) => member.Pod is { ClientRuns: true } or { Phase: PodPhase.Running };
 
     /// <summary>
     /// Raises the term, and deletes the pod that has mounted the old one. That also spares it kubelet's backoff, and keeps a pod of
@@ -191,7 +177,9 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
         return pod?.Uid;
     }
 
-    /// <summary>Kubernetes forgets a pod of a StatefulSet only when its kubelet has ended it, or when its Node was deleted.</summary>
+    /// <summary>
+    /// Kubernetes forgets a pod of a StatefulSet only when its kubelet has ended it, or when its Node was deleted or put out of service.
+    /// </summary>
     private async Task<bool> AwaitEndAsync(PairMember member, string? uid, TimeSpan limit, CancellationToken cancellationToken)
     {
         Report(member, "waiting until its validator has stopped", limit);
@@ -199,7 +187,8 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
         {
             if (uid is null || (await kubernetes.FindPodAsync(member.Set.PodId, cancellationToken))?.Uid != uid)
             {
-                return !await kubernetes.IsNodeLostAsync(member.Node, cancellationToken);
+                var node = await kubernetes.FindNodeAsync(member.Node, cancellationToken);
+                return node is not null && node.Taints.All(taint => taint.Key != "node.kubernetes.io/out-of-service");
             }
         }
 
@@ -213,11 +202,15 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
 /// <summary>How far the ladder may go for one member.</summary>
 internal sealed record LadderRights
 {
+    /// <param name="cause">Why no milder step has ended the member.</param>
     /// <param name="isPodDeleted">The client is bound to end, so votes that return are no reason to stop.</param>
-    public delegate Task PowerCut(bool isPodDeleted, CancellationToken cancellationToken);
+    public delegate Task PowerCut(string cause, bool isPodDeleted, CancellationToken cancellationToken);
 
     /// <summary>Returns when the machine is off for certain. Null where nobody can see to that.</summary>
     public PowerCut? CutPowerAsync { get; init; }
+
+    /// <summary>The member may be a holder that works, so the reason to end it is confirmed before the first step too.</summary>
+    public bool MayWork { get; init; }
 
     /// <summary>Throws when the reason to end the member has passed during a wait.</summary>
     public Func<CancellationToken, Task> ConfirmAsync { get; init; } = _ => Task.CompletedTask;

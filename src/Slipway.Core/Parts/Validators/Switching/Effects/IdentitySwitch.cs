@@ -129,13 +129,14 @@ internal sealed class IdentitySwitch(
     /// <summary>
     /// Closes the entry of a switch that did not end well, now that the validator works. Its holder may still lack a record.
     /// </summary>
+    /// <returns>The entry that it has closed; null for none.</returns>
     /// <exception cref="SlipwayException">The holder is not seen to work.</exception>
-    public async Task NoteRecoveryAsync(ValidatorSpec validator, CancellationToken cancellationToken)
+    public async Task<SwitchEntry?> NoteRecoveryAsync(ValidatorSpec validator, CancellationToken cancellationToken)
     {
         await using var held = await locks.AcquireAsync(validator.Name, cancellationToken);
         if (await history.FindLastAsync(validator, cancellationToken) is not { } last || !last.IsOpen())
         {
-            return;
+            return null;
         }
 
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
@@ -153,7 +154,10 @@ internal sealed class IdentitySwitch(
             // The vote that the caller has seen may have been the last one of the former holder.
             await waits.AwaitVotesAsync(pair, holder, canGoBack: true, cancellationToken);
             await history.UpdateAsync(validator, last with { HasRecovered = true }, cancellationToken);
+            return last;
         }
+
+        return null;
     }
 
     /// <summary>Revokes the records of all terms before this one, unless a switch has done so meanwhile.</summary>
@@ -217,10 +221,16 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
     /// <summary>The plan has found that the target is <see cref="MemberState.Stuck"/>.</summary>
     public bool IsTargetStuck { get; init; }
 
+    /// <summary>The plan has found that nobody votes, and that the target is a spare whose client hangs.</summary>
+    public bool IsTargetHung { get; init; }
+
+    /// <summary>The plan has found that the holder answers, although its pod was deleted.</summary>
+    public bool LeavesEndingPod { get; init; }
+
     /// <summary>For a switch by hand, the last step of the ladder is the operator's word.</summary>
     public LadderRights FindRights(PairObservation pair, PairMember member) =>
         Failover?.FindRights(pair, member)
-        ?? new() { CutPowerAsync = SwitchedOff.Contains(member.Node) ? (_, _) => Task.CompletedTask : null };
+        ?? new() { CutPowerAsync = SwitchedOff.Contains(member.Node) ? (_, _, _) => Task.CompletedTask : null };
 }
 
 /// <summary>
@@ -230,6 +240,16 @@ internal interface IFailoverGuard
 {
     /// <summary>The node that the identity leaves; null when it is not known.</summary>
     string? From { get; }
+
+    /// <inheritdoc cref="LookOptions.Suspects"/>
+    IReadOnlyList<string> Suspects { get; }
+
+    /// <summary>Checks each look before the first move, since another run may have had the lock meanwhile.</summary>
+    /// <exception cref="SlipwayException">The look does not show the outage.</exception>
+    void ThrowIfOver(PairObservation pair);
+
+    /// <summary>Announces the failover. The caller holds the validator's lock, and is about to make a move.</summary>
+    void Begin();
 
     /// <summary>This check is the last thing before a member that may be the holder is ended or told to let go.</summary>
     /// <exception cref="SlipwayException">The member is not seen to fail at this moment.</exception>

@@ -83,16 +83,34 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
             // Its pod may answer for another moment, and must not get the identity then.
             _ when member.IsStopped => member with { Problem = StopMarks.Reason },
             null => member with { Problem = "it has no pod" },
-            { IsEnding: true } => member with { Problem = "its pod is ending" },
+            _ when options.Known.FirstOrDefault(known => known.Node == set.Node && known.Pod?.Uid == pod.Uid) is { } known => known,
+            { IsEnding: true } => await ObserveEndingAsync(member, voteAccount, options, cancellationToken),
 
             // The status of a container may be seconds old, so a pod that has started is always asked.
             { ClientRuns: false, Phase: not PodPhase.Running } => member with
             {
                 Problem = await ExplainPendingAsync(set, cancellationToken),
             },
-            _ => options.Known.FirstOrDefault(known => known.Node == set.Node && known.Pod?.Uid == pod.Uid)
-                ?? await AskPodAsync(member, voteAccount, options, cancellationToken),
+            _ => await AskPodAsync(member, voteAccount, options, cancellationToken),
         };
+    }
+
+    /// <summary>A pod that is ending can hand the identity over, but must not get it.</summary>
+    private async Task<PairMember> ObserveEndingAsync(
+        PairMember member,
+        string voteAccount,
+        LookOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var asked = options.AsksEndingPods ? await AskPodAsync(member, voteAccount, options, cancellationToken) : member;
+        return asked.Identity is { } key && key == asked.AccountIdentity
+            ? asked
+            : member with
+            {
+                Problem = "its pod is ending",
+                Kubelet = asked.Kubelet,
+            };
     }
 
     private async Task<PairMember> AskPodAsync(
@@ -108,18 +126,16 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         var deadline = options.Suspects.Contains(member.Node) ? ShortLook : s_usualLook;
         try
         {
-            var output = PodSteps.ReadOutput(
-                member.Node,
-                "show",
-                await kubernetes.ExecInClientAsync(member.Set, command, deadline, cancellationToken)
-            );
+            var result = await kubernetes.ExecInClientAsync(member.Set, command, deadline, cancellationToken);
+            member = member with { Kubelet = KubeletSign.Answered };
+            var output = PodSteps.ReadOutput(member.Node, "show", result);
             if (output.Split('\n', 4) is not [{ Length: <= LongestRecord } record, var secret, var unstaked, var responses])
             {
                 return member with { Problem = "its answer makes no sense" };
             }
 
             var answers = new RpcAnswers(questions, new("", responses));
-            var votes = answers.ReadVotes(voteAccount);
+            var (votes, isHealthy) = (answers.ReadVotes(voteAccount), answers.Read(RpcQuestion.Health).Value is { IsOk: true });
             return member with
             {
                 Record = HolderRecord.Parse(record),
@@ -128,9 +144,8 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
                 Identity = answers.Read(RpcQuestion.Identity).Value,
                 AccountIdentity = answers.Read(RpcQuestion.Account(voteAccount)).Value?.Identity,
                 Votes = votes,
-                IsLevel =
-                    answers.Read(RpcQuestion.Health).Value is { IsOk: true }
-                    && CatchUp.IsLevel(votes, answers.ReadBlockAge(time.GetUtcNow())),
+                IsHealthy = isHealthy,
+                IsLevel = isHealthy && CatchUp.IsLevel(votes, answers.ReadBlockAge(time.GetUtcNow())),
             };
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
@@ -139,7 +154,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
             {
                 Problem = error.Found ?? error.Message,
                 HasTimedOut = error.Reason == FailureReason.TimedOut,
-                IsUnreachable = PodSteps.MissedKubelet(error),
+                Kubelet = member.Kubelet == KubeletSign.None ? KubeletSigns.Read(error) : member.Kubelet,
             };
         }
     }
@@ -152,7 +167,8 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
             return member;
         }
 
-        member = member with { IsNodeLost = await kubernetes.IsNodeLostAsync(member.Node, cancellationToken) };
+        var loss = KubeletSigns.FindLoss(member.Kubelet, member.Node, await kubernetes.FindNodeAsync(member.Node, cancellationToken));
+        member = member with { Loss = loss, Problem = member.Kubelet == KubeletSign.Missed ? loss : member.Problem };
 
         // A dead machine would take a whole timeout, and the pod of one that was switched off is ending.
         if (pair.Claimants.Count == 0 || member is { IsOutOfReach: true } or { Pod.IsEnding: true })
@@ -198,4 +214,7 @@ internal sealed record LookOptions
 
     /// <summary>A client gets as long to answer as in a step, so that a slow new holder does not look dead.</summary>
     public bool IsPatient { get; init; }
+
+    /// <summary>A deleted pod runs on until its kubelet hears of that. Asking it costs a deadline if its machine is off.</summary>
+    public bool AsksEndingPods { get; init; }
 }

@@ -57,15 +57,6 @@ internal sealed class PodSteps(PolicySpec policies, ICluster kubernetes)
         SlipwayException Failure(string found) => SwitchFailures.StepFailed(node, step, result.ExitCode, found);
     }
 
-    /// <summary>The API server has only words for a kubelet that it cannot reach: "error dialing backend" or "dial tcp".</summary>
-    public static bool MissedKubelet(SlipwayException error) =>
-        error.Reason == FailureReason.TimedOut || $"{error.Message} {error.Found}".Split(' ').Any(word => word is "dial" or "dialing");
-
-    /// <summary>Tells the refusal of a command for a container that does not run, or a pod that is gone.</summary>
-    public static bool FoundNoContainer(SlipwayException error) =>
-        error.Reason == FailureReason.NotFound
-        || $"{error.Message} {error.Found}".Contains("container not found", StringComparison.Ordinal);
-
     private string[] Command(PairObservation pair, HolderStep step) =>
         Command(
             HolderScripts.Step,

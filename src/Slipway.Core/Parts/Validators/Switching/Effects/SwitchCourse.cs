@@ -15,7 +15,12 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
 
     public string Target { get; private set; } = request.Target;
 
-    public SwitchMemory Memory { get; } = new(request.Silent.Select(member => member.Node), request.IsTargetStuck ? request.Target : null);
+    public SwitchMemory Memory { get; } =
+        new(
+            request.Silent.Select(member => member.Node),
+            request.IsTargetStuck ? request.Target : null,
+            request.IsTargetHung ? request.Target : null
+        );
 
     /// <summary>The node that was last seen to have the identity; null while none has.</summary>
     public string? Holder { get; set; }

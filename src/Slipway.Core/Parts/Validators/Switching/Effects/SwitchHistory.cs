@@ -58,7 +58,17 @@ internal sealed class SwitchHistory(ICluster kubernetes)
     }
 
     private static Manifest Map(ValidatorSpec validator, string text) =>
-        PolicyJson.Object("v1", "ConfigMap", validator.Namespace, $"{validator.Name}-switches", "data", new JsonObject { [Key] = text });
+        PolicyJson.Object(
+            "v1",
+            "ConfigMap",
+            validator.Namespace,
+            $"{validator.Name}-switches",
+            "data",
+            new JsonObject { [Key] = text }
+        ) with
+        {
+            ForcesConflicts = true,
+        };
 }
 
 /// <summary>Writes the entry of one switch. Only a failover depends on it, so any other switch goes on when it cannot be written.</summary>

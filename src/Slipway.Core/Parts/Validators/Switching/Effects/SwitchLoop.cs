@@ -116,7 +116,12 @@ internal sealed class SwitchLoop(
         var options = new LookOptions
         {
             IsPatient = course.HasTaken,
-            Suspects = [.. request.Silent.Where(member => member.IsOutOfReach).Select(member => member.Node)],
+            Suspects =
+            [
+                .. request.Silent.Where(member => member.IsOutOfReach).Select(member => member.Node),
+                .. request.Failover?.Suspects ?? [],
+            ],
+            AsksEndingPods = request.LeavesEndingPod && !course.HasBegun,
             Known = _plannedAt?.IsWithin(s_answerTimeout) == true ? request.Silent : [],
         };
         var pair = await pairs.ObserveAsync(request.Validator, options, cancellationToken);
@@ -128,6 +133,7 @@ internal sealed class SwitchLoop(
 
     private async Task<MoveResult> MoveAsync(PairObservation pair, Asked asked, CancellationToken cancellationToken)
     {
+        request.Failover?.ThrowIfOver(pair);
         var target = pair.On(Target) ?? throw SwitchFailures.NotAsInSpec(Name);
         var other = pair.Members.Where(member => member != target).MaxBy(member => course.StateOf(pair, member));
         if (
@@ -171,6 +177,7 @@ internal sealed class SwitchLoop(
             return MoveResult.LookAgain;
         }
 
+        request.Failover?.Begin();
         await notes.BeginAsync(pair, move, Target, cancellationToken);
         var result = await moves.MakeAsync(move, pair, target, other, cancellationToken);
         return result is MoveResult.Waiting(var reason) ? await WaitOrTurnBackAsync(pair, reason) : result;
@@ -179,7 +186,9 @@ internal sealed class SwitchLoop(
     /// <returns>Why a member is not ended yet. One lost answer is no reason to end a validator.</returns>
     private string? FindReasonToDelayEnd(PairObservation pair, Asked asked, PairMember member)
     {
-        if (course.StateOf(pair, member) != MemberState.Silent || course.Memory.IsSilentSincePlan(member))
+        // A failover has the missing votes as a second sign.
+        var isProven = course.Memory.IsSilentSincePlan(member) || (request.Failover is not null && member.HasTimedOut);
+        if (course.StateOf(pair, member) != MemberState.Silent || isProven)
         {
             return null;
         }

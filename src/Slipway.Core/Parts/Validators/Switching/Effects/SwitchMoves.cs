@@ -26,6 +26,10 @@ internal sealed class SwitchMoves(
     private static readonly TimeSpan s_shortGap = TimeSpan.FromSeconds(30);
 
     private Moment? _letGoAt;
+    private Moment? _firstLetGoAt;
+
+    /// <summary>The last watch for votes, with the term and the target's record. Any change of holder changes one of the two.</summary>
+    private ((long Term, HolderRecord? Record) State, Vacancy? Vacancy) _watched;
 
     private string Target => course.Target;
 
@@ -65,8 +69,8 @@ internal sealed class SwitchMoves(
 
         // From here on nobody votes, so Ctrl-C must not come between the two steps.
         cancellationToken.ThrowIfCancellationRequested();
+        (_letGoAt, _firstLetGoAt) = (clock.Now, course.HasBegun ? _firstLetGoAt : clock.Now);
         course.NoteMove(holder.Node);
-        _letGoAt = clock.Now;
         var (_, history) = await steps.ReleaseAsync(pair, holder, Target, term, window.ForRelease(), CancellationToken.None);
         course.Holder = null;
 
@@ -74,7 +78,7 @@ internal sealed class SwitchMoves(
         if (history.Count > 0 && pair.IdentityFor(target) == pair.Identity)
         {
             course.HasTaken = true;
-            await steps.TakeAsync(pair, take, history, _letGoAt);
+            await steps.TakeAsync(pair, take, history, _firstLetGoAt);
         }
 
         return MoveResult.LookAgain;
@@ -82,6 +86,8 @@ internal sealed class SwitchMoves(
 
     private async Task<MoveResult> TakeAsync(PairObservation pair, PairMember target, CancellationToken cancellationToken)
     {
+        var silentSince = _watched.State == (pair.Term, target.Record) ? _watched.Vacancy?.SilentSince : null;
+
         // A switch that is resumed keeps its term: that is what ties the two records together.
         var source = Handover.Find(pair).Source;
         var (term, history) = (source?.Record?.Term ?? steps.NextTerm(pair), (IReadOnlyList<string>)[]);
@@ -104,7 +110,11 @@ internal sealed class SwitchMoves(
             history.Count > 0,
             _letGoAt?.IsWithin(s_shortGap) == true,
             source is null && target.IsLevel ? target.Votes : null
-        );
+        )
+        {
+            SilentSince = silentSince,
+        };
+        _watched = ((pair.Term, target.Record), vacancy);
         var (window, obstacle) = await waits.AwaitVacancyAsync(pair, Target, vacancy, cancellationToken);
         if (obstacle is not null)
         {
@@ -121,7 +131,7 @@ internal sealed class SwitchMoves(
         using var take = await steps.StartTakeAsync(pair, target, term, window, cancellationToken);
         course.NoteMove(target.Node);
         course.HasTaken = true;
-        await steps.TakeAsync(pair, take, history, _letGoAt);
+        await steps.TakeAsync(pair, take, history, _firstLetGoAt);
         return MoveResult.LookAgain;
     }
 
@@ -144,7 +154,16 @@ internal sealed class SwitchMoves(
     private async Task<MoveResult> DisplaceAsync(PairObservation pair, PairMember other, CancellationToken cancellationToken)
     {
         await steps.PrepareAsync(pair, pair.On(Target)!, steps.NextTerm(pair), cancellationToken);
-        await ConfirmAsync(pair, other, cancellationToken);
+        if (
+            request.Failover is null
+            && !course.HasBegun
+            && other.Problem is not null
+            && await waits.KeepsVotingAsync(pair, Target, cancellationToken)
+        )
+        {
+            throw SwitchFailures.SilentButVoting(pair.Name, other, Target);
+        }
+
         return await EndAsync(pair, other, cancellationToken);
     }
 
@@ -169,7 +188,8 @@ internal sealed class SwitchMoves(
 
         course.NoteMove(member.Node);
         var term = member == pair.Rival ? pair.NewestTerm : steps.NextTerm(pair);
-        var end = await ladder.EndAsync(pair, member, term, request.FindRights(pair, member), cancellationToken);
+        var rights = request.FindRights(pair, member) with { MayWork = course.StateOf(pair, member) != MemberState.Taking };
+        var end = await ladder.EndAsync(pair, member, term, rights, cancellationToken);
         course.Memory.NoteEnd(member, term, end);
         if (end == HolderEnd.SwitchedOff)
         {
@@ -200,7 +220,12 @@ internal sealed class SwitchMoves(
         await steps.RecordAsync(pair, cancellationToken);
         if (course.HasTaken)
         {
-            await waits.AwaitVotesAsync(pair, Target, canGoBack: course.CanTurnBack(pair), cancellationToken);
+            await waits.AwaitVotesAsync(
+                pair,
+                Target,
+                canGoBack: request.Failover is not null || course.CanTurnBack(pair),
+                cancellationToken
+            );
         }
 
         return new MoveResult.Finished();

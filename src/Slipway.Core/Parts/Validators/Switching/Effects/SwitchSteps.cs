@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
@@ -84,7 +85,7 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
             cancellationToken
         );
 
-    /// <param name="letGoAt">When the holder was told to let go; null if this run has not seen one.</param>
+    /// <param name="letGoAt">When the first holder was told to let go; null if the switch has begun otherwise.</param>
     public async Task TakeAsync(PairObservation pair, StartedStep take, IReadOnlyList<string> history, Moment? letGoAt)
     {
         await effects.StepAsync(take.Node, "take the staked identity", () => take.FinishAsync(history));
@@ -116,6 +117,22 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
             "record it as the holder",
             cancellationToken
         );
+
+    /// <summary>Tries in a dry run to raise the term, since a client that was ended for a term that is refused has no successor.</summary>
+    public async Task CheckTermAsync(PairObservation pair, long term, CancellationToken cancellationToken)
+    {
+        var map = ValidatorObjects.Term(pair.Name, pair.Namespace, term);
+        try
+        {
+            // A missing ConfigMap takes no patch, and to every reader the term 0 is a missing one.
+            await (pair.Term == 0 ? WriteTermAsync(pair, 0, "create the ConfigMap of the term", cancellationToken) : Task.CompletedTask);
+            await kubernetes.PatchAsync(map.Id, new() { ["data"] = map.Content["data"]!.DeepClone() }, dryRun: true, cancellationToken);
+        }
+        catch (SlipwayException error) when (error.Kind is ApiFault.Refused)
+        {
+            throw SwitchFailures.TermRefused(pair.Name, map.Id, error);
+        }
+    }
 
     public Task RaiseTermAsync(PairObservation pair, long term, CancellationToken cancellationToken) =>
         term <= pair.Term ? Task.CompletedTask : WriteTermAsync(pair, term, "revoke the records of former holders", cancellationToken);

@@ -62,8 +62,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     {
         var (node, silence) = (target.Node, DescribeSilence(pair, target));
         var (trouble, asked) = await clock.AskAsync(async () =>
-            pair.Voter is not null && target.IsNodeLost
-                ? SwitchFailures.LostSpare(pair.Name, node)
+            pair.Voter is not null && target.Loss is { } loss
+                ? SwitchFailures.LostSpare(pair.Name, node, loss)
                 : await _troubles.FindAsync(node, cancellationToken)
         );
         if (trouble is not null)
@@ -165,9 +165,18 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     {
         var rpc = pairs.FindRpc(pair, target);
         var margin = isUrgent || Options.Skip ? LeaderMargin.Least : LeaderMargin.Full;
-        SlotWindow? window = null;
-        var obstacle = await PollAsync(FindAsync, s_round, cancellationToken);
-        return (window, obstacle);
+        var (window, replayed, began) = ((SlotWindow?)null, 0L, clock.Now);
+        while (true)
+        {
+            var before = replayed;
+            var (obstacle, asked) = await clock.AskAsync(() => PollAsync(FindAsync, s_round, cancellationToken));
+
+            // Leader slots and their margins may outlast a round. Without a holder, the take must follow them at once.
+            if (obstacle is null || pair.Voter is not null || replayed == before || asked.IsAfter(began, s_waitTimeout))
+            {
+                return (window, obstacle);
+            }
+        }
 
         async Task<string?> FindAsync(CancellationToken token)
         {
@@ -176,6 +185,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
                 return "its validator does not tell the leader schedule";
             }
 
+            replayed = slot;
             if (margin.FindObstacle(slot, schedule) is not { } near)
             {
                 window = margin.WindowAt(slot, schedule);
@@ -235,7 +245,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     )
     {
         var rpc = pairs.FindRpc(pair, target);
-        var (began, first, replayed) = (clock.Now, vacancy.Since is { } seen ? Math.Max(seen.Slot, seen.Newest) : (long?)null, 0L);
+        var first = vacancy.SilentSince ?? (vacancy.Since is { } seen ? Math.Max(seen.Slot, seen.Newest) : null);
+        var (began, replayed) = (clock.Now, 0L);
         Report(target, "making sure that nobody else votes with the identity", s_waitTimeout, null);
         while (true)
         {
@@ -243,6 +254,7 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             var (problem, asked) = await clock.AskAsync(() => WatchSlotsAsync(WatchAsync, () => first, s_round, cancellationToken));
             if (problem is null)
             {
+                vacancy.SilentSince = first;
                 return (replayed, null);
             }
 
@@ -301,18 +313,35 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
             return;
         }
 
-        try
+        if (await SeesVotesAsync(pair, witness, cancellationToken))
         {
-            await AwaitSilenceAsync(pair, witness, new(HasHistory: true), cancellationToken);
-        }
-        catch (SlipwayException votes) when (votes.Kind is SwitchFault.VotesElsewhere)
-        {
-            throw SwitchFailures.SilentButVoting(pair.Name, silent.Node, witness, votes.Found);
+            throw SwitchFailures.SilentButVoting(pair.Name, silent, witness);
         }
     }
 
+    /// <summary>Tells whether the votes of a holder that does not answer go on. Votes that have stopped cost no watch.</summary>
+    public async Task<bool> KeepsVotingAsync(PairObservation pair, string witness, CancellationToken cancellationToken)
+    {
+        long? first = null;
+        await foreach (var _ in clock.Time.AttemptsAsync(s_firstVote, s_poll, cancellationToken))
+        {
+            var votes = await pairs.FindRpc(pair, witness).FindVotesAsync(pair.VoteAccount!, cancellationToken);
+            if (votes is null || votes.Slot - votes.LastVote > CatchUp.MostSlotsBehind)
+            {
+                return false;
+            }
+
+            if (votes.LastVote > (first ??= Math.Max(votes.Slot, votes.Newest)) + CatchUp.LateVoteSlots)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Waits until the holder votes and its replay advances. One that stands still votes too.</summary>
-    /// <param name="canGoBack">Another member could vote meanwhile, so the wait is short.</param>
+    /// <param name="canGoBack">Another member could vote meanwhile, or a person must be called, so the wait is short.</param>
     public async Task AwaitVotesAsync(PairObservation pair, string holder, bool canGoBack, CancellationToken cancellationToken)
     {
         var rpc = pairs.FindRpc(pair, holder);
@@ -389,4 +418,8 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
 /// <summary>What is known of an identity that no member has.</summary>
 /// <param name="IsFresh">This run has just seen the holder let go.</param>
 /// <param name="Since">A reading of the cluster's newest slot from after the last holder's end; null takes a new one.</param>
-internal sealed record Vacancy(bool HasHistory, bool IsFresh = false, VoteProgress? Since = null);
+internal sealed record Vacancy(bool HasHistory, bool IsFresh = false, VoteProgress? Since = null)
+{
+    /// <summary>A whole watch has seen no vote since this slot, so the next one need not begin anew.</summary>
+    public long? SilentSince { get; set; }
+}

@@ -30,8 +30,8 @@ internal static class LiveValidators
             );
         }
 
-        public async Task<bool> IsNodeLostAsync(string node, CancellationToken cancellationToken) =>
-            !(await kubernetes.NodesAsync(cancellationToken)).Any(known => known.Name == node && !known.IsLost);
+        public async Task<KubernetesNode?> FindNodeAsync(string node, CancellationToken cancellationToken) =>
+            (await kubernetes.NodesAsync(cancellationToken)).FirstOrDefault(known => known.Name == node);
 
         /// <summary>Kubelet tells of it only in an event. The pod's status says no more than that its containers are being made.</summary>
         public async Task<ManifestId?> FindMissingSecretAsync(SetView set, CancellationToken cancellationToken)

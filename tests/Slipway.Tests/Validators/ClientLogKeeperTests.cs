@@ -11,7 +11,7 @@ using Slipway.Tests.Running;
 
 namespace Slipway.Tests.Validators;
 
-public sealed class CrashLogTests
+public sealed class ClientLogKeeperTests
 {
     private const string Panic = "thread 'a' panicked at a.rs:1:2:\nno bank\nstack backtrace:\nthread 'b' panicked at b.rs:3:4:\npoisoned";
 
@@ -60,7 +60,7 @@ public sealed class CrashLogTests
     {
         using var time = VirtualClock.InMemory();
 
-        await Create(time, Panic, Panic, hangs: true).KeepAsync(Member with { IsUnreachable = isAway }, Cancel);
+        await Create(time, Panic, Panic, hangs: true).KeepAsync(Member with { Loss = isAway ? "dead" : null }, Cancel);
 
         Assert.Equal((seconds, files), (time.Elapsed.TotalSeconds, _journal.Kept.Count));
     }
@@ -90,7 +90,7 @@ public sealed class CrashLogTests
         Assert.Equal(("w1", files), (bench.Ended, bench.Journal.Kept.Count));
     }
 
-    private CrashLog Create(TimeProvider time, string? previous, string current, bool hangs = false)
+    private ClientLogKeeper Create(TimeProvider time, string? previous, string current, bool hangs = false)
     {
         var cluster = Stub.Create<PairBench.ILoggingCluster>(
             (method, args) =>

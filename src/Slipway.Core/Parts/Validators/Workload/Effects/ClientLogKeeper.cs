@@ -10,7 +10,7 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Copies the end of a client's log into the run's folder before its pod is deleted. A failure to do so is ignored.</summary>
-internal sealed partial class CrashLog(ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
+internal sealed partial class ClientLogKeeper(ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
     /// <summary>A backtrace and the lines of other threads follow a panic.</summary>
     private const int MostLines = 1000;
@@ -22,7 +22,7 @@ internal sealed partial class CrashLog(ICluster kubernetes, EffectRecorder effec
     /// <summary>A failover waits for the log.</summary>
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(1.5);
 
-    public static CrashLog For(RunContext run) => new(run.Kubernetes, run.Effects, run.Log, run.Clock.Time);
+    public static ClientLogKeeper For(RunContext run) => new(run.Kubernetes, run.Effects, run.Log, run.Clock.Time);
 
     /// <summary>Keeps the log of a member that has failed, whether or not its pod's status shows that yet.</summary>
     /// <returns>The cause of the client's last crash; null when the log names none.</returns>
@@ -36,7 +36,7 @@ internal sealed partial class CrashLog(ICluster kubernetes, EffectRecorder effec
             async token =>
                 (await kubernetes.ValidatorsAsync(token)).FirstOrDefault(one => one.Node == node) is { } set
                 && await kubernetes.FindPodAsync(set.PodId, token) is { Client: { Restarts: > 0 } or { ExitCode: not null } } pod
-                && !await kubernetes.IsNodeLostAsync(node, token)
+                && await kubernetes.FindNodeAsync(node, token) is { IsLost: false }
                     ? await CopyAsync(set, pod, token)
                     : null,
             cancellationToken

@@ -1,0 +1,42 @@
+using System.Text.RegularExpressions;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
+
+namespace Slipway.Core.Validators;
+
+/// <summary>Judges a kubelet by the outcome of a command in one of its pods. That outranks the status of its Node.</summary>
+internal static partial class KubeletSigns
+{
+    /// <summary>The API server has only words for these cases. Any other dial goes to a webhook, to etcd or to containerd.</summary>
+    public static KubeletSign Read(SlipwayException error) =>
+        error switch
+        {
+            { Reason: FailureReason.TimedOut } => KubeletSign.Missed,
+            _ when error.Message.Contains("container not found", StringComparison.Ordinal) => KubeletSign.Answered,
+
+            // Some webhooks listen on kubelet's port.
+            { Kind: not ApiFault.Refused } when DialToKubelet().IsMatch(error.Message) => KubeletSign.Missed,
+            _ => KubeletSign.None,
+        };
+
+    /// <param name="node">Null when Kubernetes has no such Node.</param>
+    /// <returns>Why the node cannot be counted on to start or to end a pod; null when it can.</returns>
+    public static string? FindLoss(KubeletSign sign, string name, KubernetesNode? node) =>
+        (sign, node) switch
+        {
+            (KubeletSign.Answered, _) => null,
+            _ when IsUnheard(node) => DescribeUnheard(name),
+            (_, { IsLost: true }) => $"{name} is not ready: {node.NotReadyReason?.TrimEnd('.')}",
+            (KubeletSign.Missed, _) => $"Kubernetes cannot reach the kubelet of {name} on port 10250",
+            _ => null,
+        };
+
+    /// <summary>Any other reason of a Node that is not ready was reported by its kubelet.</summary>
+    public static bool IsUnheard(KubernetesNode? node) =>
+        node is null or { IsKubeletSilent: true } or { Ready: false, NotReadyReason: null };
+
+    public static string DescribeUnheard(string node) => $"Kubernetes does not hear from {node}";
+
+    [GeneratedRegex(@"\bdial tcp \S+:10250: ")]
+    private static partial Regex DialToKubelet();
+}
