@@ -188,6 +188,7 @@ internal sealed class PairBench : IDisposable
             pairs,
             steps,
             waits,
+            new(pairs, cluster, clock),
             new(steps, cluster, effects, log, _time),
             new(_ => Lease, () => "test", log, _time),
             new(cluster),

@@ -114,7 +114,7 @@ internal sealed class ValidatorRemoveCommand : OperationCommand
             throw TextFiles.Bad("VALIDATOR", $"{name} is still in the spec, and 'slipway up' would start it again", "a spec without it");
         }
 
-        await RunAsync(context, session, IdentityOperations.Remove(PlainText.Escape(name)), cancellationToken);
+        await RunAsync(context, session, ValidatorRemoval.Create(PlainText.Escape(name)), cancellationToken);
         return ExitCodes.Ok;
     }
 }

@@ -12,6 +12,7 @@ internal sealed class IdentitySwitch(
     PairAccess pairs,
     SwitchSteps steps,
     SwitchWaits waits,
+    TargetObstacles obstacles,
     HolderLadder ladder,
     IdentityLock locks,
     SwitchHistory history,
@@ -26,6 +27,7 @@ internal sealed class IdentitySwitch(
             PairAccess.For(run),
             steps,
             SwitchWaits.For(run),
+            new(PairAccess.For(run), run.Kubernetes, run.Clock),
             new(steps, run.Kubernetes, run.Effects, run.Log, run.Clock.Time),
             run.Identities,
             new(run.Kubernetes),
@@ -40,7 +42,7 @@ internal sealed class IdentitySwitch(
         var notes = new SwitchNotes(request, history, log, clock.Time);
         var course = new SwitchCourse(request, clock);
         var moves = new SwitchMoves(request, course, pairs, steps, waits, ladder, log, clock);
-        await using var loop = new SwitchLoop(request, course, moves, pairs, waits, locks, notes, log, clock);
+        await using var loop = new SwitchLoop(request, course, moves, pairs, waits, obstacles, locks, notes, log, clock);
         try
         {
             await loop.RunAsync(cancellationToken);

@@ -43,6 +43,21 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         return now.Any(member => member.Record?.State == HolderRecord.Holder);
     }
 
+    /// <summary>
+    /// A small cluster stops when a switch is interrupted, and only the end of that switch lets it go on. One node that stands may be cut
+    /// off, so every member must stand.
+    /// </summary>
+    public async Task<bool> HasClusterStoppedAsync(PairObservation pair, CancellationToken cancellationToken)
+    {
+        if (pair.Voter is not null || Handover.Find(pair).Source is null)
+        {
+            return false;
+        }
+
+        var all = await Task.WhenAll(pair.Members.Select(member => FindRpc(pair, member.Node).AskStatusAsync(cancellationToken)));
+        return all.All(status => status.WaitsForCluster) && ChainHalt.AreLevel([.. all.Select(one => one.Slot)]);
+    }
+
     public ValidatorRpc FindRpc(PairObservation pair, string node) => clients.Find(pair, node);
 
     private async Task<PairObservation> ObserveOnceAsync(ValidatorSpec validator, LookOptions options, CancellationToken cancellationToken)

@@ -16,6 +16,7 @@ internal sealed class SwitchLoop(
     SwitchMoves moves,
     PairAccess pairs,
     SwitchWaits waits,
+    TargetObstacles obstacles,
     IdentityLock locks,
     SwitchNotes notes,
     RunLog log,
@@ -139,7 +140,7 @@ internal sealed class SwitchLoop(
         if (
             !course.HasTaken
             && request.Alternatives.Contains(other?.Node)
-            && await waits.IsReadyFirstAsync(pair, other!, target, cancellationToken)
+            && await obstacles.IsReadyFirstAsync(pair, other!, target, cancellationToken)
         )
         {
             course.Choose(other!.Node);
@@ -152,17 +153,17 @@ internal sealed class SwitchLoop(
         var replays = request.Failover is not null || (move == SwitchMove.Take && Handover.Find(pair).Source is null);
         var obstacle = move switch
         {
-            SwitchMove.Wait => await waits.ExplainSilenceAsync(pair, target, cancellationToken),
+            SwitchMove.Wait => await obstacles.ExplainSilenceAsync(pair, target, cancellationToken),
 
             // Ending the target would also revoke the record with which the holder is starting.
             SwitchMove.EndTarget when other is not null && other == pair.Recorded && pair is { Voter: null, Rival: null } =>
-                await waits.ExplainSilenceAsync(pair, target, cancellationToken),
+                await obstacles.ExplainSilenceAsync(pair, target, cancellationToken),
             SwitchMove.EndTarget => FindReasonToDelayEnd(pair, asked, target),
             SwitchMove.EndOther => FindReasonToDelayEnd(pair, asked, other!),
             SwitchMove.DisplaceOther => FindReasonToDelayEnd(pair, asked, other!)
-                ?? await waits.FindObstacleAsync(pair, target, replays, cancellationToken),
-            SwitchMove.HandOver or SwitchMove.Take => await waits.FindObstacleAsync(pair, target, replays, cancellationToken),
-            SwitchMove.Free => await waits.FindKeyObstacleAsync(pair, target, cancellationToken),
+                ?? await obstacles.FindObstacleAsync(pair, target, replays, cancellationToken),
+            SwitchMove.HandOver or SwitchMove.Take => await obstacles.FindObstacleAsync(pair, target, replays, cancellationToken),
+            SwitchMove.Free => await obstacles.FindKeyObstacleAsync(pair, target, cancellationToken),
             _ => null,
         };
         if (obstacle is not null)
@@ -195,7 +196,7 @@ internal sealed class SwitchLoop(
 
         if (!request.EndsSilent && !course.HasBegun)
         {
-            return $"{SwitchWaits.DescribeSilence(pair, member)}; 'slipway validator switch {Name}' does not wait for it";
+            return $"{TargetObstacles.DescribeSilence(pair, member)}; 'slipway validator switch {Name}' does not wait for it";
         }
 
         return course.Memory.HasStayedSilent(member, asked, s_answerTimeout) ? null : $"the validator of {member.Node} does not answer";
