@@ -39,10 +39,12 @@ internal sealed partial class PairGame
         await NeedAsync("the failover meets its misfortune", () => hasStruck, 90);
         await PassPromptlyAsync(150);
 
-        // No command of Slipway mends a disk or a network, or reaches either of two lost machines.
+        // No command of Slipway mends a disk or a network, shortens a replay, or reaches either of two lost machines.
         var hasHope =
             Workers.Exists(one => one is { Reach: Reach.All, Power: Power.On })
-            && Workers.Exists(one => !_pods.FullDisks.Contains(one) && _pods.On(one)?.Trouble is not (Trouble.Mute or Trouble.Stalled));
+            && Workers.Exists(one =>
+                !_pods.FullDisks.Contains(one) && _pods.On(one)?.Trouble is not (Trouble.Mute or Trouble.Stalled or Trouble.LongStart)
+            );
         if (_pods.Voter is null && hasHope)
         {
             await FollowLastMessageAsync();

@@ -25,10 +25,10 @@ internal sealed class VoteTally
 
     private readonly Dictionary<string, Count> _counts = [];
 
-    private bool _hasLostPulse;
+    /// <summary>The slot that each node had told before the last look. The answers of one look may be seconds apart.</summary>
+    private Dictionary<string, long> _before = [];
 
-    /// <summary>The chain had reached this slot before the last look. The answers of one look may be seconds apart.</summary>
-    private long? _slotBeforeLook;
+    private bool _hasLostPulse;
 
     /// <summary>These nodes have answered the last look.</summary>
     public IReadOnlyDictionary<string, Pulse> Pulses { get; private set; } = new Dictionary<string, Pulse>();
@@ -43,7 +43,8 @@ internal sealed class VoteTally
     /// <summary>A node has just fallen silent, or a count is on its way to the limit, so it is worth looking more often.</summary>
     public bool IsCounting => _hasLostPulse || Pulses.Keys.Any(node => _counts[node] is { Passed: > 0, Silent: >= Limit / 2 and < Limit });
 
-    public bool IsStill(string node) => Pulses.ContainsKey(node) && !Replays(node);
+    /// <summary>Tells whether a node has told this slot at the last two looks.</summary>
+    public bool StaysAt(string node, long slot) => Pulses.GetValueOrDefault(node)?.Slot == slot && _before.GetValueOrDefault(node) == slot;
 
     public bool Replays(string node) => Pulses.ContainsKey(node) && _counts[node].Passed > 0;
 
@@ -54,10 +55,12 @@ internal sealed class VoteTally
     public bool Stands(string node) => Pulses.ContainsKey(node) && _counts[node].Standing >= Limit;
 
     /// <summary>Tells whether a node is so far behind another that it can make no blocks.</summary>
-    public bool Lags(string node) => Pulses.TryGetValue(node, out var own) && _slotBeforeLook - own.Slot > CatchUp.HealthyBehind;
+    public bool Lags(string node) =>
+        Pulses.TryGetValue(node, out var own) && _before.Values.Max(slot => (long?)slot) - own.Slot > CatchUp.HealthyBehind;
 
     public void Add(IReadOnlyDictionary<string, Pulse> pulses)
     {
+        _before = _counts.ToDictionary(one => one.Key, one => one.Value.Pulse.Slot);
         var newest = _counts.Values.Max(count => (long?)count.Pulse.LastVote);
         var passed = pulses.ToDictionary(one => one.Key, one => _counts.GetValueOrDefault(one.Key)?.SlotsUntil(one.Value) ?? 0);
         foreach (var (node, pulse) in pulses)
@@ -72,7 +75,6 @@ internal sealed class VoteTally
         }
 
         _hasLostPulse = Pulses.Keys.Except(pulses.Keys).Any();
-        _slotBeforeLook = Pulses.Values.Max(pulse => (long?)pulse.Slot);
         Pulses = pulses;
         HasNewVote = !IsSilent && pulses.Values.Any(pulse => pulse.LastVote > newest && pulse.Slot - pulse.LastVote < Limit);
     }

@@ -268,7 +268,12 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                     "if that lasts, let it catch up without the identity with",
                     AdvisedCommand.Switch(name, holder.Node)
                 ),
-                { Starting: true } or { State: ValidatorState.Behind, SlotsWithoutVote: null } => null,
+                { Identity: not null } when other is { State: ValidatorState.Silent, Starting: false } => SwitchHint.Create(
+                    name,
+                    other.Node,
+                    null
+                ),
+                { Starting: true } or { State: ValidatorState.Behind, SlotsBehind: not null, SlotsWithoutVote: null } => null,
                 { State: ValidatorState.Silent } when other is { Identity: not null } or { Starting: true } => new(
                     "to vote on the node that is ready first, run",
                     AdvisedCommand.Switch(name, target: null)

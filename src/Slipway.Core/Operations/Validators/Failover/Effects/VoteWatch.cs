@@ -138,7 +138,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
         }
 
         var result = Resting;
-        var reports = await ValidatorSurvey.ReportLookAsync(look, pair, _tally.IsStill, cancellationToken);
+        var reports = await ValidatorSurvey.ReportLookAsync(look, pair, _tally.StaysAt, cancellationToken);
         NoteState(validator, reports, asked, result, leads);
         if (leads && validator.Failover == FailoverMode.On && Works && !_isHistoryClosed)
         {

@@ -81,12 +81,14 @@ internal static class IdentityOperations
                 Silent = silent,
                 PlannedAt = readOnly.Clock.Now,
                 Alternatives =
-                    to is null && pair.Voter is null && FindUnfinished(readOnly, validator) != target
+                    to is null && (pair.Voter is null || pair.Rival is not null) && FindUnfinished(readOnly, validator) != target
                         ? [.. validator.Nodes.Except(off)]
                         : [],
                 SwitchedOff = off,
                 IsTargetStuck = mustRetake,
-                IsTargetHung = await IsHungSpareAsync(pairs, pair, target, cancellationToken),
+                IsTargetHung =
+                    Handover.StateOf(pair, pair.On(target)) == MemberState.Starting
+                    && await pairs.FindRpc(pair, target).IdentifyAsync(cancellationToken) is { Hangs: true },
                 LeavesEndingPod = pair.Voter is { Pod.IsEnding: true },
             };
             var phases = Phases(
@@ -117,20 +119,6 @@ internal static class IdentityOperations
         var status = await pairs.FindRpc(pair, holder.Node).AskStatusAsync(cancellationToken);
         return status.IsStuck || (status.IsStarting && PodTrouble.HasFailedRepeatedly(holder.Pod));
     }
-
-    /// <summary>Tells whether the target hangs as a spare. Beside a holder that votes or starts, it is only waited for.</summary>
-    private static async Task<bool> IsHungSpareAsync(
-        PairAccess pairs,
-        PairObservation pair,
-        string target,
-        CancellationToken cancellationToken
-    ) =>
-        Handover.StateOf(pair, pair.On(target)) == MemberState.Starting
-        && (
-            pair is { Voter: null, Recorded: null }
-            || (pair.Voter?.Votes is { } votes && votes.Slot - votes.LastVote > CatchUp.MostSlotsMissed)
-        )
-        && await pairs.FindRpc(pair, target).IdentifyAsync(cancellationToken) is { Hangs: true };
 
     private static bool IsSettled(PairObservation pair, string target) =>
         pair.Voter?.Node == target

@@ -81,11 +81,11 @@ public static class ValidatorSurvey
     }
 
     /// <summary>Makes the reports of a pair from one look, for the daemon, which cannot wait for a survey.</summary>
-    /// <param name="stands">Tells whether the replay of a node has not advanced since the look before.</param>
+    /// <param name="stands">Tells whether a node has told this slot before.</param>
     internal static Task<ValidatorReport[]> ReportLookAsync(
         RunContext run,
         PairObservation pair,
-        Func<string, bool> stands,
+        Func<string, long, bool> stands,
         CancellationToken cancellationToken
     )
     {
@@ -96,7 +96,7 @@ public static class ValidatorSurvey
             var status = member switch
             {
                 { IsStopped: true } => ValidatorStatus.StoppedOnPurpose,
-                { Votes: { } votes } => JudgeReplay(pair, member, votes, stands(member.Node)),
+                { Votes: { } votes } => JudgeReplay(pair, member, votes, stands(member.Node, votes.Slot)),
                 { Identity: not null } => ValidatorStatus.NoAnswer("it tells no slots"),
                 { Problem: null } => await ValidatorClients.For(run).FindBriefly(member).IdentifyAsync(cancellationToken) switch
                 {
@@ -145,7 +145,15 @@ public static class ValidatorSurvey
                 ValidatorState.Behind,
                 $"gets no blocks after slot {votes.Slot}: it is cut off, or the Solana cluster stands still"
             ),
-            (Stands: false, true) => new(ValidatorState.Behind, "has not caught up") { SlotsBehind = behind },
+
+            // After a start, a client's own ledger looks caught up for some seconds. The readiness probe waits for that.
+            _ when isBehind || member is not ({ IsLevel: true } or { Pod.IsReady: true } or { Pod.Client.IsReady: true }) => new(
+                ValidatorState.Behind,
+                "has not caught up"
+            )
+            {
+                SlotsBehind = behind,
+            },
             _ when pair.IsStaked(member) && voteAge > CatchUp.MostSlotsBehind => ValidatorStatus.NotVoting(voteAge),
             _ => ValidatorStatus.CaughtUp,
         };

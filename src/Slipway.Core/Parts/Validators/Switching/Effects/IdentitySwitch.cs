@@ -223,7 +223,7 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
     /// <summary>The plan has found that the target is <see cref="MemberState.Stuck"/>.</summary>
     public bool IsTargetStuck { get; init; }
 
-    /// <summary>The plan has found that nobody votes, and that the target is a spare whose client hangs.</summary>
+    /// <summary>The plan has found that the target is a spare whose client hangs.</summary>
     public bool IsTargetHung { get; init; }
 
     /// <summary>The plan has found that the holder answers, although its pod was deleted.</summary>

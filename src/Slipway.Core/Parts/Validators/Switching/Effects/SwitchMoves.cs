@@ -186,8 +186,14 @@ internal sealed class SwitchMoves(
             throw SwitchFailures.KeepsFailing(pair.Name, member.Node);
         }
 
-        course.NoteMove(member.Node);
-        var term = member == pair.Rival ? pair.NewestTerm : steps.NextTerm(pair);
+        // A spare that hangs has no record to revoke, and its end touches no holder.
+        var term = pair.Term;
+        if (Handover.StateOf(pair, member) != MemberState.Starting || member.Node != Target)
+        {
+            course.NoteMove(member.Node);
+            term = member == pair.Rival ? pair.NewestTerm : steps.NextTerm(pair);
+        }
+
         var rights = request.FindRights(pair, member) with { MayWork = course.StateOf(pair, member) != MemberState.Taking };
         var end = await ladder.EndAsync(pair, member, term, rights, cancellationToken);
         course.Memory.NoteEnd(member, term, end);
