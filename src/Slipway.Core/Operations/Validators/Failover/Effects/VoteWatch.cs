@@ -1,5 +1,4 @@
 using Slipway.Core.Failures;
-using Slipway.Core.Observing;
 using Slipway.Core.Operating;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
