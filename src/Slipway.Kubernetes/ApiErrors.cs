@@ -44,11 +44,18 @@ internal static class ApiErrors
     }
 
     /// <param name="deadline">The one that passed: of the call, or the shorter one of connecting.</param>
-    public static SlipwayException TimedOut(Uri server, string call, TimeSpan deadline, OperationCanceledException error) =>
+    public static SlipwayException TimedOut(
+        Uri server,
+        string call,
+        TimeSpan deadline,
+        OperationCanceledException error,
+        ApiFault? kind = null
+    ) =>
         new(FailureReason.TimedOut, $"the Kubernetes API at {server} did not answer {call} within {deadline.TotalSeconds:0} s", error)
         {
             Expected = "an answer from the Kubernetes API",
             Found = "none",
+            Kind = kind,
             Hint = $"check that a control plane runs and the endpoint points to it; {LateAnswer.Hint}",
         };
 
@@ -76,13 +83,16 @@ internal static class ApiErrors
             ),
             _ => (FailureReason.Kubernetes, (string?)null),
         };
-        var isRefusal =
-            reason is FailureReason.PermissionDenied or FailureReason.Rejected
-            || Message(answer).Contains("failed calling webhook", StringComparison.Ordinal);
+        ApiFault? kind = reason switch
+        {
+            FailureReason.PermissionDenied or FailureReason.Rejected => ApiFault.Refused,
+            _ when Message(answer).Contains("failed calling webhook", StringComparison.Ordinal) => ApiFault.WebhookDown,
+            _ => null,
+        };
         return new SlipwayException(reason, $"{what}: the Kubernetes API answered {(int)answer.Status} {Reason(answer)}: {Message(answer)}")
         {
             Hint = hint,
-            Kind = isRefusal ? ApiFault.Refused : null,
+            Kind = kind,
         };
     }
 

@@ -21,6 +21,8 @@ internal sealed class ExecStream(KubernetesApiClient api, string what, TimeSpan 
 
     private readonly CancellationTokenSource _timeout = api.StartDeadline(deadline);
 
+    private bool _hasStarted;
+
     private enum Channel : byte
     {
         Input,
@@ -37,6 +39,7 @@ internal sealed class ExecStream(KubernetesApiClient api, string what, TimeSpan 
 
     public async Task<CommandResult> FinishAsync(ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
+        _hasStarted = true;
         CommandResult? result = null;
         await CallAsync(ExchangeAsync, cancellationToken);
         return result!;
@@ -65,7 +68,7 @@ internal sealed class ExecStream(KubernetesApiClient api, string what, TimeSpan 
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
-            throw ApiErrors.TimedOut(api.Server, what, deadline, error);
+            throw ApiErrors.TimedOut(api.Server, what, deadline, error, _hasStarted ? ApiFault.CommandHangs : null);
         }
         catch (WebSocketException error) when (error.InnerException is UpgradeRefusedException refused)
         {

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slipway.Cluster.Tests.Real;
 using Slipway.Rehearsal.Kubernetes.Json;
 
 namespace Slipway.Cluster.Tests;

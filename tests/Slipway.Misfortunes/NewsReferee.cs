@@ -74,7 +74,8 @@ internal sealed partial class NewsReferee(Site site, Story story)
     }
 
     [GeneratedRegex(
-        @"does not (vote|keep up)|with a spare|(does not hear from|cannot reach the kubelet of|has cut the power of) w\d"
+        @"has voted on another machine|does not (vote|keep up)|with a spare"
+            + @"|(does not hear from|cannot reach the kubelet of|has cut the power of) w\d"
             + @"|w\d (does not answer: it hangs|is starting|gets no blocks|stands still)"
     )]
     private static partial Regex Claim();

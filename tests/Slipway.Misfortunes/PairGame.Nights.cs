@@ -75,8 +75,7 @@ internal sealed partial class PairGame
                 0 => s_nights[Math.Abs(seed % s_nights.Length)],
                 NightsPerSeed - 2 => ("a second misfortune during a failover", game => game.FailTwiceAsync()),
 
-                // Every third seed has late answers, and each of these nights must be played with and without them.
-                NightsPerSeed - 1 => s_doubleNights[Math.Abs(seed / 3 % s_doubleNights.Length)],
+                NightsPerSeed - 1 => s_doubleNights[Math.Abs(seed % s_doubleNights.Length)],
                 NightsPerSeed => s_lastNights[Math.Abs(seed % s_lastNights.Length)],
                 _ => _random.Pick(s_nights),
             };
@@ -195,6 +194,7 @@ internal sealed partial class PairGame
         Workers.ForEach(Stall);
         await KeepOutAsync("a chain that stands");
         await NeedNewsAsync(NewsKind.StoppedVoting);
+        await NeedTextAsync("docs/cluster-restart.md", 1);
 
         // The chain goes on with a much later slot, and the first vote takes a moment.
         Mend();

@@ -8,8 +8,9 @@ namespace Slipway.Misfortunes;
 internal sealed partial class PairGame
 {
     /// <summary>After so many seconds the votes are back, or a failover or a person is on the way.</summary>
-    private const int SecondsToCall = 35;
+    private const int SecondsToCall = 30;
 
+    /// <summary>Every third seed has late answers. The length is no multiple of three, so that each night is also played without.</summary>
     private static readonly (string Name, Func<PairGame, Task> Play)[] s_doubleNights =
     [
         ("the last node hangs", game => game.HangLastNodeAsync()),
@@ -21,6 +22,11 @@ internal sealed partial class PairGame
         ("a crash on a Node that is not ready", game => game.CrashOnUnreadyNodeAsync()),
         ("a voter whose pod was deleted", game => game.DeleteLateAsync()),
         ("a term that cannot be written", game => game.RefuseTermAsync()),
+        ("a target that crashes", game => game.CrashTargetAsync()),
+        ("a target that stalls during a slow fence", game => game.StallDuringFenceAsync()),
+        ("a standing holder behind a deaf kubelet", game => game.StandAndDeafenAsync()),
+        ("a recovery beside a new daemon", game => game.RecoverBesideNewDaemonAsync()),
+        ("a failed holder that is within reach again", game => game.ReturnFrozenAsync()),
     ];
 
     private async Task FailTwiceAsync()
@@ -84,7 +90,7 @@ internal sealed partial class PairGame
         Impair(voter.Machine, KubeletTrouble.Deaf);
         await NeedTextAsync($"main votes, but its holder cannot be asked: Kubernetes {cause}", 60);
         await NeedOutputAsync(["validator", "status"], "main votes", cause);
-        await NeedOutputAsync(["plan"], cause);
+        await NeedOutputAsync(["plan"], "main votes", cause);
         await NeedOutputAsync(s_switch, "the identity of main votes", cause);
         if (_pods.Voter != voter)
         {
@@ -113,6 +119,56 @@ internal sealed partial class PairGame
         await NeedAsync("the target dies", () => Off is not null, 60);
         await NeedTextAsync($"machine {target.Saved!.Hostname} is switched off|cut the power of {target.Saved.Hostname}", SecondsToCall);
         await NeedAsync("the former holder votes", () => _pods.Voter?.Machine == holder, 60);
+    }
+
+    private async Task CrashTargetAsync()
+    {
+        var (target, crash) = (Spare, _random.Pick<Action<Machine>>([Crash, FillDisk]));
+        Daemons.AtLine(8, () => crash(target));
+        Freeze(Holder);
+        await NeedVotesAsync();
+    }
+
+    private async Task StallDuringFenceAsync()
+    {
+        await WatchAsync(_spec, Fence.Slow);
+        var target = Spare;
+        Daemons.AtNews(NewsKind.CuttingPower, () => Stall(target));
+        Isolate(Holder);
+        await NeedNewsAsync(NewsKind.PowerCut);
+        Mend();
+        await NeedVotesAsync();
+    }
+
+    private async Task StandAndDeafenAsync()
+    {
+        var holder = Holder;
+        Daemons.AtNews(NewsKind.FailingOver, () => Impair(holder, KubeletTrouble.Deaf));
+        Stand(holder);
+        await NeedTextAsync("may only vote to skip", 120);
+        ForbidNews(NewsKind.ResumedVoting);
+        await FollowLastMessageAsync();
+    }
+
+    private async Task RecoverBesideNewDaemonAsync()
+    {
+        await WatchAsync(_spec, Fence.Missing);
+        Isolate(Holder);
+        await NeedTextAsync("no command to cut its power", 60);
+        Mend();
+        KillLeader();
+        await NeedNewsAsync(NewsKind.WellAgain);
+    }
+
+    private async Task ReturnFrozenAsync()
+    {
+        await WatchAsync(_spec, Fence.Fails);
+        var (holder, spare) = (Holder, Spare);
+        Isolate(holder);
+        await NeedTextAsync("runs the fence again", 60);
+        Freeze(holder);
+        CutOff(holder, Reach.All);
+        await NeedAsync("the spare votes", () => _pods.Voter?.Machine == spare, SecondsToCall);
     }
 
     private async Task StandAndHangAsync()
@@ -154,7 +210,7 @@ internal sealed partial class PairGame
         var client = _pods.Voter!;
         _pods.RefusesTerm = true;
         Freeze(client.Machine);
-        await NeedTextAsync("Kubernetes refuses a new term", SecondsToCall);
+        await NeedTextAsync("Kubernetes refuses a new term.* First allow changes", SecondsToCall);
         await NeedOutputAsync(s_switch, "allow changes of the ConfigMap main-holder");
         if (_pods.On(client.Machine) != client)
         {
@@ -180,7 +236,7 @@ internal sealed partial class PairGame
             {
                 SwitchOff(machine);
             }
-            else if (call.Text.Contains($"{machine.Saved.Hostname} is running, then", StringComparison.Ordinal))
+            else if (call.Text.Contains($"start or restart the machine {machine.Saved.Hostname}", StringComparison.Ordinal))
             {
                 machine.Reach = Reach.All;
                 Strike(machine, "is started", machine.Reboot);

@@ -282,7 +282,7 @@ internal sealed partial class PairGame
         if (outcome is { WasKilled: false, ExitCode: 0 })
         {
             _story.Successes.Add(operation);
-            if (leavesHolder && words[0] != "rollback" && !_pods.Holders.Any())
+            if (leavesHolder && !_pods.Holders.Any())
             {
                 _story.Fault("the command ends well, and the identity has no holder");
             }

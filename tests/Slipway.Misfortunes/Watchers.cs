@@ -95,7 +95,7 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
         var (fence, machine) = (_setup.Fence, site.Machines.Single(one => one.Address == node.Address));
         if (fence == Fence.Fails)
         {
-            return "exit code 1";
+            return "the fence command ended with exit code 1";
         }
 
         var answer = TimeSpan.FromSeconds(fence == Fence.Works ? 2 : 25);
@@ -106,7 +106,7 @@ internal sealed class Watchers(Desk desk, Site site, Story story) : IPowerFence
             site.Settle();
         });
         await Task.Delay(answer, site.Clock, cancellationToken);
-        return fence == Fence.Late ? "it did not end in time" : null;
+        return fence == Fence.Late ? "the fence command timed out" : null;
     }
 
     private void Kill(CancellationTokenSource process)

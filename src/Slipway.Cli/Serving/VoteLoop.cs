@@ -7,6 +7,7 @@ using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Spec;
 using Slipway.Core.Timing;
+using Slipway.Core.Validators;
 
 namespace Slipway.Cli.Serving;
 
@@ -141,7 +142,7 @@ internal sealed class VoteLoop(
         else if (_mode is null)
         {
             var text = $"This daemon has no keys of the cluster, so it cannot see the votes of {name} or fail over. Run one with the keys.";
-            Tell(new(NewsKind.NeedsPerson, name, text));
+            Watch.TellAside(new(NewsKind.NeedsPerson, name, text));
         }
 
         // The certificates of the last good session last a day.
@@ -149,7 +150,7 @@ internal sealed class VoteLoop(
         if (isSpecBroken && !_wasSpecBroken)
         {
             var text = $"The daemon cannot load its spec, and watches {name} by the last good one for less than a day.";
-            Tell(new ValidatorNews(NewsKind.NeedsPerson, name, text).With(new("to see why, run", AdvisedCommand.Validate)));
+            Watch.TellAside(new ValidatorNews(NewsKind.NeedsPerson, name, text).With(new("to see why, run", AdvisedCommand.Validate)));
         }
 
         (_mode, _wasSpecBroken) = (validator.Failover, isSpecBroken);
@@ -169,7 +170,9 @@ internal sealed class VoteLoop(
     }
 
     private void CallPerson(string name, string reason) =>
-        Tell(new ValidatorNews(NewsKind.NeedsPerson, name, $"{name} needs a person: {reason}.").WithStatusCommand());
+        Watch.TellAside(
+            new ValidatorNews(NewsKind.NeedsPerson, name, $"{name} needs a person: {reason}.").With(SwitchHint.SeeStatus(name))
+        );
 
     private void Tell(ValidatorNews news)
     {

@@ -112,7 +112,9 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
         List<WordPart> parts = [];
         var (lineBreaks, start, depth, isQuoted) = (0, 0, 0, false);
         var isUnit = SystemdUnit.IsOne(text.Value!);
-        foreach (Match token in Tokens().Matches($"{(isUnit ? SystemdUnit.ToScript(text.Value!) : text.Value)}\n"))
+        var script = $"{(isUnit ? SystemdUnit.ToScript(text.Value!) : text.Value)}\n";
+        var lastClosing = script.LastIndexOf(')');
+        foreach (Match token in Tokens().Matches(script))
         {
             (start, isQuoted) = parts.Count == 0 ? (lineBreaks, token.Value is ['"' or '\'', ..]) : (start, isQuoted);
             if (!token.Groups["gap"].Success)
@@ -139,6 +141,7 @@ internal sealed partial class StartScript(IReadOnlyDictionary<string, string>? o
 
             depth = token.Value switch
             {
+                _ when token.Index > lastClosing => 0,
                 "(" or "$(" => depth + 1,
                 ")" when depth > 0 => depth - 1,
                 _ => depth,

@@ -439,7 +439,8 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
             : null;
     }
 
-    private string? FindComplaint(string node) => site.Behind(node)?.Kubelet == KubeletTrouble.NotReady ? "PLEG is not healthy" : null;
+    private string? FindComplaint(string node) =>
+        site.Behind(node)?.Kubelet == KubeletTrouble.NotReady ? "CSINode is not yet initialized" : null;
 
     private void ThrowIfRefused(ManifestId id)
     {

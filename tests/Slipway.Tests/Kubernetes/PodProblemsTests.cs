@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slipway.Core.Validators;
 using Slipway.Kubernetes;
 
 namespace Slipway.Tests.Kubernetes;

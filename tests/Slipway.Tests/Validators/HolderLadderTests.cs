@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
@@ -7,6 +8,7 @@ using Slipway.Core.Reporting;
 using Slipway.Core.Running;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
+using Slipway.Kubernetes;
 using Slipway.Rehearsal;
 using Slipway.Tests.Running;
 
@@ -17,11 +19,21 @@ public sealed class HolderLadderTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
+    [InlineData(500, "failed calling webhook: dial tcp 10.244.0.7:10250: i/o timeout", "CallLost")]
+    [InlineData(403, "admission webhook denied the request", "Final")]
+    public void A_webhook_says_nothing_of_a_kubelet_and_only_its_denial_ends_a_switch(int status, string body, string fault)
+    {
+        var error = ApiErrors.From(new((HttpStatusCode)status, body), "exec");
+
+        Assert.Equal((KubeletSign.None, fault), (KubeletSigns.Read(error), $"{SwitchFailures.KindOf(error)}"));
+    }
+
+    [Theory]
     [InlineData("error dialing backend: dial tcp 10.0.0.21:10250: connect: no route to host", "Missed")]
     [InlineData("dial tcp [fd00::21]:10250: i/o timeout", "Missed")]
     [InlineData("failed calling webhook: dial tcp 10.96.0.7:443: connect: connection refused", "None")]
     [InlineData("Error while dialing: dial unix /run/containerd/containerd.sock: connect: connection refused", "None")]
-    [InlineData("error dialing backend: remote error: tls: internal error", "None")]
+    [InlineData("error dialing backend: remote error: tls: internal error", "HungUp")]
     [InlineData("container not found (\"validator\")", "Answered")]
     public void Only_a_failed_dial_to_its_own_port_speaks_against_a_kubelet(string message, string sign) =>
         Assert.Equal(sign, $"{KubeletSigns.Read(new(FailureReason.Kubernetes, message))}");
@@ -36,12 +48,17 @@ public sealed class HolderLadderTests
     [Theory]
     [InlineData("container not found", true, 3, null)]
     [InlineData("container not found", false, 3, "its pod has not ended")]
+    [InlineData("container not found", true, 3, "its pod has not ended", null, "node.kubernetes.io/out-of-service")]
+    [InlineData("container not found", true, 3, null, "Kubelet stopped posting node status.")]
+    [InlineData("dial unix containerd.sock", true, 0, "w1 is not ready: container runtime is down", "container runtime is down")]
     [InlineData("connection reset", true, 0, "Kubernetes does not hear from w1")]
     public async Task A_pod_is_deleted_only_for_a_kubelet_that_answers_and_looked_for_once_more_after_a_late_answer(
         string refusal,
         bool isGoneThen,
         int expectedLooks,
-        string? failure
+        string? failure,
+        string? complaint = null,
+        string taint = "other"
     )
     {
         using var time = VirtualClock.InMemory();
@@ -55,7 +72,9 @@ public sealed class HolderLadderTests
                     nameof(IUrgentPods.StartAsync) => throw new SlipwayException(FailureReason.Kubernetes, refusal),
                     nameof(ICluster.ApplyAsync) or nameof(ICluster.PatchAsync) => Task.FromResult(new JsonObject()),
                     nameof(ICluster.ObjectsAsync) => Task.FromResult<IReadOnlyList<Manifest>>([]),
-                    _ => Task.FromResult<IReadOnlyList<KubernetesNode>>([new("w1", true, null, "v1.34.1", [])]),
+                    _ => Task.FromResult<IReadOnlyList<KubernetesNode>>([
+                        new("w1", complaint is null, complaint, "v1.34.1", []) { Taints = [new(taint, "", "NoExecute")] },
+                    ]),
                 }
         );
         var log = new RunLog(new RecordingReporter(), time);

@@ -103,6 +103,12 @@ public sealed class PastedScriptTests
     }
 
     [Fact]
+    public void The_lines_after_a_bracket_that_is_never_closed_are_still_read() =>
+        Assert.Contains(SpecReader.Read("cluster.yaml", With("A=a(b\nagave-validator --private-rpc\nrm x")).Findings, one =>
+            one.Message.Contains("another command", StringComparison.Ordinal)
+        );
+
+    [Fact]
     public void A_value_that_Agave_refuses_stops_only_its_validator()
     {
         var spec = SpecReader.Read("cluster.yaml", With("--limit-blockstore-size 50000000")).Spec!;

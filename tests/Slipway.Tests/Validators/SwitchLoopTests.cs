@@ -257,6 +257,16 @@ public sealed class SwitchLoopTests
     }
 
     [Fact]
+    public async Task A_voter_that_cannot_be_asked_is_not_ended_because_the_spare_loses_an_answer()
+    {
+        using var bench = new PairBench { HangingLooks = 99 };
+        bench.After["prepare"] = () => bench.ApiReturnsAt = bench.Slot + 2;
+
+        Assert.EndsWith("the identity of main votes", (await bench.SwitchAsync())?.Message, StringComparison.Ordinal);
+        Assert.Equal(("w1", ""), (bench.Holders, bench.Ended));
+    }
+
+    [Fact]
     public async Task A_late_first_answer_does_not_use_up_the_time_for_the_first_vote()
     {
         using var bench = new PairBench();

@@ -115,8 +115,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "the validator of {{ $labels.node }} stands still, because it lacks a block of its own identity"
-          description: "It still votes, but makes no blocks and does not recover by itself. Run: slipway validator switch {{ $labels.pair }}"
+          summary: "the validator of {{ $labels.node }} stands still before a leader slot of its own identity"
+          description: "It still votes, but makes no blocks, and cannot fetch one that it lacks. Run: slipway validator switch {{ $labels.pair }}"
       - alert: ValidatorIdentityConflict
         expr: slipway_validator_conflict == 1
         for: 1m

@@ -86,10 +86,11 @@ internal static class ValidatorRefusals
                 && pair.Members.FirstOrDefault(member => member is { Problem: not null, IsStopped: false }) is { } unseen
             )
             {
-                yield return new(
-                    $"the holder of {validator.Name} is unknown, because its pod on {unseen.Node} cannot be asked: "
-                        + $"{unseen.Problem}. If it stays so, 'slipway status' says how to move the identity"
-                )
+                var votes = pair.Members.Any(one =>
+                    one is { IsLevel: true, Votes: { } seen } && seen.Slot - seen.LastVote <= CatchUp.MostSlotsBehind
+                );
+                var state = votes ? $"{validator.Name} votes, but" : $"the holder of {validator.Name} is unknown, because";
+                yield return new($"{state} its pod on {unseen.Node} cannot be asked: {unseen.Problem}. 'slipway status' has the next step")
                 {
                     Validator = validator.Name,
                 };

@@ -77,4 +77,10 @@ internal enum ApiFault
 {
     /// <summary>The server has got the request, and would refuse it again.</summary>
     Refused,
+
+    /// <summary>An admission webhook does not answer, which may pass.</summary>
+    WebhookDown,
+
+    /// <summary>A kubelet has started the command, which has not ended in time.</summary>
+    CommandHangs,
 }

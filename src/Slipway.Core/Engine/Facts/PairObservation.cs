@@ -165,6 +165,9 @@ internal enum KubeletSign
 
     Answered,
 
+    /// <summary>The connection to the kubelet has broken, for example for its certificate. It may well hear Kubernetes.</summary>
+    HungUp,
+
     /// <summary>The command has timed out, or the API server could not connect to the kubelet.</summary>
     Missed,
 }

@@ -139,7 +139,8 @@ internal static class FailoverRule
     /// <summary>'up' or 'validator start' is giving the identity to a node.</summary>
     private static bool IsBeingStarted(SwitchEntry? last) => last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };
 
-    private static bool WouldGoBack(Outage outage, SwitchEntry last) => outage.Kind != OutageKind.NoHolder && outage.From == last.To;
+    private static bool WouldGoBack(Outage outage, SwitchEntry last) =>
+        outage.Kind != OutageKind.NoHolder && outage.From == last.To && last.Result != SwitchResult.Abandoned;
 
     private static string? FindLeaver(SwitchEntry? last) => last?.IsOpen() == true ? last.From : null;
 }

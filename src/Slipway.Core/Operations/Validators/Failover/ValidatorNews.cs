@@ -16,8 +16,6 @@ internal sealed record ValidatorNews(NewsKind Kind, string Validator, string Tex
             Text = $"{Text} {char.ToUpperInvariant(step.Text[0])}{step.Text[1..]}{(step.Command is null ? "" : ":")}",
             Command = step.Command,
         };
-
-    public ValidatorNews WithStatusCommand() => With(new("to see its nodes, run", AdvisedCommand.ValidatorStatus(Validator)));
 }
 
 internal enum NewsKind

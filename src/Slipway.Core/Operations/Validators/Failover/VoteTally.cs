@@ -54,6 +54,9 @@ internal sealed class VoteTally
     /// <summary>Tells whether a node has told the same slot while another replayed <see cref="Limit"/> slots.</summary>
     public bool Stands(string node) => Pulses.ContainsKey(node) && _counts[node].Standing >= Limit;
 
+    /// <summary>Tells whether a node was a holder that stood when it last answered.</summary>
+    public bool StoodAsHolder(string node) => _counts.GetValueOrDefault(node) is { Pulse.IsHolder: true, Standing: >= Limit };
+
     /// <summary>Tells whether a node is so far behind another that it can make no blocks.</summary>
     public bool Lags(string node) =>
         Pulses.TryGetValue(node, out var own) && _before.Values.Max(slot => (long?)slot) - own.Slot > CatchUp.HealthyBehind;

@@ -58,7 +58,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
     public ValidatorCondition WithoutSwitch() =>
         this with
         {
-            Fault = Fault! with { Step = new("to see its nodes, run", AdvisedCommand.ValidatorStatus(Name)) },
+            Fault = Fault! with { Step = SwitchHint.SeeStatus(Name) },
             NeedsSwitch = false,
         };
 
@@ -174,10 +174,12 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 return new(name, VotingState.VotingWithoutSpare);
             }
 
+            var fault = FindFault(other);
+            var start = SwitchHint.AfterSnapshot(fault.Step.After("start its machine if it is off"), other.Node);
             return new(name, VotingState.VotingWithoutSpare)
             {
                 Title = $"{name} votes without a spare",
-                Fault = FindFault(other),
+                Fault = other.Loss is not null && fault.AwayNode is null ? fault with { Step = start } : fault,
                 Explained = [other.Node],
                 IsOnPurpose = other.StoppedOnPurpose,
             };
@@ -232,7 +234,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 Fault = fault with
                 {
                     Cause = string.Join("; ", others.Prepend(fault).Select(one => one.Cause).Distinct()),
-                    Step = (isInDoubt ? step?.After("check with 'solana vote-account' that its votes have stopped") : step) ?? fault.Step,
+                    Step = (isInDoubt ? step?.After("check in a Solana explorer that its votes have stopped") : step) ?? fault.Step,
                 },
                 Explained = [.. members.Select(member => member.Node)],
                 NeedsSwitch = step is not null,
@@ -251,7 +253,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             if (holder is null)
             {
                 return Spare is { HasHadHolder: true }
-                    ? SwitchHint.Create(name, Spare.Node, null).After("make sure that the identity runs nowhere else")
+                    ? new("make sure that the identity runs nowhere else, then run", AdvisedCommand.Switch(name, target: null))
                     : null;
             }
 
@@ -342,7 +344,7 @@ internal static class ValidatorFault
             { Identity: null, Starting: false, StoppedOnPurpose: false }
                 when node is { IsAway: true } && (report.Loss is not null || report.State == ValidatorState.Silent) => node.Advice!,
             { MissingIdentity: { } missing } => missing,
-            { RecordFault: { } fault, Identity: null, Starting: false } => fault.Advice,
+            { RecordFault: { } fault, State: ValidatorState.Stopped or ValidatorState.Absent } => fault.Advice,
             { State: ValidatorState.Absent } => new($"no validator is deployed on {report.Node}", NextStep.Run(AdvisedCommand.Up)),
             { IsEnding: true } => new($"the pod of {report.Node} is ending", logs),
             { State: ValidatorState.CaughtUp, Delinquent: true } => new($"the validator of {report.Node} is delinquent", logs),

@@ -129,6 +129,10 @@ internal sealed record Handover(PairMember? Source, IReadOnlyList<PairMember> Un
             _ => Spare,
         };
 
+    /// <summary>Tells whether a member's client does not answer, and is known not to be the holder.</summary>
+    public static bool IsSilentSpare(PairObservation pair, PairMember? member) =>
+        StateOf(pair, member) == Starting || (member is { Identity: null, Record.State: HolderRecord.Released } && pair.Voter is not null);
+
     public static Handover Find(PairObservation pair)
     {
         if (pair.Voter is { } voter)

@@ -28,6 +28,9 @@ internal enum SwitchFault
     /// <summary>The identity votes, and no member is seen to have it.</summary>
     VotesElsewhere,
 
+    /// <summary>Kubernetes does not accept a new term, so no client may be ended.</summary>
+    TermRefused,
+
     /// <summary>The validator is seen to work again, so its failover ends.</summary>
     CalledOff,
 
@@ -171,13 +174,11 @@ internal static class SwitchFailures
         };
 
     public static SlipwayException TermRefused(string validator, ManifestId map, SlipwayException refusal) =>
-        new(refusal.Reason, $"Kubernetes refuses a new term for {validator}, so no client is ended", refusal)
+        new(refusal.Reason, $"Kubernetes refuses a new term for {validator}", refusal)
         {
-            Kind = SwitchFault.Final,
+            Kind = SwitchFault.TermRefused,
             Found = refusal.Message,
-            Hint =
-                $"allow changes of the ConfigMap {map.Name} in {map.Namespace}, or delete it if it is immutable; "
-                + "then run the same command again",
+            Hint = $"allow changes of the ConfigMap {map.Name} in {map.Namespace}, or delete it if it is immutable",
         };
 
     public static SlipwayException NoVoteAccount(PairObservation pair) =>

@@ -12,8 +12,13 @@ internal static class SwitchHint
             AdvisedCommand.Switch(validator, target, switchedOff: lost is not null)
         );
 
+    public static NextStep SeeStatus(string validator) => new("to see its nodes, run", AdvisedCommand.ValidatorStatus(validator));
+
     public static NextStep AfterStart(string validator, string lost) =>
-        AfterSnapshot(new($"make sure that the machine {lost} is running, then run", AdvisedCommand.Switch(validator, lost)), lost);
+        AfterSnapshot(
+            new($"start or restart the machine {lost}, wait until its node is ready, then run", AdvisedCommand.Switch(validator, lost)),
+            lost
+        );
 
     /// <summary>Only etcd knows that a holder which was switched off has lost the identity.</summary>
     public static NextStep AfterSnapshot(NextStep start, string lost) =>

@@ -29,7 +29,7 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
             _ when FindEnd(member!) is not null && member!.Record?.State != HolderRecord.Holder => MemberState.Gone,
 
             // Like one that may take the identity late, it is of no use before a restart.
-            MemberState.Starting when member!.Node == hung && Ends == 0 => MemberState.Taking,
+            _ when member!.Node == hung && Ends == 0 && Handover.IsSilentSpare(pair, member) => MemberState.Taking,
             MemberState.Holder or MemberState.Releasing when member!.Node == _stuck => MemberState.Stuck,
             not MemberState.Taking when member!.Node != target && _refusing.Contains(member.Node) => MemberState.Releasing,
             var state => state,

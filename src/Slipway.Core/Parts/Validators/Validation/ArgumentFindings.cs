@@ -198,7 +198,7 @@ internal sealed class ArgumentFindings(FinalPod pod)
             AgaveOption.PohCpu when !_request.PinsPohByCpuId => CheckCpuIndex(option),
             AgaveOption.PohCpu or AgaveOption.XdpCpus => CheckCpus(option),
             AgaveOption.XdpZeroCopy => ZeroCopy.Check(pod, option),
-            _ => ValueFindings.Check(pod, option),
+            _ => OptionValueFindings.Check(pod, option),
         };
 
     private PodFinding? CheckPorts(AgaveOption option, int least) =>

@@ -19,29 +19,29 @@ internal sealed class FailoverAttempt(
     PairAccess pairs,
     ICluster kubernetes,
     IPowerFence? fence,
-    Func<SetView, CancellationToken, Task<Pulse?>> takePulse,
     Action<ValidatorNews> tell
 )
 {
-    /// <summary>A target that replays no slot for this long has failed. This outlasts several absent leaders in a row.</summary>
-    private static readonly TimeSpan s_stall = TimeSpan.FromSeconds(8);
-
-    private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(2);
-
     private string Name => validator.Name;
-
-    private TimeProvider Time => runner.Ports.Time;
 
     /// <param name="pair">A look that has just ended.</param>
     public async Task<AttemptResult> RunAsync(PairObservation pair, VoteTally tally, CancellationToken cancellationToken)
     {
-        var seenAt = new Moment(Time);
+        var seenAt = new Moment(runner.Ports.Time);
         var (history, record) = (FindLastSwitchAsync(cancellationToken), new DaemonRecords(kubernetes).FindAsync(cancellationToken));
         await Task.WhenAll(history, record);
         var last = await history;
         if (FailoverRule.FindOutage(validator, pair, tally, last) is not { } outage)
         {
-            return new(AttemptEnd.Declined);
+            var isUnrecorded =
+                tally.IsSilent
+                && last is null
+                && pair is { HasHadHolder: false, IsTermUnknown: true }
+                && pair.Members.Any(member => member.Record is not null);
+            return new(
+                AttemptEnd.Declined,
+                isUnrecorded ? "There is no failover: the term is missing, and no record shows a holder." : null
+            );
         }
 
         if (!await IsConfirmedAsync(pair, outage, cancellationToken))
@@ -72,22 +72,13 @@ internal sealed class FailoverAttempt(
             LeavesEndingPod = pair.Voter is { Pod.IsEnding: true },
         };
 
-        // A switch may be stopped at any step, and its own deadlines are too long for a validator that does not vote.
-        using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var switching = runner.RunUnattendedAsync(run => SwitchAsync(run, request, outage, race.Token), race.Token);
-        var watching = AwaitStallAsync(pair.On(outage.Target)!.Set, race.Token);
-        await Task.WhenAny(switching, watching);
-        await race.CancelAsync();
-        await Task.WhenAll(switching, watching)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        return watching.IsCompletedSuccessfully && !switching.IsCompletedSuccessfully
-            ? new(AttemptEnd.BrokenOff, $"The failover was broken off: {outage.Target} told no new slots.")
-            : await switching;
+        return await runner.RunUnattendedAsync(run => SwitchAsync(run, request, outage, pair, cancellationToken), cancellationToken);
     }
 
     /// <summary>Once the validator works again, a switch that did not end well no longer stands in the way of the next failover.</summary>
+    /// <param name="isUntold">This daemon has sent no message, so the last one may be another daemon's call.</param>
     /// <returns>True when no entry was open.</returns>
-    public async Task<bool> NoteRecoveryAsync(VoteTally tally, CancellationToken cancellationToken)
+    public async Task<bool> NoteRecoveryAsync(VoteTally tally, bool isUntold, CancellationToken cancellationToken)
     {
         if (await FindLastSwitchAsync(cancellationToken) is not { Result: not SwitchResult.VotedElsewhere } last || !last.IsOpen())
         {
@@ -107,11 +98,11 @@ internal sealed class FailoverAttempt(
         async Task<bool> CloseAsync(RunContext run)
         {
             if (
-                await IdentitySwitch.For(run).NoteRecoveryAsync(validator, cancellationToken) is
-                { IsFailover: true, Result: SwitchResult.Unfinished }
+                await IdentitySwitch.For(run).NoteRecoveryAsync(validator, cancellationToken) is { IsFailover: true } closed
+                && (isUntold || closed.Result == SwitchResult.Unfinished)
             )
             {
-                tell(new(NewsKind.Mended, Name, $"The daemon has closed a failover of {Name} that was interrupted."));
+                tell(new(NewsKind.Mended, Name, $"The daemon has closed a failover of {Name} that was left open."));
             }
 
             return true;
@@ -130,28 +121,15 @@ internal sealed class FailoverAttempt(
         return FailoverRule.Lasts(outage, votes, pair.Voter?.Votes?.Slot);
     }
 
-    private async Task AwaitStallAsync(SetView target, CancellationToken cancellationToken)
+    private async Task<AttemptResult> SwitchAsync(
+        RunContext run,
+        SwitchRequest request,
+        Outage outage,
+        PairObservation pair,
+        CancellationToken cancellationToken
+    )
     {
-        var (slot, moved, pause) = (0L, new Moment(Time), Task.Delay(s_poll, Time, cancellationToken));
-        while (true)
-        {
-            await pause;
-            pause = Task.Delay(s_poll, Time, cancellationToken);
-            var (pulse, asked) = await Time.AskAsync(() => takePulse(target, cancellationToken));
-            if (pulse?.Slot > slot)
-            {
-                (slot, moved) = (pulse.Slot, new Moment(Time));
-            }
-            else if (asked.IsAfter(moved, s_stall))
-            {
-                return;
-            }
-        }
-    }
-
-    private async Task<AttemptResult> SwitchAsync(RunContext run, SwitchRequest request, Outage outage, CancellationToken cancellationToken)
-    {
-        var guard = FailoverGuard.For(run, Name, outage, fence, tell);
+        var guard = FailoverGuard.For(run, pair, outage, fence, tell);
         try
         {
             if (!await IdentitySwitch.For(run).MoveAsync(request with { Failover = guard }, cancellationToken))
@@ -170,6 +148,10 @@ internal sealed class FailoverAttempt(
                 SwitchFault.NotEnded when error.Node != outage.Target => new(
                     AttemptEnd.Failed,
                     $"The failover has failed: {cause}. {outlook}"
+                ),
+                SwitchFault.TermRefused => new(
+                    AttemptEnd.Failed,
+                    $"The failover has failed: {cause}. First {error.Hint}. The daemon tries again every minute."
                 ),
                 _ => new(AttemptEnd.Failed, $"The failover has failed: {cause}."),
             };

@@ -2,6 +2,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.Core.Timing;
 using Slipway.Core.Validators;
 using Slipway.Core.Validators.Effects;
 using ValidatorClients = Slipway.Core.Validators.Effects.ValidatorClients;
@@ -9,8 +10,9 @@ using ValidatorClients = Slipway.Core.Validators.Effects.ValidatorClients;
 namespace Slipway.Core.Failover.Effects;
 
 /// <summary>Keeps one failover from ending a holder that works, and cuts the power of a machine for it.</summary>
+/// <param name="first">The look in which the outage was found.</param>
 internal sealed class FailoverGuard(
-    string name,
+    PairObservation first,
     Outage outage,
     ClusterSpec spec,
     ValidatorClients clients,
@@ -22,6 +24,12 @@ internal sealed class FailoverGuard(
 {
     private static readonly TimeSpan s_poll = TimeSpan.FromSeconds(1);
 
+    /// <summary>A target that replays no slot for this long has failed. This outlasts several absent leaders in a row.</summary>
+    private static readonly TimeSpan s_stall = TimeSpan.FromSeconds(8);
+
+    /// <summary>A fence that is killed may still cut the power, so it runs to its end whatever becomes of the target.</summary>
+    private volatile bool _isFencing;
+
     public string? From => outage.From;
 
     /// <summary>A holder that stands may be about to hang. Its silence alone ends nobody, so a short look is enough.</summary>
@@ -29,8 +37,22 @@ internal sealed class FailoverGuard(
 
     public bool HasBegun { get; private set; }
 
-    public static FailoverGuard For(RunContext run, string name, Outage outage, IPowerFence? fence, Action<ValidatorNews> tell) =>
-        new(name, outage, run.Desired.Spec, ValidatorClients.For(run), run.Effects, fence, tell, run.Ports.Time);
+    private string Name => first.Name;
+
+    public static FailoverGuard For(RunContext run, PairObservation first, Outage outage, IPowerFence? fence, Action<ValidatorNews> tell) =>
+        new(first, outage, run.Desired.Spec, ValidatorClients.For(run), run.Effects, fence, tell, run.Ports.Time);
+
+    /// <summary>A switch may be stopped at any step, and its own deadlines are too long for a validator that does not vote.</summary>
+    public async Task SuperviseAsync(Func<CancellationToken, Task> runSwitch, CancellationToken cancellationToken)
+    {
+        using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var switching = runSwitch(race.Token);
+        await (
+            await OutrunsAsync(AwaitStallAsync(race.Token), switching, race)
+                ? throw LookAgain($"{outage.Target} tells no new slots")
+                : switching
+        );
+    }
 
     public void ThrowIfOver(PairObservation pair)
     {
@@ -45,8 +67,8 @@ internal sealed class FailoverGuard(
         if (!HasBegun)
         {
             HasBegun = true;
-            var deed = $"move the identity of {name} to {outage.Target}";
-            tell(new(NewsKind.FailingOver, name, $"Failover: the daemon is about to {deed}, because {outage.Reason}."));
+            var deed = $"move the identity of {Name} to {outage.Target}";
+            tell(new(NewsKind.FailingOver, Name, $"Failover: the daemon is about to {deed}, because {outage.Reason}."));
         }
     }
 
@@ -75,8 +97,10 @@ internal sealed class FailoverGuard(
         async Task CutPowerAsync(string cause, bool isPodDeleted, CancellationToken token)
         {
             var node = member.Node;
-            tell(new(NewsKind.CuttingPower, name, $"Failover of {name}: the daemon is about to cut the power of {node}, because {cause}."));
+            tell(new(NewsKind.CuttingPower, Name, $"Failover of {Name}: the daemon is about to cut the power of {node}, because {cause}."));
+            _isFencing = true;
             await effects.StepAsync(node, "cut the power of its machine", () => RunFenceAsync(pair, node, isPodDeleted, token));
+            _isFencing = false;
         }
     }
 
@@ -104,13 +128,7 @@ internal sealed class FailoverGuard(
         using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var cutting = fence!.CutPowerAsync(spec.Nodes.First(known => known.Name == node), race.Token);
         var voting = isPodDeleted || outage.Kind == OutageKind.Stands ? cutting : AwaitVoteAsync(pair, race.Token);
-        await Task.WhenAny(cutting, voting);
-#pragma warning disable CA1849 // The fence must end now, and not when the thread pool gets to it.
-        race.Cancel();
-#pragma warning restore CA1849
-        await Task.WhenAll(cutting, voting)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        if (voting.IsCompletedSuccessfully && !cutting.IsCompletedSuccessfully)
+        if (await OutrunsAsync(voting, cutting, race))
         {
             throw CallOff($"{node} votes again, so the fence command was killed; a request that it has sent may still cut the power");
         }
@@ -120,8 +138,40 @@ internal sealed class FailoverGuard(
             throw SwitchFailures.NotSwitchedOff(pair, node, problem);
         }
 
-        var caution = $"Before you switch it on again, take a new snapshot of etcd, and pause the daemon unless {name} votes";
-        tell(new(NewsKind.PowerCut, name, $"Failover of {name}: the daemon has cut the power of {node}. {caution}."));
+        var caution = $"Before you switch it on again, take a new snapshot of etcd, and pause the daemon unless {Name} votes";
+        tell(new(NewsKind.PowerCut, Name, $"Failover of {Name}: the daemon has cut the power of {node}. {caution}."));
+    }
+
+    /// <summary>Cancels the one of two tasks that has not ended first, and tells whether the watch has stopped the work.</summary>
+    private static async Task<bool> OutrunsAsync(Task watch, Task work, CancellationTokenSource race)
+    {
+        var winner = await Task.WhenAny(work, watch);
+#pragma warning disable CA1849 // A fence must end now, and not when the thread pool gets to it.
+        race.Cancel();
+#pragma warning restore CA1849
+        await Task.WhenAll(work, watch)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        return winner == watch && watch.IsCompletedSuccessfully && !work.IsCompletedSuccessfully;
+    }
+
+    private async Task AwaitStallAsync(CancellationToken cancellationToken)
+    {
+        var (rpc, newest, moved) = (clients.FindBriefly(first.On(outage.Target)!), 0L, new Moment(time));
+        while (true)
+        {
+            var pause = Task.Delay(s_poll * 2, time, cancellationToken);
+            var (slot, asked) = await time.AskAsync(() => rpc.AskSlotAsync(cancellationToken));
+            if (slot > newest)
+            {
+                (newest, moved) = (slot.Value, new Moment(time));
+            }
+            else if (asked.IsAfter(moved, s_stall) && !_isFencing)
+            {
+                return;
+            }
+
+            await pause;
+        }
     }
 
     private async Task AwaitVoteAsync(PairObservation pair, CancellationToken cancellationToken)

@@ -16,6 +16,7 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
     /// <summary>One look may fall into a switch, or just before a client has caught up.</summary>
     private static readonly TimeSpan s_lasting = TimeSpan.FromSeconds(10);
 
+    /// <summary>The watch has waited 12 seconds before, so people hear half a minute after the last vote.</summary>
     private static readonly TimeSpan s_doubt = TimeSpan.FromSeconds(18);
 
     /// <summary>A holder that has just started is behind for a while, and needs nobody.</summary>
@@ -26,7 +27,7 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
 
     /// <summary>Null after a deed, which has outdated it.</summary>
     private Gist? _told = Gist.Well;
-    private Moment _toldAt = new(time);
+    private Moment? _toldAt;
     private (Gist Gist, Moment Since)? _seen;
 
     /// <summary>People have heard that the votes stopped, and not yet that they are back.</summary>
@@ -34,6 +35,15 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
 
     /// <summary>The validator is well, and people know that.</summary>
     public bool IsCalm => _told == Gist.Well && _seen?.Gist == Gist.Well;
+
+    public bool HasTold => _toldAt is not null;
+
+    /// <summary>Tells of a trouble of the daemon itself. A state that has a command is told again after it.</summary>
+    public void TellAside(ValidatorNews news)
+    {
+        _told = _told == Gist.Well ? _told : null;
+        tell(news);
+    }
 
     public void TellDeed(ValidatorNews deed)
     {
@@ -70,7 +80,7 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
         var isSame =
             gist == _told
             || (_told is { HasRemark: true } && !gist.HasRemark && (gist.State, gist.Command) == (_told.State, _told.Command));
-        var isKnown = isSame && !resumes && (gist == Gist.Well || condition.IsOnPurpose || _toldAt.IsWithin(s_reminder));
+        var isKnown = isSame && !resumes && (gist == Gist.Well || condition.IsOnPurpose || _toldAt!.IsWithin(s_reminder));
         if (isKnown || !asked.IsAfter(_seen!.Value.Since, remark is null ? FindDelay(condition, context, resumes) : TimeSpan.Zero))
         {
             return;
@@ -78,7 +88,7 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
 
         (_told, _toldAt) = (gist, new Moment(time));
         _owesResumption = !resumes && (_owesResumption || condition.State == VotingState.Silent);
-        if (resumes)
+        if (resumes || context.Attempt?.End is not (AttemptEnd.Failed or AttemptEnd.BrokenOff))
         {
             _announced.Clear();
         }

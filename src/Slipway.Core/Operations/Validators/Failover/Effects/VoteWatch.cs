@@ -34,8 +34,9 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
     private readonly VoteTally _tally = new();
     private readonly VoteNews _news = new(tell, time);
     private Moment _lastVote = new(time);
-    private (Moment At, object Signs)? _lastLook;
+    private (Moment At, LookSigns Signs)? _lastLook;
     private (AttemptResult Result, Moment Since, TimeSpan Length)? _attempt;
+    private int _outOfReach;
     private bool _wasSuspect;
     private bool _hasExisted;
     private bool _isHistoryClosed;
@@ -45,7 +46,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
 
     private RecordWatch Records => field ??= new(_news.TellDeed);
 
-    private bool Works => _tally.HasNewVote && !_tally.Pulses.Any(one => one.Value.IsHolder && _tally.Stands(one.Key));
+    private bool Works => _tally.HasNewVote && !_tally.Pulses.Keys.Any(_tally.StoodAsHolder);
 
     /// <summary>The result of the last attempt, while the daemon rests after it.</summary>
     private AttemptResult? Resting => _attempt is var (result, since, rest) && since.IsWithin(rest) ? result : null;
@@ -94,7 +95,10 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
         return validator.Failover == FailoverMode.Off ? s_withoutFailover : s_calm;
     }
 
-    /// <returns>True when a switch has run, so that all that was seen is out of date.</returns>
+    /// <inheritdoc cref="VoteNews.TellAside"/>
+    public void TellAside(ValidatorNews news) => _news.TellAside(news);
+
+    /// <returns>True when the next look is due at once, because a switch has run or a rest has ended.</returns>
     private async Task<bool> LookAsync(
         ValidatorSpec validator,
         OperationRunner runner,
@@ -104,7 +108,8 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
     )
     {
         var look = runner.ReadOnlyContext();
-        var mayAct = leads && validator.Failover != FailoverMode.Off && Resting is null;
+        var result = Resting;
+        var mayAct = leads && validator.Failover != FailoverMode.Off && result is null;
         if (!(mayAct && _tally.IsSuspect) && !await IsLookDueAsync(validator, look, leads, cancellationToken))
         {
             return false;
@@ -118,15 +123,16 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
             AsksEndingPods = true,
         };
         var (pair, asked) = await time.AskAsync(() => pairs.ObserveAsync(validator, options, cancellationToken));
-        var attempt = new FailoverAttempt(
-            validator,
-            runner,
-            pairs,
-            look.Kubernetes,
-            fence,
-            (set, token) => TakePulseAsync(validator, look, set, token),
-            _news.TellDeed
-        );
+
+        // A node that is within reach again needs no fence, so a rest after one that has failed is over.
+        var outOfReach = pair.Members.Count(member => member.IsOutOfReach);
+        (_attempt, _outOfReach) = (outOfReach < _outOfReach ? null : _attempt, outOfReach);
+        if (Resting is null && result is not null)
+        {
+            return true;
+        }
+
+        var attempt = new FailoverAttempt(validator, runner, pairs, look.Kubernetes, fence, _news.TellDeed);
         if (
             mayAct
             && (_tally.IsSuspect || pair.Voter is { Pod.IsEnding: true })
@@ -136,12 +142,12 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
             return true;
         }
 
-        var result = Resting;
+        result = Resting;
         var reports = await ValidatorSurvey.ReportLookAsync(look, pair, _tally.StaysAt, cancellationToken);
         NoteState(validator, reports, asked, result, leads);
         if (leads && validator.Failover == FailoverMode.On && Works && !_isHistoryClosed)
         {
-            _isHistoryClosed = await attempt.NoteRecoveryAsync(_tally, cancellationToken);
+            _isHistoryClosed = await attempt.NoteRecoveryAsync(_tally, !_news.HasTold, cancellationToken);
         }
 
         await (leads ? Records.MendAsync(validator, runner, pair, asked, cancellationToken) : Task.CompletedTask);
@@ -151,8 +157,8 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
     private async Task<bool> IsLookDueAsync(ValidatorSpec validator, RunContext look, bool leads, CancellationToken cancellationToken)
     {
         var (term, _) = await look.Kubernetes.ReadTermAsync(validator, cancellationToken);
-        var signs = (Signs, Works, leads, term, Holders: _tally.Pulses.Values.Count(pulse => pulse.IsHolder));
-        if (_lastLook is { } last && signs.Equals(last.Signs) && last.At.IsWithin(_news.IsCalm ? s_lookWhileWell : s_lookInTrouble))
+        var signs = new LookSigns(Signs, Works, leads, term, _tally.Pulses.Values.Count(pulse => pulse.IsHolder));
+        if (_lastLook is { } last && signs == last.Signs && last.At.IsWithin(_news.IsCalm ? s_lookWhileWell : s_lookInTrouble))
         {
             return false;
         }
@@ -198,6 +204,13 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
             condition = ValidatorCondition.ForUnseen(validator.Name, fault, isOnPurpose: true);
         }
 
+        if (condition is { IsHolderUnseen: true, Explained: [var holder] } && _tally.StoodAsHolder(holder))
+        {
+            var cause = $"{holder} stood still when it last answered, so it may only vote to skip; {condition.Fault!.Cause}";
+            var step = SwitchHint.Create(validator.Name, condition.Members.First(node => node != holder), _outOfReach > 0 ? holder : null);
+            condition = ValidatorCondition.ForUnseen(validator.Name, new(cause, step));
+        }
+
         var mayFailOver =
             validator.Failover != FailoverMode.Off
             && condition.NeedsSwitch
@@ -212,7 +225,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
             {
                 Attempt = result,
                 HasNewVote = Works,
-                MayCutPower = validator.Failover == FailoverMode.On && fence is not null && reports.Any(report => report.Loss is not null),
+                MayCutPower = validator.Failover == FailoverMode.On && fence is not null && _outOfReach > 0,
                 IsInDoubt = mayFailOver && leads,
             }
         );
@@ -280,4 +293,6 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
             }
             : null;
     }
+
+    private sealed record LookSigns((int, bool) Pulses, bool Works, bool Leads, long Term, int Holders);
 }

@@ -49,7 +49,7 @@ internal static class IdentityOperations
                 pair.Voter is null
                 && silent.Count > 0
                 && pair.On(target) is { IsLevel: true }
-                && await SwitchWaits.For(readOnly).KeepsVotingAsync(pair, target, cancellationToken);
+                && await SwitchWaits.For(readOnly).KeepsVotingAsync(pair, target, cancellationToken) == true;
             foreach (var member in silent)
             {
                 var node = member.Node;
@@ -87,7 +87,7 @@ internal static class IdentityOperations
                 SwitchedOff = off,
                 IsTargetStuck = mustRetake,
                 IsTargetHung =
-                    Handover.StateOf(pair, pair.On(target)) == MemberState.Starting
+                    Handover.IsSilentSpare(pair, pair.On(target))
                     && await pairs.FindRpc(pair, target).IdentifyAsync(cancellationToken) is { Hangs: true },
                 LeavesEndingPod = pair.Voter is { Pod.IsEnding: true },
             };
@@ -170,7 +170,7 @@ internal static class IdentityOperations
                 MemberState.Silent when member.IsStopped && request.Silent.Contains(member) =>
                     $"{node} stays stopped, and will start as a spare",
                 MemberState.Silent when request.Silent.Contains(member) => $"the validator of {node} does not answer: {Ending}",
-                MemberState.Starting when node == target && request.IsTargetHung => $"the validator of {node} hangs: {Ending}",
+                _ when node == target && request.IsTargetHung => $"the validator of {node} hangs: {Ending}",
                 MemberState.Releasing when node != target => $"the validator of {node} has not let go: {Ending}",
                 MemberState.Taking when member == pair.Rival => $"{node} is a second holder, of an older term: {Ending}",
                 MemberState.Taking => $"the validator of {node} may still take the identity late: {Ending}",

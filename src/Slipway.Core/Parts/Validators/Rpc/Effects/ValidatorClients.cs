@@ -28,7 +28,7 @@ internal sealed class ValidatorClients(ClusterSpec spec, ICluster kubernetes, Ag
 
     /// <summary>Finds the RPC of a member that may hang, for a caller that cannot wait.</summary>
     public ValidatorRpc FindBriefly(PairMember member) =>
-        new(ClientShell.ForWitness(kubernetes, member.Set, seconds: 2), spec.Policies, time);
+        new(ClientShell.ForWitness(kubernetes, member.Set, seconds: 3), spec.Policies, time);
 
     public async Task<ValidatorRpc> FindAsync(NodeSpec node, CancellationToken cancellationToken)
     {

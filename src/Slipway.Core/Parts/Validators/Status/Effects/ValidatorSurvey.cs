@@ -89,6 +89,12 @@ public static class ValidatorSurvey
         CancellationToken cancellationToken
     )
     {
+        var isHalted =
+            pair.Members.Count > 1
+            && pair.Members.All(member =>
+                member is { IsLevel: false, IsHealthy: true, Votes: { Newest: > 0 } votes } && stands(member.Node, votes.Slot)
+            )
+            && ChainHalt.AreLevel([.. pair.Members.SelectMany(member => (long?[])[member.Votes!.Slot, member.Votes.Newest])]);
         return Task.WhenAll(pair.Members.Select(ReportAsync));
 
         async Task<ValidatorReport> ReportAsync(PairMember member)
@@ -101,6 +107,7 @@ public static class ValidatorSurvey
                 { Problem: null } => await ValidatorClients.For(run).FindBriefly(member).IdentifyAsync(cancellationToken) switch
                 {
                     { Hangs: true } hung => hung,
+                    { State: ValidatorState.Absent } => ValidatorStatus.Stopped,
                     _ => ValidatorStatus.Loading,
                 },
                 { Pod: null or { IsUp: false }, IsOutOfReach: false } => new(
@@ -121,6 +128,7 @@ public static class ValidatorSurvey
                 Loss = member.Loss,
                 IsEnding = member is { Identity: not null, Pod.IsEnding: true },
                 StoppedOnPurpose = member.IsStopped,
+                ClusterHalted = isHalted,
                 MissingIdentity =
                     pair.Voter is null && member.SecretKey is null && !member.IsOutOfReach
                         ? await run.Kubernetes.FindMissingIdentityAsync(member.Set, cancellationToken)

@@ -136,7 +136,8 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
         var node = await kubernetes.FindNodeAsync(member.Node, cancellationToken);
         var loss = KubeletSigns.FindLoss(sign, member.Node, node);
         var isAlive = sign == KubeletSign.Answered || (loss is null && !HasStarted(member));
-        if (isAlive || KubeletSigns.IsUnheard(node) || (sign == KubeletSign.Missed && rights.CutPowerAsync is not null))
+        var isLost = KubeletSigns.IsUnheard(node) || KubeletSigns.LacksRuntime(node);
+        if (isAlive || isLost || (sign == KubeletSign.Missed && rights.CutPowerAsync is not null))
         {
             return loss;
         }

@@ -45,16 +45,18 @@ internal sealed class IdentitySwitch(
         await using var loop = new SwitchLoop(request, course, moves, pairs, waits, obstacles, locks, notes, log, clock);
         try
         {
-            await loop.RunAsync(cancellationToken);
+            await (request.Failover?.SuperviseAsync(loop.RunAsync, cancellationToken) ?? loop.RunAsync(cancellationToken));
         }
         catch (SlipwayException error) when (!cancellationToken.IsCancellationRequested && !error.IsBusy)
         {
-            var result = course.HasTaken ? SwitchResult.Failed : SwitchResult.Abandoned;
-            await notes.EndAsync(
-                error.Kind is SwitchFault.VotesElsewhere ? SwitchResult.VotedElsewhere : result,
-                course.Holder,
-                cancellationToken
-            );
+            var result = error.Kind switch
+            {
+                SwitchFault.VotesElsewhere => SwitchResult.VotedElsewhere,
+                _ when !course.HasTaken => SwitchResult.Abandoned,
+                SwitchFault.Unconfirmed => SwitchResult.Unfinished,
+                _ => SwitchResult.Failed,
+            };
+            await notes.EndAsync(result, course.Holder, cancellationToken);
             throw;
         }
 
@@ -142,7 +144,14 @@ internal sealed class IdentitySwitch(
         }
 
         var pair = await pairs.ObserveAsync(validator, cancellationToken);
-        if (pair.IsSeenVacant && await waits.SeesVotesAsync(pair, Handover.ChooseTarget(pair, validator.Nodes), cancellationToken))
+        var witness = Handover.ChooseTarget(pair, validator.Nodes);
+
+        // A client that catches up replays old votes.
+        if (
+            pair.IsSeenVacant
+            && await pairs.FindRpc(pair, witness).AskStatusAsync(cancellationToken) is { State: ValidatorState.CaughtUp }
+            && await waits.SeesVotesAsync(pair, witness, cancellationToken)
+        )
         {
             await history.UpdateAsync(validator, last with { Result = SwitchResult.VotedElsewhere }, cancellationToken);
         }
@@ -245,6 +254,10 @@ internal interface IFailoverGuard
 
     /// <inheritdoc cref="LookOptions.Suspects"/>
     IReadOnlyList<string> Suspects { get; }
+
+    /// <summary>Runs the switch, and stops it when its target fails.</summary>
+    /// <exception cref="SlipwayException">The switch has failed, or was stopped.</exception>
+    Task SuperviseAsync(Func<CancellationToken, Task> runSwitch, CancellationToken cancellationToken);
 
     /// <summary>Checks each look before the first move, since another run may have had the lock meanwhile.</summary>
     /// <exception cref="SlipwayException">The look does not show the outage.</exception>

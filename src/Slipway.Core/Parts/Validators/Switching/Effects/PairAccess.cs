@@ -167,7 +167,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
         {
             return member with
             {
-                Problem = error.Found ?? error.Message,
+                Problem = error.Reason == FailureReason.TimedOut ? "a command in its pod has timed out" : error.Found ?? error.Message,
                 HasTimedOut = error.Reason == FailureReason.TimedOut,
                 Kubelet = member.Kubelet == KubeletSign.None ? KubeletSigns.Read(error) : member.Kubelet,
             };

@@ -158,10 +158,12 @@ internal sealed class SwitchMoves(
             request.Failover is null
             && !course.HasBegun
             && other.Problem is not null
-            && await waits.KeepsVotingAsync(pair, Target, cancellationToken)
+            && await waits.KeepsVotingAsync(pair, Target, cancellationToken) is not false and var votes
         )
         {
-            throw SwitchFailures.SilentButVoting(pair.Name, other, Target);
+            return votes is null
+                ? new MoveResult.Waiting($"its validator does not tell whether {other.Node} still votes")
+                : throw SwitchFailures.SilentButVoting(pair.Name, other, Target);
         }
 
         return await EndAsync(pair, other, cancellationToken);
@@ -188,7 +190,7 @@ internal sealed class SwitchMoves(
 
         // A spare that hangs has no record to revoke, and its end touches no holder.
         var term = pair.Term;
-        if (Handover.StateOf(pair, member) != MemberState.Starting || member.Node != Target)
+        if (!Handover.IsSilentSpare(pair, member) || member.Node != Target)
         {
             course.NoteMove(member.Node);
             term = member == pair.Rival ? pair.NewestTerm : steps.NextTerm(pair);

@@ -128,7 +128,7 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
             await (pair.Term == 0 ? WriteTermAsync(pair, 0, "create the ConfigMap of the term", cancellationToken) : Task.CompletedTask);
             await kubernetes.PatchAsync(map.Id, new() { ["data"] = map.Content["data"]!.DeepClone() }, dryRun: true, cancellationToken);
         }
-        catch (SlipwayException error) when (error.Kind is ApiFault.Refused)
+        catch (SlipwayException error) when (error.Kind is ApiFault.Refused or ApiFault.WebhookDown)
         {
             throw SwitchFailures.TermRefused(pair.Name, map.Id, error);
         }
@@ -146,7 +146,7 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
         );
     }
 
-    private Task WriteTermAsync(PairObservation pair, long term, string summary, CancellationToken cancellationToken)
+    private async Task WriteTermAsync(PairObservation pair, long term, string summary, CancellationToken cancellationToken)
     {
         var map = ValidatorObjects.Term(pair.Name, pair.Namespace, term);
         if ((pair.Voter?.Identity ?? pair.LastIdentity) is { } identity)
@@ -154,7 +154,14 @@ internal sealed class SwitchSteps(PodSteps pods, ICluster kubernetes, EffectReco
             map.Content["data"]![HolderScripts.IdentityKeyOf(pair.VoteAccount)] = identity;
         }
 
-        return effects.StepAsync(ValidatorObjects.TargetOf(pair.Name), summary, () => kubernetes.ApplyAsync(map, cancellationToken));
+        try
+        {
+            await effects.StepAsync(ValidatorObjects.TargetOf(pair.Name), summary, () => kubernetes.ApplyAsync(map, cancellationToken));
+        }
+        catch (SlipwayException error) when (error.Kind is ApiFault.Refused)
+        {
+            throw SwitchFailures.TermRefused(pair.Name, map.Id, error);
+        }
     }
 
     private async Task<IReadOnlyList<string>> RunAsync(

@@ -201,24 +201,25 @@ internal sealed class SwitchWaits(PairAccess pairs, ICluster kubernetes, RunLog 
     }
 
     /// <summary>Tells whether the votes of a holder that does not answer go on. Votes that have stopped cost no watch.</summary>
-    public async Task<bool> KeepsVotingAsync(PairObservation pair, string witness, CancellationToken cancellationToken)
+    /// <returns>Null when the witness does not tell.</returns>
+    public async Task<bool?> KeepsVotingAsync(PairObservation pair, string witness, CancellationToken cancellationToken)
     {
         long? first = null;
         await foreach (var _ in clock.Time.AttemptsAsync(s_firstVote, s_poll, cancellationToken))
         {
             var votes = await pairs.FindRpc(pair, witness).FindVotesAsync(pair.VoteAccount!, cancellationToken);
-            if (votes is null || votes.Slot - votes.LastVote > CatchUp.MostSlotsBehind)
+            if (votes?.Slot - votes?.LastVote > CatchUp.MostSlotsBehind)
             {
                 return false;
             }
 
-            if (votes.LastVote > (first ??= Math.Max(votes.Slot, votes.Newest)) + CatchUp.LateVoteSlots)
+            if (votes is not null && votes.LastVote > (first ??= Math.Max(votes.Slot, votes.Newest)) + CatchUp.LateVoteSlots)
             {
                 return true;
             }
         }
 
-        return false;
+        return null;
     }
 
     /// <summary>Waits until the holder votes and its replay advances. One that stands still votes too.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
@@ -10,7 +9,7 @@ using Slipway.MachineConfig.Yaml;
 namespace Slipway.Core.Validators.Effects;
 
 /// <summary>Copies the end of a client's log into the run's folder before its pod is deleted. A failure to do so is ignored.</summary>
-internal sealed partial class ClientLogKeeper(ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
+internal sealed class ClientLogKeeper(ICluster kubernetes, EffectRecorder effects, RunLog log, TimeProvider time)
 {
     /// <summary>A backtrace and the lines of other threads follow a panic.</summary>
     private const int MostLines = 1000;
@@ -36,7 +35,7 @@ internal sealed partial class ClientLogKeeper(ICluster kubernetes, EffectRecorde
             async token =>
                 (await kubernetes.ValidatorsAsync(token)).FirstOrDefault(one => one.Node == node) is { } set
                 && await kubernetes.FindPodAsync(set.PodId, token) is { Client: { Restarts: > 0 } or { ExitCode: not null } } pod
-                && await kubernetes.FindNodeAsync(node, token) is { IsLost: false }
+                && !KubeletSigns.IsUnheard(await kubernetes.FindNodeAsync(node, token))
                     ? await CopyAsync(set, pod, token)
                     : null,
             cancellationToken
@@ -71,8 +70,8 @@ internal sealed partial class ClientLogKeeper(ICluster kubernetes, EffectRecorde
             return null;
         }
 
-        var found = logs.Select(text => Cause().Match(text)).LastOrDefault(match => match.Success);
-        var cause = found is null ? null : Excerpt.Clean(found.Value.Replace('\n', ' '), LongestCause);
+        var found = logs.Select(LastWords.FindNamedCause).LastOrDefault(named => named is not null);
+        var cause = found is null ? null : Excerpt.Clean(found, LongestCause);
         var name = string.Create(CultureInfo.InvariantCulture, $"{set.PodId.Name}-{time.GetUtcNow():HHmmss}.log");
         effects.Keep(name, string.Join("--- the container was restarted ---\n", logs));
         var kept = $"{set.Node}: saved the end of its client's log as {Path.Combine(effects.Folder, name)}";
@@ -98,10 +97,4 @@ internal sealed partial class ClientLogKeeper(ICluster kubernetes, EffectRecorde
 
         return string.Concat(lines);
     }
-
-    /// <summary>The lines with which Agave ends. Rust prints the message of a panic below its place.</summary>
-    [GeneratedRegex(
-        @"(panicked at (.*:\n)?|Failed to start validator|Validator command failed|duplicate running instances|memory allocation of ).*"
-    )]
-    private static partial Regex Cause();
 }

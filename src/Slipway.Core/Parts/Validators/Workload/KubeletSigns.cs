@@ -11,11 +11,14 @@ internal static partial class KubeletSigns
     public static KubeletSign Read(SlipwayException error) =>
         error switch
         {
+            { Kind: ApiFault.CommandHangs } => KubeletSign.Answered,
             { Reason: FailureReason.TimedOut } => KubeletSign.Missed,
             _ when error.Message.Contains("container not found", StringComparison.Ordinal) => KubeletSign.Answered,
 
             // Some webhooks listen on kubelet's port.
-            { Kind: not ApiFault.Refused } when DialToKubelet().IsMatch(error.Message) => KubeletSign.Missed,
+            { Kind: ApiFault.WebhookDown } => KubeletSign.None,
+            _ when DialToKubelet().IsMatch(error.Message) => KubeletSign.Missed,
+            _ when error.Message.Contains("error dialing backend: ", StringComparison.Ordinal) => KubeletSign.HungUp,
             _ => KubeletSign.None,
         };
 
@@ -27,7 +30,7 @@ internal static partial class KubeletSigns
             (KubeletSign.Answered, _) => null,
             _ when IsUnheard(node) => DescribeUnheard(name),
             (_, { IsLost: true }) => $"{name} is not ready: {node.NotReadyReason?.TrimEnd('.')}",
-            (KubeletSign.Missed, _) => $"Kubernetes cannot reach the kubelet of {name} on port 10250",
+            (KubeletSign.Missed or KubeletSign.HungUp, _) => $"Kubernetes cannot reach the kubelet of {name} on port 10250",
             _ => null,
         };
 
@@ -35,7 +38,13 @@ internal static partial class KubeletSigns
     public static bool IsUnheard(KubernetesNode? node) =>
         node is null or { IsKubeletSilent: true } or { Ready: false, NotReadyReason: null };
 
+    /// <summary>Such a kubelet renews its Lease, and skips every change of a pod (Kubernetes: pkg/kubelet/kubelet.go, syncLoop).</summary>
+    public static bool LacksRuntime(KubernetesNode? node) => RuntimeError().IsMatch(node?.NotReadyReason ?? "");
+
     public static string DescribeUnheard(string node) => $"Kubernetes does not hear from {node}";
+
+    [GeneratedRegex("container runtime is down|PLEG is not healthy")]
+    private static partial Regex RuntimeError();
 
     [GeneratedRegex(@"\bdial tcp \S+:10250: ")]
     private static partial Regex DialToKubelet();

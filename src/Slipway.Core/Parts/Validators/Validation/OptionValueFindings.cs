@@ -4,7 +4,7 @@ using Slipway.MachineConfig.Diagnostics;
 namespace Slipway.Core.Validators;
 
 /// <summary>Finds numbers and words that Agave refuses as an option's value (Agave 4.3: validator/src/commands/run).</summary>
-internal static class ValueFindings
+internal static class OptionValueFindings
 {
     public const ulong LeastBlockstoreSize = 100_000_000;
 
@@ -19,10 +19,21 @@ internal static class ValueFindings
             "--maximum-full-snapshots-to-retain" or "--maximum-incremental-snapshots-to-retain" => CheckNumber(1),
             "--maximum-local-snapshot-age" or "--maximum-snapshot-download-abort" or "--health-check-slot-distance" => CheckNumber(0),
             "--log-messages-bytes-limit" or "--accounts-db-cache-limit-mb" or "--accounts-index-scan-results-limit-mb" => CheckNumber(0),
+            "--replay-forks-threads" => CheckNumber(1, 4),
             "--rpc-threads" or "--rpc-pubsub-worker-threads" or "--rpc-pubsub-notification-threads" => CheckNumber(0),
-            "--rpc-send-retry-ms" or "--rpc-send-leader-count" or "--rpc-bigtable-timeout" => CheckNumber(0),
+            "--rpc-send-leader-count" or "--rpc-bigtable-timeout" => CheckNumber(0),
             "--rpc-send-batch-ms" => CheckNumber(1, 100_000),
-            "--rpc-send-batch-size" => CheckNumber(1, 10_000),
+
+            // The client sends at most one transaction a millisecond, and retries none before the next batch.
+            "--rpc-send-batch-size" => CheckNumber(
+                1,
+                Math.Min(FindBatchMs() ?? ulong.MaxValue, 10_000),
+                ", and at most --rpc-send-batch-ms"
+            ),
+            "--rpc-send-retry-ms" => CheckNumber(FindBatchMs() ?? 1, more: ", and at least --rpc-send-batch-ms"),
+            "--rpc-niceness-adjustment" or "--snapshot-zstd-compression-level" => CheckDecimal(double.IsInteger, "a whole number"),
+            "--minimal-snapshot-download-speed" => CheckDecimal(_ => true, "a number of bytes a second"),
+            "--accounts-shrink-ratio" => CheckDecimal(ratio => ratio is >= 0 and <= 1, "0 to 1"),
             var name when name.Split('-') is [.., "threads" or "workers"] => CheckNumber(1),
             var name when name.Split('-').Any(word => word is "max" or "capacity") => CheckNumber(0),
             "--accounts-index-bins" => ChainValueFindings.CheckValues(pod, option, text => ulong.IsPow2(Read(text) ?? 0), "a power of 2"),
@@ -44,12 +55,22 @@ internal static class ValueFindings
             _ => null,
         };
 
-        PodFinding? CheckNumber(ulong least, ulong most = ulong.MaxValue) =>
+        ulong? FindBatchMs() => Read(pod.Arguments.Given.FirstOrDefault(other => other.Name == "--rpc-send-batch-ms")?.Value ?? "1");
+
+        PodFinding? CheckDecimal(Func<double, bool> fits, string expected) =>
+            ChainValueFindings.CheckValues(
+                pod,
+                option,
+                text => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && fits(number),
+                expected
+            );
+
+        PodFinding? CheckNumber(ulong least, ulong most = ulong.MaxValue, string more = "") =>
             ChainValueFindings.CheckValues(
                 pod,
                 option,
                 text => Read(text) is { } number && number >= least && number <= most,
-                most == ulong.MaxValue ? $"{least} or more, in digits alone" : $"{least} to {most}"
+                most == ulong.MaxValue ? $"{least} or more, in digits alone{more}" : $"{least} to {most}{more}"
             );
 
         // These are the words of 3.0 to 4.3. Another release may know more, and must stay usable.
