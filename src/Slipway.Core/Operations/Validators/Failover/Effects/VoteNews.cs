@@ -81,7 +81,7 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
             gist == _told
             || (_told is { HasRemark: true } && !gist.HasRemark && (gist.State, gist.Command) == (_told.State, _told.Command));
         var isKnown = isSame && !resumes && (gist == Gist.Well || condition.IsOnPurpose || _toldAt!.IsWithin(s_reminder));
-        if (isKnown || !asked.IsAfter(_seen!.Value.Since, remark is null ? FindDelay(condition, context, resumes) : TimeSpan.Zero))
+        if (isKnown || !asked.IsAfter(_seen!.Value.Since, FindDelay(condition, context, resumes)))
         {
             return;
         }
@@ -135,6 +135,7 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
         condition.State switch
         {
             VotingState.RunningTwice => TimeSpan.Zero,
+            VotingState.Silent when context.Attempt?.Remark is not null => _told?.State == VotingState.Silent ? s_lasting : TimeSpan.Zero,
             VotingState.Silent when context.HasNewVote => s_catchingUp,
             VotingState.Silent when context.IsInDoubt => s_doubt,
             VotingState.Silent when _told?.State != VotingState.Silent => TimeSpan.Zero,

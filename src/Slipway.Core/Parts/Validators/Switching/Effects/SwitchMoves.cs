@@ -55,6 +55,9 @@ internal sealed class SwitchMoves(
     private async Task<MoveResult> HandOverAsync(PairObservation pair, PairMember holder, CancellationToken cancellationToken)
     {
         var term = steps.NextTerm(pair);
+
+        // A rescue goes on without the term, since a holder that lets go needs no revoking.
+        await (request.Failover is null && !course.HasBegun ? steps.CheckTermAsync(pair, term, cancellationToken) : Task.CompletedTask);
         await steps.MarkSparesAsync(pair, course.Memory.Bystanders(pair, holder, Target), term, cancellationToken);
         var target = await steps.PrepareAsync(pair, pair.On(Target)!, term, cancellationToken);
         var isUrgent = course.FirstFailure is not null || request.Failover is not null;
