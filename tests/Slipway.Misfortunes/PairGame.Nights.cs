@@ -217,6 +217,7 @@ internal sealed partial class PairGame
         var (holder, spare) = (Holder.Active!.Hostname, Spare.Active!.Hostname);
         await OrderAsync("validator", "stop", "main");
         await KeepOutAsync("a stop");
+        await NeedOutputAsync(["validator", "status"], "slipway validator start main");
         if (empties)
         {
             await OrderAsync("validator", "empty", _random.Pick([holder, spare, "main"]));

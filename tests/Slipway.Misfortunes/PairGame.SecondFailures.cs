@@ -131,13 +131,14 @@ internal sealed partial class PairGame
 
     private async Task StallDuringFenceAsync()
     {
-        await WatchAsync(_spec, Fence.Slow);
+        await WatchAsync(_spec, Fence.Unreachable);
         var target = Spare;
         Daemons.AtNews(NewsKind.CuttingPower, () => Stall(target));
         Isolate(Holder);
-        await NeedNewsAsync(NewsKind.PowerCut);
+        await NeedTextAsync("the fence command was killed", 60);
         Mend();
-        await NeedVotesAsync();
+        await PassAsync(60);
+        ForbidNews(NewsKind.PowerCut);
     }
 
     private async Task StandAndDeafenAsync()
@@ -145,7 +146,7 @@ internal sealed partial class PairGame
         var holder = Holder;
         Daemons.AtNews(NewsKind.FailingOver, () => Impair(holder, KubeletTrouble.Deaf));
         Stand(holder);
-        await NeedTextAsync("may only vote to skip", 120);
+        await NeedTextAsync("may only vote to skip", 70);
         ForbidNews(NewsKind.ResumedVoting);
         await FollowLastMessageAsync();
     }

@@ -38,7 +38,7 @@ public sealed class ClusterRestartTests
         lab.Lab.Host.BeginPhase(nameof(Misconfiguration.ChainHalts));
         await FollowAsync(steps[1]);
         var status = (await RunAsync("status")).ReplaceLineEndings(" ");
-        Assert.Contains("to start it, run 'slipway validator start w1'", status, StringComparison.Ordinal);
+        Assert.Contains("to start it, run 'slipway validator start main'", status, StringComparison.Ordinal);
         Assert.Contains("matches the spec, but", status, StringComparison.Ordinal);
 
         await FollowAsync(steps[2]);

@@ -62,6 +62,19 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             NeedsSwitch = false,
         };
 
+    /// <summary>The same state, for somebody who saw its unseen holder stand still.</summary>
+    public ValidatorCondition WithStandingHolder(string holder, bool isLost) =>
+        this with
+        {
+            Fault = new(
+                $"{Fault!.Cause}; {holder} stood still when it last answered, so it may only vote to skip",
+                SwitchHint
+                    .Create(Name, Members.First(node => node != holder), isLost ? holder : null)
+                    .After("check in a Solana explorer that it makes no blocks")
+            ),
+            IsAtRisk = true,
+        };
+
     /// <summary>The state of a validator whose nodes can tell nothing of its votes.</summary>
     public static ValidatorCondition ForUnseen(string name, Advice fault, bool isOnPurpose = false) =>
         new(name, VotingState.Silent)
@@ -144,7 +157,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 { State: ValidatorState.Silent } when Spare is { SeesVotes: true } => new(name, VotingState.VotingWithSpare)
                 {
                     Title = $"{name} votes, but its holder cannot be asked",
-                    Fault = FindFault(holder),
+                    Fault = ValidatorFault.Find(holder, FindNode(holder)),
                     Explained = [holder.Node],
                 },
                 _ => Silent(holder),
@@ -174,12 +187,10 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 return new(name, VotingState.VotingWithoutSpare);
             }
 
-            var fault = FindFault(other);
-            var start = SwitchHint.AfterSnapshot(fault.Step.After("start its machine if it is off"), other.Node);
             return new(name, VotingState.VotingWithoutSpare)
             {
                 Title = $"{name} votes without a spare",
-                Fault = other.Loss is not null && fault.AwayNode is null ? fault with { Step = start } : fault,
+                Fault = FindFault(other),
                 Explained = [other.Node],
                 IsOnPurpose = other.StoppedOnPurpose,
             };
@@ -211,6 +222,7 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             var isUnseen = holder is { State: ValidatorState.Silent or ValidatorState.CaughtUp, Delinquent: not true, Starting: false };
             var obstacle = members.Find(member => member.MissingIdentity is not null && FindFault(member).AwayNode is null);
             var fault = (obstacle ?? holder) is { } cause ? FindFault(cause) : FindVacancy();
+            fault = isStopped ? fault with { Step = new("to start it, run", AdvisedCommand.StartValidator(name)) } : fault;
             var step =
                 obstacle is null && members.TrueForAll(member => member is { ClusterHalted: false, Pair: not null })
                     ? FindSwitch(holder)
@@ -321,12 +333,13 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
         {
             var node = FindNode(member);
             var fault = ValidatorFault.Find(member, node);
-            return members.Count > 1 && fault.AwayNode is not null && node is { IsSilent: true, State: not NodeState.Moved }
-                ? fault with
-                {
-                    Step = SwitchHint.AfterSnapshot(fault.Step, member.Node),
-                }
-                : fault;
+            var start = (fault.AwayNode, node) switch
+            {
+                (not null, { IsSilent: true, State: not NodeState.Moved }) => fault.Step,
+                (null, _) when member is { Loss: not null, StoppedOnPurpose: false } => fault.Step.After("start its machine if it is off"),
+                _ => null,
+            };
+            return members.Count > 1 && start is not null ? fault with { Step = SwitchHint.AfterSnapshot(start, member.Node) } : fault;
         }
     }
 }

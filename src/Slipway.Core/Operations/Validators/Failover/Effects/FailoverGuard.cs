@@ -27,8 +27,7 @@ internal sealed class FailoverGuard(
     /// <summary>A target that replays no slot for this long has failed. This outlasts several absent leaders in a row.</summary>
     private static readonly TimeSpan s_stall = TimeSpan.FromSeconds(8);
 
-    /// <summary>A fence that is killed may still cut the power, so it runs to its end whatever becomes of the target.</summary>
-    private volatile bool _isFencing;
+    private bool _isFencing;
 
     public string? From => outage.From;
 
@@ -47,11 +46,14 @@ internal sealed class FailoverGuard(
     {
         using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var switching = runSwitch(race.Token);
-        await (
-            await OutrunsAsync(AwaitStallAsync(race.Token), switching, race)
-                ? throw LookAgain($"{outage.Target} tells no new slots")
-                : switching
-        );
+        if (await OutrunsAsync(AwaitStallAsync(race.Token), switching, race))
+        {
+            // Without the target nothing shows whether the holder votes again, so a fence must not go on trying.
+            var reason = $"{outage.Target} tells no new slots";
+            throw _isFencing ? CallOffFence(reason) : LookAgain(reason);
+        }
+
+        await switching;
     }
 
     public void ThrowIfOver(PairObservation pair)
@@ -130,7 +132,7 @@ internal sealed class FailoverGuard(
         var voting = isPodDeleted || outage.Kind == OutageKind.Stands ? cutting : AwaitVoteAsync(pair, race.Token);
         if (await OutrunsAsync(voting, cutting, race))
         {
-            throw CallOff($"{node} votes again, so the fence command was killed; a request that it has sent may still cut the power");
+            throw CallOffFence($"{node} votes again");
         }
 
         if (await cutting is { } problem)
@@ -165,7 +167,7 @@ internal sealed class FailoverGuard(
             {
                 (newest, moved) = (slot.Value, new Moment(time));
             }
-            else if (asked.IsAfter(moved, s_stall) && !_isFencing)
+            else if (asked.IsAfter(moved, s_stall))
             {
                 return;
             }
@@ -188,6 +190,9 @@ internal sealed class FailoverGuard(
     }
 
     private static SlipwayException LookAgain(string reason) => new(FailureReason.Unsafe, reason) { Kind = SwitchFault.Unconfirmed };
+
+    private SlipwayException CallOffFence(string reason) =>
+        CallOff($"{reason}, so the fence command was killed; a request that it has sent may still cut the power of {From}");
 
     private static SlipwayException CallOff(string reason) => new(FailureReason.Unsafe, reason) { Kind = SwitchFault.CalledOff };
 }

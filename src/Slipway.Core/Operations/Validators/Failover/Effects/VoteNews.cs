@@ -139,7 +139,7 @@ internal sealed class VoteNews(Action<ValidatorNews> tell, TimeProvider time)
             VotingState.Silent when context.HasNewVote => s_catchingUp,
             VotingState.Silent when context.IsInDoubt => s_doubt,
             VotingState.Silent when _told?.State != VotingState.Silent => TimeSpan.Zero,
-            _ when (resumes || (_told is null && condition.Fault is null)) && !condition.IsHolderUnseen => TimeSpan.Zero,
+            _ when (resumes || condition.Fault is null) && !condition.IsHolderUnseen => TimeSpan.Zero,
             _ => s_lasting,
         };
 

@@ -206,9 +206,7 @@ internal sealed class VoteWatch(IPowerFence? fence, Action<ValidatorNews> tell, 
 
         if (condition is { IsHolderUnseen: true, Explained: [var holder] } && _tally.StoodAsHolder(holder))
         {
-            var cause = $"{holder} stood still when it last answered, so it may only vote to skip; {condition.Fault!.Cause}";
-            var step = SwitchHint.Create(validator.Name, condition.Members.First(node => node != holder), _outOfReach > 0 ? holder : null);
-            condition = ValidatorCondition.ForUnseen(validator.Name, new(cause, step));
+            condition = condition.WithStandingHolder(holder, isLost: _outOfReach > 0);
         }
 
         var mayFailOver =
