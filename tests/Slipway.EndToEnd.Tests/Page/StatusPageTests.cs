@@ -179,7 +179,7 @@ public sealed class StatusPageTests : IAsyncLifetime
                     Node = "w1",
                     State = ValidatorState.Silent,
                     Detail = "does not answer",
-                    IsNodeLost = true,
+                    Loss = "Kubernetes does not hear from it",
                 }
                 : spare with
                 {
