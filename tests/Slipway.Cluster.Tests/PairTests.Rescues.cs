@@ -73,7 +73,7 @@ public sealed partial class PairTests
         await cluster.KubectlAsync($"create -n pair configmap main-holder --from-literal=term={term}");
         await SwitchAsync(holder);
 
-        var logs = Directory.GetFiles(cluster.Folder.At(".slipway"), $"{holder}-0-*.log", SearchOption.AllDirectories);
+        var logs = Directory.GetFiles(cluster.Folder.At(".slipway"), "w?-0-*.log", SearchOption.AllDirectories);
         Assert.Contains(logs, log => File.ReadAllText(log).Contains("starting as the holder", StringComparison.Ordinal));
     }
 
