@@ -125,6 +125,9 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
     /// <summary>Why its pod cannot be counted on to start or to end; null when it can.</summary>
     public string? Loss { get; init; }
 
+    /// <summary>No command in its pod has come to an end, so only the votes can show whether its client works.</summary>
+    public bool IsOutOfSight => Problem is not null && (Kubelet != KubeletSign.Answered || HasTimedOut);
+
     public bool IsUnread => Problem is not null && DiskRecord is null;
 
     public bool IsOutOfReach => Loss is not null;

@@ -47,13 +47,13 @@ internal static class IdentityOperations
             var (off, refusal) = (new List<string>(), FindRefusal(validator, pair, target, readOnly.Facts.Cluster));
             var isVoting =
                 pair.Voter is null
-                && silent.Count > 0
+                && silent.Exists(member => member.IsOutOfSight)
                 && pair.On(target) is { IsLevel: true }
                 && await SwitchWaits.For(readOnly).KeepsVotingAsync(pair, target, cancellationToken) == true;
             foreach (var member in silent)
             {
                 var node = member.Node;
-                if (isVoting && member.Problem is not null)
+                if (isVoting && member.IsOutOfSight)
                 {
                     refusal ??= SwitchFailures.SilentButVoting(pair.Name, member, target);
                 }
@@ -93,7 +93,7 @@ internal static class IdentityOperations
             };
             var phases = Phases(
                 "Switch the identity",
-                IsSettled(pair, target) && !mustRetake ? [] : [PlanSwitch(pair, request, isVoting, readOnly.Options.Drain.RestartWindow)],
+                IsSettled(pair, target) && !mustRetake ? [] : [PlanSwitch(pair, request, readOnly.Options.Drain.RestartWindow)],
                 (run, token) => IdentitySwitch.For(run).MoveAsync(request, token),
                 effects => effects.Keep(TargetFile, $"{validator.Name} {target}")
             );
@@ -126,14 +126,17 @@ internal static class IdentityOperations
         && PairObservation.TermOf(pair.Voter) == pair.Term
         && pair.Members.All(member => Handover.StateOf(pair, member) != MemberState.Taking);
 
-    /// <param name="isVoting">The target sees the votes of a holder that does not answer.</param>
-    private static PlannedAction PlanSwitch(PairObservation pair, SwitchRequest request, bool isVoting, RestartWindowOptions window)
+    private static PlannedAction PlanSwitch(PairObservation pair, SwitchRequest request, RestartWindowOptions window)
     {
         var (target, source) = (request.Target, Handover.Find(pair).Source);
         var summary = pair.Voter?.Node switch
         {
             _ when pair.Rival is not null => $"end one of two holders, and leave the staked identity to {target}",
-            null when isVoting => $"move the staked identity from {request.Silent[0].Node}, which votes but does not answer, to {target}",
+            null
+                when request.Silent is [var silent]
+                    && pair.On(target)?.Votes is { } votes
+                    && votes.Slot - votes.LastVote <= CatchUp.MostSlotsMissed =>
+                $"move the staked identity from {silent.Node}, which does not answer but has just voted, to {target}",
             null => $"give the staked identity, which no node is seen to have, to {target}",
             var holder when holder != target => $"move the staked identity from {holder} to {target}",
             _ when request.IsTargetStuck => $"let {target} catch up without the staked identity, and take it again",

@@ -160,7 +160,7 @@ internal sealed class SwitchMoves(
         if (
             request.Failover is null
             && !course.HasBegun
-            && other.Problem is not null
+            && other.IsOutOfSight
             && await waits.KeepsVotingAsync(pair, Target, cancellationToken) is not false and var votes
         )
         {
