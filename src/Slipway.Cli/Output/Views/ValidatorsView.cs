@@ -7,7 +7,7 @@ namespace Slipway.Cli.Output.Views;
 /// <summary>Prints how each validator is, then who it is, and below the tables why one is not well.</summary>
 internal static class ValidatorsView
 {
-    /// <param name="isExplained">Tells whether a verdict says why a validator does not work.  Null prints each pair's state.</param>
+    /// <param name="isExplained">Tells whether a verdict says why a validator does not work. Null prints each pair's state.</param>
     public static void Write(
         IAnsiConsole console,
         IReadOnlyList<ValidatorReport> validators,

@@ -31,7 +31,7 @@ internal enum SwitchFault
     /// <summary>Kubernetes does not accept a new term, so no client may be ended.</summary>
     TermRefused,
 
-    /// <summary>The validator is seen to work again, so its failover ends.</summary>
+    /// <summary>A failover ends because the validator works again or was stopped, or because its fence was killed.</summary>
     CalledOff,
 
     /// <summary>A failover sees neither its outage nor a recovery, so the daemon must look again.</summary>

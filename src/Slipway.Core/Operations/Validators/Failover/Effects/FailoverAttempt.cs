@@ -188,7 +188,7 @@ internal enum AttemptEnd
 
     Reported,
 
-    /// <summary>The validator works again, with or without a switch.</summary>
+    /// <summary>The failover is done, or was called off.</summary>
     Over,
 
     /// <summary>The pair has changed under the switch, or a call was lost.</summary>

@@ -12,7 +12,7 @@ using Slipway.Core.Validators.Effects;
 
 namespace Slipway.Core.Operating;
 
-/// <summary>'slipway validator switch' , and the phase in which an identity changes.</summary>
+/// <summary>'slipway validator switch', and the phase in which an identity changes.</summary>
 internal static class IdentityOperations
 {
     /// <summary>In the folder of a switch: the validator and the node that it was for.</summary>
