@@ -1,5 +1,5 @@
 # Five machines of your own: three control planes behind a virtual IP, and a voting validator with a spare on bonded public links.
-# It also has a feed of shreds, the daemon's repairs, and the access that scheduled backups of etcd need.
+# It also has the daemon's repairs, and the access that scheduled backups of etcd need.
 # Take addresses, identities, serial numbers and fingerprints from 'slipway init'.
 name: solana
 endpoint: https://10.0.0.10:6443

@@ -32,7 +32,7 @@ profiles:
       isolation: interrupts
       governor: performance
     nic: {queues: 4}
-    # An installer that has the XDP extension. Remove these two keys, and 'slipway extension installer' builds and names yours.
+    # An installer with the packet filter. Remove these two keys, and 'slipway extension installer --push REGISTRY/NAME' builds yours.
     installer: registry.example/installer:v1.12.12
     extensions: [example/slipway-xdp]
 
