@@ -44,7 +44,7 @@ internal sealed class VerifyCommand : SlipwayCommand
 
     private readonly Option<string?> _provoke = new("--provoke-guard")
     {
-        Description = "also arm this node's filter for about 25 s, and exceed a stranger's limits with up to 25,000 packets/s from a pod",
+        Description = "also arm this node's filter for about 25 s, and exceed a stranger's limits with up to 100,000 packets/s from a pod",
         HelpName = "node",
     };
 

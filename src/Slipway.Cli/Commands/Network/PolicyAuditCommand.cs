@@ -56,7 +56,8 @@ internal sealed class PolicyAuditCommand : SlipwayCommand
         }
 
         context.Output.Hint(
-            "this lasts until a node's Cilium agent restarts; to keep it, set policies.audit: true in the spec and run 'slipway up'; "
+            "this lasts until a node's Cilium agent restarts; to keep it, set policies.audit: true in the spec, "
+                + "with policies.hostFirewall: true to guard a validator's RPC, and run 'slipway up'; "
                 + $"to enforce again, run '{CiliumPlanner.RestartAgents}', then 'slipway up'"
         );
         return stopped.Problems.Count == 0 ? ExitCodes.Ok : ExitCodes.Failure;

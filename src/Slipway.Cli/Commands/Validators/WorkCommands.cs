@@ -94,7 +94,7 @@ internal sealed class ValidatorEmptyCommand : WorkCommand
 
     public ValidatorEmptyCommand()
         : base("empty", "Delete the ledger, accounts and snapshots of a stopped validator. Its keys and its vote history stay") =>
-        _nodes = NodeChoice.Some(this, "names of validators, or names or addresses of nodes").OrValidators();
+        _nodes = NodeChoice.Some(this, "names or addresses of nodes").OrValidators();
 
     public override IReadOnlyList<Example> Examples { get; } =
     [

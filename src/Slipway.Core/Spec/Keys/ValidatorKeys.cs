@@ -108,7 +108,8 @@ internal static class ValidatorKeys
             .Key(
                 "secret",
                 Text(KubernetesFormats.Subdomain),
-                "The Secret with identity.json, which you create. Its files appear in /keys. The default is the name with -keys.",
+                "The Secret with identity.json, made by 'up --identity' or by you. Its files appear in /keys. "
+                    + "The default is the name with -keys.",
                 (validator, secret) => validator with { Secret = secret }
             )
             .Key(
