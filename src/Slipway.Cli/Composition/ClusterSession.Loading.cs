@@ -37,7 +37,7 @@ public sealed partial record ClusterSession
     {
         var read = request.Read ?? SpecReader.Read(request.File, request.Text);
         SpecFolder.ThrowIfClosed(read.Findings);
-        var files = new SpecFolder(request.File, request.Folder) { OnFile = request.OnFile };
+        var files = request.OpenFolder();
         var folder = new StateFolder(Path.Combine(request.StateFolder, read.Spec!.Name));
         FolderOwner.ThrowIfNotPrivate(folder.Path);
         var placed = ResetRecord.WithoutStale(request.Place(read.Spec), new ResetFile(folder).Read());
@@ -51,7 +51,7 @@ public sealed partial record ClusterSession
 
         var now = request.Time.GetUtcNow();
         warnings.AddRange(UsedVersion.FindEnded(spec, request.File, now));
-        var own = ReadSecrets(spec.SecretsFile, files, request.Sops, warnings, out var isEncrypted);
+        var own = ReadSecrets(spec.SecretsFile, files, request, warnings, out var isEncrypted);
         // Without a secrets file generate new secrets; the first phase of a run saves them before they are used.
         var secrets = own ?? NewSecrets(spec, now, request.NewSecrets);
         var talosconfig = OperatorTalosconfig.Write(
@@ -70,7 +70,7 @@ public sealed partial record ClusterSession
             desired with
             {
                 Text = new(request.Text),
-                HasEncryptedSecrets = isEncrypted,
+                HasEncryptedFiles = isEncrypted || files.HasDecrypted || RegularFile.IsInherited(desired.SecretsPath),
             },
             secrets,
             warnings,
@@ -132,9 +132,9 @@ public sealed partial record ClusterSession
             ignored = [Diagnostic.ForFile(request.File, error.Message, null)];
         }
 
-        var (spec, files) = (readSpec(), new SpecFolder(request.File, request.Folder));
+        var (spec, files) = (readSpec(), request.OpenFolder());
         var findings = new List<Diagnostic>();
-        var secrets = ReadSecrets(spec.SecretsFile, files, request.Sops, findings, out _)
+        var secrets = ReadSecrets(spec.SecretsFile, files, request, findings, out _)
             ?? throw new BadInputException([
                 .. ignored,
                 .. findings.Except(ignored),
@@ -164,10 +164,10 @@ public sealed partial record ClusterSession
     {
         var read = request.Read ?? SpecReader.Read(request.File, request.Text);
         SpecFolder.ThrowIfClosed(read.Findings);
-        var (files, findings) = (new SpecFolder(request.File, request.Folder), read.Findings.ToList());
+        var (files, findings) = (request.OpenFolder(), read.Findings.ToList());
         var folder = new StateFolder(Path.Combine(request.StateFolder, read.Spec!.Name));
         FolderOwner.ThrowIfNotPrivate(folder.Path);
-        var secrets = ReadSecrets(read.Spec.SecretsFile, files, request.Sops, findings, out _);
+        var secrets = ReadSecrets(read.Spec.SecretsFile, files, request, findings, out _);
         var builder = new DesiredStateBuilder(ResetRecord.WithoutStale(read.Spec, new ResetFile(folder).Read()), files);
         var spec = builder.ReadNetworks(findings);
         if (secrets is null || findings.Exists(finding => finding.ClosesFile))
@@ -236,7 +236,13 @@ public sealed partial record ClusterSession
         ClientIdentity.MintKubernetesAdmin(secrets.Kubernetes, OperatorIdentity, now).Pair;
 
     /// <summary>Reads the secrets file; null when it is missing or has errors, which are added to the findings.</summary>
-    private static SecretsBundle? ReadSecrets(string name, SpecFolder files, Sops? sops, List<Diagnostic> findings, out bool isEncrypted)
+    private static SecretsBundle? ReadSecrets(
+        string name,
+        SpecFolder files,
+        SpecInput request,
+        List<Diagnostic> findings,
+        out bool isEncrypted
+    )
     {
         isEncrypted = false;
         var path = files.Resolve(name);
@@ -248,13 +254,13 @@ public sealed partial record ClusterSession
         var (content, readable) = SecretFiles.Read(path);
         var text = content.Reveal();
         isEncrypted = SopsFile.IsEncrypted(text);
-        if (isEncrypted && sops is null)
+        if (isEncrypted && request.SkipsEncryptedSecrets)
         {
             return null;
         }
 
-        var (bundle, wrong) = SecretsYaml.Read(name, sops?.Decrypt(path, text) ?? text);
-        findings.AddRange(isEncrypted ? wrong : [.. readable, .. wrong]);
+        var (bundle, wrong) = SecretsYaml.Read(name, request.Sops.Read(path, text, findings));
+        findings.AddRange([.. readable, .. wrong]);
         return bundle;
     }
 

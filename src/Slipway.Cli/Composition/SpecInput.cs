@@ -1,5 +1,6 @@
 using Slipway.Cli.Commands;
 using Slipway.Cli.Input;
+using Slipway.Core.Preparing;
 using Slipway.Core.Proxies;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -42,11 +43,13 @@ public sealed record SpecInput
     /// <summary>Changes the spec before it is used.</summary>
     public Func<ClusterSpec, ClusterSpec> Place { get; init; } = spec => spec;
 
-    /// <inheritdoc cref="Core.Preparing.SpecFolder.OnFile"/>
+    /// <inheritdoc cref="SpecFolder.OnFile"/>
     internal Action<string>? OnFile { get; init; }
 
-    /// <summary>Null leaves encrypted secrets unread, which only a check can afford.</summary>
-    internal Sops? Sops { get; init; } = new(Environment.GetEnvironmentVariable);
+    internal Sops Sops { get; init; } = new(Environment.GetEnvironmentVariable);
+
+    /// <summary>True leaves encrypted secrets unread, which only a check can afford.</summary>
+    internal bool SkipsEncryptedSecrets { get; init; }
 
     /// <summary>True when no config is sent and no secrets are saved.</summary>
     public bool IsCheck { get; private init; }
@@ -56,6 +59,9 @@ public sealed record SpecInput
 
     /// <summary>The same input for a command that only checks. A missing secrets file is replaced by throw-away keys.</summary>
     public SpecInput ForCheck() => this with { IsCheck = true, NewSecrets = SecretsOptions.ThrowAway };
+
+    /// <summary>Creates the reader of the files that the spec names.</summary>
+    internal SpecFolder OpenFolder() => new(File, Folder) { OnFile = OnFile, Sops = Sops.Read };
 
     /// <summary>Reads the spec that -f names.</summary>
     /// <exception cref="BadInputException">The file cannot be read.</exception>

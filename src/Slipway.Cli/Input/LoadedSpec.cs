@@ -11,8 +11,7 @@ namespace Slipway.Cli.Input;
 
 /// <summary>A valid spec, without the files that it names.</summary>
 /// <param name="File">The path as the user wrote it.</param>
-/// <param name="Folder">Folder that relative paths in the spec start from.</param>
-internal sealed record LoadedSpec(ClusterSpec Spec, string File, string Folder)
+internal sealed record LoadedSpec(ClusterSpec Spec, string File, SpecFolder Files)
 {
     /// <summary>For a command that also works without a spec: true when -f names one, or the default file is there.</summary>
     public static bool Exists(CommandContext context) =>
@@ -32,7 +31,7 @@ internal sealed record LoadedSpec(ClusterSpec Spec, string File, string Folder)
 
         context.Output.Commands.Kubeconfig = new StateFolder(Path.Combine(request.StateFolder, spec.Name)).Kubeconfig;
         DiagnosticsView.Write(context, result.Findings);
-        return new LoadedSpec(spec.WithArchives(path => UserPaths.Resolve(path, request.Folder)), request.File, request.Folder);
+        return new LoadedSpec(spec.WithArchives(path => UserPaths.Resolve(path, request.Folder)), request.File, request.OpenFolder());
     }
 
     /// <summary>Also reads base configs and patches, for the nodes' addresses. Their errors are only warnings here.</summary>
@@ -45,7 +44,7 @@ internal sealed record LoadedSpec(ClusterSpec Spec, string File, string Folder)
     {
         var loaded = Load(context, request);
         var findings = new List<Diagnostic>();
-        var spec = new DesiredStateBuilder(loaded.Spec, new SpecFolder(loaded.File, loaded.Folder)).ReadNetworks(findings);
+        var spec = new DesiredStateBuilder(loaded.Spec, loaded.Files).ReadNetworks(findings);
         var errors = findings.Where(finding => finding.Severity == Severity.Error).Distinct().ToList();
         if (errors.Count > 0)
         {

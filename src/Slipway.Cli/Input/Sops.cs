@@ -1,17 +1,23 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Text;
 using System.Text.RegularExpressions;
 using CliWrap;
 using CliWrap.Buffered;
+using Slipway.Cli.Commands;
 using Slipway.Cli.Output;
+using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
+using Slipway.Core.Secrets;
 using Slipway.Kubernetes;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
+using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Cli.Input;
 
-/// <summary>Decrypts secrets through the sops program. Both texts go through pipes, so the plain one reaches no disk.</summary>
+/// <summary>The reader of every file that may be in SOPS. It runs sops with pipes, so plain text reaches no disk.</summary>
 internal sealed partial class Sops(Func<string, string?> variable)
 {
     private const string Variable = "SLIPWAY_SOPS";
@@ -22,28 +28,85 @@ internal sealed partial class Sops(Func<string, string?> variable)
     /// <summary>Long enough to type a PIN or touch a hardware key.</summary>
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
 
+    /// <summary>The results by ciphertext, failures too. Many nodes may name one patch, and each call may ask a key service.</summary>
+    private readonly ConcurrentDictionary<string, Lazy<string>> _decrypted = new(StringComparer.Ordinal);
+
     /// <summary>Warns about new secrets whose name says that they are encrypted.</summary>
     public static void WarnIfNamedEncrypted(CliOutput output, string path)
     {
         if (Path.GetExtension(Path.GetFileNameWithoutExtension(path)) is ".sops" or ".enc")
         {
-            output.Warn($"{path} is not encrypted yet; before you commit it, run: sops encrypt --in-place {ShellText.Quote(path)}");
+            output.Warn($"{path} is not encrypted yet; before you commit it, run: {SopsFile.WriteEncryptCommand(path)}");
         }
     }
 
-    /// <summary>Returns a text that SOPS has not encrypted as it is.</summary>
-    /// <exception cref="SlipwayException">sops is missing, fails or does not end.</exception>
-    public string Decrypt(string file, string text)
+    /// <summary>Reads a file that the command line names, and prints the warning about it.</summary>
+    public static async Task<string> ReadAsync(CommandContext context, string name, CancellationToken cancellationToken)
     {
-        if (!SopsFile.IsEncrypted(text))
+        List<Diagnostic> findings = [];
+        var text = new Sops(context.Environment.Variable).Read(name, await TextFiles.ReadAsync(context, name, cancellationToken), findings);
+        DiagnosticsView.Write(context.Output, findings);
+        return text;
+    }
+
+    /// <summary>Writes the command that prints what <see cref="Read"/> returns for an encrypted file.</summary>
+    public static string WriteDecryptCommand(string file, string text) =>
+        $"sops decrypt {(SopsFile.ReadDocuments(text) is [var root] && FindWrapped(root) is not null ? "--extract '[\"data\"]' " : "")}"
+        + ShellText.Quote(file);
+
+    /// <summary>Takes a decrypted file out of the key 'data', under which sops keeps a list or a file of an unknown format.</summary>
+    public static string Unwrap(string text) =>
+        YamlText.Load("", SopsFile.AsYaml(text), []) is [var root] && FindWrapped(root) is { } content
+            ? content.Text() ?? ConfigWriter.WriteFlow(content)
+            : text;
+
+    /// <inheritdoc cref="SopsReader"/>
+    public string Read(string file, string text, ICollection<Diagnostic> findings)
+    {
+        if (PlainSecrets.FindLeftBySops(file, text) is { } warning && !findings.Contains(warning))
         {
-            return text;
+            findings.Add(warning);
         }
 
-        var result = Run(file, text);
+        return SopsFile.IsEncrypted(text) ? _decrypted.GetOrAdd(text, _ => new(() => Decrypt(file, text))).Value : text;
+    }
+
+    /// <summary>Encrypts a text for those who may read another file: by that file's rule in .sops.yaml, or for its keys of age.</summary>
+    /// <param name="model">The full path of the other file.</param>
+    /// <exception cref="SlipwayException">sops is missing, fails or does not end.</exception>
+    public string EncryptLike(string model, string modelText, string text)
+    {
+        // As one value the text keeps every byte, and no rule can leave a part of it plain.
+        string[] arguments = ["--encrypt", "--input-type", "binary", "--output-type", "yaml", "--filename-override", model];
+        var result = Run(model, arguments, text, Path.GetDirectoryName(model));
+        var recipients = AgeRecipient().Matches(modelText).Select(match => match.Groups[1].Value).Distinct().ToList();
+        // The keys of several groups must come together, and a flat list would let each of them read alone.
+        if (!result.IsSuccess && recipients.Count > 0 && !modelText.Contains("key_groups:", StringComparison.Ordinal))
+        {
+            result = Run(model, ["--config", "/dev/null", .. arguments, "--age", string.Join(',', recipients)], text);
+        }
+
+        return
+            result.IsSuccess
+            && SopsFile.ReadDocuments(result.StandardOutput) is [var root]
+            && FindWrapped(root) is { } data
+            && SopsFile.IsCiphertext(data)
+            ? result.StandardOutput
+            : throw new SlipwayException(FailureReason.BadInput, $"sops could not encrypt a patch that has values of {model}")
+            {
+                Hint = "nothing was written; give that file a rule in .sops.yaml that has only path_regex and your keys",
+            };
+    }
+
+    private static YamlNode? FindWrapped(YamlNode root) => root is YamlMappingNode { Children.Count: 1 } map ? map.Find("data") : null;
+
+    private string Decrypt(string file, string text)
+    {
+        var format = SopsFile.IsJson(text) ? "json" : "yaml";
+        var result = Run(file, ["--decrypt", "--input-type", format, "--output-type", format], text);
         if (result.IsSuccess)
         {
-            return result.StandardOutput;
+            return Unwrap(SopsFile.AsYaml(result.StandardOutput));
         }
 
         var details = $"'sops decrypt {ShellText.Quote(file)} > /dev/null' shows the details";
@@ -58,7 +121,8 @@ internal sealed partial class Sops(Func<string, string?> variable)
         };
     }
 
-    private BufferedCommandResult Run(string file, string text)
+    /// <param name="folder">sops looks for .sops.yaml from here upwards.</param>
+    private BufferedCommandResult Run(string file, string[] arguments, string input, string? folder = null)
     {
         const string Install = $"install sops, or set {Variable} to its path";
         var program = ToolLocator.Find("sops", Variable, variable, AppContext.BaseDirectory)
@@ -66,19 +130,14 @@ internal sealed partial class Sops(Func<string, string?> variable)
             {
                 Hint = Install,
             };
-        var format = text.TrimStart() switch
-        {
-            var start when WholeFile().IsMatch(start) => "binary",
-            ['{', ..] => "json",
-            _ => "yaml",
-        };
         using var limit = new CancellationTokenSource(s_timeout);
         try
         {
             return CliWrap
                 .Cli.Wrap(program)
-                .WithArguments(["--decrypt", "--input-type", format, "--output-type", format == "json" ? "yaml" : format, "/dev/stdin"])
-                .WithStandardInputPipe(PipeSource.FromBytes(Encoding.UTF8.GetBytes(text)))
+                .WithArguments([.. arguments, "/dev/stdin"])
+                .WithWorkingDirectory(folder ?? ".")
+                .WithStandardInputPipe(PipeSource.FromBytes(Encoding.UTF8.GetBytes(input)))
                 .WithValidation(CommandResultValidation.None)
                 .ExecuteBufferedAsync(Encoding.UTF8, limit.Token)
                 .GetAwaiter()
@@ -86,18 +145,17 @@ internal sealed partial class Sops(Func<string, string?> variable)
         }
         catch (Win32Exception error)
         {
-            throw new SlipwayException(FailureReason.BadInput, $"could not start {program} to decrypt {file}", error) { Hint = Install };
+            throw new SlipwayException(FailureReason.BadInput, $"could not start {program} for {file}", error) { Hint = Install };
         }
         catch (OperationCanceledException)
         {
-            throw new SlipwayException(FailureReason.TimedOut, $"sops did not decrypt {file} within {s_timeout.TotalMinutes} minutes")
+            throw new SlipwayException(FailureReason.TimedOut, $"sops did not finish with {file} within {s_timeout.TotalMinutes} minutes")
             {
                 Hint = "check that its key service answers, and that it does not wait for a passphrase",
             };
         }
     }
 
-    /// <summary>Matches a file that sops encrypted as one value, as it does for an unknown extension such as .enc.</summary>
-    [GeneratedRegex(@"\A\{\s*""data""\s*:", RegexOptions.CultureInvariant)]
-    private static partial Regex WholeFile();
+    [GeneratedRegex(@"^[ -]+recipient: (age1\w+|ssh-\w+ \S+)", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
+    private static partial Regex AgeRecipient();
 }

@@ -82,6 +82,10 @@ public sealed record ClusterSpec
 
     public IReadOnlyList<PatchRef> WorkerPatches { get; init; } = [];
 
+    /// <summary>The patches of the cluster, of both roles and of every node.</summary>
+    internal IEnumerable<PatchRef> AllPatches =>
+        [.. Patches, .. ControlPlanePatches, .. WorkerPatches, .. Nodes.SelectMany(node => node.Patches)];
+
     public CiliumSpec Cilium { get; init; } = new();
 
     public PolicySpec Policies { get; init; } = new();

@@ -1,14 +1,51 @@
 using System.Text.RegularExpressions;
 using Slipway.MachineConfig.Diagnostics;
+using YamlDotNet.RepresentationModel;
 
 namespace Slipway.MachineConfig.Yaml;
 
 /// <summary>Recognises files that SOPS has encrypted: their keys are readable and their values are not.</summary>
 internal static partial class SopsFile
 {
-    public static bool IsEncrypted(string text) => text.Contains("ENC[AES256_GCM,", StringComparison.Ordinal) && Section().IsMatch(text);
+    private const string ValueStart = "ENC[";
 
-    /// <summary>The finding that tells how to decrypt the file; null when it is not encrypted.</summary>
+    private const string Mark = $"{ValueStart}AES256_GCM,";
+
+    /// <summary>False for a plain file that only quotes an encrypted one, as an inline manifest may.</summary>
+    public static bool IsEncrypted(string text) => HasCiphertext(text) && (IsJson(text) ? JsonSection() : YamlSection()).IsMatch(text);
+
+    public static bool HasCiphertext(string text) => text.Contains(Mark, StringComparison.Ordinal);
+
+    public static bool IsCiphertext(YamlNode node) =>
+        node is YamlScalarNode { Value: { } value } && value.StartsWith(ValueStart, StringComparison.Ordinal);
+
+    public static bool IsJson(string text) => text.AsSpan().TrimStart() is ['{', ..];
+
+    /// <summary>Reads the documents of a plain or encrypted file, without the section of sops; none when it is no YAML.</summary>
+    public static IReadOnlyList<YamlNode> ReadDocuments(string text)
+    {
+        // With the whole mark, the parser would refuse the file as encrypted.
+        var roots = YamlText.Load("", AsYaml(text).Replace(Mark, ValueStart, StringComparison.Ordinal), []);
+        foreach (var root in roots.OfType<YamlMappingNode>())
+        {
+            root.Children.Remove("sops");
+        }
+
+        return roots;
+    }
+
+    /// <summary>Replaces the tabs with which sops indents JSON. No string of JSON has a bare tab.</summary>
+    public static string AsYaml(string text) => IsJson(text) ? text.Replace('\t', ' ') : text;
+
+    /// <summary>Writes the command that encrypts all of a plain file, also under a rule that is meant for Kubernetes' Secrets.</summary>
+    public static string WriteEncryptCommand(string file, string text = "")
+    {
+        // sops takes a list, such as a JSON patch, only as one value.
+        var how = ReadDocuments(text) is [YamlSequenceNode] ? "--input-type binary" : "--encrypted-regex .";
+        return $"sops encrypt {how} --in-place {ShellText.Quote(file)}";
+    }
+
+    /// <summary>The error of a reader that does not decrypt; null when the file is not encrypted.</summary>
     public static Diagnostic? Finding(string file, string text) =>
         !IsEncrypted(text)
             ? null
@@ -16,10 +53,12 @@ internal static partial class SopsFile
                 file,
                 $"{file} is encrypted by SOPS",
                 "a decrypted file",
-                $"decrypt it for one run: name /dev/fd/9 in place of {file}, and run slipway … 9< <(sops decrypt {ShellText.Quote(file)})"
+                $"name - in place of {file}, and run: sops decrypt {ShellText.Quote(file)} | slipway …"
             );
 
-    /// <summary>The indentation has no line breaks, or many blank lines would take quadratic time.</summary>
-    [GeneratedRegex(@"^[ \t{]*""?sops""?\s*:|, ?""sops"":", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
-    private static partial Regex Section();
+    [GeneratedRegex(@"^""?sops""?[ \t]*:", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
+    private static partial Regex YamlSection();
+
+    [GeneratedRegex(@"""sops""\s*:", RegexOptions.CultureInvariant)]
+    private static partial Regex JsonSection();
 }

@@ -23,7 +23,7 @@ internal static class PowerSwitch
         using var listener = CreateSocket();
         listener.Bind(ToEndPoint(id));
         listener.Listen();
-        PrivateFiles.Write(Path.Combine(folder, SocketFile), id);
+        SecretFiles.Replace(Path.Combine(folder, SocketFile), new(id));
         while (!cancellationToken.IsCancellationRequested)
         {
             try

@@ -117,7 +117,7 @@ internal sealed class RehearseCommand : SlipwayCommand
         var spec = SpecReader.Read(own.File, own.Text);
         SpecFolder.ThrowIfErrors(spec.Findings);
         // Rehearsed machines reach each other whatever the spec says, so the real network is judged before they take its place.
-        var described = new DesiredStateBuilder(spec.Spec!, new SpecFolder(own.File, own.Folder)).ReadNetworks([]);
+        var described = new DesiredStateBuilder(spec.Spec!, own.OpenFolder()).ReadNetworks([]);
         SpecFolder.ThrowIfErrors([.. NetworkFit.CheckNewCluster(described, own.File)]);
         SpecFolder.ThrowIfErrors([
             .. from node in described.Nodes

@@ -206,7 +206,7 @@ internal sealed class RehearseOptions
         }
 
         var (content, _) = SecretFiles.Read(context.FullPath(path));
-        SpecFolder.ThrowIfErrors(SecretsYaml.Read(path, new Sops(context.Environment.Variable).Decrypt(path, content.Reveal())).Findings);
+        SpecFolder.ThrowIfErrors(SecretsYaml.Read(path, new Sops(context.Environment.Variable).Read(path, content.Reveal(), [])).Findings);
         return content;
     }
 

@@ -19,7 +19,7 @@ internal static class SpecMachines
             return options;
         }
 
-        var (folder, networks) = (new SpecFolder(own.File, own.Folder), new FinalNetworks());
+        var (folder, networks) = (own.OpenFolder(), new FinalNetworks());
         var requests = new DesiredStateBuilder(spec, folder)
             .Requests(folder.ReadBaseConfigs(spec, []), [])
             .ToDictionary(request => request.Node.Name);

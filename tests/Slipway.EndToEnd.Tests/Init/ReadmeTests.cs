@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Slipway.Cli.Input;
 using Slipway.Cli.Installers;
+using Slipway.Tests;
 using Slipway.Tests.Extension;
 using Slipway.Tests.Installers;
 
@@ -120,6 +121,46 @@ public sealed class ReadmeTests : IDisposable
             ]);
             Assert.Equal("registry.example/agave:v4.5.1 registry.example/agave:v4.5.1", images.Out);
         });
+
+    [Fact]
+    [Trait("Needs", "sops")]
+    [Trait("Needs", "git")]
+    public Task After_day_0_git_takes_all_that_a_clone_needs_for_an_empty_plan_and_nothing_else() =>
+        RehearseAsync(
+            async init =>
+            {
+                using var sops = new SopsKey();
+                sops.WriteRule(Lab, SopsKey.FluxRule);
+                File.CreateSymbolicLink(_folder.At("sops"), sops.Program);
+                var useKey = $"export SLIPWAY_SOPS={sops.Program}";
+                await ShellAsync([
+                    "rm -f agent filter.o; git init -q",
+                    .. ReadSteps("day-0.md").SkipLast(1).Select(step => Approve(step.Text.Replace(Init, init, StringComparison.Ordinal))),
+                    "echo 'machine: {nodeLabels: {changed: once}}' > label.yaml",
+                    "echo 'patches: {controlPlane: [label.yaml]}' >> cluster.yaml",
+                    "slipway up --yes",
+                ]);
+                var key = (await File.ReadAllLinesAsync(Path.Combine(Lab, "secrets.yaml"), Cancel))[^1].Split(' ')[^1];
+                Assert.Contains("former/configs/cp1.yaml", (await ShellAsync([$"grep -rlF {key} ."])).Out, StringComparison.Ordinal);
+
+                await ShellAsync([useKey, .. ReadSteps("ci.md").Select(step => Approve(step.Text))]);
+
+                Assert.Empty((await ShellAsync([$"grep -rlF {key} . || test $? = 1"])).Out);
+                Assert.Equal(".gitignore\n.sops.yaml\ncluster.yaml\nlabel.yaml\nsecrets.yaml\n", (await ShellAsync(["git ls-files"])).Out);
+                var clone = await ShellAsync([
+                    useKey,
+                    "git -c user.name=test -c user.email=test@example.org commit -qm cluster",
+                    "umask 002; git clone -q . ../clone; cd ../clone",
+                    "slipway validate",
+                    "slipway plan --detailed-exitcode",
+                ]);
+                Assert.Contains("No changes. The cluster matches the spec.", clone.Out, StringComparison.Ordinal);
+            },
+            "--control-planes",
+            "1",
+            "--workers",
+            "1"
+        );
 
     private static string Approve(string command) => Regex.Replace(command, @"^slipway (up|reprovision|validator switch)\b.*", "$0 --yes");
 

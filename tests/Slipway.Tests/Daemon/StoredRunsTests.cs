@@ -10,6 +10,7 @@ using Slipway.Core.Planning;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
 using Slipway.Core.Reporting;
+using Slipway.Core.Running;
 using Slipway.Kubernetes;
 using Slipway.Tests.Cli.Commands;
 using Slipway.Tests.Rehearsal.Kubernetes;
@@ -67,6 +68,19 @@ public sealed class StoredRunsTests : IAsyncLifetime
         Assert.Equal((true, false), (File.Exists(State("next").UpgradeRecord), File.Exists(State("operator").UpgradeRecord)));
         Assert.Empty(JournalReader.LockedRuns(State("operator"), _folder.Time.GetUtcNow()));
         Assert.Equal("the keys", File.ReadAllText(Path.Combine(Assert.Single(JournalReader.Runs(State("operator"))), Former)));
+    }
+
+    [Fact]
+    public async Task An_operator_with_secrets_in_SOPS_gets_the_former_configs_encrypted()
+    {
+        await SaveRunAsync("daemon");
+        var desired = _session.Desired with { HasEncryptedFiles = true };
+
+        await new StoredRuns(_api, desired, State("operator"), _folder.Time).FetchForRollbackAsync(Cancel);
+
+        var kept = await File.ReadAllTextAsync(Path.Combine(Assert.Single(JournalReader.Runs(State("operator"))), Former), Cancel);
+        Assert.NotEqual("the keys", kept);
+        Assert.Equal("the keys", SealedConfig.Open(desired, "cp1", new(kept)).Reveal());
     }
 
     [Fact]

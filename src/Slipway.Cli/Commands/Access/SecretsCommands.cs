@@ -49,7 +49,8 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
     [
         new("slipway secrets generate", "writes secrets.yaml (mode 0600) and adds it to .gitignore"),
         new(
-            "slipway secrets generate --output-file - | sops encrypt --filename-override secrets.yaml /dev/stdin > secrets.enc.yaml",
+            "slipway secrets generate --output-file - "
+                + "| sops encrypt --encrypted-regex . --filename-override secrets.yaml /dev/stdin > secrets.enc.yaml",
             "never written to disk unencrypted"
         ),
         new("slipway secrets generate --from-controlplane-config cp1.yaml", "adopt a cluster that Slipway did not create"),
@@ -152,8 +153,7 @@ internal sealed class SecretsShowCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var name = context.Get(_file)!;
-        var text = await TextFiles.ReadAsync(context, name, cancellationToken);
-        var (bundle, findings) = SecretsYaml.Read(name, new Sops(context.Environment.Variable).Decrypt(name, text));
+        var (bundle, findings) = SecretsYaml.Read(name, await Sops.ReadAsync(context, name, cancellationToken));
         if (bundle is null)
         {
             throw new BadInputException(findings);

@@ -4,6 +4,7 @@ using Slipway.Cli.Composition;
 using Slipway.Cli.Output;
 using Slipway.Core.Cilium;
 using Slipway.Core.Failures;
+using Slipway.Core.Files;
 using Slipway.Core.Journal;
 using Slipway.Core.Ports;
 using Slipway.Core.Support;
@@ -75,6 +76,11 @@ internal sealed class SupportCommand : SlipwayCommand
         }
 
         var size = SupportBundle.Write(path, name, items, now);
+        if (GitIgnore.IsMissing(path))
+        {
+            GitIgnore.TryAdd(path);
+        }
+
         var missing = items.Where(item => item.Problem is not null).ToList();
         context.Output.Write(
             "SupportBundle",
@@ -117,7 +123,7 @@ internal sealed class SupportCommand : SlipwayCommand
     {
         try
         {
-            return SupportText.Prepare(name, Core.Files.RegularFile.ReadText(file));
+            return SupportText.Prepare(name, RegularFile.ReadText(file));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or NotSupportedException or SlipwayException)
         {

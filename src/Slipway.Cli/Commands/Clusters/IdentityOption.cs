@@ -13,7 +13,7 @@ internal sealed class IdentityOption : Option<string[]>
     public IdentityOption()
         : base("--identity")
     {
-        Description = "keypair of a validator, which goes into its Secret if there is none yet; - is standard input; repeatable";
+        Description = "keypair of a validator, plain or in SOPS, for its Secret if there is none yet; - is standard input; repeatable";
         HelpName = "[validator=]file";
     }
 
@@ -78,7 +78,8 @@ internal sealed class IdentityOption : Option<string[]>
             throw TextFiles.Bad(Name, $"the file for {validator.Name} was not found", $"the path of a keypair, or {validator.Name}=PATH");
         }
 
-        var text = await TextFiles.ReadAsync(context, IsStandardInput(file) ? TextFiles.StandardInput : file, cancellationToken);
+        // 'sops decrypt key.json' prints the keypair inside an object.
+        var text = Sops.Unwrap(await Sops.ReadAsync(context, IsStandardInput(file) ? TextFiles.StandardInput : file, cancellationToken));
         return Keypairs.Parse(text) switch
         {
             null when Keypairs.HasForm(text) => throw Bad("is damaged: its public key does not fit its private key", "an intact copy"),

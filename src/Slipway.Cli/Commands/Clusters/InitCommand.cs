@@ -240,7 +240,10 @@ internal sealed class InitCommand : SlipwayCommand
         context.Output.Text(text);
         if (spec!.Validators is [var validator])
         {
-            await KeyFiles.KeepOutOfGitAsync(context, context.Environment.WorkingFolder, [], cancellationToken);
+            await new ClusterFolder(context.FullPath(GlobalOptions.DefaultFile), spec: null, []).MakeSafeToCommitAsync(
+                context,
+                cancellationToken
+            );
             context.Output.Hint($"the validator gets {string.Join(" and ", validator.Nodes)}");
         }
 

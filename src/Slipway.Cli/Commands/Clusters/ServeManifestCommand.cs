@@ -7,9 +7,9 @@ using Slipway.Cli.Output;
 using Slipway.Cli.Serving;
 using Slipway.Core.Daemon;
 using Slipway.Core.Daemon.Effects;
+using Slipway.Core.Files;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
-using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
@@ -73,26 +73,13 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         var read = SpecReader.Read(input.File, input.Text);
         await using var session = ClusterSession.Open(context, input with { Read = read });
         var isKeyless = context.Get(_withoutKeys);
-        var files = new DaemonFiles(read.Spec!, new SpecFolder(input.File, input.Folder), text =>
-            context.Output.Redactor.Redact(text) != text
-        )
+        var files = new DaemonFiles(read.Spec!, input.OpenFolder(), text => context.Output.Redactor.Redact(text) != text)
         {
             IsKeyless = isKeyless,
         };
         var name = context.Settings.File is null or TextFiles.StandardInput ? GlobalOptions.DefaultFile : Path.GetFileName(input.File);
         var nodes = ChosenNodes.Select(session.Spec, [], context.Get(_nodes) ?? []);
-        var stored = files.Read(name, input.Text);
-        // The pods have neither sops nor its key.
-        var decrypted = stored
-            .Where(file => file.Source == session.Desired.SecretsPath && SopsFile.IsEncrypted(Encoding.UTF8.GetString(file.Content.Span)))
-            .Select(file => file with { Content = Encoding.UTF8.GetBytes(session.Desired.SecretsYaml.Reveal()) })
-            .FirstOrDefault();
-        var manifest = new DaemonManifest(
-            session.Spec,
-            image,
-            [.. stored.Select(file => file.Key == decrypted?.Key ? decrypted : file)],
-            nodes
-        )
+        var manifest = new DaemonManifest(session.Spec, image, files.Read(name, input.Text), nodes)
         {
             IsKeyless = isKeyless,
             Arguments = [.. _failover.ListPodArguments(context)],
@@ -114,7 +101,7 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         }
 
         Print(context, manifest);
-        Advise(context, manifest, files.NodesWithArchive, decrypted);
+        Advise(context, manifest, files.NodesWithArchive);
         return ExitCodes.Ok;
     }
 
@@ -184,7 +171,7 @@ internal sealed class ServeManifestCommand : SlipwayCommand
             _ => "The daemon may read these objects, and no Secret.",
         };
 
-    private void Advise(CommandContext context, DaemonManifest manifest, IReadOnlyList<NodeSpec> withArchive, DaemonFile? decrypted)
+    private void Advise(CommandContext context, DaemonManifest manifest, IReadOnlyList<NodeSpec> withArchive)
     {
         var output = context.Output;
         if (manifest.IsKeyless)
@@ -224,8 +211,8 @@ internal sealed class ServeManifestCommand : SlipwayCommand
         {
             output.Warn($"not printed, because they may hold secrets: {string.Join(", ", secret.Select(file => file.Path))}");
             var sources = secret.Select(file =>
-                file == decrypted
-                    ? $"--from-file={file.Key}=<(sops decrypt {ShellText.Quote(file.Source)})"
+                File.Exists(file.Source) && RegularFile.ReadText(file.Source) is var stored && SopsFile.IsEncrypted(stored)
+                    ? $"--from-file={file.Key}=<({Sops.WriteDecryptCommand(file.Source, stored)})"
                     : ShellText.Quote($"--from-file={file.Key}={file.Source}")
             );
             output.Hint(

@@ -7,6 +7,7 @@ using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
+using Slipway.Core.Spec;
 
 namespace Slipway.Cli.Commands.Clusters;
 
@@ -77,13 +78,15 @@ public sealed class UpCommand : SlipwayCommand
         }
 
         var input = await SpecInput.ReadAsync(context, cancellationToken);
+        var read = SpecReader.Read(input.File, input.Text);
+        var folder = ClusterFolder.For(input, read.Spec, _identity.ListPaths(context));
         if (!isDryRun)
         {
             // This comes before the spec is judged: one with an error is committed too.
-            await KeyFiles.KeepOutOfGitAsync(context, input.Folder, _identity.ListPaths(context), cancellationToken);
+            await folder.MakeSafeToCommitAsync(context, cancellationToken);
         }
 
-        await using var whole = ClusterSession.Open(context, input with { Place = spec => _trusted.Into(spec, context) });
+        await using var whole = ClusterSession.Open(context, input with { Read = read, Place = spec => _trusted.Into(spec, context) });
         var session = await _identity.AddKeysAsync(context, _nodes.Limit(context, whole), cancellationToken);
         session = session with { Desired = session.Desired with { AllowsPodNetworkOutage = context.Get(_outage) } };
         var drain = _drain.Read(context);
@@ -109,6 +112,7 @@ public sealed class UpCommand : SlipwayCommand
         try
         {
             var report = await operations.RunAsync(up, cancellationToken);
+            DiagnosticsView.Write(context.Output, folder.FindPlainCopies(session));
             context.Output.Write("RunReport", report, console => ReportView.Write(console, report));
             return ExitCodes.Ok;
         }

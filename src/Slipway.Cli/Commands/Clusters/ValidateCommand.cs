@@ -1,4 +1,5 @@
 using Slipway.Cli.Composition;
+using Slipway.Cli.Output.Views;
 using Slipway.Core.Fit;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
@@ -26,7 +27,10 @@ internal sealed class ValidateCommand() : SlipwayCommand("validate", "Check the 
         var request = await SpecInput.ReadAsync(context, cancellationToken);
         var read = SpecReader.ReadForValidation(request.File, request.Text);
         await using var session = ClusterSession.Open(context, request.ForCheck() with { Read = read });
-        var (spec, findings) = (session.Spec, session.Warnings);
+        var (spec, folder) = (session.Spec, ClusterFolder.For(request, session.Spec));
+        List<Diagnostic> ofFolder = [.. await folder.CheckAsync(cancellationToken), .. folder.FindPlainCopies(session)];
+        DiagnosticsView.Write(context.Output, ofFolder);
+        List<Diagnostic> findings = [.. session.Warnings, .. ofFolder];
         var (controlPlanes, workers) = (spec.ControlPlanes.Count(), spec.Workers.Count());
         var result = new Validation(request.File, true, spec.Name, controlPlanes, workers, findings);
         context.Output.Write("Validation", result, console =>

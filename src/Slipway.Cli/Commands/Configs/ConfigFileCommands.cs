@@ -157,7 +157,7 @@ internal sealed class ConfigPatchCommand : SlipwayCommand
         {
             patches.Add(
                 FileOf(given) is { } file
-                    ? new PatchSource(file, await TextFiles.ReadAsync(context, file, cancellationToken))
+                    ? new PatchSource(file, await Sops.ReadAsync(context, file, cancellationToken))
                     : new PatchSource($"--patch {index + 1}", given)
             );
         }

@@ -62,6 +62,7 @@ internal sealed class ImportCommand : SlipwayCommand
             );
         }
 
+        var sops = new Sops(context.Environment.Variable);
         if (context.Get(_file) is { } file)
         {
             _talosconfig.ThrowIfGiven(context, "a file is imported without contacting a cluster", _nodes);
@@ -81,12 +82,8 @@ internal sealed class ImportCommand : SlipwayCommand
 
             var place = Path.GetDirectoryName(context.FullPath(file))!;
             var text = await TextFiles.ReadAsync(context, file, cancellationToken);
-            return await WriteAsync(
-                context,
-                place,
-                ToolImport.Create(file, text, new ToolFolder(place, context.Environment.Variable)),
-                secrets: null
-            );
+            var converted = ToolImport.Create(file, text, new ToolFolder(place, context.Environment.Variable), sops.Read);
+            return await WriteAsync(context, place, converted, sops, secrets: null);
         }
 
         await using var known = _talosconfig.Open(context, context.Get(_nodes) ?? []);
@@ -97,14 +94,31 @@ internal sealed class ImportCommand : SlipwayCommand
             context,
             context.FullPath(context.Get(_folder) ?? "."),
             imported,
+            sops,
             new Sensitive(SecretsYaml.Write(cluster.Secrets))
         );
         return cluster.Unread.Count > 0 ? ExitCodes.Unreachable : code;
     }
 
-    private static async Task<int> WriteAsync(CommandContext context, string folder, ImportedSpec imported, Sensitive? secrets)
+    private static async Task<int> WriteAsync(CommandContext context, string folder, ImportedSpec imported, Sops sops, Sensitive? secrets)
     {
         var files = imported.Files.ToDictionary(file => Path.Combine(folder, file.Key), file => file.Value);
+        foreach (var (path, source) in imported.EncryptedSources)
+        {
+            var model = Path.GetFullPath(source, folder);
+            files[Path.Combine(folder, path)] = new(sops.EncryptLike(model, RegularFile.ReadText(model), imported.Files[path].Reveal()));
+        }
+
+        List<string> ignored =
+        [
+            .. from file in imported.Files
+            where
+                file.Key != SpecTree.StakeFile
+                && !imported.EncryptedSources.ContainsKey(file.Key)
+                && PlainSecrets.MayBeIn(file.Value.Reveal())
+            select file.Key,
+        ];
+        var forGit = imported.Files.Keys.Except(ignored).Select(path => Path.Combine(folder, path)).ToHashSet();
         if (secrets is not null)
         {
             files[Path.Combine(folder, "secrets.yaml")] = secrets;
@@ -124,11 +138,19 @@ internal sealed class ImportCommand : SlipwayCommand
         {
             foreach (var (path, content) in files)
             {
-                SecretFiles.Create(path, content);
+                if (forGit.Contains(path))
+                {
+                    PrivateFiles.Write(path, content.Reveal());
+                }
+                else
+                {
+                    SecretFiles.Create(path, content);
+                }
+
                 written.Add(path);
             }
 
-            errors = await ValidateAsync(context, folder, imported);
+            errors = await ValidateAsync(context, folder, imported, sops);
             // Last, so that a spec is never there without its files.
             PrivateFiles.Write(spec, WithNotes(imported, [.. errors.Select(WithoutValues)]));
         }
@@ -156,10 +178,12 @@ internal sealed class ImportCommand : SlipwayCommand
             context.Output.Hint($"back up {Path.Combine(folder, "secrets.yaml")}: it holds all keys of the cluster");
         }
 
-        var ignore = Path.Combine(folder, "patches", ".gitignore");
-        if (imported.Files.Count > 0 && File.Exists(ignore))
+        if (ignored.Count > 0)
         {
-            context.Output.Hint($"patches may hold secrets, so {ignore} keeps them out of git: read them, then commit or back them up");
+            context.Output.Hint(
+                $"these patches may hold secrets, so patches/.gitignore keeps them out of git: {ShortList.Names(ignored, 10)}. "
+                    + "A clone needs them: encrypt those with secrets by sops, then add all with 'git add -f'"
+            );
         }
 
         var shown = Path.GetRelativePath(context.Environment.WorkingFolder, spec);
@@ -172,12 +196,12 @@ internal sealed class ImportCommand : SlipwayCommand
         return result.LeftOut.Count > 0 ? ExitCodes.Failure : ExitCodes.Ok;
     }
 
-    /// <summary>An error may quote a secret of its patch, and cluster.yaml is the one file that git sees.</summary>
+    /// <summary>An error may quote a secret of its patch, and cluster.yaml goes into git.</summary>
     private static string WithoutValues(Diagnostic error) =>
         error.File == GlobalOptions.DefaultFile ? $"{error}" : $"{error.File} has errors: 'slipway validate' shows them";
 
     /// <summary>The errors of 'slipway validate' that are not a placeholder's. Without line numbers: the notes move the lines.</summary>
-    private static async Task<List<Diagnostic>> ValidateAsync(CommandContext context, string folder, ImportedSpec imported)
+    private static async Task<List<Diagnostic>> ValidateAsync(CommandContext context, string folder, ImportedSpec imported, Sops sops)
     {
         var input = new SpecInput
         {
@@ -186,8 +210,9 @@ internal sealed class ImportCommand : SlipwayCommand
             Folder = folder,
             StateFolder = Path.Combine(folder, ".slipway"),
             Time = context.Environment.Time,
-            // An import of files needs no key.
-            Sops = null,
+            Sops = sops,
+            // An import of plain files needs no key.
+            SkipsEncryptedSecrets = true,
         };
         try
         {

@@ -112,9 +112,12 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
                 };
         }
 
+        var signing = InstallerRequest.SecureBootFiles.Select(name => Path.Combine(keys, name));
+        await ClusterFolder.For(input, spec, signing).MakeSafeToCommitAsync(context, cancellationToken);
         var built = new List<BuiltInstaller>();
         foreach (var request in requests)
         {
+            GitIgnore.TryAddImage(input.Folder, request.FileIn(target));
             var file = await imager.BuildAsync(context, request, target, keys, cancellationToken);
             built.Add(await DeliverAsync(context, request, file, cancellationToken));
         }

@@ -76,7 +76,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         if (context.Get(_live))
         {
             var input = await SpecInput.ReadAsync(context, cancellationToken);
-            files = new SpecFolder(input.File, input.Folder);
+            files = input.OpenFolder();
             await using var session = ClusterSession.Open(context, input);
             using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
             others.AddRange(await LiveAsync(session, cluster, cancellationToken));
@@ -92,7 +92,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         else
         {
             var loaded = await LoadedSpec.LoadWithNetworksAsync(context, cancellationToken);
-            (spec, nodes, files) = (loaded.Spec, loaded.Spec, new SpecFolder(loaded.File, loaded.Folder));
+            (spec, nodes, files) = (loaded.Spec, loaded.Spec, loaded.Files);
             forwarded = new(spec, new(CiliumValues.For(spec)), live: null, name => name);
             context.Output.Hint(
                 "labels that nodes have in Kubernetes alone are unknown here, and so are Services and hostPorts, which bypass host "

@@ -18,6 +18,9 @@ public sealed record ImportedSpec(string Text, IReadOnlyDictionary<string, Sensi
     /// <summary>True when the source does not tell a disk or a variable, so that the spec is invalid until somebody fills it in.</summary>
     public bool HasPlaceholders { get; init; }
 
+    /// <summary>The files that must be written encrypted, each with the file in SOPS from which it has values.</summary>
+    internal IReadOnlyDictionary<string, string> EncryptedSources { get; init; } = new Dictionary<string, string>();
+
     /// <summary>False for an error that stays when all placeholders have values: one at a plain value of cluster.yaml.</summary>
     public bool MayBeOfPlaceholder(Diagnostic error)
     {
@@ -42,6 +45,9 @@ internal sealed class ImportOutput
     private bool _hasPlaceholders;
 
     public Dictionary<string, Sensitive> Files { get; } = [];
+
+    /// <inheritdoc cref="ImportedSpec.EncryptedSources"/>
+    public Dictionary<string, string> EncryptedSources { get; } = [];
 
     public void Note(string note) => _notes.Add(note);
 
@@ -84,5 +90,10 @@ internal sealed class ImportOutput
     }
 
     public ImportedSpec ToSpec(string text) =>
-        new(text, Files, [.. _notes.Distinct()]) { LeftOut = [.. _leftOut.Distinct()], HasPlaceholders = _hasPlaceholders };
+        new(text, Files, [.. _notes.Distinct()])
+        {
+            LeftOut = [.. _leftOut.Distinct()],
+            HasPlaceholders = _hasPlaceholders,
+            EncryptedSources = EncryptedSources,
+        };
 }

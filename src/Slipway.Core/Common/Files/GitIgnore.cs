@@ -1,13 +1,16 @@
 using System.ComponentModel;
+using System.IO.Enumeration;
 using System.Text;
 
 namespace Slipway.Core.Files;
 
-/// <summary>Keeps files with secrets out of git, by the <c>.gitignore</c> beside them. That file is the user's: its lines stay.</summary>
+/// <summary>Keeps secrets and images out of git, by a <c>.gitignore</c>. That file is the user's: the user's lines stay.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GitIgnore
 {
     private const string FileName = ".gitignore";
+
+    private const string Installers = "installer-*.tar";
 
     /// <summary>True when the file lies in a git repository, and the .gitignore beside it does not name it.</summary>
     public static bool IsMissing(string path)
@@ -17,7 +20,8 @@ public static class GitIgnore
         try
         {
             // Git does not read a .gitignore that is a link.
-            return IsInRepository(folder) && (FileStatus.IsSpecial(ignore) || FindMissing(Read(ignore), Pattern(path)).Count > 0);
+            return IsInRepository(folder)
+                && (FileStatus.IsSpecial(ignore) || FindMissing(Read(ignore), WithDrafts(Pattern(path))).Count > 0);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -27,9 +31,60 @@ public static class GitIgnore
 
     /// <summary>Leaves alone folders like /tmp, and a .gitignore that is a link or somebody else's: see <see cref="IsMissing"/>.</summary>
     /// <param name="isPrefix">For files whose names begin with the path and end at random.</param>
-    internal static void Add(string path, bool isPrefix)
+    internal static void Add(string path, bool isPrefix) =>
+        Add(PrivateFiles.FolderOf(path), WithDrafts(Pattern(path) + (isPrefix ? "*" : "")));
+
+    /// <summary>Adds a file that exists. A read-only folder is no error, because it must not stop a run.</summary>
+    internal static void TryAdd(string path) => Try(() => Add(path, isPrefix: false));
+
+    /// <summary>Adds an image that can be built again, and the folders in which it is built.</summary>
+    /// <param name="specFolder">Its .gitignore gets the line for an image below it.</param>
+    internal static void TryAddImage(string specFolder, string path)
     {
-        var folder = PrivateFiles.FolderOf(path);
+        var folder = UserPaths.IsBelow(specFolder, path) ? specFolder : PrivateFiles.FolderOf(path);
+        // Each change of an installer gives it a new name, and the former files stay.
+        var name = FileSystemName.MatchesSimpleExpression(Installers, Path.GetFileName(path)) ? Installers : Pattern(path);
+        var between = Path.GetRelativePath(folder, path).Split('/').SkipLast(1).Select(Pattern);
+        if (folder == specFolder || IsInRepository(folder))
+        {
+            Try(() => Add(Directory.CreateDirectory(folder).FullName, [string.Join('/', between.Append($"{name}*"))]));
+        }
+    }
+
+    /// <summary>Takes back the two lines that were added for a file. A line without its partner is the user's.</summary>
+    /// <returns>Whether the lines were there, and are gone.</returns>
+    internal static bool TryRemove(string path)
+    {
+        var (ignore, isRemoved) = (Path.Combine(PrivateFiles.FolderOf(path), FileName), false);
+        var ours = "\n" + ToLines(WithDrafts(Pattern(path)));
+        Try(() =>
+        {
+            if (!FileStatus.IsSpecial(ignore) && $"\n{Read(ignore)}" is var text && text.Contains(ours, StringComparison.Ordinal))
+            {
+                UserFiles.Rewrite(ignore, text.Replace(ours, "\n", StringComparison.Ordinal)[1..]);
+                isRemoved = true;
+            }
+        });
+        return isRemoved;
+    }
+
+    internal static bool IsInRepository(string? folder) =>
+        folder is not null && (Path.Exists(Path.Combine(folder, ".git")) || IsInRepository(Path.GetDirectoryName(folder)));
+
+    private static void Try(Action change)
+    {
+        try
+        {
+            change();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // For a secret, the caller asks afterwards whether git ignores it.
+        }
+    }
+
+    private static void Add(string folder, string[] patterns)
+    {
         var (ignore, isShared) = (Path.Combine(folder, FileName), FolderOwner.Problem(folder) is not null);
         if ((isShared && FolderOwner.IsSticky(folder)) || FileStatus.IsSpecial(ignore))
         {
@@ -39,9 +94,9 @@ public static class GitIgnore
         try
         {
             var text = Read(ignore);
-            if (FindMissing(text, Pattern(path) + (isPrefix ? "*" : "")) is { Count: > 0 } missing)
+            if (FindMissing(text, patterns) is { Count: > 0 } missing)
             {
-                Append(ignore, (text.Length == 0 || text.EndsWith('\n') ? "" : "\n") + string.Concat(missing.Select(file => $"/{file}\n")));
+                Append(ignore, (text.Length == 0 || text.EndsWith('\n') ? "" : "\n") + ToLines(missing));
             }
         }
         catch (Exception error) when (isShared && error is (IOException or UnauthorizedAccessException))
@@ -50,8 +105,7 @@ public static class GitIgnore
         }
     }
 
-    private static bool IsInRepository(string? folder) =>
-        folder is not null && (Path.Exists(Path.Combine(folder, ".git")) || IsInRepository(Path.GetDirectoryName(folder)));
+    private static string ToLines(IEnumerable<string> patterns) => string.Concat(patterns.Select(pattern => $"/{pattern}\n"));
 
     private static string Read(string ignore) => File.Exists(ignore) ? RegularFile.ReadText(ignore) : "";
 
@@ -69,8 +123,10 @@ public static class GitIgnore
                 )
         );
 
-    /// <summary>Of the file, and of the drafts that a killed process leaves: they hold the same secrets.</summary>
-    private static List<string> FindMissing(string text, string name)
+    /// <summary>The drafts that a killed process leaves hold the same secrets as their file.</summary>
+    private static string[] WithDrafts(string name) => [name, DraftFile.NameOf(name, "*")];
+
+    private static List<string> FindMissing(string text, string[] patterns)
     {
         // A line with '!' may take back any line above it.
         var lines = text.Split('\n')
@@ -78,9 +134,7 @@ public static class GitIgnore
             .Reverse()
             .TakeWhile(line => !line.StartsWith('!'))
             .ToHashSet(StringComparer.Ordinal);
-        return lines.Contains("*")
-            ? []
-            : [.. new[] { name, DraftFile.NameOf(name, "*") }.Where(file => !lines.Contains(file) && !lines.Contains("/" + file))];
+        return lines.Contains("*") ? [] : [.. patterns.Where(file => !lines.Contains(file) && !lines.Contains("/" + file))];
     }
 
     /// <summary>Follows no link: in a shared folder somebody could lay one to a file of ours at any moment.</summary>

@@ -3,6 +3,7 @@ using System.Text;
 using Slipway.Core.Failures;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Files;
 
@@ -40,7 +41,7 @@ public static class SecretFiles
         PrivateFiles.Write(path, content.Reveal());
     }
 
-    /// <summary>The content, with a warning when others on this machine can read the file.</summary>
+    /// <summary>The content, with a warning when others on this machine can read it. A file in SOPS may have any mode.</summary>
     /// <exception cref="SlipwayException"><see cref="FailureReason.BadInput"/> when there is no such file,
     /// <see cref="FailureReason.Unsafe"/> when others may have written it,
     /// <see cref="FailureReason.LocalState"/> when it cannot be read.</exception>
@@ -63,6 +64,12 @@ public static class SecretFiles
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new SlipwayException(FailureReason.LocalState, $"{path} cannot be read: {error.Message}", error);
+        }
+
+        // Git keeps neither mode nor owner, and whoever can change this file in a checkout can change the spec too.
+        if (SopsFile.IsEncrypted(text))
+        {
+            return (new Sensitive(text), []);
         }
 
         if (problem is not null)

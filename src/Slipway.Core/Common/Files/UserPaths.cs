@@ -46,4 +46,7 @@ public static class UserPaths
 
     private static BadInputException Unclear(string path, string message, string hint) =>
         new([Diagnostic.ForFile(path, message, hint: hint)]);
+
+    internal static bool IsBelow(string folder, string path) =>
+        !Path.GetRelativePath(folder, path).StartsWith("../", StringComparison.Ordinal);
 }

@@ -146,6 +146,11 @@ public sealed record OperationRunner(DesiredState Desired, RunPorts Ports, RunOp
             Note($"the last run was interrupted{where}; continuing from the current state");
         }
 
+        if (isLocked && !IsRescue)
+        {
+            SealedConfig.SealEarlier(Desired, Folder);
+        }
+
         proposal.Begin?.Invoke();
         using var file = FileJournal.Start(Folder, Ports.Time);
         var journal = Journal(file);

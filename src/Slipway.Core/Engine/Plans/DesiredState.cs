@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
 using Slipway.Core.Policies;
+using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
@@ -71,8 +72,10 @@ public sealed record DesiredState
     /// <summary>Its content, made for this run when the file is not there yet.</summary>
     public required Sensitive SecretsYaml { get; init; }
 
-    /// <summary>Whether SOPS encrypts that file. No other file may then hold its keys in plain text.</summary>
-    internal bool HasEncryptedSecrets { get; init; }
+    /// <summary>Whether the secrets or a patch came from SOPS or through a pipe. No file may then hold a config in plain text.</summary>
+    internal bool HasEncryptedFiles { get; init; }
+
+    internal SecretsBundle ReadSecrets() => Secrets.SecretsYaml.Read(SecretsPath, SecretsYaml.Reveal()).Bundle!;
 
     /// <summary>As if the spec did not name these nodes. Policies and Cilium's values still know them.</summary>
     internal DesiredState Without(IReadOnlyList<NodeSpec> nodes) =>

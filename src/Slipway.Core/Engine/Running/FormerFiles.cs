@@ -20,7 +20,7 @@ namespace Slipway.Core.Rollbacks.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FormerFiles
 {
-    private const string Configs = "configs";
+    internal const string Configs = "configs";
     private const string Talos = "talos";
     private const string Machines = "machines";
     private const string Boots = "boots";

@@ -1,6 +1,10 @@
 using System.Buffers.Text;
 using Slipway.Core.Failures;
+using Slipway.Core.Files;
+using Slipway.Core.Journal;
 using Slipway.Core.Planning;
+using Slipway.Core.Rollbacks.Effects;
+using Slipway.Core.Secrets;
 using Slipway.MachineConfig;
 
 namespace Slipway.Core.Running;
@@ -10,16 +14,68 @@ internal static class SealedConfig
 {
     private const string Header = "# Encrypted with a key from the cluster's secrets, for 'slipway rollback'.\n";
 
+    private const string InRun = $"{FileJournal.FormerFolder}/{FormerFiles.Configs}";
+
     public static Sensitive Seal(DesiredState desired, string node, Sensitive config) =>
-        desired.HasEncryptedSecrets
+        desired.HasEncryptedFiles && !IsSealed(config.Reveal())
             ? new(Header + Convert.ToBase64String(SealedFiles.For(desired).Seal(node, [new(node, config.Reveal(), default)])))
             : config;
+
+    /// <summary>Encrypts a file of another state folder's run, if that file is a former config.</summary>
+    public static SealedFile Seal(DesiredState desired, SealedFile file) =>
+        Path.GetDirectoryName(file.Name) == InRun
+            ? file with
+            {
+                Text = Seal(desired, Path.GetFileNameWithoutExtension(file.Name), new(file.Text)).Reveal(),
+            }
+            : file;
+
+    /// <summary>Encrypts the configs of runs from before the move to SOPS. The caller holds the lock of the state folder.</summary>
+    public static void SealEarlier(DesiredState desired, StateFolder folder)
+    {
+        foreach (var path in desired.HasEncryptedFiles ? ListPlain(folder) : [])
+        {
+            try
+            {
+                var config = RegularFile.ReadText(path);
+                // If the secrets were overwritten by mistake, a config with another CA is the last copy of the cluster's keys.
+                if (config.Contains(SecretsYaml.Encode(desired.TalosCa), StringComparison.Ordinal))
+                {
+                    PrivateFiles.Write(path, Seal(desired, Path.GetFileNameWithoutExtension(path), new(config)).Reveal());
+                }
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException or SlipwayException)
+            {
+                // This must not stop a run: 'up' names the files that stay plain.
+            }
+        }
+    }
+
+    /// <summary>Lists the former configs of all runs that are not seen to be encrypted.</summary>
+    public static List<string> ListPlain(StateFolder folder)
+    {
+        var everywhere = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 };
+        var files = Directory.Exists(folder.Runs) ? Directory.EnumerateFiles(folder.Runs, "*", everywhere) : [];
+        return [.. files.Where(path => Path.GetDirectoryName(path)!.EndsWith(InRun, StringComparison.Ordinal) && IsPlain(path))];
+
+        static bool IsPlain(string path)
+        {
+            try
+            {
+                return !IsSealed(RegularFile.ReadText(path));
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                return File.Exists(path);
+            }
+        }
+    }
 
     /// <summary>Returns a config that is not encrypted as it is.</summary>
     /// <exception cref="SlipwayException">The file is damaged, or the secrets have changed.</exception>
     public static Sensitive Open(DesiredState desired, string node, Sensitive kept)
     {
-        if (!kept.Reveal().StartsWith(Header, StringComparison.Ordinal))
+        if (!IsSealed(kept.Reveal()))
         {
             return kept;
         }
@@ -32,4 +88,6 @@ internal static class SealedConfig
                 Hint = "undo the change in the spec, and run 'slipway up'",
             };
     }
+
+    private static bool IsSealed(string text) => text.StartsWith(Header, StringComparison.Ordinal);
 }

@@ -26,7 +26,7 @@ internal sealed class SealedFiles(SecretsBundle secrets)
         info: "slipway sealed files 1"u8.ToArray()
     );
 
-    public static SealedFiles For(DesiredState desired) => new(SecretsYaml.Read(desired.SecretsPath, desired.SecretsYaml.Reveal()).Item1!);
+    public static SealedFiles For(DesiredState desired) => new(desired.ReadSecrets());
 
     /// <param name="name">Needed to open it, so that one pack cannot pass for another.</param>
     public byte[] Seal(string name, IReadOnlyList<SealedFile> files)

@@ -237,12 +237,14 @@ public static class NamedFiles
 
         foreach (var (path, archive) in InstallerArchives.Observe(spec).Where(archive => archive.Value.Problem is not null))
         {
-            yield return Error(
+            var error = Error(
                 file,
                 "installerArchive",
                 $"{path}: {archive.Problem}",
                 "an installer archive from 'slipway extension installer'"
             );
+            // No clone has the archive, and only a run that installs or upgrades a node needs it.
+            yield return Path.Exists(path) ? error : error with { Severity = Severity.Warning };
         }
     }
 

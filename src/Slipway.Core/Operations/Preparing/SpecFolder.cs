@@ -1,5 +1,7 @@
 using System.ComponentModel;
+using Slipway.Core.Failures;
 using Slipway.Core.Files;
+using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
@@ -19,6 +21,12 @@ public sealed class SpecFolder(string file, string folder)
     /// <summary>Gets the full path of each file that the spec names, before the file is read.</summary>
     public Action<string>? OnFile { get; init; }
 
+    /// <summary>Null leaves an encrypted file as it is, and its parser then reports it.</summary>
+    internal SopsReader? Sops { get; init; }
+
+    /// <summary>Whether one of the files that were read is encrypted.</summary>
+    internal bool HasDecrypted { get; private set; }
+
     public string Resolve(string path)
     {
         var full = UserPaths.Resolve(path, Path);
@@ -31,13 +39,30 @@ public sealed class SpecFolder(string file, string folder)
     {
         try
         {
-            var text = RegularFile.ReadText(Resolve(path));
+            var full = Resolve(path);
+            var stored = RegularFile.ReadText(full);
+            var text = Sops?.Invoke(full, stored, findings) ?? stored;
+            HasDecrypted |= text != stored;
             foreach (var warning in TypedText.FindOddCharacters(path, text).Where(warning => !findings.Contains(warning)))
             {
                 findings.Add(warning);
             }
 
             return new PatchSource(path, text);
+        }
+        catch (SlipwayException error)
+        {
+            var finding = Diagnostic.ForFile(
+                path,
+                error.Found is null ? error.Message : $"{error.Message}: {error.Found}",
+                hint: error.Hint
+            );
+            if (!findings.Contains(finding))
+            {
+                findings.Add(finding);
+            }
+
+            return null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -7,9 +7,9 @@ namespace Slipway.Tests.Cli.Commands;
 
 public sealed class IdentityOptionTests
 {
-    private static readonly Keypair s_vote = Keypairs.Generate();
+    internal static readonly Keypair Vote = Keypairs.Generate();
 
-    private static readonly string s_spec = $$$"""
+    internal static readonly string Spec = $$$"""
         name: prod
         endpoint: https://127.0.0.1:6443
         talos: {version: v1.13.9}
@@ -21,7 +21,7 @@ public sealed class IdentityOptionTests
           - {name: w2, address: 127.0.0.3, role: worker, profile: agave, disks: {ledger: {serial: L2}}, install: {serial: S2}}
           - {name: w3, address: 127.0.0.4, role: worker, profile: agave, disks: {ledger: {serial: L3}}, install: {serial: S3}}
         validators:
-          - {name: main, image: "r.example/agave:v4.5.0", cluster: testnet, voteAccount: {{{s_vote.PublicKey}}}, nodes: [w1, w2]}
+          - {name: main, image: "r.example/agave:v4.5.0", cluster: testnet, voteAccount: {{{Vote.PublicKey}}}, nodes: [w1, w2]}
           - {name: rpc, image: "r.example/agave:v4.5.0", cluster: testnet, nodes: [w3]}
         """;
 
@@ -36,8 +36,8 @@ public sealed class IdentityOptionTests
     [InlineData("main=key --node w1", "leave out --node")]
     public async Task A_wrong_key_is_refused_before_any_machine_is_asked_and_is_not_printed(string words, string expected)
     {
-        using var folder = new CommandFolder(s_spec);
-        var (key, vote) = (Keypairs.Generate().Json.Reveal(), s_vote.Json.Reveal());
+        using var folder = new CommandFolder(Spec);
+        var (key, vote) = (Keypairs.Generate().Json.Reveal(), Vote.Json.Reveal());
         var damaged = string.Join(',', key.Split(',')[..32].Concat(vote.Split(',')[32..]));
         foreach (var (name, text) in new[] { ("key", key), ("cut", key[..^9]), ("damaged", damaged), ("vote", vote) })
         {
@@ -56,7 +56,7 @@ public sealed class IdentityOptionTests
     [InlineData("link")]
     public async Task Git_ignores_the_key_itself_also_when_the_spec_has_an_error(string value)
     {
-        using var folder = new CommandFolder($"{s_spec}\ntypo: 1");
+        using var folder = new CommandFolder($"{Spec}\ntypo: 1");
         Directory.CreateDirectory(folder.At(".git"));
         Directory.CreateDirectory(folder.At("keys"));
         await File.WriteAllTextAsync(folder.At("keys/staked"), Keypairs.Generate().Json.Reveal(), TestContext.Current.CancellationToken);
@@ -71,7 +71,7 @@ public sealed class IdentityOptionTests
     [Fact]
     public void A_validator_and_its_nodes_stand_for_each_other()
     {
-        var spec = SpecReader.Read("cluster.yaml", s_spec).Spec!;
+        var spec = SpecReader.Read("cluster.yaml", Spec).Spec!;
 
         Assert.Equal(["w1", "w2", "w3"], ValidatorNames.ToNodes(spec, ["main,127.0.0.4"], "node"));
         Assert.Equal("w3", ValidatorNames.ToNode(spec, ["rpc"], "node"));

@@ -68,7 +68,7 @@ public sealed class InitValidatorTests : IDisposable
         var draft = await InitAsync(1, Whole);
 
         Assert.Equal("list.json", (await GitAsync("ls-files", "--others", "--exclude-standard", "*.json")).Trim());
-        Assert.Matches(@"git tracks the key \S+old.json", draft.Error);
+        Assert.Matches("old.json: warning: git tracks", draft.Error);
         Assert.DoesNotMatch("new.json", draft.Error);
 
         Task<string> GitAsync(params string[] args) => OtherProgram.RunAsync("git", ["-C", _folder.Path, .. args]);

@@ -1,9 +1,10 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
 using System.Text;
-using CliWrap.Buffered;
+using System.Text.RegularExpressions;
 using Slipway.Cli;
+using Slipway.Cli.Composition;
 using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Files;
+using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Commands;
@@ -12,13 +13,14 @@ using Slipway.Tests.Pki;
 
 namespace Slipway.Tests.Cli.Commands;
 
-/// <summary>Secrets that the real sops has encrypted, for an SSH key that each test makes.</summary>
+/// <summary>Secrets, patches and keypairs that the real sops has encrypted.</summary>
 [Trait("Needs", "sops")]
 public sealed class SopsTests : IDisposable
 {
     private const string Encrypted = "secrets.sops.yaml";
 
-    private static readonly string s_sops = Environment.GetEnvironmentVariable("SLIPWAY_SOPS") ?? "sops";
+    private readonly string _password = $"x{Guid.NewGuid():N}";
+    private readonly SopsKey _key = new();
 
     private readonly CommandFolder _folder = new();
     private readonly Dictionary<string, string> _variables = [];
@@ -27,12 +29,17 @@ public sealed class SopsTests : IDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        _folder.Dispose();
+        _key.Dispose();
+    }
 
     [Theory]
     [InlineData("yaml", "yaml")]
     [InlineData("yaml", "json")]
     [InlineData("binary", "binary")]
+    [InlineData("binary", "yaml")]
     public async Task Encrypted_secrets_are_used_and_reach_no_file(string input, string output)
     {
         await EncryptAsync(input, output);
@@ -85,7 +92,7 @@ public sealed class SopsTests : IDisposable
     public async Task A_missing_key_and_a_missing_program_are_named(string command)
     {
         await EncryptAsync();
-        File.Delete(_folder.At("key"));
+        _key.Lose();
         var withoutKey = await RunAsync(command);
         _variables.Clear();
         var withoutProgram = await RunAsync(command);
@@ -119,15 +126,115 @@ public sealed class SopsTests : IDisposable
         var run = await RunAsync($"secrets generate --from-controlplane-config cp1.yaml --output-file {Encrypted}");
 
         Assert.Equal(ExitCodes.Ok, run.ExitCode);
-        Assert.Contains($"sops encrypt --in-place {_folder.At(Encrypted)}", run.Error, StringComparison.Ordinal);
+        Assert.Contains($"sops encrypt --encrypted-regex . --in-place {_folder.At(Encrypted)}", run.Error, StringComparison.Ordinal);
     }
 
-    private static byte[] SshField(byte[] value)
+    [Theory]
+    [InlineData(SopsKey.FluxRule, "cluster.secret, secrets.bootstraptoken")]
+    [InlineData("encrypted_regex: key|secret", "left trustdinfo.token in plain text")]
+    [InlineData("encrypted_regex: token|secret|etcd|k8s", "left certs.os.key in plain text")]
+    public async Task Keys_that_a_rule_left_plain_are_named_with_a_command_that_encrypts_them(string rule, string named)
     {
-        byte[] field = [0, 0, 0, 0, .. value];
-        BinaryPrimitives.WriteInt32BigEndian(field, value.Length);
-        return field;
+        await EncryptAsync(rule: rule);
+
+        var said = (await RunAsync("validate")).Error;
+        await ShellAsync(Regex.Match(said, "sops decrypt .*").Value);
+
+        Assert.Matches($"{Encrypted}: warning: .*{named}", said);
+        Assert.DoesNotContain(Token, said + _folder.Read(Encrypted), StringComparison.Ordinal);
+        Assert.DoesNotContain(Encrypted, (await RunAsync("validate")).Error, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("--encrypted-regex password", false)]
+    [InlineData("--output-type json", false)]
+    [InlineData("--input-type binary", false)]
+    [InlineData("--encrypted-regex username", true)]
+    public async Task A_patch_is_decrypted_once_and_a_plain_password_in_it_is_named(string options, bool isNamed)
+    {
+        await EncryptWithPatchAsync(options);
+
+        var run = await RunAsync("config render --node cp1 --show-secrets");
+
+        Assert.True(run.Out.Contains(_password, StringComparison.Ordinal), run.Error);
+        Assert.Equal(isNamed, run.Error.Contains("auth.password in plain text", StringComparison.Ordinal));
+        Assert.Equal(2, _key.Decryptions);
+    }
+
+    [Fact]
+    public async Task Other_readers_of_a_patch_decrypt_it_too()
+    {
+        await EncryptWithPatchAsync("--input-type binary");
+        await ShellAsync("echo '{version: v1alpha1, machine: {type: worker}}' > base.yaml");
+
+        var without = await RunAsync("serve manifest --image r.example/slipway:1");
+        var plain = await ShellAsync(Regex.Match(without.Error, @"login.yaml=<\((.*?)\)").Groups[1].Value);
+        var with = await RunAsync("serve manifest --image r.example/slipway:1 --with-secrets");
+
+        Assert.Contains(_password, plain, StringComparison.Ordinal);
+        Assert.DoesNotContain(_password, without.Out, StringComparison.Ordinal);
+        Assert.Contains(Convert.ToBase64String(Encoding.UTF8.GetBytes(plain)), with.Out, StringComparison.Ordinal);
+        Assert.Contains(_password, (await RunAsync("config patch base.yaml -p login.yaml")).Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("login.yaml", (await RunAsync("policy render")).Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("sops encrypt --input-type binary plain.json")]
+    [InlineData("sops encrypt --input-type binary --output-type yaml plain.json")]
+    [InlineData("sops encrypt --input-type binary -i plain.json; sops decrypt plain.json")]
+    [InlineData("printf '{\"data\": %s}' $(cat plain.json) > wrapped.json; sops encrypt wrapped.json")]
+    public async Task A_keypair_is_read_in_each_form_that_sops_gives_it(string command)
+    {
+        await EncryptAsync();
+        await File.WriteAllTextAsync(_folder.At("cluster.yaml"), IdentityOptionTests.Spec + $"\nsecrets: {Encrypted}", Cancel);
+        await File.WriteAllTextAsync(_folder.At("plain.json"), IdentityOptionTests.Vote.Json.Reveal(), Cancel);
+        await ShellAsync($"{command} > key.json");
+
+        var run = await RunAsync("plan --identity main=key.json");
+
+        // Only a keypair that was read whole gives this public key.
+        Assert.Contains("is the keypair of its voteAccount", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Plain_copies_of_the_keys_are_named_and_only_configs_of_this_cluster_are_encrypted()
+    {
+        await RunAsync("config render --node cp1 --show-secrets --output-dir configs");
+        await EncryptAsync();
+        var input = new SpecInput
+        {
+            File = "cluster.yaml",
+            Text = _folder.Read("cluster.yaml"),
+            Folder = _folder.Path,
+            StateFolder = _folder.At(".slipway"),
+            Sops = new(_variables.GetValueOrDefault),
+        };
+        await using var session = ClusterSession.Load(input);
+        var (own, foreign) = ($"{session.Folder.Runs}/1/former/configs/cp1.yaml", $"{session.Folder.Runs}/2/former/configs/cp1.yaml");
+        PrivateFiles.Write(own, _folder.Read("configs/cp1.yaml"));
+        PrivateFiles.Write(foreign, "machine: {ca: {key: other}}");
+
+        SealedConfig.SealEarlier(session.Desired, session.Folder);
+
+        var named = Regex
+            .Matches((await RunAsync("validate")).Error, "(.*): warning: this file has keys")
+            .Select(match => match.Groups[1].Value);
+        Assert.Equal([_folder.At("configs/cp1.yaml"), foreign], named);
+        Assert.Equal(_folder.Read("configs/cp1.yaml"), SealedConfig.Open(session.Desired, "cp1", new(_folder.Read(own))).Reveal());
+    }
+
+    private async Task EncryptWithPatchAsync(string options)
+    {
+        await EncryptAsync();
+        await ShellAsync(
+            $"echo 'machine: {{registries: {{config: {{r.example: {{auth: {{username: a, password: {_password}}}}}}}}}}}' > login.yaml"
+        );
+        await ShellAsync($"sops encrypt {options} -i login.yaml");
+        await ShellAsync("echo 'patches: {controlPlane: [login.yaml], worker: [login.yaml]}' >> cluster.yaml");
+    }
+
+    private Task<string> ShellAsync(string line) => _key.ShellAsync(_folder.Path, line);
 
     private Task WriteSpecAsync() =>
         File.WriteAllTextAsync(
@@ -136,31 +243,15 @@ public sealed class SopsTests : IDisposable
             Cancel
         );
 
-    private async Task EncryptAsync(string input = "yaml", string output = "yaml")
+    private async Task EncryptAsync(string input = "yaml", string output = "yaml", string rule = "")
     {
-        using var rsa = RSA.Create(2048);
-        var key = rsa.ExportParameters(includePrivateParameters: false);
-        var recipient = Convert.ToBase64String([
-            .. SshField([.. "ssh-rsa"u8]),
-            .. SshField(key.Exponent!),
-            .. SshField([0, .. key.Modulus!]),
-        ]);
-        await File.WriteAllTextAsync(_folder.At("key"), rsa.ExportRSAPrivateKeyPem(), Cancel);
-        await CliWrap
-            .Cli.Wrap(s_sops)
-            .WithWorkingDirectory(_folder.Path)
-            .WithArguments(
-                $"encrypt --age \"ssh-rsa {recipient}\" --input-type {input} --output-type {output} --output {Encrypted} secrets.yaml"
-            )
-            .ExecuteBufferedAsync(Cancel);
-        File.SetUnixFileMode(_folder.At(Encrypted), UnixFileMode.UserRead | UnixFileMode.OtherRead);
-        File.Delete(_folder.At("secrets.yaml"));
-        await WriteSpecAsync();
-        // Tests share the variables of their process, so a script gives sops the key.
-        _variables["SLIPWAY_SOPS"] = Executables.Write(
-            _folder.At("sops"),
-            $"#!/bin/sh\nHOME='{_folder.Path}' SOPS_AGE_SSH_PRIVATE_KEY_FILE='{_folder.At("key")}' exec '{s_sops}' \"$@\"\n"
+        _key.WriteRule(_folder.Path, rule);
+        // Some runners clone with umask 000.
+        await ShellAsync(
+            $"umask 000; sops encrypt --input-type {input} --output-type {output} secrets.yaml > {Encrypted}; rm secrets.yaml"
         );
+        await WriteSpecAsync();
+        _variables["SLIPWAY_SOPS"] = _key.Program;
     }
 
     private Task<CliRun> RunAsync(string line) => CliRun.StartAsync(_folder.Time, _variables, _folder.Path, "", line.Split(' '));

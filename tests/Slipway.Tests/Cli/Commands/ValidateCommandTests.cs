@@ -137,10 +137,10 @@ public sealed class ValidateCommandTests
     }
 
     [Theory]
-    [InlineData("patch.yaml")]
-    [InlineData("base.yaml")]
-    [InlineData("cluster.yaml")]
-    public async Task A_file_that_SOPS_encrypted_is_one_error_with_the_way_to_decrypt_it(string file)
+    [InlineData("patch.yaml", "install sops")]
+    [InlineData("base.yaml", "install sops")]
+    [InlineData("cluster.yaml", "sops decrypt cluster.yaml")]
+    public async Task A_file_that_cannot_be_decrypted_is_one_error_with_a_next_step(string file, string hint)
     {
         using var other = new CommandFolder();
         using var folder = new CommandFolder(CommandFolder.Spec + "\npatches: {all: [patch.yaml]}\nconfigs: {worker: base.yaml}\n");
@@ -160,7 +160,7 @@ public sealed class ValidateCommandTests
         Assert.Equal(ExitCodes.BadInput, run.ExitCode);
         var error = Assert.Single(run.Error.Split('\n'), line => line.Contains(": error: ", StringComparison.Ordinal));
         Assert.Contains($"{file} is encrypted by SOPS", error, StringComparison.Ordinal);
-        Assert.Contains($"sops decrypt {file}", error, StringComparison.Ordinal);
+        Assert.Contains(hint, error, StringComparison.Ordinal);
     }
 
     [Theory]

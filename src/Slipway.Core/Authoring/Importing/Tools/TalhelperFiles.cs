@@ -36,19 +36,28 @@ internal static class TalhelperFiles
             ),
         ];
 
-    /// <summary>A file stays where it is, unless it has variables, templates or encrypted values: these are talhelper's alone.</summary>
+    /// <summary>A file stays where it is, unless it has variables or templates: these are talhelper's alone.</summary>
     public static string PatchFile(string path, ToolDraft draft)
     {
-        var text = draft.Folder.Read(path) ?? "";
-        if (text.Contains(ToolDraft.SopsMark, StringComparison.Ordinal))
+        var stored = draft.Folder.Read(path) ?? "";
+        if (draft.Decrypt(path, stored) is not { } text)
         {
             return draft.KeepEncrypted(path);
         }
 
-        var expanded = IsTemplate(text) ? text : draft.Expand(text);
-        return expanded != text || IsTemplate(text) || draft.MissingVariables(text).Count > 0
-            ? Keep($"{ToolDraft.Stem(path)}-expanded", expanded, draft)
-            : path;
+        var expanded = IsTemplate(text) ? text : draft.Expand(text, text == stored ? null : path);
+        if (expanded == text && !IsTemplate(text) && draft.MissingVariables(text).Count == 0)
+        {
+            return path;
+        }
+
+        var copy = Keep($"{ToolDraft.Stem(path)}-expanded", expanded, draft);
+        if (text != stored)
+        {
+            draft.Output.EncryptedSources[copy] = path;
+        }
+
+        return copy;
     }
 
     public static bool IsTemplate(string? text) => text?.Contains("{{", StringComparison.Ordinal) == true;
@@ -70,11 +79,14 @@ internal static class TalhelperFiles
     /// <summary>In the place of a content that cannot be read stands a variable without a value.</summary>
     private static string Content(string path, bool expands, ToolDraft draft)
     {
-        var text = draft.Folder.Read(path);
-        if (text is null || text.Contains(ToolDraft.SopsMark, StringComparison.Ordinal))
+        var stored = draft.Folder.Read(path);
+        var name = $"CONTENT_OF_{string.Concat(path.TrimStart('.', '/').Select(c => char.IsAsciiLetterOrDigit(c) ? c : '_'))}";
+        if (stored is null || draft.Decrypt(path, stored) is not { } text)
         {
-            var variable = $"${{CONTENT_OF_{string.Concat(path.TrimStart('.', '/').Select(c => char.IsAsciiLetterOrDigit(c) ? c : '_'))}}}";
-            draft.Output.LeaveOut($"{path} {(text is null ? "cannot be read" : "is encrypted")}: its plain content belongs at {variable}");
+            var variable = $"${{{name}}}";
+            draft.Output.LeaveOut(
+                $"{path} {(stored is null ? "cannot be read" : "is encrypted")}: its plain content belongs at {variable}"
+            );
             return draft.Expand(variable);
         }
 
@@ -82,6 +94,7 @@ internal static class TalhelperFiles
             $"{path} is copied into a patch: make later changes there"
                 + (expands ? "; talhelper reformatted it and removed comments, so 'slipway plan' may show a difference" : "")
         );
-        return expands ? draft.Expand(text) : text;
+        var content = expands ? draft.Expand(text, text == stored ? null : path) : text;
+        return text == stored ? content : draft.Variables!.InsertEncrypted(name, content, path);
     }
 }

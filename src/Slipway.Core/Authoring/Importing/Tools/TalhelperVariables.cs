@@ -16,40 +16,71 @@ internal sealed partial class TalhelperVariables
 
     private readonly HashSet<string> _missing = new(StringComparer.Ordinal);
 
-    private readonly IToolFolder _folder;
+    private readonly Dictionary<string, string> _encrypted = new(StringComparer.Ordinal);
+    private readonly IReadOnlyDictionary<string, string?> _substitutes;
+    private readonly ToolDraft _draft;
 
-    private readonly ImportOutput _output;
-
-    public TalhelperVariables(IToolFolder folder, ImportOutput output)
+    /// <param name="substitutes">Values to use in the place of encrypted variables; null leaves a variable without a value.</param>
+    public TalhelperVariables(ToolDraft draft, IReadOnlyDictionary<string, string?> substitutes)
     {
-        (_folder, _output) = (folder, output);
+        (_draft, _substitutes) = (draft, substitutes);
         foreach (var file in s_files)
         {
-            var findings = new List<Diagnostic>();
-            var maps = YamlText.Load(file, folder.Read(file) ?? "", findings).OfType<YamlMappingNode>();
-            foreach (var (key, value) in maps.SelectMany(map => map.Children))
+            var (stored, findings) = (draft.Folder.Read(file) ?? "", new List<Diagnostic>());
+            var visible = ListEntries(SopsFile.ReadDocuments(stored));
+            var plain = visible.Where(entry => !SopsFile.IsCiphertext(entry.Value)).Select(entry => entry.Name).ToHashSet();
+            foreach (
+                var (name, value) in draft.Decrypt(file, stored) is { } text ? ListEntries(YamlText.Load(file, text, findings)) : visible
+            )
             {
-                if (value.Text()?.StartsWith(ToolDraft.SopsMark, StringComparison.Ordinal) != true)
+                if (!SopsFile.IsCiphertext(value))
                 {
-                    _values[key.KeyText()] = value.Text() ?? "";
+                    _values[name] = value.Text() ?? "";
                 }
-                else if (folder.Variable(key.KeyText()) is null)
+
+                // Also without the key: under 'sops exec-env' the value comes from the environment.
+                if (!plain.Contains(name))
                 {
-                    output.Note($"{file} is encrypted; for its values, run the import inside 'sops exec-env {file}'");
+                    _encrypted[name] = file;
                 }
             }
 
-            findings.ForEach(finding => output.Note($"{finding.Message}, so its variables have no values here"));
+            findings.ForEach(finding => draft.Output.Note($"{finding.Message}, so its variables have no values here"));
         }
     }
+
+    /// <summary>The encrypted variables whose values were put in, each with its file.</summary>
+    public Dictionary<string, string> UsedEncrypted { get; } = new(StringComparer.Ordinal);
 
     /// <summary>True for a variable that was used and has no value.</summary>
     public bool Lacks(string name) => _missing.Contains(name);
 
     /// <summary>A variable without a value stays as it is, with a note.</summary>
-    public string Expand(string text) => Pattern().Replace(text, Replacement);
+    /// <param name="encryptedFile">The text's file, if that is in SOPS. A variable there may really be part of a password.</param>
+    public string Expand(string text, string? encryptedFile = null) => Pattern().Replace(text, found => Replacement(found, encryptedFile));
 
-    private string Replacement(Match found)
+    /// <summary>Returns the content of an encrypted file as the value of a variable, so that it is traced like one.</summary>
+    public string InsertEncrypted(string name, string content, string file)
+    {
+        (_values[name], _encrypted[name]) = (content, file);
+        return Expand($"${{{name}}}");
+    }
+
+    private static List<(string Name, YamlNode Value)> ListEntries(IEnumerable<YamlNode> roots) =>
+        [.. roots.OfType<YamlMappingNode>().SelectMany(map => map.Children).Select(entry => (entry.Key.KeyText(), entry.Value))];
+
+    private string? FindValue(string name)
+    {
+        var value = _substitutes.GetValueOrDefault(name, _values.GetValueOrDefault(name) ?? _draft.Folder.Variable(name));
+        if (value is not null && _encrypted.TryGetValue(name, out var file))
+        {
+            UsedEncrypted[name] = file;
+        }
+
+        return value;
+    }
+
+    private string Replacement(Match found, string? encryptedFile)
     {
         // Talos' own directive needs no escape here.
         if (!found.Value.StartsWith('$') || found.Value == "$patch")
@@ -62,21 +93,28 @@ internal sealed partial class TalhelperVariables
             return "$";
         }
 
-        if (
-            found.Groups["name"] is { Success: true, Value: var name }
-            && (_values.GetValueOrDefault(name) ?? _folder.Variable(name)) is { Length: > 0 } value
-        )
+        var name = found.Groups["name"].Value;
+        if (name.Length > 0 && FindValue(name) is { Length: > 0 } value)
         {
             return value;
         }
 
-        if (found.Groups["default"] is { Success: true } otherwise)
+        var isWithheld = _substitutes.ContainsKey(name);
+        if (!isWithheld && found.Groups["default"] is { Success: true } otherwise)
         {
             return otherwise.Value;
         }
 
         _missing.UnionWith(Placeholders.Variables(found.Value));
-        _output.NotePlaceholder($"{found.Value} has no value in talenv.yaml: replace it in cluster.yaml and patches");
+        _draft.Output.NotePlaceholder(
+            (isWithheld, encryptedFile) switch
+            {
+                (true, _) => $"{found.Value} is encrypted, and cluster.yaml would show it: if it may, delete the written files, "
+                    + $"and run the import inside 'sops exec-env {_encrypted[name]}'",
+                (_, not null) => $"a variable in {encryptedFile} has no value in talenv.yaml: 'slipway validate' shows where",
+                _ => $"{found.Value} has no value in talenv.yaml: replace it in cluster.yaml and patches",
+            }
+        );
         return found.Value;
     }
 

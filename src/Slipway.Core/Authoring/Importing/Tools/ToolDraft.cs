@@ -1,11 +1,14 @@
 using Slipway.Core.Configs.Generation;
+using Slipway.Core.Failures;
 using Slipway.Core.Installers;
+using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.Core.Spec.Formats;
 using Slipway.MachineConfig.Comparing;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Versions;
+using Slipway.MachineConfig.Yaml;
 using YamlDotNet.RepresentationModel;
 
 namespace Slipway.Core.Importing.Tools;
@@ -13,27 +16,28 @@ namespace Slipway.Core.Importing.Tools;
 /// <summary>The parts of an import that talhelper and topf have in common.</summary>
 internal sealed class ToolDraft
 {
-    /// <summary>Marks each encrypted value in all formats of sops.</summary>
-    public const string SopsMark = "ENC[AES256_GCM,";
-
     /// <summary>The default of talhelper's last release.</summary>
     private const string AssumedTalos = "v1.13.9";
 
-    private readonly TalhelperVariables? _variables;
+    private readonly SopsReader? _sops;
 
-    public ToolDraft(IToolFolder folder, bool hasVariables)
+    /// <param name="substitutes">Values to use in the place of encrypted variables; null leaves a variable without a value.</param>
+    public ToolDraft(IToolFolder folder, bool hasVariables, SopsReader? sops, IReadOnlyDictionary<string, string?> substitutes)
     {
-        Folder = folder;
-        _variables = hasVariables ? new TalhelperVariables(folder, Output) : null;
+        (Folder, _sops) = (folder, sops);
+        Variables = hasVariables ? new TalhelperVariables(this, substitutes) : null;
     }
+
+    public TalhelperVariables? Variables { get; }
 
     public IToolFolder Folder { get; }
 
     public ImportOutput Output { get; } = new();
 
-    public string Expand(string text) => _variables?.Expand(text) ?? text;
+    /// <inheritdoc cref="TalhelperVariables.Expand"/>
+    public string Expand(string text, string? encryptedFile = null) => Variables?.Expand(text, encryptedFile) ?? text;
 
-    public List<string> MissingVariables(string text) => [.. Placeholders.Variables(text).Where(name => _variables?.Lacks(name) == true)];
+    public List<string> MissingVariables(string text) => [.. Placeholders.Variables(text).Where(name => Variables?.Lacks(name) == true)];
 
     /// <summary>Keeps a patch that cannot stay in the tool's files.</summary>
     /// <returns>Its path.</returns>
@@ -43,19 +47,48 @@ internal sealed class ToolDraft
     public string Keep(string name, IEnumerable<YamlMappingNode> documents) =>
         Keep(name, string.Join("---\n", documents.Select(ConfigWriter.Write)));
 
+    /// <summary>Returns the plain text of a file; null when it has values that cannot be decrypted.</summary>
+    public string? Decrypt(string path, string text)
+    {
+        if (!SopsFile.IsEncrypted(text))
+        {
+            return SopsFile.HasCiphertext(text) ? null : text;
+        }
+
+        List<Diagnostic> findings = [];
+        try
+        {
+            return _sops?.Invoke(path, text, findings);
+        }
+        catch (SlipwayException error)
+        {
+            Output.Note($"{error.Message}: {error.Hint}");
+            return null;
+        }
+        finally
+        {
+            findings.ForEach(finding => Output.Note($"{path}: {finding.Message}; {finding.Hint}"));
+        }
+    }
+
     /// <summary>Puts a placeholder in the place of a patch that Talos would get without its secrets.</summary>
     public string KeepEncrypted(string path) =>
         Output.KeepUnfinished(
             $"{Stem(path)}-decrypted",
             $"{path} has encrypted values or references to secrets",
-            "write its plain text here"
+            "write its values here, and encrypt this file with sops"
         );
 
     /// <summary>The documents of a patch, whether it stays in the tool's folder or is kept here.</summary>
     public IEnumerable<YamlMappingNode> Documents(string path) =>
         MachineConfigText.Roots(path, Read(path), new List<Diagnostic>()).OfType<YamlMappingNode>();
 
-    public string Read(string path) => Output.Files.GetValueOrDefault(path)?.Reveal() ?? Folder.Read(path) ?? "";
+    /// <summary>Reads a patch for the settings that the spec repeats. An encrypted one gives none, because the spec is plain.</summary>
+    public string Read(string path)
+    {
+        var text = Output.Files.GetValueOrDefault(path)?.Reveal() ?? Folder.Read(path) ?? "";
+        return Output.EncryptedSources.ContainsKey(path) || SopsFile.IsEncrypted(text) ? "" : text;
+    }
 
     public void LeaveOutRest(params IEnumerable<ForeignMap> maps)
     {

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Slipway.Core.Secrets;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
 using Slipway.MachineConfig.Yaml;
@@ -13,7 +14,56 @@ public static class ToolImport
     /// <param name="file">The name that findings carry.</param>
     /// <param name="folder">Files beside it.</param>
     /// <exception cref="BadInputException">The file is neither of the two.</exception>
-    public static ImportedSpec Create(string file, string text, IToolFolder folder)
+    public static ImportedSpec Create(string file, string text, IToolFolder folder) => Create(file, text, folder, sops: null);
+
+    /// <summary>
+    /// Imports so that no encrypted value is written plain. A value may be quoted, cut or converted on its way, so a search would miss it.
+    /// Instead the import is repeated with a stand-in for each encrypted variable, and whatever changes has its value.
+    /// </summary>
+    internal static ImportedSpec Create(string file, string text, IToolFolder folder, SopsReader? sops)
+    {
+        if (SopsFile.IsEncrypted(text))
+        {
+            const string Hint = "import the running cluster, by 'slipway import' without a file";
+            throw new BadInputException([Diagnostic.ForFile(file, "the file is encrypted, and a spec cannot be", "plain text", Hint)]);
+        }
+
+        var (whole, encrypted) = Convert(file, text, folder, sops, []);
+        var inSpec = encrypted.Keys.Where(name => Repeat([], [name]).Text != whole.Text).ToList();
+        // The spec cannot be encrypted. By 'sops exec-env' the operator agrees that it shows such a value.
+        var withheld = inSpec.FindAll(name => folder.Variable(name) is null);
+        var imported = Repeat(withheld, []);
+        var sources = imported.EncryptedSources.ToDictionary();
+        foreach (var name in encrypted.Keys.Except(withheld))
+        {
+            var other = Repeat(withheld, [name]).Files;
+            foreach (var (path, _) in imported.Files.Where(one => one.Value.Reveal() != other.GetValueOrDefault(one.Key)?.Reveal()))
+            {
+                sources.TryAdd(path, encrypted[name]);
+            }
+        }
+
+        // The notes go into the spec too.
+        var masked = Repeat(withheld, [.. encrypted.Keys.Except(inSpec)]);
+        var shown = inSpec
+            .Except(withheld)
+            .Select(name => $"cluster.yaml shows the value of {name}, which {encrypted[name]} has encrypted");
+        return imported with { EncryptedSources = sources, Notes = [.. masked.Notes, .. shown], LeftOut = masked.LeftOut };
+
+        ImportedSpec Repeat(List<string> without, List<string> replaced)
+        {
+            var substitutes = without.Concat(replaced).ToDictionary(name => name, name => replaced.Contains(name) ? $"${name}" : null);
+            return substitutes.Count == 0 ? whole : Convert(file, text, folder, sops, substitutes).Spec;
+        }
+    }
+
+    private static (ImportedSpec Spec, Dictionary<string, string> EncryptedVariables) Convert(
+        string file,
+        string text,
+        IToolFolder folder,
+        SopsReader? sops,
+        Dictionary<string, string?> substitutes
+    )
     {
         var root = Load(file, text);
         var isTopf = root?.Find("clusterEndpoint") is not null;
@@ -28,26 +78,14 @@ public static class ToolImport
             ]);
         }
 
-        if (root!.Find("sops") is not null)
-        {
-            throw new BadInputException([
-                Diagnostic.ForFile(
-                    file,
-                    "the file is encrypted",
-                    "plain text",
-                    "decrypt it with sops into a file beside it, and import that"
-                ),
-            ]);
-        }
-
-        var draft = new ToolDraft(folder, hasVariables: !isTopf);
+        var draft = new ToolDraft(folder, hasVariables: !isTopf, sops, substitutes);
         var read = new ForeignMap(isTopf ? root : Load(file, draft.Expand(text)), "");
         var spec = isTopf ? TopfSpec.Read(read, draft) : TalhelperSpec.Read(read, draft);
         ToolInstall.ReplaceConflictingPatches(spec, draft);
         ToolNetwork.ReportPlugins(spec, isTopf ? null : read.Map("cniConfig").Text("name"), draft);
         draft.LeaveOutRest(read);
         ToolNetwork.Complete(spec, draft);
-        return draft.Output.ToSpec(YamlOutput.Write(ImportedImage.ShareInstaller(spec)));
+        return (draft.Output.ToSpec(YamlOutput.Write(ImportedImage.ShareInstaller(spec))), draft.Variables?.UsedEncrypted ?? []);
     }
 
     private static YamlMappingNode? Load(string file, string text)

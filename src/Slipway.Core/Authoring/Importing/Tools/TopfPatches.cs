@@ -28,10 +28,13 @@ internal sealed partial class TopfPatches(ForeignMap root, ToolDraft draft)
 
         if (!file.EndsWith(".tpl", StringComparison.Ordinal))
         {
-            return text.Contains(ToolDraft.SopsMark, StringComparison.Ordinal) || SecretReference().IsMatch(text)
-                    ? draft.KeepEncrypted(file)
-                : IsEmpty(text) ? null
-                : file;
+            return draft.Decrypt(file, text) switch
+            {
+                null => draft.KeepEncrypted(file),
+                var plain when SecretReference().IsMatch(plain) => draft.KeepEncrypted(file),
+                var plain when IsEmpty(plain) => null,
+                _ => file,
+            };
         }
 
         var name = ToolDraft.Stem(file) + (text.Contains(".Node", StringComparison.Ordinal) ? $"-{node.Text("host")}" : "");

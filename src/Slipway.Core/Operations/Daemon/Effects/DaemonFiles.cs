@@ -3,10 +3,12 @@ using System.Text;
 using Slipway.Core.Files;
 using Slipway.Core.Installers;
 using Slipway.Core.Preparing;
+using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.Core.Support;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Daemon.Effects;
 
@@ -21,9 +23,6 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
 
     /// <summary>True leaves out the secrets and the chart.</summary>
     internal bool IsKeyless { get; init; }
-
-    private IEnumerable<PatchRef> Patches =>
-        [.. spec.Patches, .. spec.ControlPlanePatches, .. spec.WorkerPatches, .. spec.Nodes.SelectMany(node => node.Patches)];
 
     /// <summary>The nodes whose installer is an archive. That is far too large to go with the other files.</summary>
     public IReadOnlyList<NodeSpec> NodesWithArchive => [.. spec.Nodes.Where(node => NodeImage.Select(spec, node).Archive is not null)];
@@ -57,7 +56,7 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
 
         // Paths with '..' stay right when all files keep their places below one folder.
         var root = folder.Path;
-        while (files.Exists(file => Path.GetRelativePath(root, file.Source).StartsWith("../", StringComparison.Ordinal)))
+        while (files.Exists(file => !UserPaths.IsBelow(root, file.Source)))
         {
             root = Path.GetDirectoryName(root)!;
         }
@@ -78,9 +77,9 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
             yield return (path, _ => true);
         }
 
-        foreach (var path in Patches.Select(patch => patch.Path).OfType<string>())
+        foreach (var path in spec.AllPatches.Select(patch => patch.Path).OfType<string>())
         {
-            yield return (path, text => HasSecrets(text) || IsMasked(text));
+            yield return (path, text => hasKeys(text) || PlainSecrets.MayBeIn(text));
         }
 
         var chart = spec.Cilium.Chart;
@@ -119,7 +118,14 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     {
         try
         {
-            return Classify(source, RegularFile.ReadBytes(source), isSecret);
+            var content = RegularFile.ReadBytes(source);
+            var text = Encoding.UTF8.GetString(content).TrimStart('\uFEFF');
+            var isOfChart =
+                spec.Cilium.Chart.Kind == ChartSourceKind.Folder && UserPaths.IsBelow(folder.Resolve(spec.Cilium.Chart.Location), source);
+            // The pods have neither sops nor its key.
+            return folder.Sops is { } sops && SopsFile.IsEncrypted(text) && !isOfChart
+                ? (source, Encoding.UTF8.GetBytes(sops(source, text, [])), true)
+                : Classify(source, content, isSecret);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -137,19 +143,6 @@ public sealed class DaemonFiles(ClusterSpec spec, SpecFolder folder, Func<string
     }
 
     private bool HasSecrets(string text) => hasKeys(text) || ConfigRedactor.RedactMessage(text) != text;
-
-    /// <summary>By the rule of all output: a value is secret unless it is known to be harmless.</summary>
-    private static bool IsMasked(string patch)
-    {
-        try
-        {
-            return ConfigRedactor.Redact(patch).Contains(Sensitive.Mask, StringComparison.Ordinal);
-        }
-        catch (BadInputException)
-        {
-            return true;
-        }
-    }
 
     /// <summary>A key has at most 253 letters, digits, '-', '_' and '.', and does not begin with two dots.</summary>
     private static string ChooseKey(string path, HashSet<string> taken)

@@ -115,7 +115,8 @@ public sealed class StoredRuns(ICluster cluster, DesiredState desired, StateFold
         PrivateFiles.Guard(path, () =>
         {
             Delete(draft);
-            WriteFiles(draft, files);
+            // A daemon in the cluster has plain secrets, also when the operator's are in SOPS.
+            WriteFiles(draft, files.Select(file => SealedConfig.Seal(desired, file)));
             Delete(path);
             Directory.Move(draft, path);
         });

@@ -1,0 +1,100 @@
+using System.Text.RegularExpressions;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Diagnostics;
+using Slipway.MachineConfig.Documents;
+using Slipway.MachineConfig.Yaml;
+using YamlDotNet.RepresentationModel;
+
+namespace Slipway.Core.Secrets;
+
+/// <summary>Returns the plain text of a file, which SOPS may have encrypted.</summary>
+/// <param name="findings">Gets a warning when SOPS has left secrets of the file plain.</param>
+/// <exception cref="Failures.SlipwayException">The file cannot be decrypted.</exception>
+internal delegate string SopsReader(string file, string text, ICollection<Diagnostic> findings);
+
+/// <summary>Tells by a file's content whether secrets stand in it in plain text. Neither its name nor a section of sops says so.</summary>
+internal static partial class PlainSecrets
+{
+    private const string SecretName =
+        @"(token|password|passwd|passphrase|(\b|_|encryption|cluster|client)secret|(private|preshared|api|auth|access|secret)[-_]?key)";
+
+    /// <summary>Tells whether a text of any format has a private key, a Solana keypair or the token with which nodes join.</summary>
+    public static bool HasKey(string text) => Key().IsMatch(text);
+
+    /// <summary>Lists the paths of the keys, tokens and passwords in YAML or JSON.</summary>
+    public static List<string> Find(string text) =>
+        [.. ListValues(text).Where(value => IsSecret(value.Path, value.Node)).Select(value => value.Path).Distinct()];
+
+    /// <summary>Judges a patch by the rule of all output: a value is secret unless it is known to be harmless.</summary>
+    public static bool MayBeIn(string patch)
+    {
+        try
+        {
+            return ConfigRedactor.RedactMessage(patch) != patch
+                || ConfigRedactor.Redact(patch).Contains(Sensitive.Mask, StringComparison.Ordinal);
+        }
+        catch (BadInputException)
+        {
+            return true;
+        }
+    }
+
+    /// <summary>Warns of a file that went through SOPS under a rule that left its secrets plain; null for any other file.</summary>
+    public static Diagnostic? FindLeftBySops(string file, string text)
+    {
+        if (!SopsFile.IsEncrypted(text))
+        {
+            return null;
+        }
+
+        var (paths, values) = (Find(text), ListValues(text).ToList());
+        if (paths.Count == 0 && (values.Count == 0 || values.Exists(value => SopsFile.IsCiphertext(value.Node))))
+        {
+            return null;
+        }
+
+        return Diagnostic.ForFile(
+            file,
+            $"SOPS has left {(paths.Count > 0 ? ShortList.Names(paths, 10) : "all values")} in plain text; do not commit this file",
+            hint: "its rule in .sops.yaml covers too little; run: "
+                + $"sops decrypt --in-place {ShellText.Quote(file)} && {SopsFile.WriteEncryptCommand(file)}"
+        ) with
+        {
+            Severity = Severity.Warning,
+        };
+    }
+
+    private static bool IsSecret(string path, YamlScalarNode node) =>
+        !SopsFile.IsCiphertext(node)
+        && node.TextOrNothing() is not ("" or "true" or "false") and var text
+        && (SecretPath().IsMatch(path) || HasKey(text) || Login().IsMatch(text));
+
+    private static IEnumerable<(string Path, YamlScalarNode Node)> ListValues(string text) =>
+        SopsFile.ReadDocuments(text).SelectMany(root => ListValues(root, ""));
+
+    private static IEnumerable<(string Path, YamlScalarNode Node)> ListValues(YamlNode node, string path) =>
+        node switch
+        {
+            YamlMappingNode map => map.Children.SelectMany(child =>
+                ListValues(child.Value, $"{path}.{child.Key.KeyText()}".TrimStart('.'))
+            ),
+            YamlSequenceNode list => list.Children.SelectMany(item => ListValues(item, path)),
+            YamlScalarNode scalar => [(path, scalar)],
+            _ => [],
+        };
+
+    /// <summary>Matches PEM, PEM in base64 at each of its three offsets, a key of age, a Solana keypair, and a token of Talos.</summary>
+    [GeneratedRegex(
+        @"PRIVATE KEY-----(\s|\\n)+[A-Za-z0-9+/]{40}|UFJJVkFURSBLRVkt|BSSVZBVEUgS0VZLS|QUklWQVRFIEtFWS0|AGE-SECRET-KEY-[A-Z0-9-]{50}"
+            + @"|\[\s*([0-9]{1,3}\s*,\s*){63}[0-9]{1,3}\s*\]|token: ""?[a-z0-9]{6}\.[a-z0-9]{16}\b",
+        RegexOptions.CultureInvariant
+    )]
+    private static partial Regex Key();
+
+    [GeneratedRegex($@"({SecretName}|\.auth)$", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
+    private static partial Regex SecretPath();
+
+    /// <summary>Matches a password in a URL, and an assignment such as TS_AUTHKEY=value.</summary>
+    [GeneratedRegex($@"://[^\s/:@]+:[^\s/@]+@|{SecretName}=[""']?\w", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
+    private static partial Regex Login();
+}

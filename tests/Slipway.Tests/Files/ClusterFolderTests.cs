@@ -1,0 +1,96 @@
+using Slipway.Cli;
+using Slipway.Core.Secrets;
+using Slipway.MachineConfig.Yaml;
+using Slipway.Tests.Cli;
+using Slipway.Tests.Cli.Commands;
+using Slipway.Tests.Extension;
+using Slipway.Tests.Pki;
+
+namespace Slipway.Tests.Files;
+
+/// <summary>What the real git takes of a cluster's folder, and what Slipway says about that.</summary>
+[Trait("Needs", "git")]
+public sealed class ClusterFolderTests : IDisposable
+{
+    private const string Login = "machine: {registries: {config: {r.example: {auth: {username: a, password: made-up}}}}}";
+
+    private readonly CommandFolder _folder = new(CommandFolder.Spec + "\npatches: {all: [patches/a.yaml]}\n");
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Keys_that_the_operator_brought_are_named_by_validate_and_ignored_after_up()
+    {
+        string[] keys = ["secrets.yaml", "patches/a.yaml", "talosconfig", "_out/uki-signing-key.pem", ".age"];
+        Write(keys[1], Login);
+        Write(keys[2], $"key: {SecretsYaml.Encode(TestSecrets.Bundle.Os.Key!.Reveal())}");
+        Write(keys[3], TestSecrets.Bundle.KubernetesServiceAccountKey.Reveal());
+        Write(keys[4], $"AGE-SECRET-KEY-1{new string('Q', 58)}");
+        Write("ca.crt", TestSecrets.Bundle.Os.Certificate);
+        Write(".gitignore", "");
+        await GitAsync("init");
+
+        var before = await ValidateAsync();
+        // It ends before it contacts a node.
+        Assert.Equal(ExitCodes.BadInput, (await _folder.Run("up", "--node", "nobody")).ExitCode);
+        await GitAsync("add .");
+
+        Assert.All(keys, key => Assert.Matches($"{key}: warning: .*'git add' would take it", before));
+        Assert.Equal("ca.crt\ncluster.yaml\n", await GitAsync("ls-files :!*.gitignore"));
+        Assert.Matches("patches/a.yaml: warning: .*a clone will lack it.*sops encrypt", await ValidateAsync());
+    }
+
+    [Theory]
+    [InlineData("secrets.yaml", false)]
+    [InlineData("secrets.yaml\npatches", true)]
+    [InlineData("*", false)]
+    public async Task A_patch_that_a_clone_of_the_spec_would_lack_is_named(string ignored, bool isNamed)
+    {
+        Write("patches/a.yaml", "machine: {sysctls: {a.b: '1'}}");
+        Write(".gitignore", ignored);
+        await GitAsync("init");
+
+        Assert.Equal(isNamed, (await ValidateAsync()).Contains("git add", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_password_in_the_spec_itself_is_named_in_a_repository()
+    {
+        Write("cluster.yaml", $"{CommandFolder.Spec}\npatches:\n  all:\n  - {Login}\n");
+        Assert.DoesNotContain("password", await ValidateAsync(), StringComparison.Ordinal);
+
+        await GitAsync("init");
+
+        Assert.Contains("auth.password would be committed", await ValidateAsync(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("a: {privateKey: x}", "a.privateKey")]
+    [InlineData("keys: [{static: {passphrase: 1234}}]", "keys.static.passphrase")]
+    [InlineData("environment: [A=b, TS_AUTHKEY=x]", "environment")]
+    [InlineData("a: b\n---\nproxy: http://me:x@proxy.example", "proxy")]
+    [InlineData("{publicKey: x, secretName: x, existingSecret: x, key: x, token: '', automountServiceAccountToken: false}", "")]
+    [InlineData("{anonymous-auth: 'false', enable-bootstrap-token-auth: 'true', token: {$patch: delete}}", "")]
+    [InlineData("script: 'TOKEN=$1 curl https://r.example:443/a@b'", "")]
+    public void Secrets_are_told_from_settings_that_only_sound_so(string patch, string found) =>
+        Assert.Equal(found, string.Concat(PlainSecrets.Find(patch)));
+
+    [Fact]
+    public void A_patch_that_only_quotes_an_encrypted_manifest_is_plain() =>
+        Assert.False(SopsFile.IsEncrypted("contents: |\n  data: ENC[AES256_GCM,data:x]\n  sops:\n    version: 3.9.0\n"));
+
+    private void Write(string name, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(_folder.At(name))!);
+        File.WriteAllText(_folder.At(name), text);
+    }
+
+    private Task<string> GitAsync(string line) => OtherProgram.RunAsync("git", ["-C", _folder.Path, .. line.Split(' ')]);
+
+    private async Task<string> ValidateAsync()
+    {
+        var run = await _folder.Run("validate");
+        Assert.True(run.ExitCode == ExitCodes.Ok, run.Error);
+        return run.Error;
+    }
+}
