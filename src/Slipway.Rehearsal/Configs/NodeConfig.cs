@@ -57,6 +57,13 @@ internal sealed class NodeConfig
 
     public PemPair? MachineCa => Pair(_main.At("machine", "ca"));
 
+    /// <summary>The certificates of all CAs whose clients the Talos API accepts, as one PEM text.</summary>
+    public string AcceptedCas =>
+        string.Join(
+            '\n',
+            (_main.At("machine", "acceptedCAs") as YamlSequenceNode ?? []).Select(Pair).Prepend(MachineCa).Select(ca => ca?.Certificate)
+        );
+
     public PemPair? EtcdCa => Pair(_main.At("cluster", "etcd", "ca"));
 
     /// <summary>From 1.14 on a worker carries it among the accepted ones only, for it issues nothing.</summary>

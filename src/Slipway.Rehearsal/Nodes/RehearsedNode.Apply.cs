@@ -172,6 +172,15 @@ internal sealed partial class RehearsedNode
             return Describe(mode);
         }
 
+        if (
+            Cluster is not null
+            && config.ClusterToken == _active!.ClusterToken
+            && _active.AcceptedCas.Contains(config.MachineCa!.Certificate, StringComparison.Ordinal)
+        )
+        {
+            _simulation.AddRotatedKey(config.ClusterKey, Cluster);
+        }
+
         Persistent = config;
         Changed(ResourceTypes.MachineConfig);
         if (_disk.IsInstalled)

@@ -21,6 +21,7 @@ internal sealed class SimulationState(
     Func<string, IReadOnlyList<string>?>? installers = null
 )
 {
+    private readonly Dictionary<string, string> _rotatedKeys = [];
     private readonly Dictionary<string, RehearsedCluster> _clusters = [];
 
     /// <summary>A factory keeps a schematic after the spec has stopped naming it.</summary>
@@ -78,6 +79,7 @@ internal sealed class SimulationState(
 
     public RehearsedCluster ClusterOf(string key)
     {
+        key = _rotatedKeys.GetValueOrDefault(key, key);
         if (!_clusters.TryGetValue(key, out var cluster))
         {
             _clusters[key] = cluster = new RehearsedCluster(this, key);
@@ -85,6 +87,9 @@ internal sealed class SimulationState(
 
         return cluster;
     }
+
+    /// <summary>Lets nodes that boot with a rotated CA find the cluster that they were in.</summary>
+    public void AddRotatedKey(string key, RehearsedCluster cluster) => _rotatedKeys[key] = cluster.Key;
 
     /// <summary>There is one address for a Kubernetes API, so the first cluster to be born gets it and any other has none.</summary>
     public IRehearsedKubernetes? KubernetesFor(RehearsedCluster cluster) =>

@@ -69,6 +69,12 @@ internal static partial class ResourceRendering
             ]
             : [];
 
+    /// <summary>Only the issuing CA, which 'talosctl rotate-ca' starts from.</summary>
+    private static IEnumerable<ResourceBody> OsRoots(RehearsedNode node) =>
+        node.IsControlPlane && node.Active?.Main.At("machine", "ca") is { } ca
+            ? [new("os", $"issuingCA:\n    crt: {ca.TextAt("crt")}\n    key: {ca.TextAt("key")}\n")]
+            : [];
+
     private static IEnumerable<ResourceBody> StaticPods(RehearsedNode node) =>
         node.StaticPods.Select(pod => new ResourceBody(
             pod.Name,

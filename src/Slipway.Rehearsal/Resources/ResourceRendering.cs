@@ -16,6 +16,7 @@ internal static partial class ResourceRendering
         [ResourceTypes.ResourceDefinition] = Definitions,
         [ResourceTypes.Namespace] = _ => ResourceTypes.Namespaces.Select(name => new ResourceBody(name, $"description: \"\"\n")),
         [ResourceTypes.MachineConfig] = MachineConfigs,
+        [ResourceTypes.OsRoot] = OsRoots,
         [ResourceTypes.MachineType] = MachineTypes,
         [ResourceTypes.MachineStatus] = MachineStatuses,
         [ResourceTypes.Diagnostic] = Diagnostics,

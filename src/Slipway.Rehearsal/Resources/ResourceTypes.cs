@@ -104,6 +104,12 @@ internal static class ResourceTypes
     public static readonly ResourceType PciDevice = new("PCIDevices.hardware.talos.dev", "hardware", "hardware.PCIDevicesController");
     public static readonly ResourceType Member = new("Members.cluster.talos.dev", "cluster", "cluster.MemberController");
     public static readonly ResourceType EtcdMember = new("EtcdMembers.etcd.talos.dev", "etcd", "etcd.MemberController");
+    public static readonly ResourceType OsRoot = new(
+        "OSRootSecrets.secrets.talos.dev",
+        "secrets",
+        "secrets.RootOSController",
+        Sensitive: true
+    );
     public static readonly ResourceType ClusterInfo = new("Infos.cluster.talos.dev", "cluster", "cluster.InfoController");
     public static readonly ResourceType KubeletSpec = new(
         "KubeletSpecs.kubernetes.talos.dev",

@@ -55,6 +55,7 @@ internal static class SpecEncoding
         [ResourceTypes.Diagnostic] = InOrder(Text, "message", "details"),
         [ResourceTypes.Service] = InOrder(Flag, "running", "healthy", "unknown"),
         [ResourceTypes.ClusterInfo] = InOrder(Text, "clusterId", "clusterName"),
+        [ResourceTypes.OsRoot] = InOrder(Message(InOrder(Base64, "crt", "key")), "issuingCA"),
         [ResourceTypes.Member] =
         [
             new(1, "nodeId", Text),
@@ -102,6 +103,8 @@ internal static class SpecEncoding
         [.. keys.Select((key, index) => new Field(index + 1, key, encode))];
 
     private static byte[] Text(int number, YamlNode value) => ProtoFields.Text(number, value.TextAt() ?? "");
+
+    private static byte[] Base64(int number, YamlNode value) => ProtoFields.Bytes(number, Convert.FromBase64String(value.TextAt() ?? ""));
 
     private static byte[] Flag(int number, YamlNode value) => ProtoFields.Number(number, value.FlagAt() ? 1 : 0);
 

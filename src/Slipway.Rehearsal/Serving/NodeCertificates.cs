@@ -19,6 +19,7 @@ internal sealed class NodeCertificates(RehearsedNode node)
     private BcTlsServerOptions? _current;
     private int _generation = -1;
     private (PemPair? Ca, int Generation) _issuer;
+    private (string? Issuing, string? Accepted) _cas;
     private DateTimeOffset _made;
     private bool _renewedByFault;
 
@@ -47,11 +48,12 @@ internal sealed class NodeCertificates(RehearsedNode node)
             var ageTime = api == ApiPresence.Maintenance ? node.Simulation.ClientsClock?.GetUtcNow() ?? now : now;
             var isStruck =
                 _current is not null && !_renewedByFault && node.Simulation.FaultOn(FaultKind.NewKey, node.Info.Name) is not null;
-            if (_current is null || _generation != generation || ageTime - _made > RenewAfter || isStruck)
+            var cas = api == ApiPresence.Cluster ? (ca?.Certificate, node.Active?.AcceptedCas) : default;
+            if (_current is null || _generation != generation || _cas != cas || ageTime - _made > RenewAfter || isStruck)
             {
                 _renewedByFault |= isStruck;
                 _current = Make(api, ca, now);
-                (_generation, _made) = (generation, ageTime);
+                (_generation, _made, _cas) = (generation, ageTime, cas);
             }
 
             return (_current, generation, api);
@@ -99,7 +101,7 @@ internal sealed class NodeCertificates(RehearsedNode node)
         return new BcTlsServerOptions
         {
             Identity = TlsIdentity.FromPem(pair, what),
-            ClientTrust = new EitherClockTrust(node.Active!.MachineCa!.Certificate, node.Simulation),
+            ClientTrust = new EitherClockTrust(node.Active!.AcceptedCas, node.Simulation),
         };
     }
 
