@@ -48,6 +48,7 @@ public static class ChangeRefusals
             .. GroupByMessage(
                 Nodes(desired, observed)
                     .SelectMany(node => Check(desired, observed, node.Node, node.Before, node.After))
+                    .Concat(TrustRefusals.FindBehindRotation(desired, observed))
                     .Concat(SpecFaults.FindRefusals(desired, observed))
                     .Concat(NewerVersions.Find(desired.Spec))
                     .Concat(NameRules.Find(desired, observed))
@@ -306,7 +307,7 @@ public static class ChangeRefusals
     private static IEnumerable<ChangeRefusal> GroupByMessage(IEnumerable<ChangeRefusal> refusals) =>
         refusals
             .GroupBy(refusal => refusal.Message)
-            .Select(group => group.First() with { Nodes = [.. group.SelectMany(refusal => refusal.Nodes)] });
+            .Select(group => group.First() with { Nodes = [.. group.SelectMany(refusal => refusal.Nodes).Distinct()] });
 
     /// <summary>
     /// Kubernetes and Cilium go forward one minor version at a time and never back: the API server reads what the former version wrote, and

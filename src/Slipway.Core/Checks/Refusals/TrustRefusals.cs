@@ -1,3 +1,5 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
 
@@ -54,17 +56,14 @@ internal static class TrustRefusals
         {
             yield return Key(
                 "the Talos API's CA cannot be exchanged at once: the nodes would reject each other and every operator",
-                $"take machine.ca out of the patch, or restore certs.os in {desired.Spec.SecretsFile}; to exchange it, first accept the "
-                    + "new CA on all nodes (machine.acceptedCAs), as 'talosctl rotate-ca' does"
+                $"take machine.ca out of the patch, or restore certs.os in {desired.Spec.SecretsFile} if it was changed by mistake; "
+                    + CaRotation.WayOn
             );
         }
 
         if (!Overlaps(before.KubernetesCas, after.KubernetesCas, issues))
         {
-            yield return Key(
-                "the Kubernetes CA cannot be replaced in one step: nodes and the API server would reject each other",
-                $"restore certs.k8s in {desired.Spec.SecretsFile}; 'talosctl rotate-ca' replaces a CA safely"
-            );
+            yield return OtherKubernetesCa(desired, node);
         }
 
         if (before.EtcdCa is { } ca && after.EtcdCa is { } other && ca != other)
@@ -75,8 +74,54 @@ internal static class TrustRefusals
             );
         }
 
-        ChangeRefusal Key(string message, string hint) => new([node.Name], message, "the key of the running cluster", "another key", hint);
+        ChangeRefusal Key(string message, string hint) => OtherKey(node, message, hint);
     }
+
+    /// <summary>
+    /// Finds nodes that would not accept the Kubernetes CA which the cluster issues with. Their own configs do not tell: a blank machine
+    /// has none, and a rotation may have stopped before their turn.
+    /// </summary>
+    public static IEnumerable<ChangeRefusal> FindBehindRotation(DesiredState desired, ObservedState observed)
+    {
+        List<string>? issuing = null;
+        foreach (var node in desired.Spec.Nodes)
+        {
+            var (seen, wanted) = (observed.Nodes.GetValueOrDefault(node.Name), desired.Configs[node.Name]);
+            if (seen is not ({ Mode: NodeMode.Maintenance } or { Config: not null }) || seen.Config?.Reveal() == wanted.Reveal())
+            {
+                continue;
+            }
+
+            issuing ??= KubernetesCas.ReadIssuing(desired, observed);
+            if (
+                issuing.Count > 0
+                && KubernetesCas.Read(desired, node, wanted) is [_, ..] after
+                && issuing.Except(after).Any(ca => seen.Config is null || KubernetesCas.Read(desired, node, seen.Config).Contains(ca))
+            )
+            {
+                yield return OtherKubernetesCa(desired, node);
+            }
+        }
+    }
+
+    /// <summary>Tells whether a former config has a CA that the node has dropped, or no longer issues with.</summary>
+    public static bool BringsCaBack(RunningTrust live, RunningTrust former)
+    {
+        return Differs(live.TalosCas, former.TalosCas) || Differs(live.KubernetesCas, former.KubernetesCas);
+
+        static bool Differs(IReadOnlyList<string> now, IReadOnlyList<string> then) =>
+            now.Count > 0 && then.Count > 0 && (now[0] != then[0] || then.Except(now).Any());
+    }
+
+    private static ChangeRefusal OtherKubernetesCa(DesiredState desired, NodeSpec node) =>
+        OtherKey(
+            node,
+            "the Kubernetes CA cannot be replaced in one step: nodes and the API server would reject each other",
+            $"restore certs.k8s in {desired.Spec.SecretsFile} if it was changed by mistake; {CaRotation.WayOn}"
+        );
+
+    private static ChangeRefusal OtherKey(NodeSpec node, string message, string hint) =>
+        new([node.Name], message, "the key of the running cluster", "another key", hint);
 
     /// <summary>Nodes change one after another, so each side must accept what the other one still, or already, shows.</summary>
     /// <param name="issues">False for a worker, which issues nothing, and only has to accept what it sees.</param>

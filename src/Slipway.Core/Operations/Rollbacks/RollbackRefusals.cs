@@ -17,6 +17,20 @@ internal static class RollbackRefusals
     /// </summary>
     public static IReadOnlyList<ChangeRefusal> Find(DesiredState now, ObservedState seen, FormerState former)
     {
+        if (now.Spec.Nodes.Where(BringsCaBack).Select(node => node.Name).ToList() is [_, ..] rotated)
+        {
+            return
+            [
+                new(
+                    rotated,
+                    "the former config has a CA that was replaced or removed since, and its key may have leaked",
+                    "the CAs of the running cluster",
+                    "a former CA",
+                    "undo the change in the spec, and run 'slipway up'"
+                ),
+            ];
+        }
+
         var live = seen.Cluster.RunningRelease is { } release ? new FormerRelease(release.Revision, release.Chart, release.Values) : null;
         var present = new FormerState
         {
@@ -35,6 +49,14 @@ internal static class RollbackRefusals
         }
 
         return [.. FindAll(former).Where(refusal => !Split(refusal).All(anyway.Contains))];
+
+        bool BringsCaBack(NodeSpec node) =>
+            former.Configs.TryGetValue(node.Name, out var config)
+            && seen.Nodes.GetValueOrDefault(node.Name)?.Config is { } running
+            && TrustRefusals.BringsCaBack(
+                RunningSettings.Read(running.Reveal(), now.Spec.TalosOf(node)).Trust,
+                RunningSettings.Read(config.Reveal(), now.Spec.TalosOf(node)).Trust
+            );
 
         IReadOnlyList<ChangeRefusal> FindAll(FormerState state)
         {

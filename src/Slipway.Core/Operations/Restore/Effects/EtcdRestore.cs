@@ -10,6 +10,7 @@ using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
+using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 
@@ -53,6 +54,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
             : BlankControlPlanes.Choose(run.Wanted.Spec, request, blank, seen);
         blank.RemoveAll(installed.Contains);
         run.LeaveOut([.. gone, .. blank]);
+        ThrowIfSecretsAreRefused(run.Wanted.Spec, seen);
         foreach (var node in run.Wanted.Spec.ControlPlanes)
         {
             DataGuard.ThrowIfRefused(
@@ -224,6 +226,26 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
                 Expected = $"the Kubernetes CA of {desired.Spec.SecretsFile}",
                 Found = "another CA in the ConfigMap kube-root-ca.crt",
                 Hint = $"choose a snapshot of {desired.Spec.Name}; if its CA was replaced since, use 'talosctl bootstrap --recover-from'",
+            };
+        }
+    }
+
+    /// <summary>Keeps a former Talos CA from blank control planes, which would take any secrets.</summary>
+    private static void ThrowIfSecretsAreRefused(ClusterSpec spec, ObservedState observed)
+    {
+        var seen = spec.Nodes.Select(node => observed.Nodes[node.Name]).ToList();
+        if (
+            seen.Find(ForeignSecrets.IsForeign) is { } foreign
+            && seen.Exists(DeparturePlanner.IsBlank)
+            && !seen.Exists(node => node.Mode == NodeMode.Configured)
+        )
+        {
+            throw new SlipwayException(FailureReason.Unsafe, $"{spec.SecretsFile} does not match the cluster of {foreign.Name}")
+            {
+                Node = foreign.Name,
+                Hint =
+                    "nothing was changed; after 'talosctl rotate-ca', use the secrets file with the new CA. "
+                    + $"If the node is gone for good, add --dead {foreign.Name}",
             };
         }
     }

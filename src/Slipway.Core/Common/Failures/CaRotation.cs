@@ -1,0 +1,11 @@
+namespace Slipway.Core.Failures;
+
+/// <summary>The advice for a cluster that has another CA than its secrets file.</summary>
+internal static class CaRotation
+{
+    public const string Manual = "see \"After a key has leaked\" in docs/recovery.md";
+
+    public const string WayOn =
+        "if 'talosctl rotate-ca' has replaced the CA, make a new secrets file with 'talosctl gen secrets --from-controlplane-config', "
+        + $"then run 'slipway up' ({Manual})";
+}
