@@ -27,7 +27,9 @@ internal static class ApiErrors
             )
             {
                 Expected = "a certificate that is valid for this address and signed by the cluster's CA",
-                Hint = "check the address: another cluster or a proxy may answer there" + (OperatingSystem.IsMacOS() ? Tls13OnMacOS : ""),
+                Hint =
+                    $"check the address: another cluster or a proxy may answer there; {CaRotation.WayOn}"
+                    + (OperatingSystem.IsMacOS() ? Tls13OnMacOS : ""),
             };
         }
 

@@ -213,8 +213,9 @@ internal static class CaKeyProof
                 Found = config is null ? "no machine config" : "a machine config without this key",
                 Hint =
                     "no config was sent. Another machine may have this address, because any worker can get a certificate for it. "
-                    + "Check the machine's console. If it is the correct machine, its machine.ca was changed: put the CA of the secrets "
-                    + "file back with 'talosctl edit machineconfig'. Do not reset it: etcd may need it",
+                    + "Check the machine's console. If it is the correct machine, its machine.ca was changed: "
+                    + $"{CaRotation.WayOn}. Undo only an edit by mistake, with 'talosctl edit machineconfig'. "
+                    + "Do not reset it: etcd may need it",
             };
         }
     }

@@ -19,7 +19,8 @@ internal static class FindingsView
 
     /// <summary>Summary of a plan without changes to the cluster. Unknown state is never reported as healthy.</summary>
     public static string Verdict(Plan plan) =>
-        plan.Unknown.Count > 0 ? "No changes found, but some parts could not be checked."
+        plan.SawNoNode ? "No node could be checked, so the changes are unknown."
+        : plan.Unknown.Count > 0 ? "No changes found, but some parts could not be checked."
         : plan.Problems.Count > 0 ? "No changes, but there are problems; run 'slipway doctor' for details and fixes."
         : plan.Edits.Count > 0 ? "No changes. Manual edits of Cilium's objects are not undone."
         : plan.Leftovers.Count > 0 ? "No changes. Leftovers that are not in the spec are not removed."

@@ -21,7 +21,7 @@ internal static class PlanView
         FindingsView.Write(console, plan);
         if (plan.IsEmpty)
         {
-            console.WriteLine(unchanged ?? FindingsView.Verdict(plan));
+            console.WriteLine(unchanged is null || plan.SawNoNode ? FindingsView.Verdict(plan) : unchanged);
             return;
         }
 

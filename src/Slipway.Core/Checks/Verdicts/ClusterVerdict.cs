@@ -20,6 +20,9 @@ internal sealed record VerdictFacts(string Cluster)
     /// <summary>There is a cluster, and its Kubernetes API does not answer.</summary>
     public bool IsApiSilent { get; init; }
 
+    /// <summary>The API is silent because the secrets file lacks its CA. 'up' refuses the pending changes then.</summary>
+    public bool HasOtherKubernetesCa { get; init; }
+
     /// <summary>Says that the cluster has no Cilium; null when it has one, or that is not known.</summary>
     public Advice? MissingNetwork { get; init; }
 
@@ -265,7 +268,8 @@ internal sealed class ClusterVerdict
         {
             var title = $"{Count(changes.Count, "change is", "changes are")} pending";
             var text = $"{title}: {ShortList.Sentences(changes, MostChanges)}";
-            yield return new(FindingKind.Pending, cluster, text, "run 'slipway up', which shows the plan and asks") { Title = title };
+            var step = _facts.HasOtherKubernetesCa ? "update the secrets file first" : "run 'slipway up', which shows the plan and asks";
+            yield return new(FindingKind.Pending, cluster, text, step) { Title = title };
         }
 
         var told = problems.Select(problem => problem.Node).Concat(actions.Select(action => action.Node)).OfType<string>();

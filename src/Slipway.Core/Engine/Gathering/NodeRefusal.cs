@@ -23,6 +23,7 @@ internal static class NodeRefusal
                 phase == PhaseIds.Install
                     ? $"check the machine's console, the address {node.Address} and the secrets file, then run the same command again"
                     : "nothing was sent to the machine; another run may have configured it with other secrets. Check the address "
-                        + $"{node.Address}, the secrets file and the node's fingerprint",
+                        + $"{node.Address}, the secrets file and the node's fingerprint"
+                        + (failure.IsOfOtherCluster ? $"; {CaRotation.WayOn}" : ""),
         };
 }

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.MachineConfig.Diagnostics;
@@ -23,7 +24,7 @@ public static class ForeignSecrets
         var belong = foreign.Count == 1 ? "belongs" : "belong";
         return observed.Local.HasSecrets
             ? $"{desired.Spec.SecretsFile} does not match the cluster of {names}; use the secrets of that cluster, or correct "
-                + $"the nodes' addresses"
+                + $"the nodes' addresses; {CaRotation.WayOn}"
             : $"{desired.Spec.SecretsFile} does not exist, but {names} {belong} to a cluster; copy that cluster's secrets "
                 + $"file here, or set its path in the spec (secrets)";
     }

@@ -30,6 +30,9 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     /// <summary>Those of <see cref="Warnings"/> that a verdict may tell in its own words.</summary>
     internal IReadOnlyList<PlanWarning> ConditionWarnings { get; init; } = [];
 
+    /// <summary>True when no node could be checked, so that the lack of actions says nothing.</summary>
+    internal bool SawNoNode { get; init; }
+
     public bool IsEmpty => Actions.Count == 0;
 
     /// <summary>Whether the plan shows this effect: at the same cost or a higher one, and every setting that it changes.</summary>

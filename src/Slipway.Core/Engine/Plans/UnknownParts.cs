@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Slipway.Core.Etcd;
+using Slipway.Core.Failures;
 using Slipway.Core.Identity;
 using Slipway.Core.Planning;
 using Slipway.Core.Secrets;
@@ -46,7 +47,10 @@ public static class UnknownParts
     internal static bool IsApiToCome(DesiredState desired, ObservedState observed) =>
         observed.Local.IsDayZero && !observed.Cluster.ApiReady && ForeignSecrets.Problem(desired, observed) is null;
 
-    public static IEnumerable<UnknownPart> Find(DesiredState desired, ObservedState observed)
+    public static IEnumerable<UnknownPart> Find(DesiredState desired, ObservedState observed) =>
+        Find(desired, observed, hasOtherKubernetesCa: false);
+
+    internal static IEnumerable<UnknownPart> Find(DesiredState desired, ObservedState observed, bool hasOtherKubernetesCa)
     {
         var foreign = ForeignSecrets.Problem(desired, observed);
         if (foreign is not null)
@@ -91,7 +95,9 @@ public static class UnknownParts
         {
             yield return UnknownPart.OfCluster(
                 $"Cilium, policies and other objects in the Kubernetes API at {desired.Spec.Endpoint.Authority}",
-                kubernetes
+                hasOtherKubernetesCa
+                    ? $"the cluster has another Kubernetes CA than {desired.Spec.SecretsFile}; {CaRotation.WayOn}"
+                    : kubernetes
             );
             yield break;
         }

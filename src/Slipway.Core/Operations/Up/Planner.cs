@@ -67,7 +67,8 @@ public static class Planner
         return new Plan(WithoutRepetition(actions), warnings)
         {
             ConditionWarnings = ofConditions,
-            Unknown = [.. UnknownParts.Find(desired, own)],
+            SawNoNode = own.Nodes.Values.All(node => node.Mode == NodeMode.Unreachable),
+            Unknown = [.. UnknownParts.Find(desired, own, KubernetesCas.ExplainSilentApi(desired, own))],
             Leftovers = [.. leftovers.Select(found => found.Text)],
             LeftoverNames = leftovers.ToDictionary(found => found.Text, found => found.Name),
             Edits = own.Cluster.ReleaseDrift.Edits,

@@ -129,7 +129,8 @@ public sealed class NodeExaminer(ITalosFleet fleet)
                     + $"On a new machine, {MemoryBoot.IfHalted}",
             FailureReason.MaintenanceMode => "run the command where the machine is reachable, or through a bastion with HTTPS_PROXY",
             FailureReason.BadInput => "correct the setting that is named above",
-            _ => "another machine may have this address, or the secrets file belongs to another cluster",
+            _ => "another machine may have this address, or the secrets file belongs to another cluster"
+                + (seen.Failure.IsOfOtherCluster ? $"; {CaRotation.WayOn}" : ""),
         };
         var verdict = Verdict.Unknown(seen.Failure?.Message ?? "its Talos API does not answer", fix: fix);
         return CheckLine.From(SilentCheck, "without an answer the node's state is unknown", verdict);

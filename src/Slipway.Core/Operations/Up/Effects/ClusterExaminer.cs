@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
@@ -141,7 +142,7 @@ public static class ClusterExaminer
                     Verdict.Warn(
                         "nothing to change",
                         $"{changes.Count} pending: {string.Join("; ", changes.Take(3))}",
-                        "'slipway plan' shows all changes; 'slipway up' applies them"
+                        seen.HasOtherKubernetesCa ? CaRotation.WayOn : "'slipway plan' shows all changes; 'slipway up' applies them"
                     )
                 ) with
                 {

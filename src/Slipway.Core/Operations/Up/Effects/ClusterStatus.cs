@@ -10,6 +10,7 @@ using Slipway.Core.Identity;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
+using Slipway.Core.Refusals;
 using Slipway.Core.Running;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
@@ -90,6 +91,9 @@ public sealed record ClusterStatus
     /// <inheritdoc cref="VerdictFacts.MissingNetwork"/>
     internal Advice? MissingNetwork { get; init; }
 
+    /// <inheritdoc cref="VerdictFacts.HasOtherKubernetesCa"/>
+    internal bool HasOtherKubernetesCa { get; init; }
+
     /// <summary>What is wrong, worst first.</summary>
     [JsonInclude]
     internal IReadOnlyList<ClusterFinding> Findings => Judge().Findings;
@@ -108,6 +112,7 @@ public sealed record ClusterStatus
             ],
             IsApiSilent = Bootstrapped && !ApiReady,
             MissingNetwork = MissingNetwork,
+            HasOtherKubernetesCa = HasOtherKubernetesCa,
             Validators = WantedValidators,
             Reports = Validators,
             Pending = Pending with { Actions = [.. Pending.Actions.Where(action => action.Phase != PhaseIds.Access), .. FileRenewals] },
@@ -224,6 +229,7 @@ public sealed record ClusterStatus
             ],
             WantedValidators = desired.Spec.Validators,
             MissingNetwork = CiliumPlanner.FindMissing(observed.Cluster),
+            HasOtherKubernetesCa = KubernetesCas.ExplainSilentApi(desired, observed),
             Nodes =
             [
                 .. desired.Spec.Nodes.Select(node =>

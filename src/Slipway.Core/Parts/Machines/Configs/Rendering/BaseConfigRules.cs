@@ -1,4 +1,5 @@
 using Slipway.Core.Configs.Generation;
+using Slipway.Core.Failures;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
@@ -48,7 +49,10 @@ internal static class BaseConfigRules
             && Base64Text.Decode(ca)?.Trim() != request.Secrets.Os.Certificate.Trim()
         )
         {
-            yield return Foreign(file, config, "machine.ca.crt");
+            yield return Foreign(file, config, "machine.ca.crt") with
+            {
+                Hint = $"after 'talosctl rotate-ca', both files need the new CA; {CaRotation.Manual}",
+            };
         }
 
         if (request.BaseConfig is null && !request.Spec.Talos.IsAtLeast(VersionContract.First.Major, VersionContract.First.Minor))
