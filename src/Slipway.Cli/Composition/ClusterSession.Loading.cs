@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Slipway.Cli.Commands;
-using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Access;
 using Slipway.Core.Failures;
@@ -251,7 +250,7 @@ public sealed partial record ClusterSession
             return null;
         }
 
-        var (content, readable) = SecretFiles.Read(path);
+        var (content, readable) = SecretFiles.Read(path, PlainSecrets.IsSafelyEncrypted);
         var text = content.Reveal();
         isEncrypted = SopsFile.IsEncrypted(text);
         if (isEncrypted && request.SkipsEncryptedSecrets)
@@ -259,7 +258,9 @@ public sealed partial record ClusterSession
             return null;
         }
 
-        var (bundle, wrong) = SecretsYaml.Read(name, request.Sops.Read(path, text, findings));
+        List<Diagnostic> leftPlain = [];
+        var (bundle, wrong) = SecretsYaml.Read(name, request.Sops.Read(path, text, leftPlain));
+        findings.AddRange(leftPlain.Select(finding => request.RejectsPlainKeys ? finding with { Severity = Severity.Error } : finding));
         findings.AddRange([.. readable, .. wrong]);
         return bundle;
     }

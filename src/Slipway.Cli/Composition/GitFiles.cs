@@ -17,17 +17,22 @@ internal enum GitState
     Ignored,
 }
 
-/// <summary>Asks git how it treats files. Only git knows all the places that can have a file ignored.</summary>
+/// <summary>Asks git about files, by their full paths. Only git knows all the places that can have a file ignored.</summary>
 internal static class GitFiles
 {
-    /// <param name="paths">Full paths.</param>
-    public static async Task<Dictionary<string, GitState>> AskAsync(IEnumerable<string> paths, CancellationToken cancellationToken)
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>Lists the files below a folder that git has or would take.</summary>
+    public static async Task<IEnumerable<string>> ListAsync(string folder, CancellationToken cancellationToken) =>
+        (await ListAsync(folder, ["."], cancellationToken))?.Select(file => Path.Combine(folder, file.Key)) ?? [];
+
+    public static async Task<Dictionary<string, GitState>> FindStatesAsync(IEnumerable<string> paths, CancellationToken cancellationToken)
     {
         Dictionary<string, GitState> states = [];
         // Each folder may be in another repository.
         foreach (var files in paths.GroupBy(path => Path.GetDirectoryName(path)!))
         {
-            var tags = GitIgnore.IsInRepository(files.Key) ? await ListAsync(files.Key, files, cancellationToken) : null;
+            var tags = await ListAsync(files.Key, files.Select(path => Path.GetFileName(path)), cancellationToken);
             foreach (var path in files)
             {
                 states[path] = tags?[Path.GetFileName(path)].ToList() switch
@@ -43,27 +48,47 @@ internal static class GitFiles
         return states;
     }
 
-    /// <returns>The tags of 'git ls-files -t' by name; null when git fails.</returns>
+    /// <summary>Reads the version of a file that the next commit would have; null when git does not answer.</summary>
+    public static Task<string?> ReadStagedAsync(string path, CancellationToken cancellationToken) =>
+        RunAsync(Path.GetDirectoryName(path)!, ["cat-file", "blob", $":./{Path.GetFileName(path)}"], cancellationToken);
+
+    /// <returns>The tags of 'git ls-files -t' by relative path; null when git does not answer.</returns>
     private static async Task<ILookup<string, char>?> ListAsync(
         string folder,
-        IEnumerable<string> paths,
+        IEnumerable<string> names,
         CancellationToken cancellationToken
     )
     {
-        // Nothing in the repository may run: .NET would look for git in the working folder, and fsmonitor can name a program.
-        const string Command = "git -c core.fsmonitor= --literal-pathspecs ls-files -t -z --cached --others --exclude-standard --";
+        var list = await RunAsync(
+            folder,
+            ["ls-files", "-tz", "--cached", "--others", "--exclude-standard", "--", .. names],
+            cancellationToken
+        );
+        return list?.Split('\0', StringSplitOptions.RemoveEmptyEntries).ToLookup(line => line[2..], line => line[0]);
+    }
+
+    private static async Task<string?> RunAsync(string folder, string[] arguments, CancellationToken cancellationToken)
+    {
+        if (!GitIgnore.IsInRepository(folder))
+        {
+            return null;
+        }
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(s_timeout);
         try
         {
+            // Nothing in the repository may run: .NET would look for git in the working folder, and fsmonitor can name a program.
+            // With the GIT_DIR of a hook, git would take this folder for the top of the repository.
             var result = await CliWrap
                 .Cli.Wrap("/usr/bin/env")
-                .WithArguments([.. Command.Split(' '), .. paths.Select(path => Path.GetFileName(path))])
+                .WithArguments(["-u", "GIT_DIR", "git", "-c", "core.fsmonitor=", "--literal-pathspecs", .. arguments])
                 .WithWorkingDirectory(folder)
                 .WithValidation(CommandResultValidation.None)
-                .ExecuteBufferedAsync(Encoding.UTF8, cancellationToken);
-            var lines = result.StandardOutput.Split('\0', StringSplitOptions.RemoveEmptyEntries);
-            return result.IsSuccess ? lines.ToLookup(line => line[2..], line => line[0]) : null;
+                .ExecuteBufferedAsync(Encoding.UTF8, limit.Token);
+            return result.IsSuccess ? result.StandardOutput : null;
         }
-        catch (Win32Exception)
+        catch (Exception error) when (error is Win32Exception or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             return null;
         }

@@ -51,6 +51,9 @@ public sealed record SpecInput
     /// <summary>True leaves encrypted secrets unread, which only a check can afford.</summary>
     internal bool SkipsEncryptedSecrets { get; init; }
 
+    /// <summary>True makes keys that SOPS left plain an error. Only 'validate' may: a cluster runs with such secrets.</summary>
+    internal bool RejectsPlainKeys { get; init; }
+
     /// <summary>True when no config is sent and no secrets are saved.</summary>
     public bool IsCheck { get; private init; }
 
@@ -59,6 +62,8 @@ public sealed record SpecInput
 
     /// <summary>The same input for a command that only checks. A missing secrets file is replaced by throw-away keys.</summary>
     public SpecInput ForCheck() => this with { IsCheck = true, NewSecrets = SecretsOptions.ThrowAway };
+
+    internal string FullPath => Path.Combine(Folder, Path.GetFileName(File));
 
     /// <summary>Creates the reader of the files that the spec names.</summary>
     internal SpecFolder OpenFolder() => new(File, Folder) { OnFile = OnFile, Sops = Sops.Read };

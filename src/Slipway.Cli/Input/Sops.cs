@@ -54,12 +54,6 @@ internal sealed partial class Sops(Func<string, string?> variable)
         $"sops decrypt {(SopsFile.ReadDocuments(text) is [var root] && FindWrapped(root) is not null ? "--extract '[\"data\"]' " : "")}"
         + ShellText.Quote(file);
 
-    /// <summary>Takes a decrypted file out of the key 'data', under which sops keeps a list or a file of an unknown format.</summary>
-    public static string Unwrap(string text) =>
-        YamlText.Load("", SopsFile.AsYaml(text), []) is [var root] && FindWrapped(root) is { } content
-            ? content.Text() ?? ConfigWriter.WriteFlow(content)
-            : text;
-
     /// <inheritdoc cref="SopsReader"/>
     public string Read(string file, string text, ICollection<Diagnostic> findings)
     {
@@ -68,7 +62,8 @@ internal sealed partial class Sops(Func<string, string?> variable)
             findings.Add(warning);
         }
 
-        return SopsFile.IsEncrypted(text) ? _decrypted.GetOrAdd(text, _ => new(() => Decrypt(file, text))).Value : text;
+        // The output of 'sops decrypt' is wrapped too.
+        return SopsFile.IsEncrypted(text) ? _decrypted.GetOrAdd(text, _ => new(() => Decrypt(file, text))).Value : Unwrap(text);
     }
 
     /// <summary>Encrypts a text for those who may read another file: by that file's rule in .sops.yaml, or for its keys of age.</summary>
@@ -76,7 +71,7 @@ internal sealed partial class Sops(Func<string, string?> variable)
     /// <exception cref="SlipwayException">sops is missing, fails or does not end.</exception>
     public string EncryptLike(string model, string modelText, string text)
     {
-        // As one value the text keeps every byte, and no rule can leave a part of it plain.
+        // As one value the text keeps every byte. Before sops 3.12 a rule may leave even that plain, so the result is checked.
         string[] arguments = ["--encrypt", "--input-type", "binary", "--output-type", "yaml", "--filename-override", model];
         var result = Run(model, arguments, text, Path.GetDirectoryName(model));
         var recipients = AgeRecipient().Matches(modelText).Select(match => match.Groups[1].Value).Distinct().ToList();
@@ -97,6 +92,12 @@ internal sealed partial class Sops(Func<string, string?> variable)
                 Hint = "nothing was written; give that file a rule in .sops.yaml that has only path_regex and your keys",
             };
     }
+
+    /// <summary>Takes a decrypted file out of the key 'data', under which sops keeps a file that it did not parse.</summary>
+    private static string Unwrap(string text) =>
+        WrapperStart().IsMatch(text) && YamlText.Load("", SopsFile.AsYaml(text), []) is [var root] && FindWrapped(root) is { } content
+            ? Unwrap(content.Text() ?? ConfigWriter.WriteFlow(content))
+            : text;
 
     private static YamlNode? FindWrapped(YamlNode root) => root is YamlMappingNode { Children.Count: 1 } map ? map.Find("data") : null;
 
@@ -155,6 +156,9 @@ internal sealed partial class Sops(Func<string, string?> variable)
             };
         }
     }
+
+    [GeneratedRegex(@"\A[\s{]*""?data""?\s*:", RegexOptions.CultureInvariant)]
+    private static partial Regex WrapperStart();
 
     [GeneratedRegex(@"^[ -]+recipient: (age1\w+|ssh-\w+ \S+)", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
     private static partial Regex AgeRecipient();

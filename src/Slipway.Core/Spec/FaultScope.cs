@@ -16,6 +16,9 @@ internal static class FaultScope
     /// <summary>The manifests that Talos applies.</summary>
     public const string Manifests = "manifests";
 
+    /// <summary>Any change of a machine config.</summary>
+    public const string Configs = "configs";
+
     public static string Validator(string? name) => $"validators.{name}";
 
     /// <summary>For a command that judges a spec: what would stop a change is an error to it.</summary>

@@ -7,7 +7,7 @@ namespace Slipway.MachineConfig.Yaml;
 /// <summary>Recognises files that SOPS has encrypted: their keys are readable and their values are not.</summary>
 internal static partial class SopsFile
 {
-    private const string ValueStart = "ENC[";
+    public const string ValueStart = "ENC[";
 
     private const string Mark = $"{ValueStart}AES256_GCM,";
 
@@ -37,12 +37,18 @@ internal static partial class SopsFile
     /// <summary>Replaces the tabs with which sops indents JSON. No string of JSON has a bare tab.</summary>
     public static string AsYaml(string text) => IsJson(text) ? text.Replace('\t', ' ') : text;
 
-    /// <summary>Writes the command that encrypts all of a plain file, also under a rule that is meant for Kubernetes' Secrets.</summary>
-    public static string WriteEncryptCommand(string file, string text = "")
+    /// <summary>
+    /// Writes the command that encrypts a file as one value. Parsed as YAML, it would be subject to rules that leave parts plain, and 1.10
+    /// would become 1.1.
+    /// </summary>
+    /// <param name="isPartlyEncrypted">The command then decrypts into a pipe, so that a failure leaves the file as it is.</param>
+    public static string WriteEncryptCommand(string file, bool isPartlyEncrypted = false)
     {
-        // sops takes a list, such as a JSON patch, only as one value.
-        var how = ReadDocuments(text) is [YamlSequenceNode] ? "--input-type binary" : "--encrypted-regex .";
-        return $"sops encrypt {how} --in-place {ShellText.Quote(file)}";
+        const string Encrypt = "sops encrypt --input-type binary";
+        var quoted = ShellText.Quote(file);
+        return isPartlyEncrypted
+            ? $"sops exec-file {quoted} {ShellText.Quote($"{Encrypt} --filename-override {quoted} --output {quoted} {{}}")}"
+            : $"{Encrypt} --in-place {quoted}";
     }
 
     /// <summary>The error of a reader that does not decrypt; null when the file is not encrypted.</summary>
@@ -53,7 +59,7 @@ internal static partial class SopsFile
                 file,
                 $"{file} is encrypted by SOPS",
                 "a decrypted file",
-                $"name - in place of {file}, and run: sops decrypt {ShellText.Quote(file)} | slipway …"
+                $"name <(sops decrypt {ShellText.Quote(file)}) in its place; pipe a spec into '-f -' instead"
             );
 
     [GeneratedRegex(@"^""?sops""?[ \t]*:", RegexOptions.CultureInvariant | RegexOptions.Multiline)]

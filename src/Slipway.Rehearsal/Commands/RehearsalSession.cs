@@ -66,6 +66,11 @@ internal sealed class RehearsalSession : IAsyncDisposable
                 },
                 cancellationToken
             );
+            if (options.LedgerPath is { } ledger)
+            {
+                GitIgnore.TryAdd(ledger);
+            }
+
             var (machines, time) = (host, options.Time);
             var request = own ?? await WriteSpecAsync(host, folder, chart, cancellationToken);
             var cluster = ClusterSession.Load(

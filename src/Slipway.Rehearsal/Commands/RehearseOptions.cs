@@ -205,7 +205,7 @@ internal sealed class RehearseOptions
             return null;
         }
 
-        var (content, _) = SecretFiles.Read(context.FullPath(path));
+        var (content, _) = SecretFiles.Read(context.FullPath(path), PlainSecrets.IsSafelyEncrypted);
         SpecFolder.ThrowIfErrors(SecretsYaml.Read(path, new Sops(context.Environment.Variable).Read(path, content.Reveal(), [])).Findings);
         return content;
     }

@@ -10,6 +10,7 @@ public sealed class RotatedCaTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "talosctl")]
     public async Task After_talosctl_rotate_ca_every_view_names_the_way_on_and_it_ends_in_an_empty_plan()
     {
         await using var lab = await Lab.StartAsync(controlPlanes: 1, workers: 1, Cancel);

@@ -1,7 +1,6 @@
 using Slipway.Cli;
 using Slipway.Core.Secrets;
 using Slipway.MachineConfig.Yaml;
-using Slipway.Tests.Cli;
 using Slipway.Tests.Cli.Commands;
 using Slipway.Tests.Extension;
 using Slipway.Tests.Pki;
@@ -21,7 +20,7 @@ public sealed class ClusterFolderTests : IDisposable
     [Fact]
     public async Task Keys_that_the_operator_brought_are_named_by_validate_and_ignored_after_up()
     {
-        string[] keys = ["secrets.yaml", "patches/a.yaml", "talosconfig", "_out/uki-signing-key.pem", ".age"];
+        string[] keys = ["secrets.yaml", "patches/a.yaml", "talosconfig", "_out/uki-signing-key.pem", ".private/far/below/age"];
         Write(keys[1], Login);
         Write(keys[2], $"key: {SecretsYaml.Encode(TestSecrets.Bundle.Os.Key!.Reveal())}");
         Write(keys[3], TestSecrets.Bundle.KubernetesServiceAccountKey.Reveal());
@@ -32,10 +31,11 @@ public sealed class ClusterFolderTests : IDisposable
 
         var before = await ValidateAsync();
         // It ends before it contacts a node.
-        Assert.Equal(ExitCodes.BadInput, (await _folder.Run("up", "--node", "nobody")).ExitCode);
+        var up = await _folder.Run("up", "--node", "nobody");
         await GitAsync("add .");
 
         Assert.All(keys, key => Assert.Matches($"{key}: warning: .*'git add' would take it", before));
+        Assert.All(keys, key => Assert.Matches($"{key} has a secret .* added to .gitignore", up.Error));
         Assert.Equal("ca.crt\ncluster.yaml\n", await GitAsync("ls-files :!*.gitignore"));
         Assert.Matches("patches/a.yaml: warning: .*a clone will lack it.*sops encrypt", await ValidateAsync());
     }
@@ -65,6 +65,10 @@ public sealed class ClusterFolderTests : IDisposable
     }
 
     [Theory]
+    [InlineData("contents: |\n  kind: Secret\n  data: {a: Yg==}", "contents")]
+    [InlineData("contents: |\n  kind: Secret\n  data:\n    password: ENC[AES256_GCM,data:x]", "")]
+    [InlineData("contents: |\n  secret:\n    secretName: a\n  automountServiceAccountToken: true", "")]
+    [InlineData("{a: 'password: x', b: 'password = x'}", "ab")]
     [InlineData("a: {privateKey: x}", "a.privateKey")]
     [InlineData("keys: [{static: {passphrase: 1234}}]", "keys.static.passphrase")]
     [InlineData("environment: [A=b, TS_AUTHKEY=x]", "environment")]

@@ -57,6 +57,8 @@ public sealed class EncryptedImportTests : IDisposable
         Assert.DoesNotContain(_word, await RunAsync(ExitCodes.Ok, "import talconfig.yaml"), StringComparison.Ordinal);
 
         Assert.Empty(FindWord());
+        var encrypted = await _key.ShellAsync(_folder.Path, "grep -rlF 'ENC[' .");
+        Assert.All(encrypted.TrimEnd().Split('\n'), file => Assert.EndsWith(".sops.yaml", file, StringComparison.Ordinal));
         await _key.ShellAsync(_folder.Path, "git init -q; git add .; git checkout-index --all --prefix clone/");
         Assert.Contains(
             _word,
@@ -71,6 +73,7 @@ public sealed class EncryptedImportTests : IDisposable
     public async Task The_spec_shows_an_encrypted_value_only_under_exec_env(string variable)
     {
         await PrepareAsync($"{Talconfig}domain: {variable}.example");
+        _variables["WORD"] = "by-chance";
 
         Assert.Contains("sops exec-env talenv.sops.yaml", await RunAsync(ExitCodes.Ok, "import talconfig.yaml"), StringComparison.Ordinal);
         Assert.Empty(FindWord());
@@ -94,11 +97,11 @@ public sealed class EncryptedImportTests : IDisposable
     [Fact]
     public async Task Without_the_key_a_variable_stays_a_placeholder()
     {
-        await PrepareAsync(Talconfig + Inline);
+        await PrepareAsync(Talconfig + Inline.Replace("WORD", "WORD:-default", StringComparison.Ordinal));
         _key.Lose();
 
         Assert.Contains("SOPS_AGE_KEY_FILE", await RunAsync(ExitCodes.Ok, "import talconfig.yaml"), StringComparison.Ordinal);
-        Assert.Contains("${WORD}", await _key.ShellAsync(_folder.Path, "cat patches/all.yaml"), StringComparison.Ordinal);
+        Assert.Contains("${WORD:-default}", await _key.ShellAsync(_folder.Path, "cat patches/all.yaml"), StringComparison.Ordinal);
     }
 
     [Fact]

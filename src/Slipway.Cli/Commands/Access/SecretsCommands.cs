@@ -50,7 +50,7 @@ internal sealed class SecretsGenerateCommand : SlipwayCommand
         new("slipway secrets generate", "writes secrets.yaml (mode 0600) and adds it to .gitignore"),
         new(
             "slipway secrets generate --output-file - "
-                + "| sops encrypt --encrypted-regex . --filename-override secrets.yaml /dev/stdin > secrets.enc.yaml",
+                + "| sops encrypt --input-type binary --filename-override secrets.sops.yaml /dev/stdin > secrets.sops.yaml",
             "never written to disk unencrypted"
         ),
         new("slipway secrets generate --from-controlplane-config cp1.yaml", "adopt a cluster that Slipway did not create"),

@@ -78,8 +78,7 @@ internal sealed class IdentityOption : Option<string[]>
             throw TextFiles.Bad(Name, $"the file for {validator.Name} was not found", $"the path of a keypair, or {validator.Name}=PATH");
         }
 
-        // 'sops decrypt key.json' prints the keypair inside an object.
-        var text = Sops.Unwrap(await Sops.ReadAsync(context, IsStandardInput(file) ? TextFiles.StandardInput : file, cancellationToken));
+        var text = await Sops.ReadAsync(context, IsStandardInput(file) ? TextFiles.StandardInput : file, cancellationToken);
         return Keypairs.Parse(text) switch
         {
             null when Keypairs.HasForm(text) => throw Bad("is damaged: its public key does not fit its private key", "an intact copy"),

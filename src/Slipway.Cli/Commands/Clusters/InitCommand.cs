@@ -240,10 +240,8 @@ internal sealed class InitCommand : SlipwayCommand
         context.Output.Text(text);
         if (spec!.Validators is [var validator])
         {
-            await new ClusterFolder(context.FullPath(GlobalOptions.DefaultFile), spec: null, []).MakeSafeToCommitAsync(
-                context,
-                cancellationToken
-            );
+            var folder = await ClusterFolder.ReadAsync(context.FullPath(GlobalOptions.DefaultFile), spec: null, [], cancellationToken);
+            await folder.MakeSafeToCommitAsync(context, cancellationToken);
             context.Output.Hint($"the validator gets {string.Join(" and ", validator.Nodes)}");
         }
 

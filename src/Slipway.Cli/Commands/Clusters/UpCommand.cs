@@ -79,7 +79,7 @@ public sealed class UpCommand : SlipwayCommand
 
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         var read = SpecReader.Read(input.File, input.Text);
-        var folder = ClusterFolder.For(input, read.Spec, _identity.ListPaths(context));
+        var folder = await ClusterFolder.ReadAsync(input.FullPath, read.Spec, _identity.ListPaths(context), cancellationToken);
         if (!isDryRun)
         {
             // This comes before the spec is judged: one with an error is committed too.

@@ -26,8 +26,9 @@ internal sealed class ValidateCommand() : SlipwayCommand("validate", "Check the 
     {
         var request = await SpecInput.ReadAsync(context, cancellationToken);
         var read = SpecReader.ReadForValidation(request.File, request.Text);
-        await using var session = ClusterSession.Open(context, request.ForCheck() with { Read = read });
-        var (spec, folder) = (session.Spec, ClusterFolder.For(request, session.Spec));
+        await using var session = ClusterSession.Open(context, request.ForCheck() with { Read = read, RejectsPlainKeys = true });
+        var spec = session.Spec;
+        var folder = await ClusterFolder.ReadAsync(request.FullPath, spec, [], cancellationToken);
         List<Diagnostic> ofFolder = [.. await folder.CheckAsync(cancellationToken), .. folder.FindPlainCopies(session)];
         DiagnosticsView.Write(context.Output, ofFolder);
         List<Diagnostic> findings = [.. session.Warnings, .. ofFolder];

@@ -113,7 +113,8 @@ internal sealed class ExtensionInstallerCommand : SlipwayCommand
         }
 
         var signing = InstallerRequest.SecureBootFiles.Select(name => Path.Combine(keys, name));
-        await ClusterFolder.For(input, spec, signing).MakeSafeToCommitAsync(context, cancellationToken);
+        var folder = await ClusterFolder.ReadAsync(input.FullPath, spec, signing, cancellationToken);
+        await folder.MakeSafeToCommitAsync(context, cancellationToken);
         var built = new List<BuiltInstaller>();
         foreach (var request in requests)
         {

@@ -2,7 +2,6 @@ using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Identity;
 using Slipway.Core.Installers;
-using Slipway.Core.Preparing;
 using Slipway.Core.Spec;
 using Slipway.Core.Upgrades;
 using Slipway.MachineConfig.Diagnostics;

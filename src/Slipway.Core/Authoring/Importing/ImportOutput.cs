@@ -49,6 +49,9 @@ internal sealed class ImportOutput
     /// <inheritdoc cref="ImportedSpec.EncryptedSources"/>
     public Dictionary<string, string> EncryptedSources { get; } = [];
 
+    /// <summary>For patches that will be encrypted, what their names get before .yaml, such as .sops. Rules of SOPS go by it.</summary>
+    public IReadOnlyDictionary<string, string> Marks { get; init; } = new Dictionary<string, string>();
+
     public void Note(string note) => _notes.Add(note);
 
     public void NotePlaceholder(string note)
@@ -70,15 +73,17 @@ internal sealed class ImportOutput
         var content = text.EndsWith('\n') ? text : text + "\n";
         // The name comes from a foreign file or machine, and must not lead out of the folder.
         var stem = string.Concat(name.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' ? letter : '-'));
-        var path = $"patches/{stem}.yaml";
+        var path = Locate(stem);
         // A node may have the name of a group, such as worker.
         for (var number = 2; Files.TryGetValue(path, out var other) && other.Reveal() != content; number++)
         {
-            path = $"patches/{stem}.{number}.yaml";
+            path = Locate($"{stem}.{number}");
         }
 
         Files[path] = new Sensitive(content);
         return path;
+
+        string Locate(string file) => $"patches/{file}{Marks.GetValueOrDefault($"patches/{file}.yaml")}.yaml";
     }
 
     /// <summary>Keeps a patch that makes the spec invalid until somebody has done the task.</summary>

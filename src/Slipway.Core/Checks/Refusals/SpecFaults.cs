@@ -19,6 +19,7 @@ internal static class SpecFaults
             fault.Stops
                 is FaultScope.Network
                     or FaultScope.Manifests
+                    or FaultScope.Configs
                 ? [.. desired.Scope?.Intersect(desired.Configs.Keys) ?? []]
                 : [],
             $"{fault.Path}: {fault.Message}",
@@ -56,6 +57,7 @@ internal static class SpecFaults
                 FaultScope.CiliumValues => changesCilium,
                 FaultScope.Network => changesCilium
                     || configs.Exists(action => action.Trial is not null || action.Cost == ActionCost.Install),
+                FaultScope.Configs => configs.Count > 0,
                 FaultScope.Manifests => isNew || configs.SelectMany(action => action.Settings).Any(IsManifest),
                 _ => desired.Spec.Validators.Any(one => fault.Stops == FaultScope.Validator(one.Name) && Changes(one, desired, observed)),
             }

@@ -31,11 +31,12 @@ public static class GitIgnore
 
     /// <summary>Leaves alone folders like /tmp, and a .gitignore that is a link or somebody else's: see <see cref="IsMissing"/>.</summary>
     /// <param name="isPrefix">For files whose names begin with the path and end at random.</param>
-    internal static void Add(string path, bool isPrefix) =>
+    /// <returns>Whether a line was added.</returns>
+    internal static bool Add(string path, bool isPrefix) =>
         Add(PrivateFiles.FolderOf(path), WithDrafts(Pattern(path) + (isPrefix ? "*" : "")));
 
     /// <summary>Adds a file that exists. A read-only folder is no error, because it must not stop a run.</summary>
-    internal static void TryAdd(string path) => Try(() => Add(path, isPrefix: false));
+    internal static bool TryAdd(string path) => Try(() => Add(path, isPrefix: false));
 
     /// <summary>Adds an image that can be built again, and the folders in which it is built.</summary>
     /// <param name="specFolder">Its .gitignore gets the line for an image below it.</param>
@@ -53,42 +54,42 @@ public static class GitIgnore
 
     /// <summary>Takes back the two lines that were added for a file. A line without its partner is the user's.</summary>
     /// <returns>Whether the lines were there, and are gone.</returns>
-    internal static bool TryRemove(string path)
-    {
-        var (ignore, isRemoved) = (Path.Combine(PrivateFiles.FolderOf(path), FileName), false);
-        var ours = "\n" + ToLines(WithDrafts(Pattern(path)));
+    internal static bool TryRemove(string path) =>
         Try(() =>
         {
-            if (!FileStatus.IsSpecial(ignore) && $"\n{Read(ignore)}" is var text && text.Contains(ours, StringComparison.Ordinal))
+            var (ignore, ours) = (Path.Combine(PrivateFiles.FolderOf(path), FileName), "\n" + ToLines(WithDrafts(Pattern(path))));
+            var text = FileStatus.IsSpecial(ignore) ? "" : "\n" + Read(ignore);
+            if (!text.Contains(ours, StringComparison.Ordinal))
             {
-                UserFiles.Rewrite(ignore, text.Replace(ours, "\n", StringComparison.Ordinal)[1..]);
-                isRemoved = true;
+                return false;
             }
+
+            UserFiles.Rewrite(ignore, text.Replace(ours, "\n", StringComparison.Ordinal)[1..]);
+            return true;
         });
-        return isRemoved;
-    }
 
     internal static bool IsInRepository(string? folder) =>
         folder is not null && (Path.Exists(Path.Combine(folder, ".git")) || IsInRepository(Path.GetDirectoryName(folder)));
 
-    private static void Try(Action change)
+    private static bool Try(Func<bool> change)
     {
         try
         {
-            change();
+            return change();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             // For a secret, the caller asks afterwards whether git ignores it.
+            return false;
         }
     }
 
-    private static void Add(string folder, string[] patterns)
+    private static bool Add(string folder, string[] patterns)
     {
         var (ignore, isShared) = (Path.Combine(folder, FileName), FolderOwner.Problem(folder) is not null);
         if ((isShared && FolderOwner.IsSticky(folder)) || FileStatus.IsSpecial(ignore))
         {
-            return;
+            return false;
         }
 
         try
@@ -97,12 +98,15 @@ public static class GitIgnore
             if (FindMissing(text, patterns) is { Count: > 0 } missing)
             {
                 Append(ignore, (text.Length == 0 || text.EndsWith('\n') ? "" : "\n") + ToLines(missing));
+                return true;
             }
         }
         catch (Exception error) when (isShared && error is (IOException or UnauthorizedAccessException))
         {
             // A colleague's .gitignore must not prevent a backup.
         }
+
+        return false;
     }
 
     private static string ToLines(IEnumerable<string> patterns) => string.Concat(patterns.Select(pattern => $"/{pattern}\n"));

@@ -3,7 +3,6 @@ using System.Text;
 using Slipway.Core.Failures;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
-using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Core.Files;
 
@@ -41,11 +40,15 @@ public static class SecretFiles
         PrivateFiles.Write(path, content.Reveal());
     }
 
-    /// <summary>The content, with a warning when others on this machine can read it. A file in SOPS may have any mode.</summary>
+    /// <summary>The content, with a warning when others on this machine can read the file.</summary>
     /// <exception cref="SlipwayException"><see cref="FailureReason.BadInput"/> when there is no such file,
     /// <see cref="FailureReason.Unsafe"/> when others may have written it,
     /// <see cref="FailureReason.LocalState"/> when it cannot be read.</exception>
-    public static (Sensitive Content, IReadOnlyList<Diagnostic> Findings) Read(string path)
+    public static (Sensitive Content, IReadOnlyList<Diagnostic> Findings) Read(string path) => Read(path, _ => false);
+
+    /// <inheritdoc cref="Read(string)"/>
+    /// <param name="isCiphertext">Tells the content that may have any mode and owner.</param>
+    internal static (Sensitive Content, IReadOnlyList<Diagnostic> Findings) Read(string path, Func<string, bool> isCiphertext)
     {
         string text;
         UnixFileMode mode;
@@ -67,7 +70,7 @@ public static class SecretFiles
         }
 
         // Git keeps neither mode nor owner, and whoever can change this file in a checkout can change the spec too.
-        if (SopsFile.IsEncrypted(text))
+        if (isCiphertext(text))
         {
             return (new Sensitive(text), []);
         }

@@ -243,8 +243,8 @@ public static class NamedFiles
                 $"{path}: {archive.Problem}",
                 "an installer archive from 'slipway extension installer'"
             );
-            // No clone has the archive, and only a run that installs or upgrades a node needs it.
-            yield return Path.Exists(path) ? error : error with { Severity = Severity.Warning };
+            const string Hint = "a clone lacks it, and only a run that installs or upgrades a node needs it";
+            yield return Path.Exists(path) ? error : error with { Severity = Severity.Warning, Hint = Hint };
         }
     }
 

@@ -43,9 +43,14 @@ public sealed class SpecFolder(string file, string folder)
             var stored = RegularFile.ReadText(full);
             var text = Sops?.Invoke(full, stored, findings) ?? stored;
             HasDecrypted |= text != stored;
-            foreach (var warning in TypedText.FindOddCharacters(path, text).Where(warning => !findings.Contains(warning)))
+            foreach (
+                var finding in TypedText
+                    .FindOddCharacters(path, text)
+                    .Concat(FindCiphertext(path, text))
+                    .Where(finding => !findings.Contains(finding))
+            )
             {
-                findings.Add(warning);
+                findings.Add(finding);
             }
 
             return new PatchSource(path, text);
@@ -109,4 +114,16 @@ public sealed class SpecFolder(string file, string folder)
     /// <summary>As <see cref="ThrowIfErrors"/>, but lets those errors pass that stop only one change.</summary>
     internal static void ThrowIfClosed(IReadOnlyList<Diagnostic> findings) =>
         ThrowIfErrors(findings.Any(finding => finding.ClosesFile) ? findings : []);
+
+    private static IEnumerable<Diagnostic> FindCiphertext(string path, string text)
+    {
+        if (PlainSecrets.FindOrphanedCiphertext(text) is { } field)
+        {
+            const string Message = "this value is encrypted, but the file has no section 'sops' to decrypt it with";
+            yield return Diagnostic.At(path, null, field, Message, hint: "restore the whole file") with
+            {
+                Stops = FaultScope.Configs,
+            };
+        }
+    }
 }

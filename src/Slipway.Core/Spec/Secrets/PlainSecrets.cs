@@ -25,6 +25,12 @@ internal static partial class PlainSecrets
     public static List<string> Find(string text) =>
         [.. ListValues(text).Where(value => IsSecret(value.Path, value.Node)).Select(value => value.Path).Distinct()];
 
+    /// <summary>Finds an encrypted value in a file that has lost its section of sops; null when there is none.</summary>
+    public static string? FindOrphanedCiphertext(string text) =>
+        SopsFile.HasCiphertext(text) && !SopsFile.IsEncrypted(text)
+            ? ListValues(text).FirstOrDefault(value => SopsFile.IsCiphertext(value.Node)).Path
+            : null;
+
     /// <summary>Judges a patch by the rule of all output: a value is secret unless it is known to be harmless.</summary>
     public static bool MayBeIn(string patch)
     {
@@ -39,6 +45,8 @@ internal static partial class PlainSecrets
         }
     }
 
+    public static bool IsSafelyEncrypted(string text) => SopsFile.IsEncrypted(text) && FindLeftBySops("", text) is null;
+
     /// <summary>Warns of a file that went through SOPS under a rule that left its secrets plain; null for any other file.</summary>
     public static Diagnostic? FindLeftBySops(string file, string text)
     {
@@ -48,6 +56,11 @@ internal static partial class PlainSecrets
         }
 
         var (paths, values) = (Find(text), ListValues(text).ToList());
+        if (Comment().Matches(text).Any(comment => IsSecretText(comment.Value)))
+        {
+            paths.Add("a secret in a comment");
+        }
+
         if (paths.Count == 0 && (values.Count == 0 || values.Exists(value => SopsFile.IsCiphertext(value.Node))))
         {
             return null;
@@ -56,8 +69,7 @@ internal static partial class PlainSecrets
         return Diagnostic.ForFile(
             file,
             $"SOPS has left {(paths.Count > 0 ? ShortList.Names(paths, 10) : "all values")} in plain text; do not commit this file",
-            hint: "its rule in .sops.yaml covers too little; run: "
-                + $"sops decrypt --in-place {ShellText.Quote(file)} && {SopsFile.WriteEncryptCommand(file)}"
+            hint: $"to encrypt all of it, run: {SopsFile.WriteEncryptCommand(file, isPartlyEncrypted: true)}"
         ) with
         {
             Severity = Severity.Warning,
@@ -67,7 +79,12 @@ internal static partial class PlainSecrets
     private static bool IsSecret(string path, YamlScalarNode node) =>
         !SopsFile.IsCiphertext(node)
         && node.TextOrNothing() is not ("" or "true" or "false") and var text
-        && (SecretPath().IsMatch(path) || HasKey(text) || Login().IsMatch(text));
+        && (SecretPath().IsMatch(path) || IsSecretText(text));
+
+    private static bool IsSecretText(string text) =>
+        HasKey(text)
+        || Login().IsMatch(text)
+        || (KubernetesSecret().IsMatch(text) && !text.Contains(SopsFile.ValueStart, StringComparison.Ordinal));
 
     private static IEnumerable<(string Path, YamlScalarNode Node)> ListValues(string text) =>
         SopsFile.ReadDocuments(text).SelectMany(root => ListValues(root, ""));
@@ -86,7 +103,7 @@ internal static partial class PlainSecrets
     /// <summary>Matches PEM, PEM in base64 at each of its three offsets, a key of age, a Solana keypair, and a token of Talos.</summary>
     [GeneratedRegex(
         @"PRIVATE KEY-----(\s|\\n)+[A-Za-z0-9+/]{40}|UFJJVkFURSBLRVkt|BSSVZBVEUgS0VZLS|QUklWQVRFIEtFWS0|AGE-SECRET-KEY-[A-Z0-9-]{50}"
-            + @"|\[\s*([0-9]{1,3}\s*,\s*){63}[0-9]{1,3}\s*\]|token: ""?[a-z0-9]{6}\.[a-z0-9]{16}\b",
+            + @"|\[\s*([0-9]{1,3}\s*,\s*){63}[0-9]{1,3}\s*\]|\n +token: ""?(?!abcdef)[a-z0-9]{6}\.[a-z0-9]{16}\b",
         RegexOptions.CultureInvariant
     )]
     private static partial Regex Key();
@@ -94,7 +111,16 @@ internal static partial class PlainSecrets
     [GeneratedRegex($@"({SecretName}|\.auth)$", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
     private static partial Regex SecretPath();
 
-    /// <summary>Matches a password in a URL, and an assignment such as TS_AUTHKEY=value.</summary>
-    [GeneratedRegex($@"://[^\s/:@]+:[^\s/@]+@|{SecretName}=[""']?\w", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
+    /// <summary>Matches a password in a URL, and a setting such as TS_AUTHKEY=value or 'password: value'.</summary>
+    [GeneratedRegex(
+        $@"://[^\s/:@]+:[^\s/@]+@|{SecretName}[""']? ?(= ?|: +|:(?=""))[""']?(?!true|false|null|ENC\[)\w",
+        RegexOptions.CultureInvariant | RegexOptions.IgnoreCase
+    )]
     private static partial Regex Login();
+
+    [GeneratedRegex(@"^kind: ""?Secret\b", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
+    private static partial Regex KubernetesSecret();
+
+    [GeneratedRegex(@"^ *#(?!ENC\[).*", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
+    private static partial Regex Comment();
 }

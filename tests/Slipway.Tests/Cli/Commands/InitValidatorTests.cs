@@ -69,7 +69,7 @@ public sealed class InitValidatorTests : IDisposable
 
         Assert.Equal("list.json", (await GitAsync("ls-files", "--others", "--exclude-standard", "*.json")).Trim());
         Assert.Matches("old.json: warning: git tracks", draft.Error);
-        Assert.DoesNotMatch("new.json", draft.Error);
+        Assert.DoesNotMatch("new.json: warning", draft.Error);
 
         Task<string> GitAsync(params string[] args) => OtherProgram.RunAsync("git", ["-C", _folder.Path, .. args]);
     }

@@ -4,12 +4,14 @@ using Slipway.Cli;
 using Slipway.Cli.Composition;
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Files;
+using Slipway.Core.Refusals;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
 using Slipway.Rehearsal;
 using Slipway.Rehearsal.Commands;
 using Slipway.Tests.MachineConfig.Rendering;
 using Slipway.Tests.Pki;
+using Slipway.Tests.Planning;
 
 namespace Slipway.Tests.Cli.Commands;
 
@@ -86,6 +88,20 @@ public sealed class SopsTests : IDisposable
         Assert.DoesNotContain(files, file => File.ReadAllText(file).Contains(Token, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_value_that_nothing_can_decrypt_stops_only_a_change_of_configs()
+    {
+        await EncryptWithPatchAsync("");
+        await ShellAsync("sed -i '/^sops:/,$d' login.yaml");
+        await using var session = Load();
+        var sample = Sample.Desired() with { Faults = session.Desired.Faults };
+        var converged = Sample.Converged(sample);
+        var blank = converged with { Nodes = sample.Spec.Nodes.ToDictionary(node => node.Name, node => Sample.Maintenance(node)) };
+
+        Assert.Empty(SpecFaults.FindRefusals(sample, converged));
+        Assert.Contains("no section 'sops'", Assert.Single(SpecFaults.FindRefusals(sample, blank)).Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("validate")]
     [InlineData("serve")]
@@ -105,8 +121,8 @@ public sealed class SopsTests : IDisposable
     [Fact]
     public async Task The_pods_of_the_daemon_get_decrypted_secrets()
     {
-        var plain = Convert.ToBase64String(Encoding.UTF8.GetBytes(_folder.Read("secrets.yaml")));
         await EncryptAsync();
+        var plain = Convert.ToBase64String(Encoding.UTF8.GetBytes(await ShellAsync($"sops decrypt {Encrypted}")));
 
         var with = await RunAsync("serve manifest --image r.example/slipway:1 --with-secrets");
         var without = await RunAsync("serve manifest --image r.example/slipway:1");
@@ -126,21 +142,26 @@ public sealed class SopsTests : IDisposable
         var run = await RunAsync($"secrets generate --from-controlplane-config cp1.yaml --output-file {Encrypted}");
 
         Assert.Equal(ExitCodes.Ok, run.ExitCode);
-        Assert.Contains($"sops encrypt --encrypted-regex . --in-place {_folder.At(Encrypted)}", run.Error, StringComparison.Ordinal);
+        Assert.Contains($"sops encrypt --input-type binary --in-place {_folder.At(Encrypted)}", run.Error, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(SopsKey.FluxRule, "cluster.secret, secrets.bootstraptoken")]
     [InlineData("encrypted_regex: key|secret", "left trustdinfo.token in plain text")]
     [InlineData("encrypted_regex: token|secret|etcd|k8s", "left certs.os.key in plain text")]
+    [InlineData("unencrypted_regex: ^token$", "left trustdinfo.token in plain text")]
     public async Task Keys_that_a_rule_left_plain_are_named_with_a_command_that_encrypts_them(string rule, string named)
     {
         await EncryptAsync(rule: rule);
 
-        var said = (await RunAsync("validate")).Error;
-        await ShellAsync(Regex.Match(said, "sops decrypt .*").Value);
+        Assert.Equal(7, (await RunAsync("validate")).ExitCode);
+        await ShellAsync($"chmod 600 {Encrypted}");
 
-        Assert.Matches($"{Encrypted}: warning: .*{named}", said);
+        var said = (await RunAsync("validate")).Error;
+        Assert.Equal(ExitCodes.Ok, (await RunAsync("config render")).ExitCode);
+        await ShellAsync(Regex.Match(said, "sops exec-file .*").Value);
+
+        Assert.Matches($"{Encrypted}: error: .*{named}", said);
         Assert.DoesNotContain(Token, said + _folder.Read(Encrypted), StringComparison.Ordinal);
         Assert.DoesNotContain(Encrypted, (await RunAsync("validate")).Error, StringComparison.Ordinal);
     }
@@ -202,15 +223,7 @@ public sealed class SopsTests : IDisposable
     {
         await RunAsync("config render --node cp1 --show-secrets --output-dir configs");
         await EncryptAsync();
-        var input = new SpecInput
-        {
-            File = "cluster.yaml",
-            Text = _folder.Read("cluster.yaml"),
-            Folder = _folder.Path,
-            StateFolder = _folder.At(".slipway"),
-            Sops = new(_variables.GetValueOrDefault),
-        };
-        await using var session = ClusterSession.Load(input);
+        await using var session = Load();
         var (own, foreign) = ($"{session.Folder.Runs}/1/former/configs/cp1.yaml", $"{session.Folder.Runs}/2/former/configs/cp1.yaml");
         PrivateFiles.Write(own, _folder.Read("configs/cp1.yaml"));
         PrivateFiles.Write(foreign, "machine: {ca: {key: other}}");
@@ -224,6 +237,21 @@ public sealed class SopsTests : IDisposable
         Assert.Equal(_folder.Read("configs/cp1.yaml"), SealedConfig.Open(session.Desired, "cp1", new(_folder.Read(own))).Reveal());
     }
 
+    [Theory]
+    [InlineData("echo '# password: former' >> login.yaml", "warning: SOPS has left a secret in a comment")]
+    [InlineData("sed -i '/^sops:/,$d' login.yaml", "error: .*has no section 'sops'")]
+    [InlineData("git add .; sops decrypt -i login.yaml", "warning: .*'git add' would take it; hint: run: sops encrypt")]
+    [InlineData("sops decrypt -i login.yaml; git add .; sops encrypt -i login.yaml", "warning: git tracks .*hint: run 'git add")]
+    [Trait("Needs", "git")]
+    public async Task A_patch_that_is_not_as_encrypted_as_it_seems_is_named(string mishap, string expected)
+    {
+        await EncryptWithPatchAsync("--encrypted-regex password");
+
+        await ShellAsync($"git init -q; {mishap}");
+
+        Assert.Matches($"login.yaml: {expected}", (await RunAsync("validate")).Error);
+    }
+
     private async Task EncryptWithPatchAsync(string options)
     {
         await EncryptAsync();
@@ -233,6 +261,18 @@ public sealed class SopsTests : IDisposable
         await ShellAsync($"sops encrypt {options} -i login.yaml");
         await ShellAsync("echo 'patches: {controlPlane: [login.yaml], worker: [login.yaml]}' >> cluster.yaml");
     }
+
+    private ClusterSession Load() =>
+        ClusterSession.Load(
+            new SpecInput
+            {
+                File = "cluster.yaml",
+                Text = _folder.Read("cluster.yaml"),
+                Folder = _folder.Path,
+                StateFolder = _folder.At(".slipway"),
+                Sops = new(_variables.GetValueOrDefault),
+            }
+        );
 
     private Task<string> ShellAsync(string line) => _key.ShellAsync(_folder.Path, line);
 

@@ -38,6 +38,11 @@ internal sealed partial class TalhelperVariables
                     _values[name] = value.Text() ?? "";
                 }
 
+                if (value.TextOrNothing().Contains("${", StringComparison.Ordinal))
+                {
+                    draft.Output.Note($"{file}: the value of {name} is taken as it stands; talhelper may have replaced a variable in it");
+                }
+
                 // Also without the key: under 'sops exec-env' the value comes from the environment.
                 if (!plain.Contains(name))
                 {
@@ -51,6 +56,9 @@ internal sealed partial class TalhelperVariables
 
     /// <summary>The encrypted variables whose values were put in, each with its file.</summary>
     public Dictionary<string, string> UsedEncrypted { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Tells whether the environment has the variable with the value of its file, as under 'sops exec-env'.</summary>
+    public bool IsExported(string name) => _draft.Folder.Variable(name) is { } value && _values.GetValueOrDefault(name, value) == value;
 
     /// <summary>True for a variable that was used and has no value.</summary>
     public bool Lacks(string name) => _missing.Contains(name);
@@ -99,18 +107,22 @@ internal sealed partial class TalhelperVariables
             return value;
         }
 
-        var isWithheld = _substitutes.ContainsKey(name);
-        if (!isWithheld && found.Groups["default"] is { Success: true } otherwise)
+        // An encrypted variable has a value, even if it is not known here.
+        var source = _values.GetValueOrDefault(name) is "" ? null : _encrypted.GetValueOrDefault(name);
+        if (source is null && found.Groups["default"] is { Success: true } otherwise)
         {
             return otherwise.Value;
         }
 
         _missing.UnionWith(Placeholders.Variables(found.Value));
         _draft.Output.NotePlaceholder(
-            (isWithheld, encryptedFile) switch
+            (source, encryptedFile) switch
             {
-                (true, _) => $"{found.Value} is encrypted, and cluster.yaml would show it: if it may, delete the written files, "
-                    + $"and run the import inside 'sops exec-env {_encrypted[name]}'",
+                (not null, _) when _substitutes.ContainsKey(name) =>
+                    $"{found.Value} is encrypted, and cluster.yaml would show it: if it may, delete the written files, "
+                        + $"and run the import inside 'sops exec-env {source}'",
+                (not null, _) =>
+                    $"{found.Value} is encrypted in {source}: delete the written files, and import again with sops and its key",
                 (_, not null) => $"a variable in {encryptedFile} has no value in talenv.yaml: 'slipway validate' shows where",
                 _ => $"{found.Value} has no value in talenv.yaml: replace it in cluster.yaml and patches",
             }

@@ -22,9 +22,15 @@ internal sealed class ToolDraft
     private readonly SopsReader? _sops;
 
     /// <param name="substitutes">Values to use in the place of encrypted variables; null leaves a variable without a value.</param>
-    public ToolDraft(IToolFolder folder, bool hasVariables, SopsReader? sops, IReadOnlyDictionary<string, string?> substitutes)
+    public ToolDraft(
+        IToolFolder folder,
+        bool hasVariables,
+        SopsReader? sops,
+        IReadOnlyDictionary<string, string?> substitutes,
+        ImportOutput output
+    )
     {
-        (Folder, _sops) = (folder, sops);
+        (Folder, Output, _sops) = (folder, output, sops);
         Variables = hasVariables ? new TalhelperVariables(this, substitutes) : null;
     }
 
@@ -32,7 +38,7 @@ internal sealed class ToolDraft
 
     public IToolFolder Folder { get; }
 
-    public ImportOutput Output { get; } = new();
+    public ImportOutput Output { get; }
 
     /// <inheritdoc cref="TalhelperVariables.Expand"/>
     public string Expand(string text, string? encryptedFile = null) => Variables?.Expand(text, encryptedFile) ?? text;
@@ -87,7 +93,13 @@ internal sealed class ToolDraft
     public string Read(string path)
     {
         var text = Output.Files.GetValueOrDefault(path)?.Reveal() ?? Folder.Read(path) ?? "";
-        return Output.EncryptedSources.ContainsKey(path) || SopsFile.IsEncrypted(text) ? "" : text;
+        if (!Output.EncryptedSources.ContainsKey(path) && !SopsFile.IsEncrypted(text))
+        {
+            return text;
+        }
+
+        Output.Note($"{path} is encrypted: its settings apply, but the keys of cluster.yaml and these notes do not know them");
+        return "";
     }
 
     public void LeaveOutRest(params IEnumerable<ForeignMap> maps)

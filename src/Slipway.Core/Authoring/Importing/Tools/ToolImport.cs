@@ -24,45 +24,63 @@ public static class ToolImport
     {
         if (SopsFile.IsEncrypted(text))
         {
-            const string Hint = "import the running cluster, by 'slipway import' without a file";
+            const string Hint = "import the running cluster, or a decrypted copy of this file that you delete afterwards";
             throw new BadInputException([Diagnostic.ForFile(file, "the file is encrypted, and a spec cannot be", "plain text", Hint)]);
         }
 
-        var (whole, encrypted) = Convert(file, text, folder, sops, []);
-        var inSpec = encrypted.Keys.Where(name => Repeat([], [name]).Text != whole.Text).ToList();
-        // The spec cannot be encrypted. By 'sops exec-env' the operator agrees that it shows such a value.
-        var withheld = inSpec.FindAll(name => folder.Variable(name) is null);
-        var imported = Repeat(withheld, []);
-        var sources = imported.EncryptedSources.ToDictionary();
-        foreach (var name in encrypted.Keys.Except(withheld))
+        Dictionary<string, string> marks = [];
+        var (whole, variables) = Convert(file, text, folder, sops, [], marks);
+        var encrypted = variables?.UsedEncrypted ?? [];
+        if (encrypted.Count + whole.EncryptedSources.Count == 0)
         {
-            var other = Repeat(withheld, [name]).Files;
-            foreach (var (path, _) in imported.Files.Where(one => one.Value.Reveal() != other.GetValueOrDefault(one.Key)?.Reveal()))
-            {
-                sources.TryAdd(path, encrypted[name]);
-            }
+            return whole;
         }
 
+        var inSpec = encrypted.Keys.Where(name => Repeat([], [name]).Text != whole.Text).ToList();
+        // The spec cannot be encrypted. By 'sops exec-env' the operator agrees that it shows such a value.
+        var withheld = inSpec.FindAll(name => !variables!.IsExported(name));
+        marks = Trace()
+            .EncryptedSources.ToDictionary(one => one.Key, one => Path.GetExtension(Path.GetFileNameWithoutExtension(one.Value)));
         // The notes go into the spec too.
         var masked = Repeat(withheld, [.. encrypted.Keys.Except(inSpec)]);
         var shown = inSpec
             .Except(withheld)
             .Select(name => $"cluster.yaml shows the value of {name}, which {encrypted[name]} has encrypted");
-        return imported with { EncryptedSources = sources, Notes = [.. masked.Notes, .. shown], LeftOut = masked.LeftOut };
+        return Trace() with { Notes = [.. masked.Notes, .. shown], LeftOut = masked.LeftOut };
+
+        ImportedSpec Trace()
+        {
+            var imported = Repeat(withheld, []);
+            var sources = imported.EncryptedSources.ToDictionary();
+            foreach (var name in encrypted.Keys.Except(withheld))
+            {
+                var other = Repeat(withheld, [name]).Files;
+                foreach (var (path, _) in imported.Files.Where(one => one.Value.Reveal() != other.GetValueOrDefault(one.Key)?.Reveal()))
+                {
+                    sources.TryAdd(path, encrypted[name]);
+                }
+            }
+
+            return imported with
+            {
+                EncryptedSources = sources,
+            };
+        }
 
         ImportedSpec Repeat(List<string> without, List<string> replaced)
         {
             var substitutes = without.Concat(replaced).ToDictionary(name => name, name => replaced.Contains(name) ? $"${name}" : null);
-            return substitutes.Count == 0 ? whole : Convert(file, text, folder, sops, substitutes).Spec;
+            return Convert(file, text, folder, sops, substitutes, marks).Spec;
         }
     }
 
-    private static (ImportedSpec Spec, Dictionary<string, string> EncryptedVariables) Convert(
+    private static (ImportedSpec Spec, TalhelperVariables? Variables) Convert(
         string file,
         string text,
         IToolFolder folder,
         SopsReader? sops,
-        Dictionary<string, string?> substitutes
+        Dictionary<string, string?> substitutes,
+        Dictionary<string, string> marks
     )
     {
         var root = Load(file, text);
@@ -78,14 +96,14 @@ public static class ToolImport
             ]);
         }
 
-        var draft = new ToolDraft(folder, hasVariables: !isTopf, sops, substitutes);
+        var draft = new ToolDraft(folder, hasVariables: !isTopf, sops, substitutes, new() { Marks = marks });
         var read = new ForeignMap(isTopf ? root : Load(file, draft.Expand(text)), "");
         var spec = isTopf ? TopfSpec.Read(read, draft) : TalhelperSpec.Read(read, draft);
         ToolInstall.ReplaceConflictingPatches(spec, draft);
         ToolNetwork.ReportPlugins(spec, isTopf ? null : read.Map("cniConfig").Text("name"), draft);
         draft.LeaveOutRest(read);
         ToolNetwork.Complete(spec, draft);
-        return (draft.Output.ToSpec(YamlOutput.Write(ImportedImage.ShareInstaller(spec))), draft.Variables?.UsedEncrypted ?? []);
+        return (draft.Output.ToSpec(YamlOutput.Write(ImportedImage.ShareInstaller(spec))), draft.Variables);
     }
 
     private static YamlMappingNode? Load(string file, string text)

@@ -1,0 +1,99 @@
+using System.IO.Enumeration;
+using Slipway.Core.Files;
+using Slipway.Core.Secrets;
+using Slipway.Core.Spec;
+using Slipway.Core.Validators;
+using Slipway.MachineConfig.Yaml;
+
+namespace Slipway.Cli.Composition;
+
+internal enum FileUse
+{
+    Secrets,
+
+    /// <summary>Another file that the spec names.</summary>
+    PartOfSpec,
+
+    /// <summary>A key that the command line names.</summary>
+    Key,
+
+    /// <summary>It only lies in the folder.</summary>
+    None,
+}
+
+/// <summary>A file that matters when a cluster's folder is committed: the cluster uses it, or it has a key.</summary>
+internal sealed record FolderFile(string Path, string Text, FileUse Use)
+{
+    /// <summary>Bounds the search among files that git does not list, because a spec may lie in a home folder.</summary>
+    private const int MostNearby = 2000;
+
+    private const int MostBytes = 1024 * 1024;
+
+    /// <summary>Passwords count only in the cluster's own files. Any other file must have a key.</summary>
+    public bool HasSecret { get; } =
+        PlainSecrets.HasKey(Text)
+        // Even a damaged keypair holds most of its key.
+        || (System.IO.Path.GetFileName(Path) == IdentitySecrets.FileName && Text.TrimStart() is ['[', ..])
+        || (Use != FileUse.None && (PlainSecrets.Find(Text).Count > 0 || PlainSecrets.FindLeftBySops(Path, Text) is not null));
+
+    public bool IsEncrypted => SopsFile.IsEncrypted(Text);
+
+    public string Folder => PrivateFiles.FolderOf(Path);
+
+    /// <summary>Reads the spec's files and the given keys, and searches all that git would take or that is near the spec.</summary>
+    public static async Task<List<FolderFile>> FindAsync(
+        string specFile,
+        ClusterSpec? spec,
+        IEnumerable<string> keys,
+        CancellationToken cancellationToken
+    )
+    {
+        var folder = PrivateFiles.FolderOf(specFile);
+        IEnumerable<string?> parts = spec is null
+            ? []
+            : [spec.Configs.ControlPlane, spec.Configs.Worker, spec.Xdp.Stake?.File, .. spec.AllPatches.Select(patch => patch.Path)];
+        var others = ListNearby(folder).Union(await GitFiles.ListAsync(folder, cancellationToken)).Except([specFile]);
+        IEnumerable<FolderFile> files =
+        [
+            .. ReadAll([spec?.SecretsFile], FileUse.Secrets),
+            .. ReadAll(parts, FileUse.PartOfSpec),
+            .. ReadAll(keys, FileUse.Key),
+            .. ReadAll(others.Order(StringComparer.Ordinal), FileUse.None)
+                .Where(file => file.HasSecret || (file.IsEncrypted && file.Folder == folder)),
+        ];
+        return [.. files.DistinctBy(file => file.Path)];
+
+        IEnumerable<FolderFile> ReadAll(IEnumerable<string?> paths, FileUse use) =>
+            paths.OfType<string>().Distinct().Select(path => TryRead(UserPaths.Resolve(path, folder), use)).OfType<FolderFile>();
+    }
+
+    private static IEnumerable<string> ListNearby(string folder)
+    {
+        var options = new EnumerationOptions
+        {
+            RecurseSubdirectories = true,
+            MaxRecursionDepth = 2,
+            AttributesToSkip = 0,
+        };
+        return new FileSystemEnumerable<string>(folder, (ref entry) => entry.ToFullPath(), options)
+        {
+            ShouldRecursePredicate = (ref entry) => !entry.IsHidden && !entry.Attributes.HasFlag(FileAttributes.ReparsePoint),
+        }.Take(MostNearby);
+    }
+
+    private static FolderFile? TryRead(string path, FileUse use)
+    {
+        try
+        {
+            // Of a link git takes only the name of its target.
+            var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
+            // A pipe has the length 0. It can be read only once, and even opening it disturbs its writer.
+            var length = RegularFile.IsInherited(path) || !File.Exists(target) ? 0 : new FileInfo(target).Length;
+            return length > 0 && (length <= MostBytes || use != FileUse.None) ? new(target, RegularFile.ReadText(target), use) : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+}
