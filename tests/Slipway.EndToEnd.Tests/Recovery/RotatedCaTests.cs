@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Slipway.Core.Failures;
 using Slipway.EndToEnd.Tests.Daemon;
 using Slipway.EndToEnd.Tests.Kills;
@@ -18,12 +19,17 @@ public sealed class RotatedCaTests
         await ExpectAsync(0, lab.UpAsync());
         var (plane, worker) = (lab.Host.Nodes[0].Address, lab.Host.Nodes[1].Address);
 
-        await RunShellAsync(
-            $"""
-            talosctl --talosconfig $state/talosconfig -n {plane} rotate-ca --dry-run=false -o $state/rotated \
-              --control-plane-nodes {plane} --worker-nodes {worker} --kubernetes=false
-            """
-        );
+        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "recovery.md"), Cancel);
+        var blocks = Regex
+            .Matches(page, "(?s)```sh\n(.*?)```")
+            .Select(block => Regex.Replace(block.Groups[1].Value, @"192\.0\.2\.[\d.,]+|solana", word => word.Value switch
+                    {
+                        "solana" => "rehearsal",
+                        "192.0.2.4" => $"{worker}",
+                        _ => $"{plane}",
+                    }))
+            .ToList();
+        await RunShellAsync(blocks[0]);
         var applied = lab.Count(LedgerKind.Applied);
         foreach (var (command, code) in new[] { ("status", 5), ("plan", 0), ("up --yes", 5), ("doctor", 4) })
         {
@@ -37,12 +43,7 @@ public sealed class RotatedCaTests
         Assert.Contains(CaRotation.WayOn, daemon.State.Blocked, StringComparison.Ordinal);
         Assert.Equal(applied, lab.Count(LedgerKind.Applied));
 
-        await RunShellAsync(
-            $$"""
-            talosctl --talosconfig $state/rotated -n {{plane}} get machineconfig v1alpha1 -o jsonpath='{.spec}' |
-              talosctl gen secrets --from-controlplane-config /dev/stdin -o $state/new.yaml && mv $state/new.yaml secrets.yaml
-            """
-        );
+        await RunShellAsync(blocks[1]);
         await ExpectAsync(0, lab.UpAsync());
         await ExpectAsync(0, lab.PlanAsync());
 
@@ -51,7 +52,7 @@ public sealed class RotatedCaTests
                 0,
                 SlipwayProcess.RunAsync(
                     new SlipwayProcess.Start { Program = "sh", Folder = lab.Folder },
-                    "-c",
+                    "-ec",
                     "state=.slipway/rehearsal; talosctl() { \"$0\" \"$@\"; }; " + script,
                     Tools.FindTalosctl()
                 )

@@ -70,6 +70,23 @@ public sealed class FormerCaTests
         Assert.Equal("a former CA", Assert.Single(RollbackRefusals.Find(desired, Sample.Converged(desired), former)).Found);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_worker_that_accepts_both_CAs_may_move_only_to_that_of_the_control_planes(bool hasNewSecrets)
+    {
+        var (wanted, other) = hasNewSecrets ? (s_rotated, s_former) : (s_former, s_rotated);
+        var accepted = $"\ncluster:\n    acceptedCAs: [{{crt: {SecretsYaml.Encode(wanted.Kubernetes.Certificate)}}}]\n";
+        var halfway = Desired("1.13.9", other).Configs["w1"].Reveal().Replace("\ncluster:\n", accepted, StringComparison.Ordinal);
+        var seen = Sample.Converged(Desired("1.13.9", s_rotated));
+        var nodes = seen.Nodes.ToDictionary();
+        nodes["w1"] = nodes["w1"] with { Config = new(halfway) };
+
+        var refusals = ChangeRefusals.Find(Desired("1.13.9", wanted), seen with { Nodes = nodes });
+
+        Assert.Equal(!hasNewSecrets, refusals.Any(refusal => refusal.Nodes.Contains("w1")));
+    }
+
     private static DesiredState Desired(string talos, SecretsBundle secrets)
     {
         var sample = Sample.Desired(workers: 1, talos: talos);

@@ -166,7 +166,7 @@ public static class ChangeRefusals
             yield return OtherName(node, name, wanted);
         }
 
-        foreach (var refusal in TrustRefusals.Find(desired, node, before.Trust, after.Trust))
+        foreach (var refusal in TrustRefusals.Find(desired, observed, node, before.Trust, after.Trust))
         {
             yield return refusal with
             {

@@ -20,7 +20,13 @@ internal static class TrustRefusals
         ("cluster.secret", "cluster.secret", "the nodes would not find each other any more"),
     ];
 
-    public static IEnumerable<ChangeRefusal> Find(DesiredState desired, NodeSpec node, RunningTrust before, RunningTrust after)
+    public static IEnumerable<ChangeRefusal> Find(
+        DesiredState desired,
+        ObservedState observed,
+        NodeSpec node,
+        RunningTrust before,
+        RunningTrust after
+    )
     {
         if (before.EncryptionKeys.Except(after.EncryptionKeys).Any())
         {
@@ -52,7 +58,7 @@ internal static class TrustRefusals
         }
 
         var issues = node.Role == NodeRole.ControlPlane;
-        if (!Overlaps(before.TalosCas, after.TalosCas, issues))
+        if (!Overlaps(before.TalosCas, after.TalosCas, issues) && !FinishesRotation(trust => trust.TalosCas))
         {
             yield return Key(
                 "the Talos API's CA cannot be exchanged at once: the nodes would reject each other and every operator",
@@ -61,7 +67,7 @@ internal static class TrustRefusals
             );
         }
 
-        if (!Overlaps(before.KubernetesCas, after.KubernetesCas, issues))
+        if (!Overlaps(before.KubernetesCas, after.KubernetesCas, issues) && !FinishesRotation(trust => trust.KubernetesCas))
         {
             yield return OtherKubernetesCa(desired, node);
         }
@@ -75,6 +81,16 @@ internal static class TrustRefusals
         }
 
         ChangeRefusal Key(string message, string hint) => OtherKey(node, message, hint);
+
+        // A rotation that has passed all control planes leaves a worker that accepts the new CA, and needs no other.
+        bool FinishesRotation(Func<RunningTrust, IReadOnlyList<string>> cas) =>
+            !issues
+            && cas(before).Contains(cas(after)[0])
+            && desired.WholeSpec.ControlPlanes.All(plane =>
+                observed.Nodes.GetValueOrDefault(plane.Name)?.Config is { } live
+                && cas(RunningSettings.Read(live.Reveal(), desired.Spec.TalosOf(plane)).Trust) is [var issuing, ..]
+                && issuing == cas(after)[0]
+            );
     }
 
     /// <summary>

@@ -5,6 +5,8 @@ internal static class CaRotation
 {
     public const string Manual = "see \"After a key has leaked\" in docs/recovery.md";
 
+    public const string LeftOut = $"if 'talosctl rotate-ca' has left this node out, it still trusts the former CA ({Manual})";
+
     public const string WayOn =
         "if 'talosctl rotate-ca' has replaced the CA, make a new secrets file with 'talosctl gen secrets --from-controlplane-config', "
         + $"then run 'slipway up' ({Manual})";

@@ -24,6 +24,11 @@ internal static class NodeRefusal
                     ? $"check the machine's console, the address {node.Address} and the secrets file, then run the same command again"
                     : "nothing was sent to the machine; another run may have configured it with other secrets. Check the address "
                         + $"{node.Address}, the secrets file and the node's fingerprint"
-                        + (failure.IsOfOtherCluster ? $"; {CaRotation.WayOn}" : ""),
+                        + failure switch
+                        {
+                            { IsOfOtherCluster: true } => $"; {CaRotation.WayOn}",
+                            { Reason: FailureReason.PermissionDenied } => $"; {CaRotation.LeftOut}",
+                            _ => "",
+                        },
         };
 }
