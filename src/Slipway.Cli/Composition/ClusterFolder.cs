@@ -38,7 +38,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
             var isExposed = states[file.Path] == GitState.Untracked || (isOurs && states[file.Path] != GitState.Ignored);
             if (file.HasSecret && isExposed && GitIgnore.TryAdd(file.Path))
             {
-                context.Output.Note($"{file.Path} has a secret in plain text, so it was added to .gitignore");
+                context.Output.Note($"{file.Path} has {file.Secret} in plain text, so it was added to .gitignore");
             }
             else if (file is { HasSecret: false, IsEncrypted: true } && GitIgnore.TryRemove(file.Path))
             {
@@ -62,6 +62,11 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
         var states = await GitFiles.FindStatesAsync(files.Select(file => file.Path).Append(specFile), cancellationToken);
         var isSpecInGit = states[specFile] is GitState.Tracked or GitState.Untracked;
         List<Diagnostic?> findings = isSpecInGit ? [.. FindInlineSecrets()] : [];
+        if (isSpecInGit && findings.Count == 0 && PlainSecrets.HasKey(FolderFile.TryRead(specFile, FileUse.None)?.Text ?? ""))
+        {
+            findings.Add(Warn(specFile, "a private key would be committed in plain text", "keep it in a Secret or an encrypted patch"));
+        }
+
         foreach (var file in files)
         {
             findings.Add(
@@ -74,7 +79,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
                     // The reader of the cluster's files names what SOPS left plain.
                     GitState.Untracked when file.HasSecret && (file.Use == FileUse.None || !file.IsEncrypted) => WarnOfAdding(
                         file,
-                        $"list it in .gitignore, or {AdviseEncryption(file)}"
+                        (file.Use == FileUse.PartOfSpec ? "" : "list it in .gitignore, or ") + AdviseEncryption(file)
                     ),
                     GitState.Ignored when isSpecInGit => JudgeIgnored(file),
                     _ => null,
@@ -118,7 +123,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
         var step = file.HasSecret ? $"encrypt and add it, or run 'git rm --cached {quoted}'" : $"run 'git add {quoted}'";
         return Warn(
             file.Path,
-            "git tracks this file with a secret in plain text",
+            $"git tracks this file with {file.Secret} in plain text",
             $"{step}. If that was pushed, replace the secret; for a CA, {CaRotation.Manual}"
         );
     }
@@ -132,7 +137,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
             { HasSecret: true, Use: FileUse.PartOfSpec } => Warn(
                 file.Path,
                 Message,
-                $"it has a secret, so {AdviseEncryption(file)} && {add}"
+                $"it has {file.Secret}, so {AdviseEncryption(file)} && {add}"
             ),
             { HasSecret: false, Use: FileUse.Secrets or FileUse.PartOfSpec } => Warn(
                 file.Path,
@@ -156,7 +161,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
     private static string AdviseEncryption(FolderFile file) => $"run: {SopsFile.WriteEncryptCommand(file.Path, file.IsEncrypted)}";
 
     private static Diagnostic WarnOfAdding(FolderFile file, string hint) =>
-        Warn(file.Path, "this file has a secret in plain text, and 'git add' would take it", hint);
+        Warn(file.Path, $"this file has {file.Secret} in plain text, and 'git add' would take it", hint);
 
     private static Diagnostic Warn(string file, string message, string hint) =>
         Diagnostic.ForFile(file, message, hint: hint) with

@@ -29,12 +29,18 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
 
     private const int MostBytes = 1024 * 1024;
 
-    /// <summary>Passwords count only in the cluster's own files. Any other file must have a key.</summary>
+    /// <summary>Passwords count only in the cluster's own files and in patches. Any other file must have a key.</summary>
     public bool HasSecret { get; } =
         PlainSecrets.HasKey(Text)
         // Even a damaged keypair holds most of its key.
         || (System.IO.Path.GetFileName(Path) == IdentitySecrets.FileName && Text.TrimStart() is ['[', ..])
-        || (Use != FileUse.None && (PlainSecrets.Find(Text).Count > 0 || PlainSecrets.FindLeftBySops(Path, Text) is not null));
+        || (
+            (Use != FileUse.None || PlainSecrets.LooksLikePatch(Text))
+            && (PlainSecrets.Find(Text).Count > 0 || PlainSecrets.FindLeftBySops(Path, Text) is not null)
+        );
+
+    /// <summary>Names the first secret, for a message.</summary>
+    public string Secret => PlainSecrets.Find(Text) is [{ Length: > 0 } first, ..] ? $"a secret ({first})" : "a secret";
 
     public bool IsEncrypted => SopsFile.IsEncrypted(Text);
 
@@ -81,7 +87,7 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
         }.Take(MostNearby);
     }
 
-    private static FolderFile? TryRead(string path, FileUse use)
+    public static FolderFile? TryRead(string path, FileUse use)
     {
         try
         {

@@ -107,7 +107,11 @@ internal sealed partial class Sops(Func<string, string?> variable)
         var result = Run(file, ["--decrypt", "--input-type", format, "--output-type", format], text);
         if (result.IsSuccess)
         {
-            return Unwrap(SopsFile.AsYaml(result.StandardOutput));
+            // As one value, sops encrypts a file a second time without a word.
+            var plain = Unwrap(SopsFile.AsYaml(result.StandardOutput));
+            return plain.Length > 0
+                ? Read(file, plain, [])
+                : throw new SlipwayException(FailureReason.BadInput, $"{file} is empty after its decryption") { Hint = "restore it" };
         }
 
         var details = $"'sops decrypt {ShellText.Quote(file)} > /dev/null' shows the details";

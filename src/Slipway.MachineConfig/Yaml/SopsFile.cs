@@ -7,7 +7,7 @@ namespace Slipway.MachineConfig.Yaml;
 /// <summary>Recognises files that SOPS has encrypted: their keys are readable and their values are not.</summary>
 internal static partial class SopsFile
 {
-    public const string ValueStart = "ENC[";
+    private const string ValueStart = "ENC[";
 
     private const string Mark = $"{ValueStart}AES256_GCM,";
 

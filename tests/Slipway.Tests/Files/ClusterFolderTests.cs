@@ -20,11 +20,20 @@ public sealed class ClusterFolderTests : IDisposable
     [Fact]
     public async Task Keys_that_the_operator_brought_are_named_by_validate_and_ignored_after_up()
     {
-        string[] keys = ["secrets.yaml", "patches/a.yaml", "talosconfig", "_out/uki-signing-key.pem", ".private/far/below/age"];
+        string[] keys =
+        [
+            "secrets.yaml",
+            "patches/a.yaml",
+            "talosconfig",
+            "_out/uki-signing-key.pem",
+            ".private/far/below/age",
+            "unlisted.yaml",
+        ];
         Write(keys[1], Login);
         Write(keys[2], $"key: {SecretsYaml.Encode(TestSecrets.Bundle.Os.Key!.Reveal())}");
         Write(keys[3], TestSecrets.Bundle.KubernetesServiceAccountKey.Reveal());
         Write(keys[4], $"AGE-SECRET-KEY-1{new string('Q', 58)}");
+        Write(keys[5], Login);
         Write("ca.crt", TestSecrets.Bundle.Os.Certificate);
         Write(".gitignore", "");
         await GitAsync("init");
@@ -64,9 +73,23 @@ public sealed class ClusterFolderTests : IDisposable
         Assert.Contains("auth.password would be committed", await ValidateAsync(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_private_key_among_the_values_of_Cilium_is_named()
+    {
+        var key = SecretsYaml.Encode(TestSecrets.Bundle.Etcd.Key!.Reveal());
+        Write("cluster.yaml", $"{CommandFolder.Spec}\ncilium:\n values:\n  tls:\n   ca:\n    key: {key}\n");
+        await GitAsync("init");
+
+        Assert.Contains("a private key would be committed", await ValidateAsync(), StringComparison.Ordinal);
+    }
+
     [Theory]
-    [InlineData("contents: |\n  kind: Secret\n  data: {a: Yg==}", "contents")]
-    [InlineData("contents: |\n  kind: Secret\n  data:\n    password: ENC[AES256_GCM,data:x]", "")]
+    [InlineData("contents: |\n  kind: Secret\n  metadata: {}\n  data: {a: Yg==}", "contents")]
+    [InlineData("""contents: '{"kind": "Secret", "metadata": {}, "data": {"a": "Yg=="}}'""", "contents")]
+    [InlineData("contents: '{kind: Secret, metadata: {annotations: {inject-ca-from-secret: a}}}'", "")]
+    [InlineData("contents: '{kind: SealedSecret, metadata: {}, spec: {encryptedData: {password: a}}}'", "")]
+    [InlineData("env: {DB_PASS: x}", "env.DB_PASS")]
+    [InlineData("contents: |\n  kind: Secret\n  metadata: {}\n  data:\n    password: ENC[AES256_GCM,data:x]", "")]
     [InlineData("contents: |\n  secret:\n    secretName: a\n  automountServiceAccountToken: true", "")]
     [InlineData("{a: 'password: x', b: 'password = x'}", "ab")]
     [InlineData("a: {privateKey: x}", "a.privateKey")]

@@ -86,6 +86,15 @@ public sealed class EncryptedImportTests : IDisposable
     }
 
     [Fact]
+    public async Task Keys_that_a_rule_left_plain_are_named()
+    {
+        await PrepareAsync(Talconfig);
+        await _key.ShellAsync(_folder.Path, "sops decrypt -i talsecret.sops.yaml; sops encrypt -i talsecret.sops.yaml");
+
+        Assert.Matches("talsecret.sops.yaml: .*certs.os.key", await RunAsync(ExitCodes.Ok, "import talconfig.yaml"));
+    }
+
+    [Fact]
     public async Task A_note_quotes_no_encrypted_value()
     {
         await PrepareAsync(Talconfig + "cniConfig: {name: '${WORD}'}");

@@ -16,10 +16,12 @@ internal delegate string SopsReader(string file, string text, ICollection<Diagno
 internal static partial class PlainSecrets
 {
     private const string SecretName =
-        @"(token|password|passwd|passphrase|(\b|_|encryption|cluster|client)secret|(private|preshared|api|auth|access|secret)[-_]?key)";
+        @"(token|pass(word|wd|phrase)|_pass|(\b|_|encryption|cluster|client)secret|(private|preshared|api|auth|access|secret)[-_]?key)";
 
     /// <summary>Tells whether a text of any format has a private key, a Solana keypair or the token with which nodes join.</summary>
     public static bool HasKey(string text) => Key().IsMatch(text);
+
+    public static bool LooksLikePatch(string text) => PatchStart().IsMatch(text);
 
     /// <summary>Lists the paths of the keys, tokens and passwords in YAML or JSON.</summary>
     public static List<string> Find(string text) =>
@@ -78,13 +80,25 @@ internal static partial class PlainSecrets
 
     private static bool IsSecret(string path, YamlScalarNode node) =>
         !SopsFile.IsCiphertext(node)
-        && node.TextOrNothing() is not ("" or "true" or "false") and var text
+        && node.TextOrNothing() is not ("true" or "false") and var text
         && (SecretPath().IsMatch(path) || IsSecretText(text));
 
-    private static bool IsSecretText(string text) =>
-        HasKey(text)
-        || Login().IsMatch(text)
-        || (KubernetesSecret().IsMatch(text) && !text.Contains(SopsFile.ValueStart, StringComparison.Ordinal));
+    private static bool IsSecretText(string text)
+    {
+        var objects = text.Contains("metadata", StringComparison.Ordinal)
+            ? SopsFile.ReadDocuments(text).Where(root => root.FindPath("metadata") is not null).ToList()
+            : [];
+        return HasKey(text) || (objects.Count > 0 ? objects.Exists(HasSecretData) : Login().IsMatch(text));
+    }
+
+    /// <summary>Judges an object of Kubernetes. Many of their fields only name a Secret, so the name of a field tells nothing.</summary>
+    private static bool HasSecretData(YamlNode manifest) =>
+        ListValues(manifest, "")
+            .Any(value =>
+                !SopsFile.IsCiphertext(value.Node)
+                && value.Path.Split('.')[0] is "data" or "stringData"
+                && (manifest.FindPath("kind").Text() == "Secret" || Login().IsMatch(value.Node.Value!))
+            );
 
     private static IEnumerable<(string Path, YamlScalarNode Node)> ListValues(string text) =>
         SopsFile.ReadDocuments(text).SelectMany(root => ListValues(root, ""));
@@ -96,7 +110,7 @@ internal static partial class PlainSecrets
                 ListValues(child.Value, $"{path}.{child.Key.KeyText()}".TrimStart('.'))
             ),
             YamlSequenceNode list => list.Children.SelectMany(item => ListValues(item, path)),
-            YamlScalarNode scalar => [(path, scalar)],
+            YamlScalarNode scalar when scalar.TextOrNothing().Length > 0 => [(path, scalar)],
             _ => [],
         };
 
@@ -118,8 +132,8 @@ internal static partial class PlainSecrets
     )]
     private static partial Regex Login();
 
-    [GeneratedRegex(@"^kind: ""?Secret\b", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
-    private static partial Regex KubernetesSecret();
+    [GeneratedRegex(@"^(machine:|cluster:|apiVersion: v1alpha1\b)", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
+    private static partial Regex PatchStart();
 
     [GeneratedRegex(@"^ *#(?!ENC\[).*", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
     private static partial Regex Comment();

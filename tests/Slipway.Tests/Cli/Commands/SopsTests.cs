@@ -202,6 +202,7 @@ public sealed class SopsTests : IDisposable
 
     [Theory]
     [InlineData("sops encrypt --input-type binary plain.json")]
+    [InlineData("sops encrypt --input-type binary -i plain.json; sops encrypt --input-type binary plain.json")]
     [InlineData("sops encrypt --input-type binary --output-type yaml plain.json")]
     [InlineData("sops encrypt --input-type binary -i plain.json; sops decrypt plain.json")]
     [InlineData("printf '{\"data\": %s}' $(cat plain.json) > wrapped.json; sops encrypt wrapped.json")]
@@ -239,6 +240,7 @@ public sealed class SopsTests : IDisposable
 
     [Theory]
     [InlineData("echo '# password: former' >> login.yaml", "warning: SOPS has left a secret in a comment")]
+    [InlineData(": | sops encrypt --input-type binary --filename-override a.yaml /dev/stdin > login.yaml", "error: .*is empty")]
     [InlineData("sed -i '/^sops:/,$d' login.yaml", "error: .*has no section 'sops'")]
     [InlineData("git add .; sops decrypt -i login.yaml", "warning: .*'git add' would take it; hint: run: sops encrypt")]
     [InlineData("sops decrypt -i login.yaml; git add .; sops encrypt -i login.yaml", "warning: git tracks .*hint: run 'git add")]

@@ -119,8 +119,8 @@ internal sealed partial class TalhelperVariables
             (source, encryptedFile) switch
             {
                 (not null, _) when _substitutes.ContainsKey(name) =>
-                    $"{found.Value} is encrypted, and cluster.yaml would show it: if it may, delete the written files, "
-                        + $"and run the import inside 'sops exec-env {source}'",
+                    $"{found.Value} is encrypted, and cluster.yaml would show it: if it may, delete the written files. "
+                        + $"Then move the variable to talenv.yaml and import again, or import inside 'sops exec-env {source}'",
                 (not null, _) =>
                     $"{found.Value} is encrypted in {source}: delete the written files, and import again with sops and its key",
                 (_, not null) => $"a variable in {encryptedFile} has no value in talenv.yaml: 'slipway validate' shows where",

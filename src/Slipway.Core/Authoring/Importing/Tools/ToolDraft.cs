@@ -61,19 +61,24 @@ internal sealed class ToolDraft
             return SopsFile.HasCiphertext(text) ? null : text;
         }
 
-        List<Diagnostic> findings = [];
+        NoteLeftPlain(path);
         try
         {
-            return _sops?.Invoke(path, text, findings);
+            return _sops?.Invoke(path, text, []);
         }
         catch (SlipwayException error)
         {
             Output.Note($"{error.Message}: {error.Hint}");
             return null;
         }
-        finally
+    }
+
+    /// <summary>Names the secrets that SOPS has left plain in one of the tool's files.</summary>
+    public void NoteLeftPlain(string path)
+    {
+        if (PlainSecrets.FindLeftBySops(path, Folder.Read(path) ?? "") is { } finding)
         {
-            findings.ForEach(finding => Output.Note($"{path}: {finding.Message}; {finding.Hint}"));
+            Output.Note($"{path}: {finding.Message}; {finding.Hint}");
         }
     }
 

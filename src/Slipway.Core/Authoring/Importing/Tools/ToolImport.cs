@@ -102,6 +102,7 @@ public static class ToolImport
         ToolInstall.ReplaceConflictingPatches(spec, draft);
         ToolNetwork.ReportPlugins(spec, isTopf ? null : read.Map("cniConfig").Text("name"), draft);
         draft.LeaveOutRest(read);
+        draft.NoteLeftPlain(spec.Find("secrets").TextOrNothing());
         ToolNetwork.Complete(spec, draft);
         return (draft.Output.ToSpec(YamlOutput.Write(ImportedImage.ShareInstaller(spec))), draft.Variables);
     }
