@@ -45,7 +45,7 @@ internal sealed class NamespacePods : IContainers, IDisposable
     {
         var name = (string)pod["metadata"]!["name"]!;
         var home = await _pods.GetOrAdd(name, _ => new Lazy<Task<Pod>>(() => CreateAsync(pod))).Value;
-        using var process = home.Start(command.Arguments);
+        var process = home.Start(command.Arguments);
         // head ends when it has enough; the input itself does not.
         _ = command.Input.CopyToAsync(process.StandardInput.BaseStream, cancellationToken);
         var errors = process.StandardError.ReadToEndAsync(cancellationToken);
@@ -85,18 +85,20 @@ internal sealed class NamespacePods : IContainers, IDisposable
 
         home.Network.Ip("link", "set", "eth0", "up");
         Starting?.Invoke(name, home.Network, (string)pod["status"]!["podIP"]!);
-        home.Main = home.Start(pod["spec"]!["containers"]![0]!["command"]!.AsArray().Select(word => (string)word!));
+        home.Start(pod["spec"]!["containers"]![0]!["command"]!.AsArray().Select(word => (string)word!));
         return home;
     }
 
     private sealed class Pod(string folder) : IDisposable
     {
+        private readonly ConcurrentBag<Process> _processes = [];
+
         public NetworkNamespace Network { get; } = new();
 
-        public Process? Main { get; set; }
-
-        public Process Start(IEnumerable<string> words) =>
-            Process.Start(
+        /// <summary>Starts a process that ends with the pod at the latest, as in a container.</summary>
+        public Process Start(IEnumerable<string> words)
+        {
+            var process = Process.Start(
                 new ProcessStartInfo(
                     "nsenter",
                     [$"--net={Network.Path}", "--", .. words.Select(word => word.Replace("/tmp/", $"{folder}/", StringComparison.Ordinal))]
@@ -107,12 +109,19 @@ internal sealed class NamespacePods : IContainers, IDisposable
                     RedirectStandardError = true,
                 }
             )!;
+            _processes.Add(process);
+            return process;
+        }
 
         public void Dispose()
         {
-            Main?.Kill(entireProcessTree: true);
-            Main?.WaitForExit();
-            Main?.Dispose();
+            foreach (var process in _processes)
+            {
+                process.Kill(entireProcessTree: true);
+                process.WaitForExit();
+                process.Dispose();
+            }
+
             Network.Dispose();
         }
     }
