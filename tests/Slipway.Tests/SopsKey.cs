@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using CliWrap.Buffered;
+using Slipway.Kubernetes;
 
 namespace Slipway.Tests;
 
@@ -19,13 +20,14 @@ internal sealed class SopsKey : IDisposable
         var key = rsa.ExportParameters(includePrivateParameters: false);
         _recipient = Convert.ToBase64String([.. SshField([.. "ssh-rsa"u8]), .. SshField(key.Exponent!), .. SshField([0, .. key.Modulus!])]);
         File.WriteAllText($"{_home}/key", rsa.ExportRSAPrivateKeyPem());
-        var real = Environment.GetEnvironmentVariable("SLIPWAY_SOPS") ?? "sops";
+        var real = ToolLocator.Find("sops", "SLIPWAY_SOPS", Environment.GetEnvironmentVariable, AppContext.BaseDirectory)
+            ?? throw new FileNotFoundException("no sops: set SLIPWAY_SOPS, or put it on the PATH");
         // Tests share the variables of their process, so a script gives sops the key.
         Program = Executables.Write(
             $"{_home}/sops",
             $"""
             #!/bin/sh
-            export PATH='{Environment.GetEnvironmentVariable("PATH")}' HOME='{_home}' SOPS_AGE_SSH_PRIVATE_KEY_FILE='{_home}/key'
+            export HOME='{_home}' SOPS_AGE_SSH_PRIVATE_KEY_FILE='{_home}/key'
             echo "$1" >> '{_home}/calls'
             exec '{real}' "$@"
             """
