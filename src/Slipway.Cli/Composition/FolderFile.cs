@@ -58,7 +58,8 @@ internal sealed record FolderFile(string Path, string Text, FileUse Use)
         IEnumerable<string?> parts = spec is null
             ? []
             : [spec.Configs.ControlPlane, spec.Configs.Worker, spec.Xdp.Stake?.File, .. spec.AllPatches.Select(patch => patch.Path)];
-        var others = ListNearby(folder).Union(await GitFiles.ListAsync(folder, cancellationToken)).Except([specFile]);
+        // Files far below that git has already belong to the rest of the repository, such as its test data.
+        var others = ListNearby(folder).Union(await GitFiles.ListUntrackedAsync(folder, cancellationToken)).Except([specFile]);
         IEnumerable<FolderFile> files =
         [
             .. ReadAll([spec?.SecretsFile], FileUse.Secrets),

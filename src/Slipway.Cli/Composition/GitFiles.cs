@@ -22,9 +22,12 @@ internal static class GitFiles
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Lists the files below a folder that git has or would take.</summary>
-    public static async Task<IEnumerable<string>> ListAsync(string folder, CancellationToken cancellationToken) =>
-        (await ListAsync(folder, ["."], cancellationToken))?.Select(file => Path.Combine(folder, file.Key)) ?? [];
+    /// <summary>Lists the files below a folder that are new to git, and that it would take.</summary>
+    public static async Task<IEnumerable<string>> ListUntrackedAsync(string folder, CancellationToken cancellationToken) =>
+        (await ListAsync(folder, ["."], cancellationToken))
+            ?.Where(file => file.Contains('?'))
+            .Select(file => Path.Combine(folder, file.Key))
+        ?? [];
 
     public static async Task<Dictionary<string, GitState>> FindStatesAsync(IEnumerable<string> paths, CancellationToken cancellationToken)
     {

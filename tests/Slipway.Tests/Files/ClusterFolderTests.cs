@@ -63,6 +63,17 @@ public sealed class ClusterFolderTests : IDisposable
     }
 
     [Fact]
+    public async Task The_test_data_of_the_surrounding_repository_are_not_named()
+    {
+        Write("cluster.yaml", CommandFolder.Spec);
+        Write("tests/some/data/login.yaml", Login);
+        await GitAsync("init");
+        await GitAsync("add tests");
+
+        Assert.DoesNotContain("login.yaml", await ValidateAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_password_in_the_spec_itself_is_named_in_a_repository()
     {
         Write("cluster.yaml", $"{CommandFolder.Spec}\npatches:\n  all:\n  - {Login}\n");
