@@ -51,8 +51,7 @@ internal sealed partial class Sops(Func<string, string?> variable)
 
     /// <summary>Writes the command that prints what <see cref="Read"/> returns for an encrypted file.</summary>
     public static string WriteDecryptCommand(string file, string text) =>
-        $"sops decrypt {(SopsFile.ReadDocuments(text) is [var root] && FindWrapped(root) is not null ? "--extract '[\"data\"]' " : "")}"
-        + ShellText.Quote(file);
+        $"sops decrypt {(FindWrapped(SopsFile.ReadDocuments(text)) is not null ? "--extract '[\"data\"]' " : "")}" + ShellText.Quote(file);
 
     /// <inheritdoc cref="SopsReader"/>
     public string Read(string file, string text, ICollection<Diagnostic> findings)
@@ -81,11 +80,7 @@ internal sealed partial class Sops(Func<string, string?> variable)
             result = Run(model, ["--config", "/dev/null", .. arguments, "--age", string.Join(',', recipients)], text);
         }
 
-        return
-            result.IsSuccess
-            && SopsFile.ReadDocuments(result.StandardOutput) is [var root]
-            && FindWrapped(root) is { } data
-            && SopsFile.IsCiphertext(data)
+        return result.IsSuccess && FindWrapped(SopsFile.ReadDocuments(result.StandardOutput)) is { } data && SopsFile.IsCiphertext(data)
             ? result.StandardOutput
             : throw new SlipwayException(FailureReason.BadInput, $"sops could not encrypt a patch that has values of {model}")
             {
@@ -95,11 +90,12 @@ internal sealed partial class Sops(Func<string, string?> variable)
 
     /// <summary>Takes a decrypted file out of the key 'data', under which sops keeps a file that it did not parse.</summary>
     private static string Unwrap(string text) =>
-        WrapperStart().IsMatch(text) && YamlText.Load("", SopsFile.AsYaml(text), []) is [var root] && FindWrapped(root) is { } content
+        WrapperStart().IsMatch(text) && FindWrapped(YamlText.Load("", SopsFile.AsYaml(text), [])) is { } content
             ? Unwrap(content.Text() ?? ConfigWriter.WriteFlow(content))
             : text;
 
-    private static YamlNode? FindWrapped(YamlNode root) => root is YamlMappingNode { Children.Count: 1 } map ? map.Find("data") : null;
+    private static YamlNode? FindWrapped(IReadOnlyList<YamlNode> documents) =>
+        documents is [YamlMappingNode { Children.Count: 1 } map] ? map.Find("data") : null;
 
     private string Decrypt(string file, string text)
     {

@@ -79,8 +79,10 @@ public sealed class UpCommand : SlipwayCommand
 
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         var read = SpecReader.Read(input.File, input.Text);
-        var folder = await ClusterFolder.ReadAsync(input.FullPath, read.Spec, _identity.ListPaths(context), cancellationToken);
-        if (!isDryRun)
+        var folder = isDryRun
+            ? null
+            : await ClusterFolder.ReadAsync(input.FullPath, read.Spec, _identity.ListPaths(context), cancellationToken);
+        if (folder is not null)
         {
             // This comes before the spec is judged: one with an error is committed too.
             await folder.MakeSafeToCommitAsync(context, cancellationToken);
@@ -112,7 +114,7 @@ public sealed class UpCommand : SlipwayCommand
         try
         {
             var report = await operations.RunAsync(up, cancellationToken);
-            DiagnosticsView.Write(context.Output, folder.FindPlainCopies(session));
+            DiagnosticsView.Write(context.Output, folder!.FindPlainCopies(session));
             context.Output.Write("RunReport", report, console => ReportView.Write(console, report));
             return ExitCodes.Ok;
         }
