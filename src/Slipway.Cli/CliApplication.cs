@@ -133,7 +133,9 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         catch (Exception error)
 #pragma warning restore CA1031
         {
-            return FailureReport.Create(error, context, cancellationToken).Write(output);
+            var report = FailureReport.Create(error, context, cancellationToken);
+            environment.Printed(report);
+            return report.Write(output);
         }
     }
 }

@@ -38,6 +38,9 @@ public sealed record CliEnvironment
     /// <summary>Loads a spec and connects it to its cluster, for a host that has machines of its own.</summary>
     internal Func<SpecInput, ClusterSession> Sessions { get; init; } = ClusterSession.Load;
 
+    /// <summary>Receives each printed result and failure as a value, for a host that follows the advice in them.</summary>
+    internal Action<object?> Printed { get; init; } = _ => { };
+
     public static CliEnvironment OfProcess()
     {
         var ansi = Environment.GetEnvironmentVariable("TERM") is not (null or "" or "dumb");

@@ -27,7 +27,11 @@ internal sealed record Call(Sheet Spec, IReadOnlyList<string> Words)
 
 /// <param name="Spec">As the command left the file.</param>
 /// <param name="Undoable">The name of its run, if 'slipway rollback' offers it.</param>
-internal sealed record Outcome(int ExitCode, bool WasKilled, int Effects, string Output, Sheet Spec, string? Undoable);
+internal sealed record Outcome(int ExitCode, bool WasKilled, int Effects, string Output, Sheet Spec, string? Undoable)
+{
+    /// <summary>The results and the failure that the command printed, as values.</summary>
+    public IReadOnlyList<object?> Results { get; init; } = [];
+}
 
 /// <summary>The operator's folder, in which Slipway's own commands run in this process. Only the ports are replaced.</summary>
 internal sealed class Desk : IDisposable
@@ -76,6 +80,7 @@ internal sealed class Desk : IDisposable
         using var input = new Approver(call.Meanwhile);
         var lines = new JournalLines(call.KilledAt, killed);
         string? run = null;
+        var results = new List<object?>();
         var environment = new CliEnvironment
         {
             In = input,
@@ -86,6 +91,7 @@ internal sealed class Desk : IDisposable
             Variable = _ => null,
             WorkingFolder = _folder,
             Time = site.Clock,
+            Printed = results.Add,
             Journal = journal =>
             {
                 referee.Approve(run = journal.Folder);
@@ -124,7 +130,10 @@ internal sealed class Desk : IDisposable
             printed,
             after == text ? call.Spec : call.Spec.WithNodesOf(after),
             run is not null && Rollback.IsOffered(run) ? Path.GetFileName(run) : null
-        );
+        )
+        {
+            Results = results,
+        };
     }
 
     /// <summary>The daemon on another machine, with the same secrets.</summary>

@@ -37,6 +37,9 @@ public sealed record FailureReport
 
     public string? Hint { get; init; }
 
+    /// <inheritdoc cref="SlipwayException.Step"/>
+    internal NextStep? Step { get; init; }
+
     public IReadOnlyList<Diagnostic> Findings { get; init; } = [];
 
     /// <summary>Log file with the stack trace of an unexpected error.</summary>
@@ -98,6 +101,7 @@ public sealed record FailureReport
                 Expected = known.Expected,
                 Found = known.Found,
                 Hint = known.Hint,
+                Step = known.Step,
             },
             IOException io when IsFullDisk(io) => FromFullDisk(io),
             _ => Unexpected(error, context),

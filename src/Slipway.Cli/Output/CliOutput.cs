@@ -23,6 +23,7 @@ public sealed class CliOutput : IDisposable
     private readonly RedactingWriter _out;
     private readonly RedactingWriter _error;
     private readonly bool _outIsTerminal;
+    private readonly Action<object?> _printed;
 
     public CliOutput(CliEnvironment environment, GlobalSettings settings, Redactor redactor)
     {
@@ -36,6 +37,7 @@ public sealed class CliOutput : IDisposable
         _out = new RedactingWriter(environment.Out, redactor, mayBeLost: environment.OutIsTerminal);
         _error = new RedactingWriter(environment.Error, redactor, mayBeLost: true);
         _outIsTerminal = environment.OutIsTerminal;
+        _printed = environment.Printed;
         Result = Console(_out, environment.OutIsTerminal, Unbroken);
         Notes = Console(_error, environment.ErrorIsTerminal, Unbroken);
         Screen = Console(_error, environment.ErrorIsTerminal, environment.Size.Width);
@@ -80,6 +82,7 @@ public sealed class CliOutput : IDisposable
     /// <summary>Prints the result with <paramref name="table"/>, or as a JSON or YAML document of <paramref name="kind"/>.</summary>
     public void Write<T>(string kind, T payload, Action<IAnsiConsole> table)
     {
+        _printed(payload);
         if (Settings.Format == OutputFormat.Table)
         {
             table(Result);

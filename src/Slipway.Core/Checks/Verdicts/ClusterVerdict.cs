@@ -240,7 +240,8 @@ internal sealed class ClusterVerdict
         foreach (var problem in problems)
         {
             var kind = problem.IsUnknown ? FindingKind.Unknown : FindingKind.Unmet;
-            yield return new(kind, problem.Node ?? cluster, $"{problem}", new("see the details with", AdvisedCommand.Doctor(node: null)))
+            var step = problem.Step ?? new("see the details with", AdvisedCommand.Doctor(node: null));
+            yield return new(kind, problem.Node ?? cluster, $"{problem}", step)
             {
                 Title = $"{problem.Node ?? "the cluster"} {(problem.IsUnknown ? "could not be checked" : "has a problem")}",
             };
@@ -268,7 +269,8 @@ internal sealed class ClusterVerdict
         {
             var title = $"{Count(changes.Count, "change is", "changes are")} pending";
             var text = $"{title}: {ShortList.Sentences(changes, MostChanges)}";
-            var step = _facts.HasOtherKubernetesCa ? "update the secrets file first" : "run 'slipway up', which shows the plan and asks";
+            var apply = NextStep.Run(AdvisedCommand.Up).Append(", which shows the plan and asks");
+            var step = _facts.HasOtherKubernetesCa ? "update the secrets file first" : apply;
             yield return new(FindingKind.Pending, cluster, text, step) { Title = title };
         }
 

@@ -22,6 +22,8 @@ internal sealed record AdvisedCommand
 
     public static AdvisedCommand Resume { get; } = new("resume");
 
+    public static AdvisedCommand EtcdStatus { get; } = new("etcd status");
+
     public static AdvisedCommand FilterStatus { get; } = new("xdp status");
 
     /// <summary>As a shell takes them. Names of nodes and validators need no quotes.</summary>
@@ -31,11 +33,17 @@ internal sealed record AdvisedCommand
 
     public static AdvisedCommand Install(string node) => new("up", Trust(node));
 
+    public static AdvisedCommand UpNode(string node) => new("up", Option("--node", node));
+
     public static AdvisedCommand Reprovision(string node, bool needsFingerprint) =>
         new("reprovision", node, needsFingerprint ? Trust(node) : null);
 
     public static AdvisedCommand ReplaceNode(string node, string? address, bool switchedOff, bool needsFingerprint) =>
         new("node replace", node, Option("--with", address), switchedOff ? SwitchedOff : null, needsFingerprint ? Trust(node) : null);
+
+    public static AdvisedCommand ResetNode(string node) => new("node reset", node);
+
+    public static AdvisedCommand RemoveNode(string node) => new("node remove", node);
 
     public static AdvisedCommand RemoveDeadNode(string node, bool switchedOff) =>
         new("node remove", node, Dead, switchedOff ? SwitchedOff : null);
@@ -59,6 +67,9 @@ internal sealed record AdvisedCommand
 
     public static AdvisedCommand Approve(string node, string? plan) =>
         new("approve", node, "--fingerprint FINGERPRINT_FROM_THE_CONSOLE", Option("--plan", plan));
+
+    /// <summary>Returns the same command with another option.</summary>
+    public AdvisedCommand With(string option, string? value = null) => new(Arguments, option, value);
 
     public override string ToString() => $"slipway {Arguments}";
 

@@ -22,7 +22,14 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
     public string? Found { get; init; }
 
     /// <summary>Suggested next step.</summary>
-    public string? Hint { get; init; }
+    public string? Hint
+    {
+        get => field ?? Step?.ToString();
+        init;
+    }
+
+    /// <summary>The <see cref="Hint"/> as a value; null if the hint is only text.</summary>
+    internal NextStep? Step { get; init; }
 
     /// <summary>Another run is changing the cluster. Nothing is wrong with this one.</summary>
     internal bool IsBusy { get; init; }
@@ -43,6 +50,8 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
 public static class LateAnswer
 {
     public const string Hint = "it may only be slow: try again, or wait longer with a larger --request-timeout";
+
+    internal static NextStep Step { get; } = NextStep.Do(new ManualStep.Wait(), Hint);
 
     /// <summary>The message, with the hint if the answer was late.</summary>
     internal static string Describe(string? message, bool isLate) => isLate ? $"{message}; {Hint}" : message ?? "";

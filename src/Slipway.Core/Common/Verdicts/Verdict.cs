@@ -32,7 +32,14 @@ public readonly record struct Verdict(ConditionState State, string? Reason, stri
     internal string? Expected { get; init; }
 
     /// <summary>Suggested fix; null when nothing is to be done.</summary>
-    internal string? Fix { get; init; }
+    internal string? Fix
+    {
+        get => field ?? Step?.ToString();
+        init;
+    }
+
+    /// <summary>The <see cref="Fix"/> as a value; null if the fix is only text.</summary>
+    internal NextStep? Step { get; init; }
 
     /// <summary>The item judged: a link, a sysctl, a service; null when there is only one.</summary>
     internal string? Subject { get; init; }

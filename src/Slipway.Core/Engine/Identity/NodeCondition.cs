@@ -189,7 +189,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         {
             (true, _, _) => fixes.RestoreEtcd,
             (_, true, _) => fixes.Reprovision,
-            (_, _, true) => "ask 'slipway status' again when Kubernetes answers",
+            (_, _, true) => NextStep.Do(new ManualStep.Wait(), "ask 'slipway status' again when Kubernetes answers"),
             _ => fixes.Install(isConfirmed),
         };
         return Create(node, wasNode ? NodeState.Wiped : NodeState.New, cause, step) with { IsInstallable = isConfirmed };
@@ -206,15 +206,15 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             var cause =
                 $"{node.Name} is down: it does not answer at {node.Address}, and Kubernetes has lost it"
                 + (registered!.IsCordonedByUs ? " since a run drained it" : "");
-            return Create(node, NodeState.Dead, cause, WithLease(fixes.WayOut.After($"start {node.Name}")));
+            return Create(node, NodeState.Dead, cause, WithLease(fixes.PowerOn($"start {node.Name}").Or(fixes.WayOut)));
         }
 
         var maySeemSlow = isLate && !mayBoot && (registered is not null || observed.Cluster.Nodes is null);
         var step = (maySeemSlow, EtcdBootstrap.HasHappened(fixes.Spec, observed) == true || observed.Local.IsDayZero) switch
         {
-            (true, _) => new(LateAnswer.Hint),
-            (_, true) => WithLease(fixes.WayOut.After($"check the console and the network of {node.Name}")),
-            _ => WithLease($"check the console and the network of {node.Name}, and its address in the spec"),
+            (true, _) => LateAnswer.Step,
+            (_, true) => WithLease(fixes.PowerOn($"check the console and the network of {node.Name}").Or(fixes.WayOut)),
+            _ => WithLease(fixes.PowerOn($"check the console and the network of {node.Name}, and its address in the spec")),
         };
         return Create(node, NodeState.Unknown, $"{node.Name} does not answer at {node.Address}", step);
 

@@ -30,7 +30,9 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
                     : "etcd has no quorum:";
             return others.Find(other => other.Mode == NodeMode.Configured) switch
             {
-                _ when Observed.Cluster.IsEtcdLate => new("see with 'slipway etcd status' whether etcd has a quorum without it"),
+                _ when Observed.Cluster.IsEtcdLate => new NextStep("see with", AdvisedCommand.EtcdStatus).Append(
+                    " whether etcd has a quorum without it"
+                ),
                 not null => new(
                     $"{noQuorum} restore it from the data that are left with",
                     AdvisedCommand.RestoreEtcd(file: null, silent, blank: null)
@@ -52,24 +54,28 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             if (IsControlPlane && Observed.Cluster is { Etcd: null or [], ApiReady: false } && !Observed.Local.IsDayZero)
             {
                 // Without a quorum no control plane can be removed or replaced.
-                return $"{condition}, 'slipway etcd status' names the way back";
+                return new NextStep($"{condition},", AdvisedCommand.EtcdStatus).Append(" names the way back");
             }
 
             var replace = Replace(condition, "ADDRESS");
             return Spec.ValidatorOn(Node.Name) is null && !Observed.Local.IsDayZero
-                ? $"{replace}, or without another machine '{AdvisedCommand.RemoveDeadNode(Node.Name, MayVote)}'"
+                ? replace.Or(new("or without another machine", AdvisedCommand.RemoveDeadNode(Node.Name, MayVote)), ", ")
                 : replace;
         }
     }
 
     public NextStep AcceptStranger =>
-        $"{Replace($"if it shall take the place of {Node.Name}", address: null)}; otherwise correct the address in the spec";
+        Replace($"if it shall take the place of {Node.Name}", address: null)
+            .Or(NextStep.Do(SetAddress(null), "otherwise correct the address in the spec"));
 
     public NextStep KeepRole =>
         $"set its role back in the spec; to change the role, then run 'slipway node remove {Node.Name}' and 'slipway node add'";
 
     public NextStep CorrectEntry =>
-        $"correct the address or the identity of {Node.Name} in the spec: 'kubectl get nodes -o wide' shows the addresses";
+        NextStep.Do(
+            SetAddress(null),
+            $"correct the address or the identity of {Node.Name} in the spec: 'kubectl get nodes -o wide' shows the addresses"
+        );
 
     public NextStep Install(bool isConfirmed) =>
         isConfirmed ? NextStep.Run(AdvisedCommand.Up) : new(WithFingerprint, AdvisedCommand.Install(Node.Name));
@@ -77,11 +83,16 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     /// <summary>No command gives a node the address of another, because the spec in between would be invalid.</summary>
     public NextStep FollowTo(string address) =>
         Spec.Nodes.Any(other => other.Address == address)
-            ? new($"set the address of {Node.Name} in the spec to {address}, then run", AdvisedCommand.Up)
+            ? NextStep.Do(SetAddress(address), $"set the address of {Node.Name} in the spec to {address}, then run", AdvisedCommand.Up)
             : new("if it shall stay there, change only its address with", Follow(address));
 
     public AdvisedCommand Follow(string address) =>
         AdvisedCommand.ReplaceNode(Node.Name, address, switchedOff: false, needsFingerprint: false);
+
+    /// <summary>Asks the operator to bring the node's machine back, in the given words.</summary>
+    public NextStep PowerOn(string text) => NextStep.Do(new ManualStep.PowerOn(Node.Name), text);
+
+    private ManualStep.EditSpec SetAddress(string? address) => new(Node.Name, "address", address);
 
     private NextStep Replace(string condition, string? address) =>
         new(

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Slipway.Core.Failures;
 
 namespace Slipway.Core.Refusals;
 
@@ -11,6 +12,12 @@ namespace Slipway.Core.Refusals;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ChangeRefusal(IReadOnlyList<string> Nodes, string Message, string Expected, string Found, string Hint)
 {
+    internal ChangeRefusal(IReadOnlyList<string> nodes, string message, string expected, string found, NextStep step)
+        : this(nodes, message, expected, found, step.ToString()) => Step = step;
+
+    /// <summary>The <see cref="Hint"/> as a value; null if the hint is only text.</summary>
+    internal NextStep? Step { get; }
+
     /// <summary>It is about a setting that all nodes share, so no other node may get the refused value either.</summary>
     internal bool IsOfCluster { get; init; }
 

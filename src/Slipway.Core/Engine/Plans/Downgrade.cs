@@ -20,7 +20,10 @@ internal sealed record Downgrade(string Product, string Setting, ReleaseVersion 
         var targets = actions.Where(action => action.Downgrade == this).Select(action => action.Target).Distinct().ToList();
         return new(
             $"{ShortList.Names(targets, 5)} {(targets.Count == 1 ? "is" : "are")} ahead of the spec: {Product} {Runs}, not {Wanted}",
-            $"set {Setting} to {Runs} in the spec; only to downgrade, run '{AdvisedCommand.Up}' with the spec as it is"
+            NextStep
+                .Do(new ManualStep.EditSpec(null, Setting, $"{Runs}"), $"set {Setting} to {Runs} in the spec")
+                .Or(new("only to downgrade, run", AdvisedCommand.Up))
+                .Append(" with the spec as it is")
         );
     }
 }

@@ -49,8 +49,12 @@ internal static class LeasedMachine
             (var lease, null) => $"no blank machine answers at {lease}; ",
             var (lease, mark) => $"another machine answers at {lease} ({mark}); ",
         };
-        return $"{first}; {found}if {node.Name} waits in maintenance mode at another address, such as a DHCP lease, set that as its "
-            + "maintenanceAddress in the spec ('slipway discover' finds it)";
+        var setLease = NextStep.Do(
+            new ManualStep.EditSpec(node.Name, "maintenanceAddress", Value: null),
+            $"{found}if {node.Name} waits in maintenance mode at another address, such as a DHCP lease, set that as its "
+                + "maintenanceAddress in the spec ('slipway discover' finds it)"
+        );
+        return first.Or(setLease);
     }
 
     private static IdentityMismatch? FindForeignMark(NodeSpec node, NodeObservation blank)

@@ -89,5 +89,8 @@ public sealed record UnmetVerification(string Phase, string Expected, string? No
     /// <summary>No answer came in time, so the condition may hold.</summary>
     internal bool IsUnknown { get; init; }
 
+    /// <summary>The step that fixes the problem; null if the check does not know one.</summary>
+    internal NextStep? Step { get; init; }
+
     public override string ToString() => $"expected: {Expected}; found: {Found}";
 }

@@ -126,15 +126,21 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
             Node = condition.Node ?? verdict.Node,
             Expected = condition.Description,
             Found = verdict.Reason,
-            Hint = verdict.Fix
-                ?? reason switch
-                {
-                    FailureReason.Unfit => "run 'slipway doctor' for details and fixes, then run the same command again",
-                    FailureReason.UntrustedPeer or FailureReason.PermissionDenied or FailureReason.WrongNode =>
-                        "retrying will not help: check the node's address and the secrets file; 'slipway status' shows the current state",
-                    FailureReason.TimedOut => "run the same command to continue; 'slipway status' shows the current state",
-                    _ => "retrying will not help: fix the cause, then run the same command again",
-                },
+            Step = verdict.Step ?? verdict.Fix ?? SuggestStep(reason),
+        };
+
+    private static NextStep SuggestStep(FailureReason reason) =>
+        reason switch
+        {
+            FailureReason.Unfit => "run 'slipway doctor' for details and fixes, then run the same command again",
+            FailureReason.UntrustedPeer or FailureReason.PermissionDenied or FailureReason.WrongNode => new NextStep(
+                "retrying will not help: check the node's address and the secrets file; see the current state with",
+                AdvisedCommand.Status
+            ),
+            FailureReason.TimedOut => NextStep
+                .Do(new ManualStep.Retry(), "run the same command to continue")
+                .Or(new("see the current state with", AdvisedCommand.Status)),
+            _ => "retrying will not help: fix the cause, then run the same command again",
         };
 }
 

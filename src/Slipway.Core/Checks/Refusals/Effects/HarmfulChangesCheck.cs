@@ -81,13 +81,14 @@ internal sealed class HarmfulChangesCheck(
         }
 
         var first = refusals[0];
+        var steps = refusals.DistinctBy(refusal => refusal.Hint).Take(MostHints).Select(refusal => refusal.Step ?? refusal.Hint);
         throw new SlipwayException(FailureReason.Unsafe, string.Join("; ", refusals))
         {
             Node = first.Nodes.Count > 0 ? first.Nodes[0] : null,
             Expected = first.Expected,
             Found = first.Found,
             // A hint may end with a patch that is to be copied.
-            Hint = $"nothing was changed; {string.Join(" And: ", refusals.Select(refusal => refusal.Hint).Distinct().Take(MostHints))}",
+            Step = steps.Aggregate((all, next) => all.Append($" And: {next}")).After("nothing was changed"),
         };
     }
 }

@@ -1,0 +1,27 @@
+namespace Slipway.Core.Failures;
+
+/// <summary>
+/// Work that advice leaves to the operator. The simulated operator of the seeded tests performs these values, and so checks that the
+/// advice leads to a healthy cluster.
+/// </summary>
+internal abstract record ManualStep
+{
+    /// <summary>Wait, then check the status again.</summary>
+    public sealed record Wait : ManualStep;
+
+    /// <summary>Run the command that failed again.</summary>
+    /// <param name="Option">An option to add to the command; null for none.</param>
+    public sealed record Retry(string? Option = null) : ManualStep;
+
+    /// <summary>Check the machine's console, and start the machine if it is off.</summary>
+    public sealed record PowerOn(string Node) : ManualStep;
+
+    /// <summary>Set a key of the spec.</summary>
+    /// <param name="Node">The node whose entry has the key; null for a key of the cluster.</param>
+    /// <param name="Key">The path of the key, such as <c>talos.version</c> or <c>disks.ledger</c>.</param>
+    /// <param name="Value">Null if the operator has to find the value, such as the serial number of a new disk.</param>
+    public sealed record EditSpec(string? Node, string Key, string? Value) : ManualStep;
+
+    /// <summary>Copy the secrets file from a backup.</summary>
+    public sealed record RestoreSecrets : ManualStep;
+}

@@ -1,0 +1,54 @@
+namespace Slipway.Core.Failures;
+
+/// <summary>What an operator does next: a manual step, a command, or both in that order. <see cref="Or"/> offers a choice.</summary>
+/// <param name="Text">Leads up to the command, if there is one: "switch the machine off, then run".</param>
+/// <param name="Command">Null unless the sentence has exactly one command and ends with it.</param>
+internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
+{
+    /// <summary>The work that <see cref="Text"/> asks for before the command; null if there is none.</summary>
+    public ManualStep? Manual { get; init; }
+
+    /// <summary>The alternatives that the operator can choose from. Empty if the step is only text.</summary>
+    public IReadOnlyList<NextStep> Options
+    {
+        get
+        {
+            if (First is not null)
+            {
+                return [.. First.Options, .. Second?.Options ?? []];
+            }
+
+            return Manual is null && Command is null ? [] : [this];
+        }
+    }
+
+    // The steps that this one was composed of. A list would break the record's value equality.
+    private NextStep? First { get; init; }
+
+    private NextStep? Second { get; init; }
+
+    public static implicit operator NextStep(string text) => new(text);
+
+    public static NextStep Run(AdvisedCommand command) => new("run", command);
+
+    public static NextStep SeeWhy(AdvisedCommand command) => new("see why with", command);
+
+    /// <summary>Creates a step that starts with manual work, which <paramref name="text"/> describes.</summary>
+    public static NextStep Do(ManualStep manual, string text, AdvisedCommand? command = null) => new(text, command) { Manual = manual };
+
+    /// <summary>Returns the same step with a remark before it.</summary>
+    public NextStep After(string remark) => this with { Text = $"{remark}; {Text}" };
+
+    /// <summary>Returns the same step with a remark after it. The remark includes its leading punctuation.</summary>
+    public NextStep Append(string remark) => new($"{this}{remark}") { First = this };
+
+    /// <summary>Returns a choice between this step and another one.</summary>
+    public NextStep Or(NextStep other, string separator = "; ")
+    {
+        var hasCommand = Options.Any(option => option.Command is not null);
+        var choice = hasCommand ? new NextStep($"{this}{separator}{other}") : new NextStep($"{this}{separator}{other.Text}", other.Command);
+        return choice with { First = this, Second = other };
+    }
+
+    public override string ToString() => Command is null ? Text : $"{Text} '{Command}'";
+}
