@@ -11,7 +11,7 @@ internal static class StaleAnswers
     /// <returns>The first of them; null when waiting cannot help, as with a node that is down or an agent that does not answer.</returns>
     public static string? Find(ClusterAnswers answers, ClusterObservation cluster)
     {
-        var registered = answers.Desired.Spec.Nodes.ToDictionary(node => node.Name, cluster.NodeFor);
+        var registered = answers.Desired.ActiveNodes.ToDictionary(node => node.Name, cluster.NodeFor);
         var ready = answers.Nodes.Where(node => registered[node.Node] is { Ready: true }).ToList();
         var unreached =
             from node in ready

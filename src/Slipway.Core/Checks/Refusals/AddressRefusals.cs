@@ -23,7 +23,7 @@ internal static class AddressRefusals
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed)
     {
         var running = desired
-            .Spec.Nodes.Select(node => (Node: node, Seen: observed.Nodes.GetValueOrDefault(node.Name)))
+            .ActiveNodes.Select(node => (Node: node, Seen: observed.Nodes.GetValueOrDefault(node.Name)))
             .Where(pair => pair.Seen is { Mode: NodeMode.Configured, Config: not null })
             .Select(pair => (pair.Node, Seen: pair.Seen!))
             .ToList();

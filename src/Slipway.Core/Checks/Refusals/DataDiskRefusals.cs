@@ -22,7 +22,7 @@ internal static class DataDiskRefusals
     private const int PartitionTable = 67 * 512;
 
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        desired.Spec.Nodes.SelectMany(node =>
+        desired.ActiveNodes.SelectMany(node =>
             observed.Nodes.GetValueOrDefault(node.Name) is { Disks.Count: > 0 } seen
             && seen.Config?.Reveal() != FilterSettings.Complete(desired.Configs[node.Name], node, seen).Reveal()
                 ? CheckInstallDisk(node, seen)

@@ -19,10 +19,10 @@ internal static class EtcdVersions
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed)
     {
         var members = desired
-            .Spec.ControlPlanes.Select(node => observed.Nodes.GetValueOrDefault(node.Name))
+            .ActiveControlPlanes.Select(node => observed.Nodes.GetValueOrDefault(node.Name))
             .OfType<NodeObservation>()
             .ToList();
-        foreach (var node in desired.Spec.ControlPlanes)
+        foreach (var node in desired.ActiveControlPlanes)
         {
             var (wanted, talos) = (desired.Configs[node.Name], desired.Spec.TalosOf(node));
             if (
@@ -46,7 +46,7 @@ internal static class EtcdVersions
 
     /// <summary>Members whose pin changes from or to one that names no version, such as a digest.</summary>
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
-        from node in desired.Spec.ControlPlanes
+        from node in desired.ActiveControlPlanes
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
         where seen is { EtcdMemberId: not null, Talos: not null } && seen.Config?.Reveal() != desired.Configs[node.Name].Reveal()
         let pins = new[] { FindPin(seen.Config, seen.Talos!), FindPin(desired.Configs[node.Name], seen.Talos!) }

@@ -42,10 +42,10 @@ internal static class FirewallRefusals
     {
         var known = NodeAddresses.Collect(desired.Spec.Nodes).ToHashSet(StringComparer.Ordinal);
         var peers = desired
-            .Spec.Nodes.SelectMany(node => Peers(desired, observed, node))
+            .ActiveNodes.SelectMany(node => Peers(desired, observed, node))
             .Where(peer => Cidrs.Single(peer.Address) is { } range && !known.Contains(range))
             .ToList();
-        foreach (var node in peers.Count > 0 ? desired.Spec.Nodes : [])
+        foreach (var node in peers.Count > 0 ? desired.ActiveNodes : [])
         {
             var wanted = FirewallAccess.Read(desired, node);
             var others = peers.Where(peer => peer.Name != node.Name && (!peer.IsEtcd || node.Role == NodeRole.ControlPlane));

@@ -25,7 +25,7 @@ internal static class LeaseRefusals
 
     /// <summary>Nodes may name one lease, which DHCP hands out again, but only one of them may match the machine there.</summary>
     private static IEnumerable<ChangeRefusal> FindShared(DesiredState desired, ObservedState observed) =>
-        from node in desired.Spec.Nodes
+        from node in desired.ActiveNodes
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
         where seen is { Mode: NodeMode.Maintenance }
         group node.Name by (Address: seen.Lease ?? node.Address, node.Port) into same
@@ -39,7 +39,7 @@ internal static class LeaseRefusals
         );
 
     private static IEnumerable<ChangeRefusal> FindLost(DesiredState desired, ObservedState observed) =>
-        from node in desired.Spec.Nodes
+        from node in desired.ActiveNodes
         let seen = observed.Nodes.GetValueOrDefault(node.Name)
         where desired.Concerns(node.Name) && seen is { Mode: NodeMode.Maintenance }
         let network = desired.Spec.NetworkOf(node)

@@ -22,7 +22,7 @@ internal static class MemoryBootRefusals
         }
 
         // Without a control plane, a worker is silent for want of a certificate.
-        var hasControlPlane = desired.Spec.ControlPlanes.Any(node =>
+        var hasControlPlane = desired.ActiveControlPlanes.Any(node =>
             observed.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured
         );
         var neverJoined = desired

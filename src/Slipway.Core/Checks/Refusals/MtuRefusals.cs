@@ -48,7 +48,7 @@ internal static class MtuRefusals
 
     private static List<ClusterLink> FindSmallLinks(DesiredState desired, ObservedState observed) =>
         [
-            .. from node in desired.Spec.Nodes
+            .. from node in desired.ActiveNodes
             let seen = observed.Nodes.GetValueOrDefault(node.Name)
             where seen is { Links.Count: > 0 }
             let link = FindClusterLink(desired.Spec, node, seen)

@@ -11,7 +11,8 @@ internal static class NetworkRefusals
 {
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed)
     {
-        var spec = desired.Spec;
+        // A problem on the path to a skipped node must not block the install of another node.
+        var spec = desired.Spec with { Nodes = desired.ActiveNodes };
         var blank = spec.Nodes.Where(node => observed.Nodes.GetValueOrDefault(node.Name)?.IsBlank == true).ToList();
         if (blank.Count == 0)
         {

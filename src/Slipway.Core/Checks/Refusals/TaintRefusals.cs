@@ -12,7 +12,7 @@ namespace Slipway.Core.Refusals;
 internal static class TaintRefusals
 {
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        from node in desired.Spec.Nodes
+        from node in desired.ActiveNodes
         from set in observed.Cluster.Validators.WantedOn(node)
         from refusal in Find(node, set, TaintPlanner.FindWanted(desired, node), observed.Cluster.NodeFor(node))
         select refusal;

@@ -86,7 +86,7 @@ internal static class TrustRefusals
         bool FinishesRotation(Func<RunningTrust, IReadOnlyList<string>> cas) =>
             !issues
             && cas(before).Contains(cas(after)[0])
-            && desired.WholeSpec.ControlPlanes.All(plane =>
+            && desired.Spec.ControlPlanes.All(plane =>
                 observed.Nodes.GetValueOrDefault(plane.Name)?.Config is { } live
                 && cas(RunningSettings.Read(live.Reveal(), desired.Spec.TalosOf(plane)).Trust) is [var issuing, ..]
                 && issuing == cas(after)[0]
@@ -100,7 +100,7 @@ internal static class TrustRefusals
     public static IEnumerable<ChangeRefusal> FindBehindRotation(DesiredState desired, ObservedState observed)
     {
         List<string>? issuing = null;
-        foreach (var node in desired.Spec.Nodes)
+        foreach (var node in desired.ActiveNodes)
         {
             var (seen, wanted) = (observed.Nodes.GetValueOrDefault(node.Name), desired.Configs[node.Name]);
             if (seen is not ({ Mode: NodeMode.Maintenance } or { Config: not null }) || seen.Config?.Reveal() == wanted.Reveal())

@@ -86,7 +86,7 @@ internal static class ValidatorPortRefusals
 
         var cilium = PolicyRefusals.Enforces(desired.CiliumValues) ? new PolicySimulation(desired.Policies) : null;
         var stranger = ClusterEnds.Stranger(desired.Spec);
-        return from node in desired.Spec.Nodes
+        return from node in desired.ActiveNodes
             join ports in observed.Cluster.ValidatorPorts on node.Name equals ports.Node
             select (node, ports, new Firewalls(stranger, ClusterEnds.Node(node), cilium, FirewallAccess.Read(desired, node)));
     }

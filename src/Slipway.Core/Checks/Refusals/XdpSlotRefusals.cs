@@ -13,7 +13,7 @@ namespace Slipway.Core.Refusals;
 internal static partial class XdpSlotRefusals
 {
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        from node in desired.Spec.Nodes
+        from node in desired.ActiveNodes
         where
             node is { Client: ValidatorClient.AgaveXdp, Layout: null or { XdpSlot: null } } && AgentConfigJson.IsWanted(desired.Spec, node)
         let live = observed.Nodes.GetValueOrDefault(node.Name)?.Config

@@ -61,8 +61,12 @@ public static class EtcdBootstrap
     /// among machines that tell none or the same, the lowest address.
     /// </summary>
     public static NodeSpec Choose(ClusterSpec spec, IReadOnlyDictionary<string, NodeObservation> nodes) =>
-        spec
-            .ControlPlanes.OrderBy(node => nodes.GetValueOrDefault(node.Name)?.Uuid?.ToUpperInvariant() ?? "~", StringComparer.Ordinal)
+        Choose(spec.ControlPlanes, nodes);
+
+    /// <inheritdoc cref="Choose(ClusterSpec, IReadOnlyDictionary{string, NodeObservation})"/>
+    internal static NodeSpec Choose(IEnumerable<NodeSpec> controlPlanes, IReadOnlyDictionary<string, NodeObservation> nodes) =>
+        controlPlanes
+            .OrderBy(node => nodes.GetValueOrDefault(node.Name)?.Uuid?.ToUpperInvariant() ?? "~", StringComparer.Ordinal)
             .ThenBy(node => Cidrs.SortKey(node.Address), StringComparer.Ordinal)
             .First();
 }

@@ -26,7 +26,7 @@ internal sealed class FactGatherer(
     public async Task ObserveAllAsync(CancellationToken cancellationToken)
     {
         local.Observe();
-        await nodes.ObserveAsync(desired.Spec.Nodes.Union(others), ObservationDepth.Full, cancellationToken);
+        await nodes.ObserveAsync(desired.ActiveNodes.Union(others), ObservationDepth.Full, cancellationToken);
         await nodes.ObserveEtcdAsync(cancellationToken);
         if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == false)
         {

@@ -12,10 +12,10 @@ internal static class InstallerArchives
     /// <summary>An archive is looked at many times in a run and is some 200 MB: it is read anew only when it may have changed.</summary>
     private static readonly ConcurrentDictionary<(string Path, long Bytes, DateTime Written), Archive> s_seen = new();
 
-    /// <summary>Every archive that a node of the spec shall be upgraded to, by its path.</summary>
-    public static IReadOnlyDictionary<string, ArchiveObservation> Observe(ClusterSpec spec) =>
-        spec
-            .Nodes.Select(node => (Node: node, NodeImage.Select(spec, node).Archive))
+    /// <summary>Every archive that one of the nodes shall be upgraded to, by its path.</summary>
+    public static IReadOnlyDictionary<string, ArchiveObservation> Observe(ClusterSpec spec, IEnumerable<NodeSpec> nodes) =>
+        nodes
+            .Select(node => (Node: node, NodeImage.Select(spec, node).Archive))
             .Where(pair => pair.Archive is not null)
             .GroupBy(pair => pair.Archive!, StringComparer.Ordinal)
             .ToDictionary(

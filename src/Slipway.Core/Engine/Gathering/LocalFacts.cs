@@ -42,7 +42,7 @@ internal sealed partial class LocalFacts(
             Certificates = [.. ReadCertificate(folder.Talosconfig), .. ReadCertificate(folder.Kubeconfig)],
             Bootstrap = bootstrap,
             BootstrapProblem = bootstrapProblem,
-            Archives = InstallerArchives.Observe(desired.Spec),
+            Archives = InstallerArchives.Observe(desired.Spec, desired.ActiveNodes),
             Upgraded = new UpgradeFile(folder).Read(),
             Wiped = new ResetFile(folder).FindUnfinished(time.GetUtcNow()),
             InProgress = JournalReader.FindTargetsInProgress(folder, journal.Folder, time.GetUtcNow(), options.UpgradeTimeout),

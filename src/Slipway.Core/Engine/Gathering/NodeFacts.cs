@@ -32,7 +32,7 @@ internal sealed class NodeFacts(ITalosFleet fleet, DesiredState desired, FactSto
     }
 
     /// <summary>Members as the first control plane that serves etcd lists them; null when none does.</summary>
-    public Task ObserveEtcdAsync(CancellationToken cancellationToken) => ObserveEtcdAsync(desired.Spec.ControlPlanes, cancellationToken);
+    public Task ObserveEtcdAsync(CancellationToken cancellationToken) => ObserveEtcdAsync(desired.ActiveControlPlanes, cancellationToken);
 
     /// <inheritdoc cref="ObserveEtcdAsync(CancellationToken)"/>
     public async Task ObserveEtcdAsync(IEnumerable<NodeSpec> controlPlanes, CancellationToken cancellationToken)

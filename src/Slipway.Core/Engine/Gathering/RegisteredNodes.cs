@@ -17,7 +17,7 @@ internal sealed class RegisteredNodes(ICluster kubernetes, DesiredState desired,
         return
         [
             .. desired
-                .Spec.Nodes.Select(node => (node.Name, Reason: Reason(node, cluster.NodeFor(node))))
+                .ActiveNodes.Select(node => (node.Name, Reason: Reason(node, cluster.NodeFor(node))))
                 .Where(node => node.Reason is not null)
                 .Select(node => (node.Name, node.Reason!)),
         ];
@@ -28,7 +28,7 @@ internal sealed class RegisteredNodes(ICluster kubernetes, DesiredState desired,
     {
         var cluster = await ObserveAsync(cancellationToken);
         return desired
-            .Spec.Nodes.Where(node => cluster.NodeFor(node) is null or { IsKubeletSilent: true })
+            .ActiveNodes.Where(node => cluster.NodeFor(node) is null or { IsKubeletSilent: true })
             .Select(node => ((string, string)?)(node.Name, Reason(node, cluster.NodeFor(node))!))
             .FirstOrDefault();
     }

@@ -17,7 +17,7 @@ namespace Slipway.Core.Guard;
 internal static class NameRules
 {
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        desired.Spec.Nodes.Select(node => FindHolder(node, observed)).OfType<ChangeRefusal>();
+        desired.ActiveNodes.Select(node => FindHolder(node, observed)).OfType<ChangeRefusal>();
 
     /// <summary>Whether the node's config would give the machine a name that it does not have yet.</summary>
     public static bool GetsName(NodeSpec node, NodeObservation seen) => seen.IsBlank || DataLossRules.IsCalledOtherwise(node, seen);
@@ -134,8 +134,9 @@ internal static class NameRules
 
     /// <summary>Whether there is a cluster that may know the name. One that a run finds wholly blank has nobody left to ask.</summary>
     /// <param name="blank">Nodes that were blank when the run began.</param>
-    public static bool HasCluster(ClusterSpec spec, ObservedState observed, IReadOnlySet<string> blank) =>
-        EtcdBootstrap.HasHappened(spec, observed) == true && !spec.ControlPlanes.All(node => blank.Contains(node.Name));
+    /// <param name="lost">Nodes that an etcd restore leaves out. They cannot be asked either.</param>
+    public static bool HasCluster(ClusterSpec spec, ObservedState observed, IReadOnlySet<string> blank, IEnumerable<NodeSpec> lost) =>
+        EtcdBootstrap.HasHappened(spec, observed) == true && !spec.ControlPlanes.Except(lost).All(node => blank.Contains(node.Name));
 
     /// <summary>A validator can wait for Kubernetes. Other machines may be needed to bring it back.</summary>
     public static ChangeRefusal? FindUnasked(NodeSpec node, ObservedState observed) =>

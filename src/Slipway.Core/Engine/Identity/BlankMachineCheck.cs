@@ -63,7 +63,7 @@ public static partial class BlankMachineCheck
     }
 
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
-        Find(desired.Spec, desired.Spec.Nodes, observed).Select(Warn);
+        Find(desired.Spec, desired.ActiveNodes, observed).Select(Warn);
 
     internal static string Warn(UnprovenMachine machine) => $"{machine}; 'slipway up' sends it nothing until you confirm the fingerprint";
 

@@ -66,14 +66,13 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
 
     /// <summary>The conditions of all nodes that were asked, in the order of the spec.</summary>
     public static IReadOnlyList<NodeCondition> DecideAll(DesiredState desired, ObservedState observed) =>
-        DecideAll(desired.WholeSpec, desired.Spec.Nodes, observed);
+        DecideAll(desired.Spec, desired.ActiveNodes, observed);
 
     /// <inheritdoc cref="DecideAll(DesiredState, ObservedState)"/>
     public static IReadOnlyList<NodeCondition> DecideAll(ClusterSpec spec, IEnumerable<NodeSpec> nodes, ObservedState observed) =>
         [.. nodes.Where(node => observed.Nodes.ContainsKey(node.Name)).Select(node => Decide(spec, node, observed))];
 
-    public static NodeCondition Decide(DesiredState desired, NodeSpec node, ObservedState observed) =>
-        Decide(desired.WholeSpec, node, observed);
+    public static NodeCondition Decide(DesiredState desired, NodeSpec node, ObservedState observed) => Decide(desired.Spec, node, observed);
 
     public static NodeCondition Decide(ClusterSpec spec, NodeSpec node, ObservedState observed)
     {

@@ -35,7 +35,7 @@ internal static class SkippedNodes
         }
 
         var others = desired.Without([.. skipped.Select(condition => condition.Node)]);
-        foreach (var machine in BlankMachineCheck.Find(others.Spec, others.Spec.Nodes, observed))
+        foreach (var machine in BlankMachineCheck.Find(others.Spec, others.ActiveNodes, observed))
         {
             yield return new(BlankMachineCheck.Warn(machine)) { Node = machine.Node.Name };
         }
@@ -55,7 +55,9 @@ internal static class SkippedNodes
     )
     {
         var (names, verb) = (Names(skipped), skipped.Count == 1 ? "was" : "were");
-        var isFirstRun = NodeCondition.DecideAll(desired.Spec, desired.Spec.ControlPlanes, observed).All(one => one.State == NodeState.New);
+        var isFirstRun = NodeCondition
+            .DecideAll(desired.Spec, desired.ActiveControlPlanes, observed)
+            .All(one => one.State == NodeState.New);
         var happened = skipped switch
         {
             _ when skipped.All(one => one.IsSilent) => $"{names} did not answer and {verb} skipped",
@@ -78,7 +80,7 @@ internal static class SkippedNodes
                     .AddStep(
                         "run the same command again: a worker that has its config from an earlier run is silent until a control plane "
                             + "runs. If it stays silent, check the machine's console and the network",
-                        desired.WholeSpec,
+                        desired.Spec,
                         skipped[0].Node,
                         observed.Nodes[skipped[0].Node.Name]
                     )
@@ -87,7 +89,7 @@ internal static class SkippedNodes
         };
 
         string DescribeFix(NodeCondition condition) =>
-            desired.WholeSpec.ValidatorOn(condition.Node.Name) is { VoteAccount: not null } validator
+            desired.Spec.ValidatorOn(condition.Node.Name) is { VoteAccount: not null } validator
                 ? $"first see with 'slipway status' whether {validator.Name} votes; {condition.Fix}"
                 : condition.Fix!;
 

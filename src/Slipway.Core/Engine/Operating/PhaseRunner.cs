@@ -27,7 +27,7 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
     public async Task<RunReport> RunAsync(CancellationToken cancellationToken)
     {
         var (started, clock) = (run.Ports.Time.GetUtcNow(), run.Clock.Now);
-        run.Log.Report(new RunStarted(run.Wanted.Spec.Name, run.Wanted.Spec.Nodes.Count, run.Journal.Folder) { Time = started });
+        run.Log.Report(new RunStarted(run.Wanted.Spec.Name, run.Wanted.ActiveNodes.Count, run.Journal.Folder) { Time = started });
         try
         {
             if (phases.IsUp)
@@ -215,7 +215,7 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
             Elapsed = elapsed,
             Phases = _phases,
             Done = [.. run.Effects.Done],
-            Nodes = [.. run.Wanted.Spec.Nodes.Select(node => Row(node, run.Facts.Nodes.GetValueOrDefault(node.Name)))],
+            Nodes = [.. run.Wanted.ActiveNodes.Select(node => Row(node, run.Facts.Nodes.GetValueOrDefault(node.Name)))],
             Kubeconfig = run.Folder.Kubeconfig,
             Talosconfig = run.Folder.Talosconfig,
             JournalFolder = run.Journal.Folder,

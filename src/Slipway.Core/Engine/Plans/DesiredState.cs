@@ -14,6 +14,10 @@ namespace Slipway.Core.Planning;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DesiredState
 {
+    /// <summary>
+    /// The whole spec, including nodes that are down or <see cref="LeftOut"/>. It says what belongs to the cluster. To contact, change or
+    /// wait for nodes, use <see cref="ActiveNodes"/>.
+    /// </summary>
     public required ClusterSpec Spec { get; init; }
 
     /// <summary>cluster.yaml as it was read; null for a spec that came from no file.</summary>
@@ -27,11 +31,16 @@ public sealed record DesiredState
     /// <summary>The steps allowed in the run's <see cref="Scope"/>, if restricted: which phase may change which target.</summary>
     public IReadOnlySet<(string Phase, string Target)>? Steps { get; init; }
 
-    /// <summary>Nodes that a run took out of <see cref="Spec"/>: silent ones, and most of those outside its scope.</summary>
+    /// <summary>Nodes that the run skips: unreachable or wiped nodes, and most nodes outside its scope.</summary>
     public IReadOnlyList<NodeSpec> LeftOut { get; init; } = [];
 
-    /// <summary>The spec with the nodes that are <see cref="LeftOut"/>.</summary>
-    internal ClusterSpec WholeSpec => LeftOut.Count == 0 ? Spec : Spec with { Nodes = [.. Spec.Nodes, .. LeftOut] };
+    /// <summary>The nodes that the run works with: all that are not <see cref="LeftOut"/>, in the order of the spec.</summary>
+    internal IReadOnlyList<NodeSpec> ActiveNodes =>
+        LeftOut.Count == 0 ? Spec.Nodes : [.. Spec.Nodes.ExceptBy(LeftOut.Select(node => node.Name), node => node.Name)];
+
+    internal IEnumerable<NodeSpec> ActiveControlPlanes => ActiveNodes.Where(node => node.Role == NodeRole.ControlPlane);
+
+    internal IEnumerable<NodeSpec> ActiveWorkers => ActiveNodes.Where(node => node.Role == NodeRole.Worker);
 
     /// <summary>The run treats these nodes like those outside its <see cref="Scope"/>; null when nothing has to wait.</summary>
     internal Deferral? Deferral { get; init; }
@@ -80,17 +89,11 @@ public sealed record DesiredState
 
     internal SecretsBundle ReadSecrets() => Secrets.SecretsYaml.Read(SecretsPath, SecretsYaml.Reveal()).Bundle!;
 
-    /// <summary>As if the spec did not name these nodes. Policies and Cilium's values still know them.</summary>
-    internal DesiredState Without(IReadOnlyList<NodeSpec> nodes) =>
-        this with
-        {
-            Spec = Spec with { Nodes = [.. Spec.Nodes.Except(nodes)] },
-            LeftOut = [.. LeftOut, .. nodes],
-        };
+    /// <summary>Returns a copy that skips these nodes too. They stay in <see cref="Spec"/>.</summary>
+    internal DesiredState Without(IReadOnlyList<NodeSpec> nodes) => this with { LeftOut = [.. LeftOut, .. nodes] };
 
-    /// <summary>One broken worker keeps nobody from bringing back another. Nodes that an earlier run left out do not count.</summary>
-    internal DesiredState WithoutWorkersOutOfScope() =>
-        (this with { LeftOut = [] }).Without([.. Spec.Workers.Where(worker => !Concerns(worker.Name))]);
+    /// <summary>One broken worker keeps nobody from bringing back another.</summary>
+    internal DesiredState WithoutWorkersOutOfScope() => Without([.. ActiveWorkers.Where(worker => !Concerns(worker.Name))]);
 
     public bool Concerns(string target) => Scope?.Contains(target) != false && Deferral?.Nodes.Contains(target) != true;
 
@@ -101,5 +104,5 @@ public sealed record DesiredState
     public IEnumerable<Manifest> PoliciesInScope => Policies.Where(manifest => Concerns(manifest.Id.ToString()));
 
     /// <summary>Nodes that a run answers for in the end.</summary>
-    public IReadOnlyList<NodeSpec> NodesInScope => [.. Spec.Nodes.Where(node => Concerns(node.Name))];
+    public IReadOnlyList<NodeSpec> NodesInScope => [.. ActiveNodes.Where(node => Concerns(node.Name))];
 }

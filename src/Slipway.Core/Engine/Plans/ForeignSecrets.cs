@@ -13,7 +13,7 @@ public static class ForeignSecrets
     /// <summary>Null when the secrets are those of the nodes, or when no node can tell.</summary>
     public static string? Problem(DesiredState desired, ObservedState observed)
     {
-        var seen = desired.Spec.Nodes.Select(node => observed.Nodes.GetValueOrDefault(node.Name)).OfType<NodeObservation>().ToList();
+        var seen = desired.ActiveNodes.Select(node => observed.Nodes.GetValueOrDefault(node.Name)).OfType<NodeObservation>().ToList();
         var foreign = seen.Where(IsForeign).ToList();
         if (foreign.Count == 0 || (observed.Local.HasSecrets && seen.Any(node => node.Mode != NodeMode.Unreachable)))
         {

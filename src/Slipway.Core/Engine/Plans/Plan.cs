@@ -89,6 +89,9 @@ public sealed record UnmetVerification(string Phase, string Expected, string? No
     /// <summary>No answer came in time, so the condition may hold.</summary>
     internal bool IsUnknown { get; init; }
 
+    /// <summary>The problem is that the node is down, wiped or replaced. Its <see cref="NodeCondition"/> has the details.</summary>
+    internal bool IsMissingNode { get; init; }
+
     /// <summary>The step that fixes the problem; null if the check does not know one.</summary>
     internal NextStep? Step { get; init; }
 

@@ -58,7 +58,7 @@ public static class UnknownParts
             yield return UnknownPart.OfCluster(desired.Spec.SecretsFile, foreign);
         }
 
-        foreach (var node in desired.Spec.Nodes)
+        foreach (var node in desired.ActiveNodes)
         {
             var seen = observed.Nodes.GetValueOrDefault(node.Name);
             if (foreign is not null && ForeignSecrets.IsForeign(seen))

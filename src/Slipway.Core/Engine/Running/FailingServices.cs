@@ -42,7 +42,7 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
     /// <summary>Adds the problems of clocks, services and API servers to a timeout, for its node and the control planes.</summary>
     public async Task<SlipwayException> ExplainAsync(SlipwayException timeout, CancellationToken cancellationToken)
     {
-        List<NodeSpec> involved = [.. Suspects(timeout.Node).Union(desired.Spec.ControlPlanes)];
+        List<NodeSpec> involved = [.. Suspects(timeout.Node).Union(desired.ActiveControlPlanes)];
         var found = await InParallel.SelectAsync(
             involved,
             async (NodeSpec node, CancellationToken token) =>
@@ -53,7 +53,7 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
             cancellationToken
         );
         var servers = await InParallel.SelectAsync(
-            [.. desired.Spec.ControlPlanes],
+            [.. desired.ActiveControlPlanes],
             (NodeSpec node, CancellationToken token) => ExplainApiServerAsync(node, timeout.Found ?? "", token),
             cancellationToken
         );
@@ -124,7 +124,7 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
     private static string Describe(NodeSpec node, ServiceObservation service) => $"{node.Name}: service {service.Id}: {service.Problem}";
 
     private IEnumerable<NodeSpec> Suspects(string? name) =>
-        name is null ? desired.Spec.ControlPlanes : desired.Spec.Nodes.Where(node => node.Name == name);
+        name is null ? desired.ActiveControlPlanes : desired.ActiveNodes.Where(node => node.Name == name);
 
     /// <summary>Not asked at once, since most waits are over soon.</summary>
     private SideQuestion<IReadOnlyList<ServiceObservation>> QuestionFor(NodeSpec node) =>

@@ -37,7 +37,7 @@ public sealed class RunContext
 
     // The engine's own objects, one of each for the run. Parts take them in their static For(run) and pass them on by constructor.
 
-    /// <summary><see cref="Desired"/> without the nodes that the run leaves out.</summary>
+    /// <summary><see cref="Desired"/>, with the nodes that the run skips in <see cref="DesiredState.LeftOut"/>.</summary>
     internal DesiredState Wanted
     {
         get => field ??= Desired.WithoutWorkersOutOfScope();
@@ -112,11 +112,11 @@ public sealed class RunContext
     /// <summary>Goes on without the changes of these nodes. A blank one stays blank, so no phase may wait for it.</summary>
     internal void Defer(Deferral deferral)
     {
-        LeaveOut([.. Wanted.Spec.Nodes.Where(node => deferral.Nodes.Contains(node.Name) && Facts.Nodes[node.Name].IsBlank)]);
+        LeaveOut([.. Wanted.ActiveNodes.Where(node => deferral.Nodes.Contains(node.Name) && Facts.Nodes[node.Name].IsBlank)]);
         Wanted = Wanted with { Deferral = deferral };
     }
 
-    /// <summary>Goes on as if the spec did not name these nodes. Objects that were made before this call still know them.</summary>
+    /// <summary>Skips these nodes from now on. They stay active for objects that were created before this call.</summary>
     internal void LeaveOut(IReadOnlyList<NodeSpec> nodes)
     {
         Wanted = Wanted.Without(nodes);

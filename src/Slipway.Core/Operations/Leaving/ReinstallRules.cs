@@ -64,7 +64,7 @@ internal static class ReinstallRules
             .Find(afterWipe, predicted)
             .Concat(
                 desired
-                    .Spec.Nodes.Where(node => returning.Contains(node.Name))
+                    .ActiveNodes.Where(node => returning.Contains(node.Name))
                     .SelectMany(node => FailedChecks(desired, node, observed, predicted))
             )
             .Concat(ChangeRefusals.Find(desired with { Scope = running }, observed).Where(refusal => !refusal.EndsWithWipe))

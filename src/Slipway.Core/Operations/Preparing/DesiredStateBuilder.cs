@@ -230,12 +230,12 @@ public static class NamedFiles
             yield return Error(file, "cilium.chart.archive", $"file not found: {chart.Location}", "a chart as .tgz");
         }
 
-        foreach (var outdated in InstallerTag.FindOutdated(spec))
+        foreach (var outdated in InstallerTag.FindOutdated(spec, spec.Nodes))
         {
             yield return Diagnostic.ForFile(file, outdated, null, $"run '{InstallerTag.Command}' again");
         }
 
-        foreach (var (path, archive) in InstallerArchives.Observe(spec).Where(archive => archive.Value.Problem is not null))
+        foreach (var (path, archive) in InstallerArchives.Observe(spec, spec.Nodes).Where(archive => archive.Value.Problem is not null))
         {
             var error = Error(
                 file,

@@ -21,7 +21,7 @@ internal static class RebootPlanner
     ) =>
         [
             .. desired
-                .Spec.Nodes.Where(node => nodes.Contains(node.Name))
+                .ActiveNodes.Where(node => nodes.Contains(node.Name))
                 .OrderBy(node => node.Role)
                 .Select(node => new PlannedAction
                 {

@@ -21,7 +21,7 @@ internal static class RestorePlanner
     public static IReadOnlyList<PlannedAction> Plan(RestoreRequest request, DesiredState desired, ObservedState observed) =>
         [
             .. desired
-                .Spec.ControlPlanes.Where(node => !request.Installed.Contains(node.Name))
+                .ActiveControlPlanes.Where(node => !request.Installed.Contains(node.Name))
                 .Select(node =>
                     Action(
                         node.Name,
@@ -42,7 +42,7 @@ internal static class RestorePlanner
             Action(
                     Target,
                     ActionCost.Live,
-                    $"start etcd on {EtcdBootstrap.Choose(desired.Spec, observed.Nodes).Name} with {DescribeSource(request)}",
+                    $"start etcd on {EtcdBootstrap.Choose(desired.ActiveControlPlanes, observed.Nodes).Name} with {DescribeSource(request)}",
                     "all that changed in Kubernetes since then is lost: objects, secrets, and which pod runs where",
                     "volumes keep their data; those that were created since then have no owner any more"
                 )
@@ -52,7 +52,7 @@ internal static class RestorePlanner
                     ? $"all changes to Kubernetes' objects and Secrets since the snapshot ({file.Age})"
                     : "the last changes to Kubernetes' objects and Secrets that no survivor has in its database",
             },
-            .. desired.Spec.Workers.Select(node =>
+            .. desired.ActiveWorkers.Select(node =>
                 Action(node.Name, ActionCost.Live, "restart kubelet, which does not notice by itself that the data went back")
             ),
         ];

@@ -59,7 +59,7 @@ internal static class LastingChanges
                 + "run 'slipway up'";
         }
 
-        foreach (var node in now.Spec.Nodes.Where(node => !reinstalled.Contains(node.Name)))
+        foreach (var node in now.ActiveNodes.Where(node => !reinstalled.Contains(node.Name)))
         {
             var found = seen.Nodes.GetValueOrDefault(node.Name);
             var config = former.Configs.GetValueOrDefault(node.Name);

@@ -17,7 +17,7 @@ internal static class RollbackRefusals
     /// </summary>
     public static IReadOnlyList<ChangeRefusal> Find(DesiredState now, ObservedState seen, FormerState former)
     {
-        if (now.Spec.Nodes.Where(BringsCaBack).Select(node => node.Name).ToList() is [_, ..] rotated)
+        if (now.ActiveNodes.Where(BringsCaBack).Select(node => node.Name).ToList() is [_, ..] rotated)
         {
             return
             [

@@ -24,7 +24,7 @@ internal static class RollbackTarget
     {
         // A node that does not answer, or lost its config, has nothing that could be put back.
         var nodes = now
-            .Spec.Nodes.Where(node => seen.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured, Config: not null })
+            .ActiveNodes.Where(node => seen.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured, Config: not null })
             .Select(node => node with { Talos = seen.Nodes[node.Name].Talos ?? now.Spec.TalosOf(node) })
             // The former config goes to the machine that the plan saw, also where the spec names none.
             .Select(node => node with { Identity = node.Identity with { Uuid = node.Identity.Uuid ?? seen.Nodes[node.Name].Uuid } })
@@ -36,7 +36,7 @@ internal static class RollbackTarget
                 Nodes = nodes,
                 Cilium = now.Spec.Cilium with { Version = former.Release?.Version ?? now.Spec.Cilium.Version },
             },
-            Configs = nodes.ToDictionary(node => node.Name, node => Config(node, seen.Nodes[node.Name].Config!, former, nodes)),
+            Configs = nodes.ToDictionary(node => node.Name, node => Config(node, seen.Nodes[node.Name].Config!, former, now.Spec.Nodes)),
             CiliumValues = former.Release?.Values ?? now.CiliumValues,
             FormerValidators = former.Validators ?? [],
             Policies = AuditedPolicies.KeepSwitch(former.Policies ?? now.Policies, seen.Cluster),
@@ -69,7 +69,7 @@ internal static class RollbackTarget
     ) =>
         [
             .. now
-                .Spec.Nodes.Where(node =>
+                .ActiveNodes.Where(node =>
                     (former.Configs.ContainsKey(node.Name) || former.Talos.ContainsKey(node.Name))
                     && (installed.Contains(node.Name) || IsOtherMachine(node, seen.Nodes.GetValueOrDefault(node.Name), former))
                 )

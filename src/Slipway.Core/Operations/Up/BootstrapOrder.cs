@@ -18,7 +18,7 @@ internal static class BootstrapOrder
         var later = NodesAfter(desired, observed)
             .Where(node => !observed.Local.Wiped.Contains(node.Name))
             .Where(node => !KeptNetwork.IsOurs(observed.Nodes.GetValueOrDefault(node.Name)?.NetworkKey));
-        return [.. desired.Spec.Nodes.ExceptBy(later.Select(node => node.Name), node => node.Name)];
+        return [.. desired.ActiveNodes.ExceptBy(later.Select(node => node.Name), node => node.Name)];
     }
 
     /// <summary>
@@ -28,7 +28,7 @@ internal static class BootstrapOrder
     public static IReadOnlyList<NodeSpec> NodesAfter(DesiredState desired, ObservedState observed)
     {
         var isNewCluster = observed.Local.IsDayZero || EtcdBootstrap.HasHappened(desired.Spec, observed) == false;
-        return isNewCluster ? [.. desired.Spec.Workers] : [];
+        return isNewCluster ? [.. desired.ActiveWorkers] : [];
     }
 
     public static IReadOnlyList<PlannedAction> UpgradesBefore(DesiredState desired, ObservedState observed)

@@ -21,9 +21,9 @@ internal static class DeferralRule
             return null;
         }
 
-        var all = desired.WholeSpec.ControlPlanes.ToList();
+        var all = desired.Spec.ControlPlanes.ToList();
         var missing = NodeCondition
-            .DecideAll(desired.WholeSpec, all, observed)
+            .DecideAll(desired.Spec, all, observed)
             .Where(condition => condition is { IsMissing: true, IsAway: true })
             .ToList();
         var ofMachines = actions.Where(action => action.Node is not null && SpecParts.Find(action) == action.Node).ToList();

@@ -55,7 +55,7 @@ public static class Planner
     public static Plan Plan(DesiredState desired, ObservedState observed)
     {
         var own = WrongMachines.Exclude(desired, observed);
-        var leftovers = desired.Scope is null ? Leftovers.Describe(desired.WholeSpec, own.Cluster).Distinct().ToList() : [];
+        var leftovers = desired.Scope is null ? Leftovers.Describe(desired.Spec, own.Cluster).Distinct().ToList() : [];
         List<PlannedAction> actions = [.. DayZero.Phases.SelectMany(phase => phase.Plan(desired, own))];
         List<PlanWarning> ofConditions = [.. SkippedNodes.Warnings(desired, own), .. ValidatorRefusals.Warnings(desired, own)];
         List<string> warnings = [.. ofConditions.Select(warning => warning.Text), .. s_warnings.SelectMany(find => find(desired, own))];

@@ -37,8 +37,8 @@ public sealed partial record InstallerTag(ReleaseVersion Talos, ReleaseVersion? 
             : null;
 
     /// <summary>Describes each installer that was built for other settings than its nodes have now.</summary>
-    internal static IEnumerable<string> FindOutdated(ClusterSpec spec) =>
-        from node in spec.Nodes
+    internal static IEnumerable<string> FindOutdated(ClusterSpec spec, IEnumerable<NodeSpec> nodes) =>
+        from node in nodes
         let image = NodeImage.Select(spec, node)
         let tag = Find(image.Name)
         where tag is not null && tag != For(image, tag.Filter)

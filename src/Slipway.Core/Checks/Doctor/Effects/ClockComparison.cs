@@ -27,7 +27,7 @@ internal sealed class ClockComparison(ITalosFleet fleet, DesiredState desired, I
     /// <exception cref="SlipwayException">Preflight: a blank machine would not accept our certificate.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await Parallel.ForEachAsync(desired.Spec.Nodes, clock.Parallel(cancellationToken), async (node, token) =>
+        await Parallel.ForEachAsync(desired.ActiveNodes, clock.Parallel(cancellationToken), async (node, token) =>
         {
             if (latest.Nodes.GetValueOrDefault(node.Name) is not { Mode: not NodeMode.Unreachable } seen)
             {

@@ -98,7 +98,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
 
     private string? FindHolder(ObservedState observed) =>
         desired
-            .Spec.ControlPlanes.FirstOrDefault(node =>
+            .ActiveControlPlanes.FirstOrDefault(node =>
                 FreeEndpoint
                     .Addresses(observed.Nodes.GetValueOrDefault(node.Name))
                     .Any(own => $"{own.Address}" == desired.Spec.Endpoint.DnsSafeHost)

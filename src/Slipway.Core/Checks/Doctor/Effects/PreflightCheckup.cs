@@ -20,7 +20,7 @@ internal sealed class PreflightCheckup(ITalosFleet fleet, DesiredState desired, 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var nodes = desired
-            .Spec.Nodes.Select(node => (Node: node, Seen: latest.Nodes.GetValueOrDefault(node.Name)))
+            .ActiveNodes.Select(node => (Node: node, Seen: latest.Nodes.GetValueOrDefault(node.Name)))
             .Where(pair => pair.Seen is { Mode: not NodeMode.Unreachable })
             .Select(pair => (pair.Node, pair.Seen!))
             .ToList();

@@ -28,7 +28,7 @@ internal static class CiliumCriteria
             AfterRun = _ => Weight.Warns,
         },
         new("cilium.connected", "All nodes reach each other", answers =>
-            answers.PerNode(node => node.Health, probes => JudgeProbes(probes, answers.Desired.Spec.Nodes.Count))
+            answers.PerNode(node => node.Health, probes => JudgeProbes(probes, answers.Desired.ActiveNodes.Count))
         )
         {
             // NodesConnected gives it the time that it needs.

@@ -28,8 +28,8 @@ internal static class FilterCriteria
     private static IEnumerable<Proof> Judge(ClusterAnswers answers, Func<NodeSpec, IReadOnlyList<FilterStatus>, Verdict> judge)
     {
         var spec = answers.Desired.Spec;
-        var guarded = spec
-            .Nodes.Where(node => AgentConfigJson.IsWanted(spec, node))
+        var guarded = answers
+            .Desired.ActiveNodes.Where(node => AgentConfigJson.IsWanted(spec, node))
             .ToDictionary(node => node.Name, StringComparer.Ordinal);
         return guarded.Count > 0
             ? Proof.PerNode(

@@ -21,6 +21,10 @@ internal static class NodeCriteria
     ];
 
     private static Verdict JudgePhases(Plan plan) =>
+        // A missing node counts as an unknown part or as a pending install.
+        JudgePlan(plan with { Problems = [.. plan.Problems.Where(problem => !problem.IsMissingNode)] });
+
+    private static Verdict JudgePlan(Plan plan) =>
         plan switch
         {
             { Problems.Count: > 0 } => Verdict.Fail(

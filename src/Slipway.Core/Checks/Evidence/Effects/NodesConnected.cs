@@ -49,7 +49,7 @@ internal sealed class NodesConnected(
         get
         {
             var families = new ValueReader(desired.CiliumValues).Flag("ipv6/enabled") ? 2 : 1;
-            var addresses = 2 * families * (desired.Spec.Nodes.Count + desired.LeftOut.Count);
+            var addresses = 2 * families * desired.Spec.Nodes.Count;
             return TimeSpan.FromMinutes((2 * Math.Log(1 + addresses)) + 1);
         }
     }
@@ -79,7 +79,7 @@ internal sealed class NodesConnected(
             cancellationToken
         );
         // A node that is down, or has left the spec, is no fault of the network.
-        var targets = desired.Spec.Nodes.Select(latest.Cluster.NodeFor).Where(node => node is { Ready: true }).ToList();
+        var targets = desired.ActiveNodes.Select(latest.Cluster.NodeFor).Where(node => node is { Ready: true }).ToList();
         var paths = (
             from answer in answers
             where answer.Health.Value is not null

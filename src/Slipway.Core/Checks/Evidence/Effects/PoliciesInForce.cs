@@ -47,10 +47,9 @@ internal sealed class PoliciesInForce(ICluster kubernetes, AgentConditions endpo
             )
             .Select(action => action.Target)
             .ToHashSet();
-        var ready = desired.Spec.Nodes.Where(node => latest.Cluster.NodeFor(node) is { Ready: true } && !relabelled.Contains(node.Name));
-        var live = desired with
+        var ready = desired.ActiveNodes.Where(node => latest.Cluster.NodeFor(node) is { Ready: true } && !relabelled.Contains(node.Name));
+        var live = desired.Without([.. desired.ActiveNodes.Except(ready)]) with
         {
-            Spec = desired.Spec with { Nodes = [.. ready] },
             Policies = [.. desired.Policies.Where(policy => latest.Cluster.Objects.ContainsKey(policy.Id))],
         };
         return Create(() => live);

@@ -18,8 +18,8 @@ internal static class VersionFacts
         var (table, spec) = (VersionTable.Known, run.Wanted.Spec);
         var seen = new List<(KnownProduct, ReleaseVersion)>();
         var unknown = new List<string>();
-        await NodeFacts.For(run).ObserveAsync(spec.Nodes, ObservationDepth.Stage, cancellationToken);
-        var nodes = spec.Nodes.Select(node => run.Facts.Nodes[node.Name]).ToList();
+        await NodeFacts.For(run).ObserveAsync(run.Wanted.ActiveNodes, ObservationDepth.Stage, cancellationToken);
+        var nodes = run.Wanted.ActiveNodes.Select(node => run.Facts.Nodes[node.Name]).ToList();
         nodes.ForEach(node => Add(table.Talos, node.Talos, $"on {node.Name}: {node.Failure?.Message ?? "the node does not report it"}"));
         if (nodes.TrueForAll(node => node.Mode == NodeMode.Maintenance))
         {
@@ -49,7 +49,7 @@ internal static class VersionFacts
             // An image may have any tag, so one without a version is no gap.
             seen.AddRange(
                 from set in sets
-                where spec.Nodes.Any(node => node.Name == set.Node)
+                where run.Wanted.ActiveNodes.Any(node => node.Name == set.Node)
                 let version = Images.VersionOf(set.Template.Image)
                 where version is not null
                 select (table.Agave, version)

@@ -19,9 +19,11 @@ namespace Slipway.Core.Guard.Effects;
 /// Every check throws a <see cref="SlipwayException"/>: Unsafe, or TimedOut for a machine that does not answer.
 /// </summary>
 /// <param name="spec">With all nodes, also those that leave or that the run leaves out.</param>
+/// <param name="lost">Nodes that the operation left out before the run began.</param>
 /// <param name="approved">Null where nobody saw a plan: then the action stands for itself.</param>
 internal sealed class DataGuard(
     ClusterSpec spec,
+    IReadOnlyList<NodeSpec> lost,
     Plan? approved,
     ITalosFleet fleet,
     NodeWaiter waiter,
@@ -36,6 +38,7 @@ internal sealed class DataGuard(
     public static DataGuard For(RunContext run, ClusterSpec? spec = null, Plan? approved = null) =>
         new(
             spec ?? run.Desired.Spec,
+            run.Desired.LeftOut,
             approved ?? run.Approved,
             run.Ports.Fleet,
             NodeWaiter.For(run),
@@ -185,7 +188,7 @@ internal sealed class DataGuard(
 
     private async Task CheckNameAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        if (!NameRules.GetsName(node, latest.Nodes[node.Name]) || !NameRules.HasCluster(spec, latest.Snapshot(), latest.Blank))
+        if (!NameRules.GetsName(node, latest.Nodes[node.Name]) || !NameRules.HasCluster(spec, latest.Snapshot(), latest.Blank, lost))
         {
             return;
         }

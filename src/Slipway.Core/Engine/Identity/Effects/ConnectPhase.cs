@@ -21,7 +21,7 @@ internal sealed class ConnectPhase(RunContext run) : Phase
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
         LocalFacts.For(run).Observe();
-        var progress = new UnreachableNodes(run.Log, run.Clock, run.Wanted.Spec.Nodes);
+        var progress = new UnreachableNodes(run.Log, run.Clock, run.Wanted.ActiveNodes);
         await progress.ReportDuringAsync(() => AwaitConditionsAsync(progress, cancellationToken), cancellationToken);
 
         var conditions = NodeCondition.DecideAll(run.Wanted, run.Facts.Snapshot());
@@ -44,17 +44,17 @@ internal sealed class ConnectPhase(RunContext run) : Phase
         // Nor does a run for some nodes wait for the install of another.
         var others = conditions.Where(condition => IsBlankBeside(condition.Node));
         run.LeaveOut([.. skipped.Union(others).Select(condition => condition.Node)]);
-        FingerprintGate.For(run).ThrowIfUnproven(run.Wanted.Spec.Nodes);
+        FingerprintGate.For(run).ThrowIfUnproven(run.Wanted.ActiveNodes);
     }
 
     /// <summary>Looks at the nodes again until each has answered or is known to be away, or until the time is up.</summary>
     private async Task AwaitConditionsAsync(UnreachableNodes progress, CancellationToken cancellationToken)
     {
-        var (awaited, connector) = (run.Wanted.Spec.Nodes, NodeConnector.For(run));
+        var (awaited, connector) = (run.Wanted.ActiveNodes, NodeConnector.For(run));
         await foreach (var _ in run.Clock.AttemptsAsync(run.Options.ConnectTimeout, cancellationToken))
         {
             await ObserveAsync(awaited, cancellationToken);
-            var conditions = NodeCondition.DecideAll(run.Wanted.WholeSpec, awaited, run.Facts.Snapshot());
+            var conditions = NodeCondition.DecideAll(run.Wanted.Spec, awaited, run.Facts.Snapshot());
             foreach (var condition in conditions)
             {
                 if (!IsSkipped(condition))

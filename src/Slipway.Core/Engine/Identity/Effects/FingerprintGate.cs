@@ -48,7 +48,7 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
             return null;
         }
 
-        var conditions = NodeCondition.DecideAll(desired.WholeSpec, unproven.Select(machine => machine.Node), observed);
+        var conditions = NodeCondition.DecideAll(desired.Spec, unproven.Select(machine => machine.Node), observed);
         if (conditions.FirstOrDefault(condition => condition.State is NodeState.Stranger or NodeState.Moved) is { } other)
         {
             return new SlipwayException(FailureReason.Unsafe, other.Problem!)

@@ -78,7 +78,7 @@ internal sealed class NodeConnector(
     public void ThrowIfRefusing(NodeCondition condition)
     {
         var (node, seen) = (condition.Node, latest.Nodes[condition.Node.Name]);
-        if (Answers(node, seen) && NodeCondition.FindForeignMark(desired.WholeSpec, node, seen, latest.Cluster) is { } mark)
+        if (Answers(node, seen) && NodeCondition.FindForeignMark(desired.Spec, node, seen, latest.Cluster) is { } mark)
         {
             throw OtherMachine(node, NodeIdentityCheck.Mismatches(node, seen) is [_, ..] marks ? marks : [mark], condition.Fix!);
         }

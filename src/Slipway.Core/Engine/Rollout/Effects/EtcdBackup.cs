@@ -36,7 +36,7 @@ internal sealed class EtcdBackup(
         SlipwayException? first = null;
 
         // An etcd that is slow or has no quorum tells no member id, and may still give a snapshot.
-        var up = desired.Spec.ControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured);
+        var up = desired.ActiveControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured);
         foreach (var node in up.OrderBy(node => latest.Nodes[node.Name].EtcdMemberId is null))
         {
             try

@@ -53,7 +53,7 @@ internal sealed class NodeDrain(
     private bool IsWanted =>
         !Options.Skip
         && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true
-        && !EtcdBootstrap.IsCreatedByThisRun(desired.WholeSpec, latest.Local, latest.Blank);
+        && !EtcdBootstrap.IsCreatedByThisRun(desired.Spec, latest.Local, latest.Blank);
 
     /// <summary>Refuses, before any of the nodes is touched, when a pod must not be evicted without the operator's word.</summary>
     /// <exception cref="SlipwayException">Unsafe.</exception>
@@ -82,7 +82,7 @@ internal sealed class NodeDrain(
         }
 
         await facts.ObserveAsync(cancellationToken);
-        var others = desired.Spec.Nodes.Concat(desired.LeftOut).Except(next).Where(node => desired.Concerns(node.Name));
+        var others = desired.Spec.Nodes.Except(next).Where(node => desired.Concerns(node.Name));
         foreach (var node in others.Where(node => latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true }).ToList())
         {
             // Of several that went down together, those that still need the change are finished first.

@@ -67,9 +67,9 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
                 clock.Options.EtcdTimeout,
                 async token =>
                 {
-                    await nodeFacts.ObserveEtcdHealthAsync(desired.Spec.ControlPlanes, token);
+                    await nodeFacts.ObserveEtcdHealthAsync(desired.ActiveControlPlanes, token);
                     return latest.Cluster.Etcd is { Count: > 0 }
-                        ? QuorumRule.FindUnwell(desired.Spec.ControlPlanes, latest.Snapshot())
+                        ? QuorumRule.FindUnwell(desired.ActiveControlPlanes, latest.Snapshot())
                         : "no control plane lists etcd's members";
                 },
                 reason => new SlipwayException(FailureReason.TimedOut, $"{node.Name} ({node.Address}) is back, but etcd is not whole")
@@ -95,19 +95,19 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
 
     /// <summary>True when waiting brings no third member: every other control plane, if there is one, is still blank.</summary>
     private bool StaysAtTwoMembers() =>
-        latest.Cluster.Etcd is { Count: 2 } && desired.WholeSpec.ControlPlanes.Count(node => !latest.Nodes[node.Name].IsBlank) == 2;
+        latest.Cluster.Etcd is { Count: 2 } && desired.Spec.ControlPlanes.Count(node => !latest.Nodes[node.Name].IsBlank) == 2;
 
     private string WayOut() => FindMissing() is { } missing ? $"; {missing.Fix}" : "";
 
     private NodeCondition? FindMissing() =>
         NodeCondition
-            .DecideAll(desired.WholeSpec, desired.WholeSpec.ControlPlanes, latest.Snapshot())
+            .DecideAll(desired.Spec, desired.Spec.ControlPlanes, latest.Snapshot())
             .FirstOrDefault(condition => condition is { IsAway: true, CanBeSpared: true });
 
     /// <summary>Why not; null when the node may go down.</summary>
     private async Task<string?> ReasonAsync(NodeSpec node, CancellationToken cancellationToken)
     {
-        var controlPlanes = desired.WholeSpec.ControlPlanes.ToList();
+        var controlPlanes = desired.Spec.ControlPlanes.ToList();
         await nodeFacts.ObserveAsync(controlPlanes, ObservationDepth.Full, cancellationToken);
         await nodeFacts.ObserveEtcdHealthAsync(controlPlanes, cancellationToken);
         var seen = latest.Snapshot();

@@ -261,7 +261,7 @@ internal sealed class Rollout(
             before.Ready
             && !awaitsCni
             && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) != false
-            && !EtcdBootstrap.IsCreatedByThisRun(desired.WholeSpec, latest.Local, latest.Blank);
+            && !EtcdBootstrap.IsCreatedByThisRun(desired.Spec, latest.Local, latest.Blank);
         await WaitAsync(
             node,
             wasReady ? "ready after the reboot" : "running after the reboot",
@@ -313,7 +313,7 @@ internal sealed class Rollout(
     /// </summary>
     private int AtMost(int usual)
     {
-        var workers = desired.Spec.Workers.Count() + desired.LeftOut.Count(node => node.Role == NodeRole.Worker);
+        var workers = desired.Spec.Workers.Count();
         var silent = desired.LeftOut.Count(node => desired.Concerns(node.Name));
         return Math.Clamp((workers / 2) - silent, 1, clock.Options.AtOnce ?? usual);
     }

@@ -40,7 +40,7 @@ public sealed class ClusterWatches
         var kubernetes = check.Kubernetes;
         return
         [
-            .. (IsKeyless ? [] : check.Wanted.Spec.Nodes)
+            .. (IsKeyless ? [] : check.Wanted.ActiveNodes)
                 .Select(check.Ports.Fleet.Node)
                 .Select(node => new Watch($"node {node.Spec.Name}", token => WatchNodeAsync(node, token))),
             .. (IsKeyless ? KeylessCheck.Watched : ListObjects(check))

@@ -33,7 +33,7 @@ internal static class KeylessCheck
     public static async Task<ClusterStatus> JudgeAsync(RunContext run, CancellationToken cancellationToken)
     {
         var (desired, nodes) = (run.Wanted, NodeFacts.For(run));
-        await nodes.ObserveAsync(desired.Spec.Nodes, ObservationDepth.Full, cancellationToken);
+        await nodes.ObserveAsync(desired.ActiveNodes, ObservationDepth.Full, cancellationToken);
         await nodes.ObserveEtcdAsync(cancellationToken);
         await KubernetesFacts.For(run).ObserveAsync(cancellationToken);
         await PolicyFacts.For(run).TryObserveAsync(cancellationToken);
@@ -65,7 +65,7 @@ internal static class KeylessCheck
             .. EtcdPhase.For(run).Verify().Conditions.Select(condition => (PhaseIds.Etcd, condition)),
             .. CiliumStatus.For(run).Verify().Conditions.Select(condition => (PhaseIds.Cilium, condition)),
             .. NodesPhase.For(run).Verify().Conditions.Select(condition => (PhaseIds.Nodes, condition)),
-            .. from node in run.Wanted.Spec.Nodes
+            .. from node in run.Wanted.ActiveNodes
             where observed.Nodes[node.Name].Mode != NodeMode.Unreachable
             select (
                 PhaseIds.Verify,
@@ -93,7 +93,7 @@ internal static class KeylessCheck
     {
         var sets = await run.Kubernetes.ValidatorsAsync(cancellationToken);
         var behind = run
-            .Wanted.Spec.Nodes.Where(node => sets.WantedOn(node).Any(set => !set.HasReadyPod))
+            .Wanted.ActiveNodes.Where(node => sets.WantedOn(node).Any(set => !set.HasReadyPod))
             .Select(node => node.Name)
             .ToList();
         return behind.Count == 0 ? Verdict.Met : Verdict.Waiting($"not ready on {string.Join(", ", behind)}", behind[0]);

@@ -170,7 +170,7 @@ public sealed class ObserveSwitch
             problems,
             report with
             {
-                Nodes = [.. run.Wanted.Spec.Nodes.Select(node => PhaseRunner.Row(node, _seen.Nodes.GetValueOrDefault(node.Name)))],
+                Nodes = [.. run.Wanted.ActiveNodes.Select(node => PhaseRunner.Row(node, _seen.Nodes.GetValueOrDefault(node.Name)))],
             }
         );
     }

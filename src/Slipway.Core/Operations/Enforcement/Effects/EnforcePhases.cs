@@ -55,7 +55,7 @@ internal static class EnforcePhases
     }
 
     private static List<NodeSpec> FindReadyNodes(RunContext run) =>
-        [.. run.Wanted.Spec.Nodes.Where(node => run.Facts.Cluster.NodeFor(node) is { Ready: true })];
+        [.. run.Wanted.ActiveNodes.Where(node => run.Facts.Cluster.NodeFor(node) is { Ready: true })];
 
     private static async Task<List<NodeSpec>> FindAuditingNodesAsync(RunContext run, CancellationToken cancellationToken)
     {

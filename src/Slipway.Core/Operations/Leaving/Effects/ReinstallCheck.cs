@@ -53,7 +53,7 @@ internal sealed class ReinstallCheck(RunContext run)
         // The preflight tells their warnings later.
         var quiet = new RunLog(new CompositeReporter(), run.Ports.Time);
         var others = run.Without([
-            .. run.Wanted.Spec.Nodes.Where(one => one.Name == node.Name || run.Facts.Nodes.GetValueOrDefault(one.Name)?.IsBlank != false),
+            .. run.Wanted.ActiveNodes.Where(one => one.Name == node.Name || run.Facts.Nodes.GetValueOrDefault(one.Name)?.IsBlank != false),
         ]);
         return
         [

@@ -38,7 +38,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
         {
             if (BootRollback.HasOlderEtcd(node, seen, other) == true)
             {
-                var members = run.Wanted.Spec.ControlPlanes.Where(member => member.Name != node.Name).ToList();
+                var members = run.Wanted.ActiveControlPlanes.Where(member => member.Name != node.Name).ToList();
                 await NodeFacts.For(run).ObserveAsync(members, ObservationDepth.Full, cancellationToken);
                 BootRollback.ThrowIfEtcdMoved(node, seen, former, members.Select(member => run.Facts.Nodes[member.Name]));
             }

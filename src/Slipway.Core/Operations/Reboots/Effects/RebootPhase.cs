@@ -53,7 +53,7 @@ internal sealed class RebootPhase(
     {
         local.Observe();
         await kubernetes.ObserveAsync(cancellationToken);
-        await connector.ReachAsync(desired.Spec.Nodes.Where(node => nodes.Contains(node.Name)), cancellationToken);
+        await connector.ReachAsync(desired.ActiveNodes.Where(node => nodes.Contains(node.Name)), cancellationToken);
     }
 
     public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)

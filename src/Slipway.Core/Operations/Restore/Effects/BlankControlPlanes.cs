@@ -44,14 +44,14 @@ internal static class BlankControlPlanes
     /// <summary>The context in which the preflight of 'up' judges the installs, and nothing that is pending for workers.</summary>
     public static RunContext Narrow(RunContext run)
     {
-        var narrowed = run.WithFacts(run.Wanted with { Scope = run.Wanted.Spec.ControlPlanes.Select(node => node.Name).ToHashSet() });
+        var narrowed = run.WithFacts(run.Wanted with { Scope = run.Wanted.ActiveControlPlanes.Select(node => node.Name).ToHashSet() });
         narrowed.Facts.Local = run.Facts.Local with { Bootstrap = RecordOf(run) };
         return narrowed;
     }
 
     /// <summary>The snapshot shows that there was a cluster, also to a state folder that has never seen it.</summary>
     private static BootstrapRecord RecordOf(RunContext run) =>
-        run.Facts.Local.Bootstrap is { Confirmed: true } known ? known : new(run.Wanted.Spec.ControlPlanes.First().Name, Confirmed: true);
+        run.Facts.Local.Bootstrap is { Confirmed: true } known ? known : new(run.Wanted.ActiveControlPlanes.First().Name, Confirmed: true);
 
     private sealed class CheckPhase(RunContext run) : Phase
     {
@@ -62,7 +62,7 @@ internal static class BlankControlPlanes
             // After an interruption, 'up' must not begin an empty cluster on these machines.
             new BootstrapFile(run.Folder).Write(RecordOf(run));
             local.Observe();
-            await NodeConnector.For(run).ReachAsync(run.Wanted.Spec.ControlPlanes, cancellationToken);
+            await NodeConnector.For(run).ReachAsync(run.Wanted.ActiveControlPlanes, cancellationToken);
             run.Facts.Blank.UnionWith(run.Facts.Nodes.Values.Where(seen => seen.IsBlank).Select(seen => seen.Name));
             await DayZero.Preflight(Narrow(run)).ObserveAsync(cancellationToken);
         }

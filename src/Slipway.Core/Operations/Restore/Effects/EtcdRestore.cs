@@ -44,18 +44,18 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         var dead = request.Dead;
         ThrowIfOfOther(run.Desired, request.File);
         LocalFacts.For(run).Observe();
-        await NodeFacts.For(run).ObserveAsync(run.Wanted.Spec.Nodes, ObservationDepth.Full, cancellationToken);
-        var gone = run.Wanted.Spec.Nodes.Where(node => dead.Contains(node.Name)).ToList();
+        await NodeFacts.For(run).ObserveAsync(run.Wanted.ActiveNodes, ObservationDepth.Full, cancellationToken);
+        var gone = run.Wanted.ActiveNodes.Where(node => dead.Contains(node.Name)).ToList();
         var seen = run.Facts.Snapshot();
         ThrowIfAlive(gone, seen);
-        var blank = run.Wanted.Spec.Nodes.Except(gone).Where(node => DeparturePlanner.IsBlank(run.Facts.Nodes[node.Name])).ToList();
-        var installed = run.Wanted.Spec.ControlPlanes.Except([.. gone, .. blank]).Any()
+        var blank = run.Wanted.ActiveNodes.Except(gone).Where(node => DeparturePlanner.IsBlank(run.Facts.Nodes[node.Name])).ToList();
+        var installed = run.Wanted.ActiveControlPlanes.Except([.. gone, .. blank]).Any()
             ? []
             : BlankControlPlanes.Choose(run.Wanted.Spec, request, blank, seen);
         blank.RemoveAll(installed.Contains);
         run.LeaveOut([.. gone, .. blank]);
-        ThrowIfSecretsAreRefused(run.Wanted.Spec, seen);
-        foreach (var node in run.Wanted.Spec.ControlPlanes)
+        ThrowIfSecretsAreRefused(run.Wanted, seen);
+        foreach (var node in run.Wanted.ActiveControlPlanes)
         {
             DataGuard.ThrowIfRefused(
                 DataLossRules.FindOtherMachine(run.Desired.Spec, node, run.Facts.Nodes[node.Name]),
@@ -63,7 +63,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
             );
         }
 
-        var health = await EtcdSurvey.AskAsync(run.Ports.Fleet, [.. run.Wanted.Spec.ControlPlanes], cancellationToken);
+        var health = await EtcdSurvey.AskAsync(run.Ports.Fleet, [.. run.Wanted.ActiveControlPlanes], cancellationToken);
         seen = seen with { Cluster = seen.Cluster with { Etcd = health.Members } };
         foreach (var node in blank)
         {
@@ -86,7 +86,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         }
 
         await DataGuard.For(run, whole).CheckMembersAsync(health, cancellationToken);
-        var survivors = await MemberData.FindAsync(run.Ports.Fleet, run.Wanted.Spec.ControlPlanes, health, cancellationToken);
+        var survivors = await MemberData.FindAsync(run.Ports.Fleet, run.Wanted.ActiveControlPlanes, health, cancellationToken);
         request = request with
         {
             Unfinished = request.File is null ? await RestoreSource.FindUnfinishedAsync(run.Folder, cancellationToken) : null,
@@ -139,7 +139,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
             .. holders.Warnings,
             .. ofBlank,
             .. run
-                .Wanted.Spec.Nodes.Where(node => run.Facts.Nodes[node.Name].Mode == NodeMode.Unreachable)
+                .Wanted.ActiveNodes.Where(node => run.Facts.Nodes[node.Name].Mode == NodeMode.Unreachable)
                 .Select(node =>
                     $"{node.Name} does not answer, and the run waits for it; "
                     + (
@@ -179,7 +179,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
     private static async Task<NodeSpec> FindDiscoveredAsync(RunContext run, string name, CancellationToken cancellationToken)
     {
         var known = run.Desired.Spec.Nodes.Select(node => node.Name).ToList();
-        foreach (var witness in run.Wanted.Spec.ControlPlanes.Where(node => run.Facts.Nodes[node.Name].Mode == NodeMode.Configured))
+        foreach (var witness in run.Wanted.ActiveControlPlanes.Where(node => run.Facts.Nodes[node.Name].Mode == NodeMode.Configured))
         {
             var machine = run.Ports.Fleet.Node(witness);
             known.InsertRange(0, await machine.DiscoveredControlPlanesAsync(cancellationToken));
@@ -231,9 +231,10 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
     }
 
     /// <summary>Keeps a former Talos CA from blank control planes, which would take any secrets.</summary>
-    private static void ThrowIfSecretsAreRefused(ClusterSpec spec, ObservedState observed)
+    private static void ThrowIfSecretsAreRefused(DesiredState desired, ObservedState observed)
     {
-        var seen = spec.Nodes.Select(node => observed.Nodes[node.Name]).ToList();
+        var spec = desired.Spec;
+        var seen = desired.ActiveNodes.Select(node => observed.Nodes[node.Name]).ToList();
         if (
             seen.Find(ForeignSecrets.IsForeign) is { } foreign
             && seen.Exists(DeparturePlanner.IsBlank)

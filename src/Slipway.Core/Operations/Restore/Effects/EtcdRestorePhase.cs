@@ -18,7 +18,7 @@ namespace Slipway.Core.Etcd.Effects;
 internal sealed class EtcdRestorePhase(
     RestoreRequest restore,
     DataGuard guard,
-    ClusterSpec spec,
+    DesiredState desired,
     LocalFacts local,
     NodeConnector connector,
     NodeWaiter waiter,
@@ -37,7 +37,7 @@ internal sealed class EtcdRestorePhase(
         new(
             restore,
             guard,
-            run.Wanted.Spec,
+            run.Wanted,
             LocalFacts.For(run),
             NodeConnector.For(run),
             NodeWaiter.For(run),
@@ -55,17 +55,17 @@ internal sealed class EtcdRestorePhase(
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
         local.Observe();
-        return connector.ReachAsync(spec.Nodes, cancellationToken);
+        return connector.ReachAsync(desired.ActiveNodes, cancellationToken);
     }
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         var planned = actions.ToLookup(action => action.Node);
-        NodeSpec[] wiped = [.. spec.ControlPlanes.Where(node => planned.Contains(node.Name))];
+        NodeSpec[] wiped = [.. desired.ActiveControlPlanes.Where(node => planned.Contains(node.Name))];
         var snapshot = await source.PrepareAsync(restore, wiped, cancellationToken);
         await guard.CheckRestoreAsync([.. wiped.Select(node => (node, planned[node.Name].First()))], restore.HadQuorum, cancellationToken);
         await ForEachAsync(wiped, WipeAsync);
-        if (spec.ControlPlanes.FirstOrDefault(node => latest.Nodes[node.Name].EtcdMemberId is not null) is { } member)
+        if (desired.ActiveControlPlanes.FirstOrDefault(node => latest.Nodes[node.Name].EtcdMemberId is not null) is { } member)
         {
             throw new SlipwayException(FailureReason.Unsafe, $"{member.Name} still is a member of etcd, so no other cluster was started")
             {
@@ -75,10 +75,10 @@ internal sealed class EtcdRestorePhase(
         }
 
         held.ExpectFormerData();
-        var first = EtcdBootstrap.Choose(spec, latest.Nodes);
+        var first = EtcdBootstrap.Choose(desired.ActiveControlPlanes, latest.Nodes);
         var start = actions.Single(action => action.TargetKind == TargetKind.Etcd);
         await effects.EffectAsync(start, () => starter.RecoverAsync(first, snapshot, cancellationToken));
-        await ForEachAsync([.. spec.Workers], RestartKubeletAsync);
+        await ForEachAsync([.. desired.ActiveWorkers], RestartKubeletAsync);
 
         Task ForEachAsync(NodeSpec[] nodes, Func<NodeSpec, CancellationToken, Task> effect) =>
             NodeTasks.WhenAllAsync(nodes, node => effects.EffectAsync(planned[node.Name].First(), () => effect(node, cancellationToken)));

@@ -28,13 +28,13 @@ internal sealed class HeartbeatsPhase(KubernetesFacts api, ICluster kubernetes, 
         api.AwaitAsync(async token => _restored = await kubernetes.ReadHeartbeatsAsync(token), cancellationToken);
 
     public override Verification Verify() =>
-        new([new Condition($"all {desired.Spec.Nodes.Count} kubelets have sent a new heartbeat", null, CheckAsync)], options.ReadyTimeout);
+        new([new Condition($"all {desired.ActiveNodes.Count} kubelets have sent a new heartbeat", null, CheckAsync)], options.ReadyTimeout);
 
     private async Task<Verdict> CheckAsync(CancellationToken cancellationToken)
     {
         await api.ObserveAsync(cancellationToken);
         var renewals = await kubernetes.ReadHeartbeatsAsync(cancellationToken);
-        List<string> silent = [.. desired.Spec.Nodes.Where(node => !HasRenewed(node)).Select(node => node.Name)];
+        List<string> silent = [.. desired.ActiveNodes.Where(node => !HasRenewed(node)).Select(node => node.Name)];
         return silent.Count == 0
             ? Verdict.Met
             : Verdict.Waiting($"none since the restore from {ShortList.Names(silent, 5)}", silent[0]) with
@@ -76,7 +76,7 @@ internal sealed class CiliumRestartPhase(
     {
         // The operator goes first: an agent that starts may need it.
         await RestartOperatorsAsync(cancellationToken);
-        foreach (var node in desired.Spec.Nodes)
+        foreach (var node in desired.ActiveNodes)
         {
             ClusterPod? agent = null;
             await api.AwaitAsync(async token => agent = agents.Select(node, await agents.ListAsync(token)), cancellationToken);
@@ -123,7 +123,7 @@ internal sealed class CiliumRestartPhase(
     /// <returns>Null when a new operator is ready on a living node.</returns>
     private async Task<string?> ReplaceOperatorsAsync(HashSet<string> old, CancellationToken cancellationToken)
     {
-        var living = desired.Spec.Nodes.Select(node => latest.Cluster.NodeFor(node)?.Name).ToHashSet();
+        var living = desired.ActiveNodes.Select(node => latest.Cluster.NodeFor(node)?.Name).ToHashSet();
         var placed = (await FindOperatorsAsync(cancellationToken)).Where(pod => pod.Node.Length > 0).ToList();
         var fresh = placed.FindAll(pod => living.Contains(pod.Node) && !old.Contains(pod.Name));
         foreach (var pod in placed.Except(fresh))
@@ -160,9 +160,9 @@ internal sealed class RestoredNodesPhase(NodesPhase nodes, NodeFacts facts, Desi
 
     private async Task<Verdict> CheckBootedAsync(CancellationToken cancellationToken)
     {
-        await facts.ObserveAsync(desired.Spec.ControlPlanes, ObservationDepth.Full, cancellationToken);
+        await facts.ObserveAsync(desired.ActiveControlPlanes, ObservationDepth.Full, cancellationToken);
         var booting = desired
-            .Spec.ControlPlanes.Select(node => latest.Nodes[node.Name])
+            .ActiveControlPlanes.Select(node => latest.Nodes[node.Name])
             .Where(seen => seen is not { Mode: NodeMode.Configured, Stage: NodeStage.Running, Ready: true })
             .ToList();
         return booting.Count == 0

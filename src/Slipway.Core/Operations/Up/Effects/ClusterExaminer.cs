@@ -121,8 +121,10 @@ public static class ClusterExaminer
                         IsExplained = verdict.Explains(part),
                     }
                 ),
+            .. seen.Conditions.Where(condition => condition.IsAway && condition.CanBeSpared).Select(DescribeMissing),
             .. seen
-                .Pending.Problems.Where(problem => silence.Length == 0 || problem.Expected != endpoint.Condition.Description)
+                .Pending.Problems.Where(problem => !problem.IsMissingNode)
+                .Where(problem => silence.Length == 0 || problem.Expected != endpoint.Condition.Description)
                 .Select(problem => Describe(problem) with { IsExplained = verdict.ExplainsNode(problem.Node) }),
             .. seen
                 .Pending.Edits.DistinctBy(edit => edit.Document)
@@ -152,6 +154,13 @@ public static class ClusterExaminer
         }
 
         return lines.Count > 0 ? lines : [Line("cluster", Verdict.Pass("matches the spec", "matches the spec"))];
+    }
+
+    /// <summary>Returns a warning, so that the node's own checks decide the exit code.</summary>
+    private static CheckLine DescribeMissing(NodeCondition condition)
+    {
+        var verdict = Verdict.Warn($"{condition.Node.Name} is running", condition.Problem!, condition.Fix);
+        return Line($"cluster.{PhaseIds.Nodes}", verdict) with { IsExplained = true };
     }
 
     private static CheckLine Describe(UnmetVerification problem) =>

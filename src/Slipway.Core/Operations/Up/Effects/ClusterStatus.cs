@@ -154,7 +154,7 @@ public sealed record ClusterStatus
     /// <summary>Asks the validators, which a plan does not need.</summary>
     /// <param name="run">The one that gathered this status.</param>
     public async Task<ClusterStatus> WithValidatorsAsync(RunContext run, CancellationToken cancellationToken) =>
-        Bootstrapped ? this with { Validators = await ValidatorSurvey.AskAsync(run, run.Wanted.Spec.Nodes, cancellationToken) } : this;
+        Bootstrapped ? this with { Validators = await ValidatorSurvey.AskAsync(run, run.Wanted.ActiveNodes, cancellationToken) } : this;
 
     /// <param name="run">The one that gathered this status.</param>
     public async Task<ClusterStatus> WithProtectionAsync(RunContext run, CancellationToken cancellationToken) =>
@@ -185,7 +185,9 @@ public sealed record ClusterStatus
         }
 
         // A run goes on without the nodes that it can spare, and so does this: they must hide nothing about the others.
-        var present = run.Without([.. seen.Conditions.Where(one => one.CanBeSpared).Select(one => one.Node)]);
+        var skipped = seen.Conditions.Where(one => one.CanBeSpared).ToList();
+        var missing = skipped.Where(one => one.IsAway && one.State != NodeState.Unknown).Select(DescribeMissing);
+        var present = run.Without([.. skipped.Select(one => one.Node)]);
         var pending = present == run ? seen.Pending : Planner.Plan(present.Wanted, present.Facts.Snapshot());
         var check = new SingleCheck(phase => phase.Create(present), checkups);
         var problems = await check.FindUnmetAsync(pending, cancellationToken);
@@ -194,7 +196,7 @@ public sealed record ClusterStatus
             Checked = check.Checked,
             Pending = seen.Pending with
             {
-                Problems = [.. problems, .. seen.Pending.Problems],
+                Problems = [.. missing, .. problems, .. seen.Pending.Problems],
                 // Skip warnings that repeat a problem.
                 Warnings =
                 [
@@ -232,7 +234,7 @@ public sealed record ClusterStatus
             HasOtherKubernetesCa = KubernetesCas.ExplainSilentApi(desired, observed),
             Nodes =
             [
-                .. desired.Spec.Nodes.Select(node =>
+                .. desired.ActiveNodes.Select(node =>
                 {
                     var seen = observed.Nodes[node.Name];
                     var row = PhaseRunner.Row(node, seen);
@@ -282,6 +284,13 @@ public sealed record ClusterStatus
             ],
         };
     }
+
+    private static UnmetVerification DescribeMissing(NodeCondition condition) =>
+        new(PhaseIds.Nodes, $"{condition.Node.Name} is running", condition.Node.Name, condition.Problem!)
+        {
+            IsMissingNode = true,
+            Step = condition.Advice!.Step,
+        };
 
     /// <summary>An approval proves nothing when its fingerprint was copied from here.</summary>
     private static Plan HideFingerprints(Plan plan) =>

@@ -94,7 +94,7 @@ internal sealed class CriteriaHold(
         var mayLackPods =
             latest.Cluster.Nodes?.Any(node => !node.Ready) == true
             || latest.Cluster.ReleaseDrift is { Edits.Count: > 0 }
-            || !CiliumStatus.TakesOrdinaryPods(desired.Spec);
+            || !CiliumStatus.TakesOrdinaryPods(desired);
         // Another owner chooses Cilium's features. OwnerCheck has those that Slipway needs.
         var isForeign = latest.Cluster.Release?.Owner is not null;
         return

@@ -89,7 +89,7 @@ internal sealed class InstallPhase(
         });
 
         // Otherwise workers are still installing, and Talos reports a failed install only once.
-        if (isAfterBootstrap || nodes.Count == desired.Spec.Nodes.Count)
+        if (isAfterBootstrap || nodes.Count == desired.ActiveNodes.Count)
         {
             await watch.StopAsync();
         }
@@ -225,7 +225,7 @@ internal sealed class InstallPhase(
             throw Explain(
                 error,
                 error.Found,
-                $"{error.Hint}; {MemoryBoot.IfHalted}; {new NodeFixes(desired.WholeSpec, node, latest.Snapshot()).WayOut}"
+                $"{error.Hint}; {MemoryBoot.IfHalted}; {new NodeFixes(desired.Spec, node, latest.Snapshot()).WayOut}"
             );
         }
     }

@@ -41,7 +41,7 @@ internal sealed class NewWorkersPhase(RunContext run) : Phase
             return;
         }
 
-        var conditions = NodeCondition.DecideAll(run.Wanted.WholeSpec, unreachable, observed);
+        var conditions = NodeCondition.DecideAll(run.Wanted.Spec, unreachable, observed);
         run.Log.Notice(SkippedNodes.Notice(conditions), warning: true);
         run.Skipped ??= SkippedNodes.CreateError(conditions, run.Wanted, observed);
         run.LeaveOut(unreachable);

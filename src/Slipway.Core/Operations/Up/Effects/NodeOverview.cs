@@ -103,7 +103,7 @@ public sealed record NodeOverview
             await facts.ObserveEtcdAsync(cancellationToken);
         }
 
-        return NodeCondition.DecideAll(run.Desired.WholeSpec, nodes, run.Facts.Snapshot());
+        return NodeCondition.DecideAll(run.Desired.Spec, nodes, run.Facts.Snapshot());
     }
 
     /// <summary>The column STATE of every table of nodes.</summary>

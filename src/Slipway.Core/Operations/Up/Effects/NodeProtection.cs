@@ -27,7 +27,7 @@ public sealed record NodeProtection(string Node, string? Policies, string? Filte
         var (spec, guarded) = (run.Wanted.Spec, GuardedNodes.Find(run.Wanted));
         var agents = run.Facts.Cluster.ApiReady ? await AgentPods.For(run).FindAsync(guarded, cancellationToken) : [];
         return await InParallel.SelectAsync(
-            [.. spec.Nodes.Where(node => guarded.Contains(node) || AgentConfigJson.IsWanted(spec, node))],
+            [.. run.Wanted.ActiveNodes.Where(node => guarded.Contains(node) || AgentConfigJson.IsWanted(spec, node))],
             async (NodeSpec node, CancellationToken token) =>
             {
                 var (filter, isUnwell) = run.Facts.Nodes[node.Name] switch

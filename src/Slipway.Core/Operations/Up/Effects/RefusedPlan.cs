@@ -18,7 +18,7 @@ public static class RefusedPlan
     public static SlipwayException? Find(RunContext run)
     {
         var narrowed = WithoutSkipped(run);
-        return Catch(PhaseIds.Connect, () => FingerprintGate.For(narrowed).ThrowIfUnproven(narrowed.Wanted.Spec.Nodes))
+        return Catch(PhaseIds.Connect, () => FingerprintGate.For(narrowed).ThrowIfUnproven(narrowed.Wanted.ActiveNodes))
             ?? Catch(PhaseIds.Preflight, DayZero.Preflight(narrowed).ThrowIfRefused);
     }
 

@@ -14,7 +14,7 @@ internal sealed class UpConnectPhase(RunContext run) : Phase
     {
         await new ConnectPhase(run).ObserveAsync(cancellationToken);
         var skipped = run.Wanted.LeftOut.Where(node => node.Role == NodeRole.ControlPlane).ToList();
-        if (skipped.Count == 0 && run.Wanted.Spec.ControlPlanes.Count() != 2)
+        if (skipped.Count == 0 && run.Wanted.ActiveControlPlanes.Count() != 2)
         {
             return;
         }

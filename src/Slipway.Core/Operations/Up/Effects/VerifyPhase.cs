@@ -123,7 +123,7 @@ internal sealed class VerifyPhase(
     private Verdict JudgeObserved(Action<PlannedAction>? onPending = null)
     {
         var observed = latest.Snapshot();
-        foreach (var node in desired.Spec.Nodes)
+        foreach (var node in desired.ActiveNodes)
         {
             if (observed.Nodes.TryGetValue(node.Name, out var seen))
             {

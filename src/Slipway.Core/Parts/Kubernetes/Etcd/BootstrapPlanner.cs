@@ -24,7 +24,7 @@ public static class BootstrapPlanner
             ?? (
                 hasHappened is null
                     ? "one control plane, if none has a member when all answer"
-                    : EtcdBootstrap.Choose(desired.Spec, observed.Nodes).Name
+                    : EtcdBootstrap.Choose(desired.ActiveControlPlanes, observed.Nodes).Name
             );
         return
         [
@@ -47,7 +47,7 @@ public static class BootstrapPlanner
         if (
             EtcdBootstrap.HasHappened(desired.Spec, observed) is null
             && !observed.Cluster.IsEtcdLate
-            && desired.Spec.ControlPlanes.All(node => observed.Nodes.GetValueOrDefault(node.Name) is { Mode: not NodeMode.Unreachable })
+            && desired.ActiveControlPlanes.All(node => observed.Nodes.GetValueOrDefault(node.Name) is { Mode: not NodeMode.Unreachable })
         )
         {
             yield return "no control plane reports an etcd member, and the state folder has no record of one; 'slipway up' "

@@ -19,7 +19,7 @@ public static class RegistrationPlanner
             :
             [
                 .. desired
-                    .Spec.Nodes.Where(node =>
+                    .ActiveNodes.Where(node =>
                         observed.Cluster.NodeFor(node) is null && KubeletRuns(observed.Nodes.GetValueOrDefault(node.Name))
                     )
                     .Select(node => RestartKubelet(node.Name)),

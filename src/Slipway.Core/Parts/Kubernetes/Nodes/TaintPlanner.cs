@@ -19,7 +19,7 @@ internal static class TaintPlanner
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
         UnknownParts.Gaps(desired, observed).Kubernetes is not null && !UnknownParts.IsApiToCome(desired, observed)
             ? []
-            : [.. desired.Spec.Workers.Select(node => Plan(desired, node, observed.Cluster.NodeFor(node))).OfType<PlannedAction>()];
+            : [.. desired.ActiveWorkers.Select(node => Plan(desired, node, observed.Cluster.NodeFor(node))).OfType<PlannedAction>()];
 
     /// <summary>Those of the machine config, to which patches may add.</summary>
     public static IReadOnlyList<NodeTaint> FindWanted(DesiredState desired, NodeSpec node) =>
@@ -29,7 +29,7 @@ internal static class TaintPlanner
     public static IReadOnlyList<NodeTaint> Read(Sensitive? config) => [.. ReadAll(config).Where(taint => !taint.IsTransient)];
 
     public static IEnumerable<string> Warnings(DesiredState desired, ObservedState observed) =>
-        from node in desired.Spec.Workers
+        from node in desired.ActiveWorkers
         from taint in ReadAll(desired.Configs.GetValueOrDefault(node.Name))
         where taint.IsTransient
         select $"{node.Name}: no run sets the taint {taint}, which Kubernetes or Cilium removes; "
@@ -40,7 +40,7 @@ internal static class TaintPlanner
     {
         var values = new ValueReader(desired.CiliumValues);
         var needsRoom = values.Flag("hubble/relay/enabled") && values.Node("hubble/relay/tolerations") is null;
-        if (needsRoom && !desired.WholeSpec.Workers.Any() && desired.Configs.Values.All(TaintsControlPlane))
+        if (needsRoom && !desired.Spec.Workers.Any() && desired.Configs.Values.All(TaintsControlPlane))
         {
             yield return "there is no worker, and the control planes' taint keeps pods away, such as Hubble's relay and UI; "
                 + "set 'allowSchedulingOnControlPlanes: true' in the spec, or add a worker";

@@ -20,7 +20,7 @@ public static class UncordonPlanner
             return [];
         }
 
-        var marked = desired.Spec.Nodes.Where(node => observed.Cluster.NodeFor(node) is { IsCordonedByUs: true }).ToList();
+        var marked = desired.ActiveNodes.Where(node => observed.Cluster.NodeFor(node) is { IsCordonedByUs: true }).ToList();
         var fit = marked
             .Where(node => UpgradeResult.FindLacks(desired.Spec, node, observed.Nodes.GetValueOrDefault(node.Name), observed.Local) is null)
             .Select(node => node.Name);

@@ -29,7 +29,7 @@ internal static class KubeletRefusals
             .Where(KubernetesStep.Kubelets.Contains)
             .Select(action => (Node: action.Target, Version: Images.VersionOf(action.Settings[0].After?.Reveal())));
         var installed = desired
-            .Spec.Nodes.Where(node => observed.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Maintenance })
+            .ActiveNodes.Where(node => observed.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Maintenance })
             .Select(node => (Node: node.Name, Version: (ReleaseVersion?)desired.Spec.Kubernetes));
         foreach (var (node, version) in upgraded.Concat(installed).Where(kubelet => desired.Concerns(kubelet.Node)))
         {
@@ -40,7 +40,7 @@ internal static class KubeletRefusals
                     $"a kubelet with Kubernetes {kubelet} cannot work with the API server of {server}, which has {old}",
                     $"API servers with Kubernetes {kubelet.Line} on all control planes",
                     $"{server} with {old}",
-                    $"first upgrade them: slipway up {string.Join(' ', desired.Spec.ControlPlanes.Select(node => $"--node {node.Name}"))}"
+                    $"first upgrade them: slipway up {string.Join(' ', desired.ActiveControlPlanes.Select(node => $"--node {node.Name}"))}"
                 );
             }
         }

@@ -19,8 +19,8 @@ public static class KubernetesPlanner
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed)
     {
         var nodes = desired
-            .Spec.ControlPlanes.OrderBy(node => Cidrs.SortKey(node.Address), StringComparer.Ordinal)
-            .Concat(desired.Spec.Workers)
+            .ActiveControlPlanes.OrderBy(node => Cidrs.SortKey(node.Address), StringComparer.Ordinal)
+            .Concat(desired.ActiveWorkers)
             .Select(node => (Spec: node, Images: Changes(desired, node, observed.Nodes.GetValueOrDefault(node.Name))))
             .Where(node => node.Images.Count > 0)
             .ToList();

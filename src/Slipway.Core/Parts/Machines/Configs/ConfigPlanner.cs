@@ -38,7 +38,7 @@ public static class ConfigPlanner
             .. WithFirewall(
                 desired,
                 desired
-                    .Spec.Nodes.Where(node => node.Role == role && desired.Concerns(node.Name))
+                    .ActiveNodes.Where(node => node.Role == role && desired.Concerns(node.Name))
                     .OrderBy(node => role == NodeRole.ControlPlane ? Cidrs.SortKey(node.Address) : "", StringComparer.Ordinal)
                     .Select(node => observed.Nodes.TryGetValue(node.Name, out var seen) ? ForNode(desired, node, seen) : null)
                     .OfType<PlannedAction>()
@@ -49,7 +49,7 @@ public static class ConfigPlanner
     private static IEnumerable<PlannedAction> WithFirewall(DesiredState desired, IEnumerable<PlannedAction> actions)
     {
         var told = new Dictionary<string, string>(StringComparer.Ordinal);
-        var spec = desired.WholeSpec;
+        var spec = desired.Spec;
         foreach (var action in actions)
         {
             var isNew = action.Cost == ActionCost.Install || action.Changes.Any(FirewallAccess.IsChangedBy);

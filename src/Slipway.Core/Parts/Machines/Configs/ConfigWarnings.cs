@@ -13,7 +13,7 @@ internal static class ConfigWarnings
                 + "'slipway up' refuses it without --allow-untested-network-change";
         }
 
-        foreach (var node in desired.Spec.Nodes)
+        foreach (var node in desired.ActiveNodes)
         {
             if (
                 node.Layout?.Cpus is null

@@ -25,8 +25,7 @@ public static class FirewallPlanner
         desired is { Scope: null, Deferral: null }
             ? []
             : desired
-                .Spec.Nodes.Concat(desired.LeftOut)
-                .Where(node => !desired.Concerns(node.Name))
+                .Spec.Nodes.Where(node => !desired.Concerns(node.Name))
                 .Where(node => desired.Configs[node.Name].Reveal().Contains(Rule, StringComparison.Ordinal));
 
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>

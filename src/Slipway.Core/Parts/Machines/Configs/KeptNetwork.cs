@@ -72,7 +72,7 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
     /// <summary>Deletes Slipway's key on each node that has a config, or gets one in this run.</summary>
     public static IReadOnlyList<PlannedAction> Plan(DesiredState desired, ObservedState observed) =>
         [
-            .. from node in desired.Spec.Nodes
+            .. from node in desired.ActiveNodes
             let seen = observed.Nodes.GetValueOrDefault(node.Name)
             where seen is { NetworkKey: { } key, Stage: not NodeStage.Resetting } && IsOurs(key)
             select Delete(node, seen.NetworkKey!, desired.Configs.GetValueOrDefault(node.Name)),

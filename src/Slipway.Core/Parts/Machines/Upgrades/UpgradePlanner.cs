@@ -28,7 +28,7 @@ public static class UpgradePlanner
     private static IReadOnlyList<PlannedAction> Plan(UpgradeStage moment, DesiredState desired, ObservedState observed) =>
         [
             .. desired
-                .Spec.ControlPlanes.Concat(desired.Spec.Workers)
+                .ActiveControlPlanes.Concat(desired.ActiveWorkers)
                 .Select(node =>
                     observed.Nodes.TryGetValue(node.Name, out var seen) ? ForNode(moment, desired.Spec, node, seen, observed.Local) : null
                 )

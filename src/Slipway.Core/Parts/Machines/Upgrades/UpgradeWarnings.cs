@@ -19,7 +19,7 @@ internal static class UpgradeWarnings
                 + $"until you copy the file here, or build it with '{InstallerTag.Command}'";
         }
 
-        foreach (var outdated in InstallerTag.FindOutdated(desired.Spec))
+        foreach (var outdated in InstallerTag.FindOutdated(desired.Spec, desired.ActiveNodes))
         {
             yield return $"{outdated}; 'slipway up' will refuse it; run '{InstallerTag.Command}' again";
         }
@@ -31,7 +31,7 @@ internal static class UpgradeWarnings
         }
 
         foreach (
-            var same in from node in desired.Spec.Nodes
+            var same in from node in desired.ActiveNodes
             let doubt = DescribeDoubt(desired.Spec, node, observed)
             where doubt is not null
             group node.Name by doubt
@@ -40,7 +40,7 @@ internal static class UpgradeWarnings
             yield return $"{ShortList.Names([.. same], 3)}: {same.Key}";
         }
 
-        foreach (var node in desired.Spec.Nodes.Where(node => node.Platform != TalosPlatforms.Metal))
+        foreach (var node in desired.ActiveNodes.Where(node => node.Platform != TalosPlatforms.Metal))
         {
             var named = NodeImage.PlatformIn(NodeImage.Select(desired.Spec, node).Reference) ?? node.Platform;
             var runs = observed.Nodes.GetValueOrDefault(node.Name)?.Boot?.Platform ?? node.Platform;
@@ -54,7 +54,7 @@ internal static class UpgradeWarnings
             }
         }
 
-        foreach (var node in desired.Spec.Nodes)
+        foreach (var node in desired.ActiveNodes)
         {
             if (observed.Nodes.GetValueOrDefault(node.Name) is not { Mode: NodeMode.Configured, Config: not null } seen)
             {

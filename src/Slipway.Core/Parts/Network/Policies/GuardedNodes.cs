@@ -16,7 +16,7 @@ internal static class GuardedNodes
             .ToList();
         return
         [
-            .. desired.Spec.Nodes.Where(node =>
+            .. desired.ActiveNodes.Where(node =>
                 selectors.Exists(selector => LabelMatch.SelectsSubject(selector, "", ClusterEnds.Node(node)))
             ),
         ];
@@ -25,7 +25,7 @@ internal static class GuardedNodes
     /// <summary>The policies with rules on ports that are about a node. An agent names those that its rules come from.</summary>
     public static IReadOnlyList<string> PoliciesOf(DesiredState desired, string node)
     {
-        var end = desired.Spec.Nodes.Where(candidate => candidate.Name == node).Select(ClusterEnds.Node).ToList();
+        var end = desired.ActiveNodes.Where(candidate => candidate.Name == node).Select(ClusterEnds.Node).ToList();
         return
         [
             .. desired

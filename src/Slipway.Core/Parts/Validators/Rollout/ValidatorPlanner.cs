@@ -98,7 +98,7 @@ internal static class ValidatorPlanner
     /// <summary>The StatefulSet that each node is to have. A rollback wants those that a run has kept, and makes no new one.</summary>
     public static IEnumerable<WantedSet> Sets(DesiredState desired, ObservedState observed) =>
         from one in Pairs(desired, observed)
-        from node in desired.Spec.Nodes
+        from node in desired.ActiveNodes
         where one.Validator.Nodes.Contains(node.Name)
         let live = one.Pair.On(node.Name)
         let set = desired.FormerValidators is { } former

@@ -10,7 +10,7 @@ namespace Slipway.Core.ControlPlane.Effects;
 /// <summary>The Kubernetes API answers at the cluster's endpoint.</summary>
 internal sealed class ControlPlanePhase(KubernetesFacts api, ITalosFleet fleet, DesiredState desired, IFacts latest, RunClock clock) : Phase
 {
-    private readonly Dictionary<string, SideQuestion<string>> _pods = desired.Spec.ControlPlanes.ToDictionary(
+    private readonly Dictionary<string, SideQuestion<string>> _pods = desired.ActiveControlPlanes.ToDictionary(
         node => node.Name,
         node => new SideQuestion<string>(token => ApiServerPod.FindProblemAsync(fleet.Node(node), token), clock.Time, TimeSpan.Zero)
     );
@@ -33,7 +33,7 @@ internal sealed class ControlPlanePhase(KubernetesFacts api, ITalosFleet fleet, 
         // The other two pods fail for as long as the API server is away.
         var failing = await Task.WhenAll(
             desired
-                .Spec.ControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured })
+                .ActiveControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name) is { Mode: NodeMode.Configured })
                 .Select(async node => await _pods[node.Name].PollAsync(cancellationToken) is { } problem ? $"{node.Name}: {problem}" : null)
         );
         return Verdict.Waiting(ShortList.Sentences([reason, .. failing.OfType<string>()], 4));

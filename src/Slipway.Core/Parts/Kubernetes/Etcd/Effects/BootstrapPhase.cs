@@ -42,7 +42,7 @@ internal sealed class BootstrapPhase(
     {
         local.Observe();
         // All of them must answer: one that is silent may be a member, and all who ask must choose the same.
-        await connector.ReachAsync(desired.Spec.ControlPlanes, cancellationToken);
+        await connector.ReachAsync(desired.ActiveControlPlanes, cancellationToken);
         await nodeFacts.ObserveEtcdAsync(cancellationToken);
         if (EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) is null)
         {
@@ -66,7 +66,7 @@ internal sealed class BootstrapPhase(
     {
         if (latest.Local.Bootstrap is not { Confirmed: true } && EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true)
         {
-            var member = desired.Spec.ControlPlanes.FirstOrDefault(node =>
+            var member = desired.ActiveControlPlanes.FirstOrDefault(node =>
                 latest.Nodes.GetValueOrDefault(node.Name)?.EtcdMemberId is not null
             );
             var record = new BootstrapRecord(latest.Local.Bootstrap?.Node ?? member?.Name, Confirmed: true)
@@ -85,7 +85,7 @@ internal sealed class BootstrapPhase(
             MemberTimeout,
             async token =>
             {
-                await nodeFacts.ObserveAsync(desired.Spec.ControlPlanes, ObservationDepth.Full, token);
+                await nodeFacts.ObserveAsync(desired.ActiveControlPlanes, ObservationDepth.Full, token);
                 await nodeFacts.ObserveEtcdAsync(token);
                 return EtcdBootstrap.HasHappened(desired.Spec, latest.Snapshot()) == true
                     ? null

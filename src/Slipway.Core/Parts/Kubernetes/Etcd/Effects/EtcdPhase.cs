@@ -14,28 +14,25 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
 
     public override Verification Verify()
     {
-        var expected = desired.Spec.ControlPlanes.Count();
-        var among = expected < desired.WholeSpec.ControlPlanes.Count() ? " on the control planes of this run" : "";
+        var expected = desired.ActiveControlPlanes.Count();
+        var among = expected < desired.Spec.ControlPlanes.Count() ? " on the control planes of this run" : "";
         return new Verification(
-            [
-                new Condition($"etcd has {expected} voting {(expected == 1 ? "member" : "members")}{among}", null, token =>
-                    CheckHealthAsync(expected, token)
-                ),
-            ],
+            [new Condition($"etcd has {expected} voting {(expected == 1 ? "member" : "members")}{among}", null, CheckHealthAsync)],
             options.EtcdTimeout
         );
     }
 
-    private async Task<Verdict> CheckHealthAsync(int expected, CancellationToken cancellationToken)
+    private async Task<Verdict> CheckHealthAsync(CancellationToken cancellationToken)
     {
         await nodes.ObserveEtcdAsync(cancellationToken);
         var voting = (latest.Cluster.Etcd ?? []).Where(member => !member.IsLearner).ToList();
-        var missing = desired.Spec.ControlPlanes.Where(node => !voting.Exists(member => member.IsOn(node))).ToList();
+        var missing = desired.ActiveControlPlanes.Where(node => !voting.Exists(member => member.IsOn(node))).ToList();
         if (missing.Count == 0)
         {
             // Members that the spec does not have any more are told at the end of the run. It ends here only when they carry the quorum:
             // an operator who switches them off would then take etcd away.
-            return expected > voting.Count / 2
+            var inSpec = voting.Count(member => desired.Spec.ControlPlanes.Any(member.IsOn));
+            return inSpec > voting.Count / 2
                 ? Verdict.Met
                 : Verdict.Failed(
                     string.Join("; ", Leftovers.Find(desired.Spec, latest.Cluster with { Nodes = null })),
@@ -53,14 +50,14 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
         if (latest.Cluster.IsEtcdLate)
         {
             var late = desired
-                .Spec.ControlPlanes.Select(node => latest.Nodes.GetValueOrDefault(node.Name))
+                .ActiveControlPlanes.Select(node => latest.Nodes.GetValueOrDefault(node.Name))
                 .FirstOrDefault(seen => seen?.Failure?.IsLate == true);
             var reason = late?.Failure!.Message ?? latest.Cluster.Gaps.Etcd ?? "no answer in time";
             return Verdict.Waiting($"the members are unknown: {reason}", late?.Name, FailureReason.TimedOut);
         }
 
         var found = voting.Count == 0 ? NoMember() : $"so far {string.Join(", ", voting)}";
-        var away = desired.Spec.ControlPlanes.FirstOrDefault(node =>
+        var away = desired.ActiveControlPlanes.FirstOrDefault(node =>
             latest.Nodes.GetValueOrDefault(node.Name) is not { Mode: NodeMode.Configured }
         );
         if (away is null)
@@ -84,7 +81,7 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
         }
 
         // etcd may be healthy behind a network fault, and a restore would lose all that is newer than the snapshot.
-        return desired.Spec.ControlPlanes.Any(node => latest.Nodes.GetValueOrDefault(node.Name) is null or { Mode: NodeMode.Unreachable })
+        return desired.ActiveControlPlanes.Any(node => latest.Nodes.GetValueOrDefault(node.Name) is null or { Mode: NodeMode.Unreachable })
             ? "the members are unknown, and etcd may still be running: check power and network of the unreachable control planes"
             : $"no control plane lists a member, although etcd was bootstrapped{(record.Node is null ? "" : $" on {record.Node}")}: "
                 + "run 'slipway etcd status'; only if the members are lost for good, run 'slipway etcd restore' "

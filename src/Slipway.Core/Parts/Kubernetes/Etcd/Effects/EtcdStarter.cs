@@ -42,10 +42,10 @@ internal sealed class EtcdStarter(
     {
         if (record?.Node is not { } wanted)
         {
-            return EtcdBootstrap.Choose(desired.Spec, latest.Nodes);
+            return EtcdBootstrap.Choose(desired.ActiveControlPlanes, latest.Nodes);
         }
 
-        return desired.Spec.ControlPlanes.FirstOrDefault(node => node.Name == wanted)
+        return desired.ActiveControlPlanes.FirstOrDefault(node => node.Name == wanted)
             ?? throw new SlipwayException(
                 FailureReason.Unsafe,
                 $"an earlier run started to bootstrap etcd on {wanted}, which is no longer in the spec"

@@ -11,7 +11,7 @@ internal sealed class NodesPhase(RegisteredNodes nodes, DesiredState desired, Ru
 
     /// <summary>One list of nodes serves all conditions of a round: 500 nodes must not ask 500 times.</summary>
     public override Verification Verify() =>
-        new([new Condition($"all {desired.Spec.Nodes.Count} nodes are Ready in Kubernetes", null, CheckReadyAsync)], options.ReadyTimeout);
+        new([new Condition($"all {desired.ActiveNodes.Count} nodes are Ready in Kubernetes", null, CheckReadyAsync)], options.ReadyTimeout);
 
     private async Task<Verdict> CheckReadyAsync(CancellationToken cancellationToken)
     {

@@ -28,7 +28,7 @@ internal sealed class TaintsPhase(
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
         var tainted = desired
-            .Spec.Workers.Where(node => desired.Concerns(node.Name) && TaintPlanner.FindWanted(desired, node).Count > 0)
+            .ActiveWorkers.Where(node => desired.Concerns(node.Name) && TaintPlanner.FindWanted(desired, node).Count > 0)
             .ToList();
         return tainted.Count == 0 && latest.Cluster.Nodes is not null
             ? Task.CompletedTask

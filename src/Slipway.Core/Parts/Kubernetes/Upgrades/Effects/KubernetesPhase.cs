@@ -54,7 +54,7 @@ internal sealed class KubernetesPhase(
         var targets = KubernetesPlanner.Plan(desired, latest.Snapshot()).Select(action => action.Target).ToHashSet();
         return targets.Count == 0
             ? Task.CompletedTask
-            : connector.ReachAsync(desired.Spec.Nodes.Where(node => targets.Contains(node.Name)), cancellationToken);
+            : connector.ReachAsync(desired.ActiveNodes.Where(node => targets.Contains(node.Name)), cancellationToken);
     }
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
@@ -143,7 +143,7 @@ internal sealed class KubernetesPhase(
     {
         var images = actions.ToLookup(action => action.Target, action => action.Changes);
         await Parallel.ForEachAsync(
-            desired.Spec.Nodes.Where(node => images.Contains(node.Name)),
+            desired.ActiveNodes.Where(node => images.Contains(node.Name)),
             clock.Parallel(cancellationToken),
             async (node, token) =>
             {

@@ -25,7 +25,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
     public Task RunAsync(CancellationToken cancellationToken)
     {
         ThrowIfRefused();
-        return RunAsync(desired.Spec.Nodes, cancellationToken);
+        return RunAsync(desired.ActiveNodes, cancellationToken);
     }
 
     /// <summary>
@@ -35,7 +35,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
     public Task PreviewAsync(Plan plan, CancellationToken cancellationToken)
     {
         ThrowIfRefused();
-        return RunAsync([.. desired.Spec.Nodes.Where(MayBeAsked)], cancellationToken);
+        return RunAsync([.. desired.ActiveNodes.Where(MayBeAsked)], cancellationToken);
 
         bool MayBeAsked(NodeSpec node) =>
             latest.Nodes[node.Name].Mode == NodeMode.Configured
@@ -84,7 +84,7 @@ internal sealed class ConfigDryRun(ITalosFleet fleet, DesiredState desired, IFac
         if (!refusals.IsEmpty)
         {
             throw Refused([
-                .. desired.Spec.Nodes.Where(node => refusals.ContainsKey(node.Name)).Select(node => (node, refusals[node.Name])),
+                .. desired.ActiveNodes.Where(node => refusals.ContainsKey(node.Name)).Select(node => (node, refusals[node.Name])),
             ]);
         }
     }

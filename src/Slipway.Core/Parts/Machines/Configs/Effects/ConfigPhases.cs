@@ -36,7 +36,7 @@ internal sealed class ControlPlanesPhase(
         );
 
     public override Task ObserveAsync(CancellationToken cancellationToken) =>
-        connector.ReachAsync(desired.Spec.ControlPlanes, cancellationToken);
+        connector.ReachAsync(desired.ActiveControlPlanes, cancellationToken);
 
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
@@ -48,7 +48,7 @@ internal sealed class ControlPlanesPhase(
     /// <summary>Once the first of them has a config, nothing else tells a new cluster from one that lost its etcd.</summary>
     private void NoteBlank()
     {
-        if (latest.Local.Bootstrap is null && desired.Spec.Nodes.All(node => latest.Blank.Contains(node.Name)))
+        if (latest.Local.Bootstrap is null && desired.ActiveNodes.All(node => latest.Blank.Contains(node.Name)))
         {
             var record = new BootstrapRecord(Node: null, Confirmed: false);
             file.Write(record);
@@ -84,7 +84,7 @@ internal sealed class WorkersPhase(
     public override Task ObserveAsync(CancellationToken cancellationToken)
     {
         var observed = latest.Snapshot();
-        var workers = desired.Spec.Workers.Where(node => !EtcdBootstrap.MayBeWaitingForBootstrap(desired.Spec, node, observed));
+        var workers = desired.ActiveWorkers.Where(node => !EtcdBootstrap.MayBeWaitingForBootstrap(desired.Spec, node, observed));
         return connector.ReachAsync(workers, cancellationToken);
     }
 

@@ -29,7 +29,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
     {
         var broken = new HashSet<string>();
         foreach (
-            var node in desired.Spec.ControlPlanes.Where(node => IsConfigured(node) && actions.Any(action => action.Target == node.Name))
+            var node in desired.ActiveControlPlanes.Where(node => IsConfigured(node) && actions.Any(action => action.Target == node.Name))
         )
         {
             if (Problem(await fleet.Node(node).ControlPlanePodsAsync(cancellationToken)) is not null)
@@ -52,7 +52,7 @@ internal sealed class ControlPlanePods(ITalosFleet fleet, DesiredState desired, 
             return own;
         }
 
-        foreach (var other in desired.Spec.ControlPlanes.Where(other => other != node && IsConfigured(other)))
+        foreach (var other in desired.ActiveControlPlanes.Where(other => other != node && IsConfigured(other)))
         {
             await UntilServesAsync(
                 other,

@@ -14,7 +14,7 @@ internal static class KubernetesCas
     /// <summary>The CAs that the control planes issue with: two during a rotation. Workers tell where no control plane is left.</summary>
     public static List<string> ReadIssuing(DesiredState desired, ObservedState observed)
     {
-        return ReadFrom(desired.Spec.ControlPlanes) is [_, ..] issuing ? issuing : ReadFrom(desired.Spec.Nodes);
+        return ReadFrom(desired.ActiveControlPlanes) is [_, ..] issuing ? issuing : ReadFrom(desired.ActiveNodes);
 
         List<string> ReadFrom(IEnumerable<NodeSpec> nodes) =>
             [

@@ -18,7 +18,7 @@ internal sealed class ArchiveCheck(DesiredState desired, IFacts latest, bool nee
 
     public Task RunAsync(CancellationToken cancellationToken)
     {
-        if (InstallerTag.FindOutdated(desired.Spec).FirstOrDefault() is { } outdated)
+        if (InstallerTag.FindOutdated(desired.Spec, desired.ActiveNodes).FirstOrDefault() is { } outdated)
         {
             throw new SlipwayException(FailureReason.Preflight, outdated)
             {

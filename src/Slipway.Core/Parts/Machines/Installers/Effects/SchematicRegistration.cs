@@ -28,7 +28,7 @@ internal sealed class SchematicRegistration(IImageFactory? factory, DesiredState
         }
 
         var needed = desired
-            .Spec.Nodes.Select(node => (node.Name, Image: NodeImage.Select(desired.Spec, node)))
+            .ActiveNodes.Select(node => (node.Name, Image: NodeImage.Select(desired.Spec, node)))
             .Where(node =>
                 node.Image.ReferenceSchematic is { IsEmpty: false } schematic
                 && latest.Nodes.GetValueOrDefault(node.Name) is var seen

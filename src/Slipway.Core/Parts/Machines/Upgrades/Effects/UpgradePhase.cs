@@ -25,7 +25,7 @@ internal sealed class UpgradePhase(
     {
         local.Observe();
         await Parallel.ForEachAsync(
-            desired.Spec.Nodes.Where(node =>
+            desired.ActiveNodes.Where(node =>
                 latest.Nodes.GetValueOrDefault(node.Name) is { Stage: NodeStage.Upgrading or NodeStage.Rebooting or NodeStage.ShuttingDown }
             ),
             clock.Parallel(cancellationToken),

@@ -3,7 +3,6 @@ using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
-using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Cilium.Effects;
@@ -23,7 +22,7 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, D
         new(
             [new Condition("Cilium's agents and operator are ready", null, CheckReadyAsync)],
             // They restart one after the other.
-            options.CiliumTimeout + (s_restart * desired.Spec.Nodes.Count)
+            options.CiliumTimeout + (s_restart * desired.ActiveNodes.Count)
         );
 
     public async Task<Verdict> CheckReadyAsync(CancellationToken cancellationToken)
@@ -31,7 +30,7 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, D
         var workloads = (await kubernetes.WorkloadsAsync(CiliumPlanner.ReleaseNamespace, cancellationToken))
             .Where(workload =>
                 workload.Name is "cilium" or "cilium-operator" or "cilium-envoy"
-                || (workload.Name is "hubble-relay" or "hubble-ui" && TakesOrdinaryPods(desired.Spec))
+                || (workload.Name is "hubble-relay" or "hubble-ui" && TakesOrdinaryPods(desired))
             )
             .ToList();
 
@@ -80,7 +79,7 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, D
     private List<string> ListDead(IReadOnlyList<KubernetesNode> registered)
     {
         var cluster = latest.Cluster with { Nodes = registered };
-        var own = desired.Spec.Nodes.Select(node => cluster.NodeFor(node)?.Name ?? node.Name).ToHashSet();
+        var own = desired.ActiveNodes.Select(node => cluster.NodeFor(node)?.Name ?? node.Name).ToHashSet();
         return [.. cluster.LostNodes.Except(own)];
     }
 
@@ -114,6 +113,5 @@ internal sealed class CiliumStatus(ICluster kubernetes, RegisteredNodes nodes, D
     /// Relay and UI tolerate no taint, so in a cluster of control planes and tainted workers alone they wait for a node that is yet
     /// to come, and the run must not wait with them.
     /// </summary>
-    public static bool TakesOrdinaryPods(ClusterSpec spec) =>
-        spec.Nodes.Any(node => node.Role == NodeRole.Worker && node.Taints.Count == 0);
+    public static bool TakesOrdinaryPods(DesiredState desired) => desired.ActiveWorkers.Any(node => node.Taints.Count == 0);
 }

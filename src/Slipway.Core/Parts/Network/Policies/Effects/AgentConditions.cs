@@ -107,7 +107,7 @@ internal sealed class AgentConditions(ICluster kubernetes, DesiredState desired,
     {
         var pods = await AgentPods.FindByNodeAsync(kubernetes, cancellationToken);
         var open = desired
-            .Spec.Nodes.ExceptBy(passed, node => node.Name)
+            .ActiveNodes.ExceptBy(passed, node => node.Name)
             .Select(node => (Node: node.Name, Pod: pods.GetValueOrDefault(latest.Cluster.NodeFor(node)?.Name ?? node.Name)))
             .Where(agent => agent.Pod is { Ready: true });
         var answers = await InParallel.SelectAsync(

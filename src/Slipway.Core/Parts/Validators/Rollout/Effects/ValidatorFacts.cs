@@ -51,7 +51,7 @@ internal sealed class ValidatorFacts(
     {
         var all = await kubernetes.StatefulSetsAsync(cancellationToken);
         var sets = SetView.Pick(all);
-        var ports = await ReadPortsAsync(kubernetes, desired.Spec.Nodes, sets, cancellationToken);
+        var ports = await ReadPortsAsync(kubernetes, desired.ActiveNodes, sets, cancellationToken);
         var seen = await InParallel.SelectAsync(
             desired.Spec.Validators,
             (validator, token) => ObservePairAsync(validator, sets, token),
@@ -87,7 +87,7 @@ internal sealed class ValidatorFacts(
         if (
             pair is not { HasSecret: true, Voter: null }
             || pair.Members.Any(member => member.SecretKey is not null)
-            || desired.Spec.Nodes.FirstOrDefault(node => validator.Nodes.Contains(node.Name)) is not { } first
+            || desired.ActiveNodes.FirstOrDefault(node => validator.Nodes.Contains(node.Name)) is not { } first
         )
         {
             return pair;

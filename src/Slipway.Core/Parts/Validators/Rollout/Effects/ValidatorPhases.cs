@@ -151,7 +151,7 @@ internal sealed class ValidatorsPhase(
     private async Task GiveAsync(ValidatorSpec validator, PairObservation pair, CancellationToken cancellationToken)
     {
         var target = Handover.ChooseTarget(pair, validator.Nodes);
-        if (pair.On(target) is { Set: var set } && desired.Spec.Nodes.FirstOrDefault(node => node.Name == target) is { } taker)
+        if (pair.On(target) is { Set: var set } && desired.ActiveNodes.FirstOrDefault(node => node.Name == target) is { } taker)
         {
             await successors.ThrowIfStuckAsync(taker, set, cancellationToken);
         }

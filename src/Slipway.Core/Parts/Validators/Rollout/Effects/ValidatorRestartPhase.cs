@@ -52,7 +52,7 @@ internal sealed class ValidatorRestartPhase(
         List<(NodeSpec Node, SetView Set)> validators =
         [
             .. from action in actions
-            join node in desired.Spec.Nodes on action.Target equals node.Name
+            join node in desired.ActiveNodes on action.Target equals node.Name
             from set in latest.Cluster.Validators.WantedOn(node).Take(1)
             select (node, set),
         ];

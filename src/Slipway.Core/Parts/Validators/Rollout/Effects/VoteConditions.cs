@@ -48,7 +48,7 @@ internal sealed class VoteConditions(
             return Excuse(pair, "--skip-catch-up does not wait for it");
         }
 
-        var reports = await survey([.. desired.Spec.Nodes.Where(node => validator.Nodes.Contains(node.Name))], cancellationToken);
+        var reports = await survey([.. desired.ActiveNodes.Where(node => validator.Nodes.Contains(node.Name))], cancellationToken);
         if (reports.Any(report => report.ClusterHalted))
         {
             return Excuse(pair, "the Solana cluster stands still");
