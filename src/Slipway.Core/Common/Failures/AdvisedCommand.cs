@@ -20,6 +20,8 @@ internal sealed record AdvisedCommand
 
     public static AdvisedCommand Validate { get; } = new("validate");
 
+    public static AdvisedCommand Rollback { get; } = new("rollback");
+
     public static AdvisedCommand Resume { get; } = new("resume");
 
     public static AdvisedCommand EtcdStatus { get; } = new("etcd status");
@@ -58,6 +60,8 @@ internal sealed record AdvisedCommand
     public static AdvisedCommand ValidatorLogs(string node) => new("validator logs", node);
 
     public static AdvisedCommand StartValidator(string node) => new("validator start", node);
+
+    public static AdvisedCommand RestartValidator(string node) => new("validator restart", node);
 
     public static AdvisedCommand StopValidatorNow(string node) => new("validator stop", node, "--skip-restart-window");
 
