@@ -1,5 +1,7 @@
 using Slipway.Core.Failover;
+using Slipway.Core.Failures;
 using Slipway.Core.Policies;
+using Slipway.Core.Validators;
 using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes;
@@ -14,9 +16,9 @@ internal sealed partial class PairGame
         ("a holder that recovers after the fence has failed", game => game.GiveUpAsync(Fence.Fails)),
         ("a lost term, and the daemon", game => game.LoseTermAsync(null)),
         ("a lost term, and up", game => game.LoseTermAsync(["up"])),
-        ("two holders, and the daemon", game => game.DoubleAsync(null)),
-        ("two holders, and up", game => game.DoubleAsync(["up"])),
-        ("two holders, and a switch", game => game.DoubleAsync(["validator", "switch"])),
+        ("two holders, and the daemon", game => game.DoubleAsync(_ => game.RepairByDaemonAsync())),
+        ("two holders, and up", game => game.DoubleAsync(_ => game.OrderAsync("up"))),
+        ("two holders, and a switch", game => game.DoubleAsync(game.RepairBySwitchAsync)),
         ("a frozen holder beside a spare that cannot vote", game => game.RescueWithoutSpareAsync()),
         ("an emptied holder that starts slowly", game => game.StartEmptiedAsync()),
     ];
@@ -62,32 +64,50 @@ internal sealed partial class PairGame
         await NeedAsync("the term is back", () => Term is not null, 30);
     }
 
-    /// <inheritdoc cref="LoseTermAsync"/>
-    private async Task DoubleAsync(string[]? words)
+    /// <param name="repair">Receives the command that the status suggests.</param>
+    private async Task DoubleAsync(Func<AdvisedCommand, Task> repair)
     {
         var former = Holder;
+        var rightful = Spare;
         await BringBackFormerHolderAsync(Term);
         _pods.Usurper = former;
         await NeedAsync("it starts with the identity", () => _pods.Holders.Contains(former), 180);
-        await PassAsync(_random.Next(0, 120));
-        if (!(await ExecuteAsync(["validator", "status"])).Output.Contains("two holders", StringComparison.Ordinal))
+        await PassAsync(_random.OneIn(2) ? 0 : _random.Next(0, 180));
+        if (await ReadConditionAsync() is not { State: VotingState.RunningTwice, Fault.Step.Command: { } advised })
         {
             _story.Fault("the status does not tell of two holders");
+            return;
         }
 
-        if (words is null)
-        {
-            Daemons.Run(_spec, Fence.Works);
-            await NeedNewsAsync(NewsKind.Mended);
-        }
-        else
-        {
-            await OrderAsync(words);
-        }
-
+        // The clients restart each other in turns, so the repair may meet either of them at any stage of its start.
+        await PassAsync(_random.Next(0, 30));
+        _pods.RightfulHolder = rightful;
+        await repair(advised);
+        _pods.RightfulHolder = null;
         _pods.Usurper = null;
         Crash(former);
         await NeedVotesAsync();
+    }
+
+    private Task RepairByDaemonAsync()
+    {
+        Daemons.Run(_spec, Fence.Works);
+        return NeedNewsAsync(NewsKind.Mended);
+    }
+
+    private async Task RepairBySwitchAsync(AdvisedCommand advised)
+    {
+        var rightful = _pods.RightfulHolder!;
+        if (_random.OneIn(4))
+        {
+            Strike(rightful, "lacks a block that its identity made", () => _pods.LoseBlocks(rightful));
+        }
+
+        await OrderAsync(_random.OneIn(4) ? s_switch : advised.Arguments.Split(' '));
+        if (_pods.Voter?.Machine != rightful)
+        {
+            _story.Fault("the rightful holder does not vote after the repair");
+        }
     }
 
     /// <summary>The holder loses its power and is replaced. While no daemon runs, the term changes, and that machine boots.</summary>

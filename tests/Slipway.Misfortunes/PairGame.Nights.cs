@@ -1,5 +1,6 @@
 using Slipway.Core.Failover;
 using Slipway.Core.Running;
+using Slipway.Core.Validators;
 using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes;
@@ -192,9 +193,18 @@ internal sealed partial class PairGame
     private async Task HaltChainAsync()
     {
         Workers.ForEach(Stall);
-        await KeepOutAsync("a chain that stands");
+        Daemons.Bans.Add("a chain that stands");
+        var began = _site.Clock.Elapsed;
         await NeedNewsAsync(NewsKind.StoppedVoting);
-        await NeedTextAsync("docs/cluster-restart.md", 1);
+        var notified = Daemons.News.LastOrDefault()?.Command;
+        var advised = (await ReadConditionAsync())?.Fault?.Step.Command;
+        if (_site.Clock.Elapsed - began < ChainHalt.LeastDuration && advised != notified)
+        {
+            _story.Fault("the daemon and the status disagree about a short halt");
+        }
+
+        await NeedTextAsync("docs/cluster-restart.md", 80);
+        await NeedOutputAsync(["validator", "status"], "docs/cluster-restart.md");
 
         // The chain goes on with a much later slot, and the first vote takes a moment.
         Mend();

@@ -1,5 +1,8 @@
 using System.Text.RegularExpressions;
+using Slipway.Cli.Commands.Validators;
 using Slipway.Core.Failover;
+using Slipway.Core.Failures;
+using Slipway.Core.Validators;
 using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes;
@@ -119,6 +122,10 @@ internal sealed partial class PairGame
         await NeedAsync("the target dies", () => Off is not null, 60);
         await NeedTextAsync($"machine {target.Saved!.Hostname} is switched off|cut the power of {target.Saved.Hostname}", SecondsToCall);
         await NeedAsync("the former holder votes", () => _pods.Voter?.Machine == holder, 60);
+        if (Daemons.News.Find(news => news.Text.Contains($"no vote of {target.Saved.Hostname}", StringComparison.Ordinal)) is { } blame)
+        {
+            _story.Fault($"a node that never had the identity is blamed: {blame.Text}");
+        }
     }
 
     private async Task CrashTargetAsync()
@@ -231,13 +238,15 @@ internal sealed partial class PairGame
             return;
         }
 
+        var words = command.Arguments.Split(' ');
         foreach (var machine in Workers)
         {
-            if (call.Text.Contains($"{machine.Saved!.Hostname} is switched off, then", StringComparison.Ordinal))
+            var node = machine.Saved!.Hostname;
+            if (words is [.., "--switched-off", "--to", var target] && target != node)
             {
                 SwitchOff(machine);
             }
-            else if (call.Text.Contains($"start or restart the machine {machine.Saved.Hostname}", StringComparison.Ordinal))
+            else if (call.Manual == new ManualStep.PowerOn(node))
             {
                 machine.Reach = Reach.All;
                 Strike(machine, "is started", machine.Reboot);
@@ -247,10 +256,24 @@ internal sealed partial class PairGame
 
         // A person asks for the other node now, and the daemon may finish that switch.
         Daemons.Bans.Remove(VainFailover);
-        await NeedWayOutAsync("the line of the daemon", command.Arguments.Split(' '));
+        await NeedWayOutAsync("the line of the daemon", words);
     }
 
-    private Task NeedSameCommandInStatusAsync() => NeedOutputAsync(["validator", "status"], $"{Daemons.News.LastOrDefault()?.Command}");
+    private async Task NeedSameCommandInStatusAsync()
+    {
+        var notified = Daemons.News.LastOrDefault()?.Command;
+        var advised = (await ReadConditionAsync())?.Fault?.Step.Command;
+        if (advised != notified)
+        {
+            _story.Fault($"the daemon suggests '{notified}', and the status suggests '{advised}'");
+        }
+    }
+
+    private async Task<ValidatorCondition?> ReadConditionAsync()
+    {
+        var outcome = await ExecuteAsync(["validator", "status"]);
+        return outcome.Results.OfType<ValidatorStatusCommand.Statuses>().SingleOrDefault()?.Validators[0].Condition;
+    }
 
     private async Task NeedOutputAsync(string[] words, params string[] texts)
     {

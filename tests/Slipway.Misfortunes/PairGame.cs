@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Slipway.Cli.Failures;
+using Slipway.Core.Failures;
 using Slipway.Core.Policies;
 using Slipway.Core.Validators;
 using Slipway.Misfortunes.Simulation;
@@ -237,10 +239,8 @@ internal sealed partial class PairGame
 
         string[] Words() => ["etcd", "restore", "etcd.db", .. Off is { } off ? ["--dead", off.Saved!.Hostname] : (string[])[]];
         var outcome = await RunAsync("pair: etcd restore", Words(), leavesHolder: false);
-        if (
-            Workers.Find(machine => outcome.Output.Contains($"switch {machine.Saved!.Hostname} off", StringComparison.Ordinal)) is
-            { } former
-        )
+        var advised = outcome.Results.OfType<FailureReport>().SingleOrDefault()?.Step?.Manual;
+        if (Workers.Find(machine => advised == new ManualStep.Retry($"--dead {machine.Saved!.Hostname}")) is { } former)
         {
             Strike(former, "is switched off, as the hint says", former.SwitchOff);
             await RunAsync("pair: etcd restore", Words(), mayFail: false, leavesHolder: false);

@@ -21,7 +21,8 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
 
     private static readonly TimeSpan s_kubeletSync = TimeSpan.FromSeconds(60);
 
-    private static readonly TimeSpan s_backoff = TimeSpan.FromSeconds(40);
+    /// <summary>Kubelet restarts a container at once after its first crash, and then waits longer each time.</summary>
+    private static readonly int[] s_backoffSeconds = [0, 10, 20, 40, 80, 160, 300];
 
     private readonly List<PairClient> _clients = [];
 
@@ -36,6 +37,9 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
 
     /// <summary>When the kubelet starts a pod's container again, by its uid.</summary>
     private readonly Dictionary<string, TimeSpan> _backoffs = [];
+
+    /// <summary>How often each pod's client has exited because it saw its duplicate, by the pod's uid.</summary>
+    private readonly Dictionary<string, int> _crashes = [];
 
     private long _lastBlock;
 
@@ -58,6 +62,9 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
 
     /// <summary>Happens once, when a switch prepares its target.</summary>
     public Action? AtPrepare { get; set; }
+
+    /// <summary>The rightful one of two holders. Slipway must not stop a client that runs on this machine.</summary>
+    public Machine? RightfulHolder { get; set; }
 
     public bool RefusesTerm { get; set; }
 
@@ -113,6 +120,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
 
         if (_clients.Find(client => client.Uid == UidOf(pod)) is { } client && Find("StatefulSet", client.Node) is { } set)
         {
+            CheckNotRightfulHolder(client);
             referee.JudgeStop(client, FindObstacle(set.Content["spec"]!["template"]!));
         }
 
@@ -172,6 +180,7 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
 
         if (words[0] == "kill")
         {
+            CheckNotRightfulHolder(client);
             client.Machine.ValidatorStarted = null;
             Settle();
         }
@@ -221,8 +230,20 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
         if (_clients.FindAll(IsHolder) is [var older, { IsStarting: false }])
         {
             story.Detail($"duplicate running instances: {older.Machine}");
-            (older.Machine.ValidatorStarted, _backoffs[older.Uid]) = (null, site.Clock.Elapsed + s_backoff);
-            site.Clock.After(s_backoff, Settle);
+            var crashes = _crashes.GetValueOrDefault(older.Uid);
+            var backoff = TimeSpan.FromSeconds(s_backoffSeconds[Math.Min(crashes, s_backoffSeconds.Length - 1)]);
+            older.Machine.ValidatorStarted = null;
+            _crashes[older.Uid] = crashes + 1;
+            _backoffs[older.Uid] = site.Clock.Elapsed + backoff;
+            site.Clock.After(backoff, Settle);
+        }
+    }
+
+    private void CheckNotRightfulHolder(PairClient client)
+    {
+        if (client.Machine == RightfulHolder)
+        {
+            story.Fault($"the repair of two holders stops the rightful holder on {client.Machine}");
         }
     }
 
@@ -324,9 +345,22 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
         var state = $"{On(machine)?.Started} {On(machine)?.KeepsUp} {FullDisks.Contains(machine)}";
         if (state != (string?)pod.Content["metadata"]!["resourceVersion"])
         {
+            var status = JsonNode.Parse(Status(machine, isInBackoff))!;
+            if (
+                !FullDisks.Contains(machine)
+                && _crashes.TryGetValue(UidOf(pod), out var crashes)
+                && status["containerStatuses"]?[0] is { } container
+            )
+            {
+                container["restartCount"] = isInBackoff ? crashes - 1 : crashes;
+                container["lastState"] = JsonNode.Parse("""{"terminated": {"exitCode": 1}}""");
+            }
+
             Update(etcd, pod, copy =>
-                (copy["metadata"]!["resourceVersion"], copy["status"]) = (state, JsonNode.Parse(Status(machine, isInBackoff)))
-            );
+            {
+                copy["metadata"]!["resourceVersion"] = state;
+                copy["status"] = status;
+            });
         }
     }
 

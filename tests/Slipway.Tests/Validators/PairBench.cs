@@ -1,6 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Slipway.Core.Evidence.Effects;
+using Slipway.Core.Failover;
+using Slipway.Core.Failover.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
@@ -113,7 +115,9 @@ internal sealed class PairBench : IDisposable
 
     public bool VotesElsewhere { get; set; }
 
-    /// <summary>The replay of w2 stands between these slots.</summary>
+    public string StallingNode { get; init; } = "w2";
+
+    /// <summary>The replay of <see cref="StallingNode"/> stands between these slots.</summary>
     public (long From, long Until) Stall { get; set; }
 
     public string AccountIdentity { get; set; } = SimulatedKeys.Key("staked");
@@ -146,16 +150,26 @@ internal sealed class PairBench : IDisposable
     public void Dispose() => _time.Dispose();
 
     public Task<SlipwayException?> SwitchAsync(string target = "w2", bool hurries = false, bool isStuck = false) =>
-        RunAsync(hurries, (identities, _, token) =>
-            identities.MoveAsync(new(Validator, target) { EndsSilent = true, IsTargetStuck = isStuck }, token)
+        RunAsync(hurries, (parts, token) =>
+            parts.Identities.MoveAsync(new(Validator, target) { EndsSilent = true, IsTargetStuck = isStuck }, token)
         );
+
+    /// <summary>Waits for 40 slots, and then runs the daemon's switch from w1 to w2.</summary>
+    public Task<SlipwayException?> FailOverAsync(OutageKind kind, IPowerFence fence) => RunAsync(hurries: false, async (parts, token) =>
+        {
+            var outage = new Outage(kind, "w1", "w2", Slot + CatchUp.LateVoteSlots);
+            await Task.Delay(TimeSpan.FromSeconds(10), _time, token);
+            var pair = await parts.Pairs.ObserveAsync(Validator, token);
+            var guard = new FailoverGuard(pair, outage, s_spec, parts.Clients, parts.Effects, fence, _ => { }, _time);
+            await parts.Identities.MoveAsync(new(Validator, "w2") { EndsSilent = true, Failover = guard }, token);
+        });
 
     /// <summary>Runs the trial that comes before w2 goes down.</summary>
     public Task<SlipwayException?> TryHolderAsync() =>
-        RunAsync(hurries: false, (_, trial, token) => trial.RunIfDueAsync(Validator, s_spec.Nodes[2], token));
+        RunAsync(hurries: false, (parts, token) => parts.Trial.RunIfDueAsync(Validator, s_spec.Nodes[2], token));
 
     /// <summary>Fails the test when a switch does harm, also by a call that is carried out after its end.</summary>
-    private async Task<SlipwayException?> RunAsync(bool hurries, Func<IdentitySwitch, HolderTrial, CancellationToken, Task> run)
+    private async Task<SlipwayException?> RunAsync(bool hurries, Func<Parts, CancellationToken, Task> run)
     {
         var cluster = Stub.Create<ILoggingCluster>(
             (method, args) =>
@@ -179,7 +193,8 @@ internal sealed class PairBench : IDisposable
             }
         );
         var agents = new AgentPods(cluster, Stub.Create<IFacts>(() => new ClusterObservation()));
-        var pairs = new PairAccess(s_spec, cluster, new(s_spec, cluster, agents, _time), new(s_spec with { Nodes = [] }, null!), _time);
+        var clients = new Core.Validators.Effects.ValidatorClients(s_spec, cluster, agents, _time);
+        var pairs = new PairAccess(s_spec, cluster, clients, new(s_spec with { Nodes = [] }, null!), _time);
         var waits = new SwitchWaits(pairs, cluster, log, clock);
 
         var effects = new EffectRecorder(Journal, log, _time);
@@ -197,7 +212,9 @@ internal sealed class PairBench : IDisposable
         );
         var trial = new HolderTrial(pairs, identities, new(cluster, effects, log, _time), log, clock);
 
-        var error = await Record.ExceptionAsync(() => run(identities, trial, TestContext.Current.CancellationToken));
+        var error = await Record.ExceptionAsync(() =>
+            run(new(identities, trial, pairs, clients, effects), TestContext.Current.CancellationToken)
+        );
 
         _pods.Keys.ToList().ForEach(node => Clients.Cure(node, ClientFaults.SlowAdmin | ClientFaults.LateTake));
         Assert.Empty(_harm);
@@ -348,7 +365,7 @@ internal sealed class PairBench : IDisposable
     }
 
     private long Replayed(string node) =>
-        Clients.FindStandingSlot(node) ?? (node == "w2" && Slot < Stall.Until ? Math.Min(Slot, Stall.From) : Slot);
+        Clients.FindStandingSlot(node) ?? (node == StallingNode && Slot < Stall.Until ? Math.Min(Slot, Stall.From) : Slot);
 
     private string Answer(string node, string identity, JsonNode request)
     {
@@ -372,4 +389,12 @@ internal sealed class PairBench : IDisposable
             _ => "null",
         };
     }
+
+    private sealed record Parts(
+        IdentitySwitch Identities,
+        HolderTrial Trial,
+        PairAccess Pairs,
+        Core.Validators.Effects.ValidatorClients Clients,
+        EffectRecorder Effects
+    );
 }

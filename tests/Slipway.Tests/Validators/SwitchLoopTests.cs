@@ -1,3 +1,5 @@
+using Slipway.Core.Failover;
+using Slipway.Core.Failover.Effects;
 using Slipway.Rehearsal.Kubernetes.Containers;
 
 namespace Slipway.Tests.Validators;
@@ -87,6 +89,61 @@ public sealed class SwitchLoopTests
         bench.Clients.Inflict("w1", Enum.Parse<ClientFaults>(faults));
 
         Assert.Equal((failure, holder, isDeleted), ((await bench.SwitchAsync())?.Found, bench.Holders, bench.Deleted.Count > 0));
+    }
+
+    /// <summary>The wait for the leader slots is interrupted after 40 slots, and a look of 4 seconds takes 16 more.</summary>
+    [Theory]
+    [InlineData("Stands", "LacksOwnBlock")]
+    [InlineData("NoVotes", "Mute")]
+    public async Task A_holder_that_hangs_while_a_failover_waits_is_fenced_after_one_short_look(string outage, string fault)
+    {
+        using var bench = new PairBench { LeadsEvery = 1050, LeaderSlots = 48 };
+        long hungAt = 0;
+        long fencedAt = 0;
+        bench.Clients.Inflict("w1", Enum.Parse<ClientFaults>(fault));
+        bench.After["prepare"] = () =>
+        {
+            hungAt = bench.Slot;
+            bench.HangingLooks = 99;
+            bench.Clients.Inflict("w1", ClientFaults.Frozen);
+        };
+        var fence = Stub.Create<IPowerFence>(
+            (_, _) =>
+            {
+                fencedAt = bench.Slot;
+                return Task.FromResult<string?>("the fence has failed");
+            }
+        );
+
+        var error = await bench.FailOverAsync(Enum.Parse<OutageKind>(outage), fence);
+
+        Assert.Equal("the fence has failed", error?.Found ?? error?.Message);
+        Assert.InRange(fencedAt - hungAt, 56, 68);
+    }
+
+    [Fact]
+    public async Task A_target_is_not_abandoned_for_a_node_that_is_not_ready_either()
+    {
+        using var bench = new PairBench { StallingNode = "w1" };
+        bench.After["release"] = () =>
+        {
+            bench.Stall = (bench.Slot - 100, long.MaxValue);
+            bench.Clients.Inflict("w2", ClientFaults.Frozen);
+        };
+        bench.After["waiting to take the identity of main"] = ThawLater;
+
+        Assert.Null(await bench.SwitchAsync());
+        Assert.Equal("w2", bench.Holders);
+        Assert.DoesNotContain(bench.Notices, notice => notice.Contains("trying w1", StringComparison.Ordinal));
+
+        void ThawLater()
+        {
+            bench.After["waiting to take the identity of main"] = ThawLater;
+            if (bench.Slot > 1100)
+            {
+                bench.Clients.Cure("w2", ClientFaults.Frozen);
+            }
+        }
     }
 
     [Fact]
@@ -205,7 +262,7 @@ public sealed class SwitchLoopTests
     {
         using var bench = new PairBench { LeadsEvery = 40 };
 
-        Assert.EndsWith("--to w2 --skip-restart-window", (await bench.SwitchAsync())?.Hint, StringComparison.Ordinal);
+        Assert.EndsWith("--to w2 --skip-restart-window'", (await bench.SwitchAsync())?.Hint, StringComparison.Ordinal);
     }
 
     [Theory]

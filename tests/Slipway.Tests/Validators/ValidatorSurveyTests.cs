@@ -272,6 +272,22 @@ public sealed class ValidatorSurveyTests : IAsyncLifetime
         Assert.Equal("it does not run; pod validators/w1-0: it waits for the Secret w1-keys, which does not exist", line.Got);
     }
 
+    [Theory]
+    [InlineData("""{"phase": "Pending"}""", "kubectl describe pod -n validators w2-0")]
+    [InlineData("""{"phase": "Pending", "conditions": [{"reason": "Unschedulable", "message": "Insufficient cpu"}]}""", "make room")]
+    [InlineData("""{"phase": "Pending", "initContainerStatuses": [{"state": {"running": {}}}]}""", "slipway validator logs w2")]
+    public async Task The_log_of_a_pending_pod_is_suggested_only_if_there_is_one(string status, string advice)
+    {
+        _faults["w2"] = null;
+        var set = (await _world.ValidatorsAsync(Cancel)).Single(set => set.Node == "w2");
+        var pod = await _world.ApplyAsync(new(set.PodId, set.Template.Json.AsObject()), Cancel);
+        pod["status"] = JsonNode.Parse(status);
+
+        var report = Assert.Single(await AskAsync("w2"));
+
+        Assert.Contains(advice, report.Condition!.Fault!.Hint, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_Secret_without_the_identity_is_named_while_no_holder_runs()
     {

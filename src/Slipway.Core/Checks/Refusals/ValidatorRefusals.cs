@@ -53,7 +53,7 @@ internal static class ValidatorRefusals
                 $"its validator could not start again: {one.Obstacle.Cause}",
                 "a pod that can start",
                 one.Obstacle.Cause,
-                one.Obstacle.Hint
+                one.Obstacle.Step
             ),
         ];
 
@@ -118,7 +118,7 @@ internal static class ValidatorRefusals
             $"its validator {obstacle.Cause}",
             "one holder of a staked identity",
             $"secret: {set.Validator.Secret}",
-            obstacle.Hint
+            obstacle.Step
         );
 
     private static ChangeRefusal? Check(WantedSet set, ClusterObservation cluster)

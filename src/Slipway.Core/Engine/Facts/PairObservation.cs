@@ -156,6 +156,9 @@ internal sealed record PairMember(string Node, Manifest SetObject, JsonNode? Pod
 
     public bool IsHealthy { get; init; }
 
+    /// <summary>The age of the newest block that its client has replayed; null if unknown.</summary>
+    public TimeSpan? BlockAge { get; init; }
+
     /// <summary>At this look its client was healthy, and at the cluster's newest block.</summary>
     public bool IsLevel { get; init; }
 }

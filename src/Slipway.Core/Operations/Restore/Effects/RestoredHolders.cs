@@ -50,7 +50,10 @@ internal sealed record RestoredHolders(IReadOnlyList<RestoredTerm> Terms, IReadO
                 {
                     Node = former.Key,
                     Found = $"{former.Key} was off when the identity moved, and an older snapshot does not know of that",
-                    Hint = $"nothing was changed; switch {former.Key} off, and restore with --dead {former.Key}. Later it boots as a spare",
+                    Step = NextStep.Do(
+                        new ManualStep.Retry($"--dead {former.Key}"),
+                        $"nothing was changed; switch {former.Key} off, and restore with --dead {former.Key}. Later it boots as a spare"
+                    ),
                 };
             }
 

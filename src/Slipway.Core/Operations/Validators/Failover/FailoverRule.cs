@@ -9,13 +9,13 @@ namespace Slipway.Core.Failover;
 /// <param name="Since">The slot of the last vote, or the one at which the holder stands.</param>
 internal sealed record Outage(OutageKind Kind, string? From, string Target, long Since)
 {
-    /// <summary>The pod of <see cref="From"/> was deleted before, so the missing votes may be another node's.</summary>
-    public bool IsFromEnded { get; init; }
+    /// <summary>True if the missing votes may be those of another node than <see cref="From"/>.</summary>
+    public bool IsHolderUncertain { get; init; }
 
     public string Reason =>
         Kind switch
         {
-            OutageKind.NoVotes when IsFromEnded => $"{Target} saw no vote for {VoteTally.Limit} slots",
+            OutageKind.NoVotes when IsHolderUncertain => $"{Target} saw no vote for {VoteTally.Limit} slots",
             OutageKind.NoVotes => $"{Target} saw no vote of {From} for {VoteTally.Limit} slots",
             OutageKind.Stands => $"the replay of {From} stood still for {VoteTally.Limit} slots",
             OutageKind.Ending => $"{From} votes again in a pod that the last failover has deleted",
@@ -69,7 +69,7 @@ internal static class FailoverRule
             ),
             (_, true) => new(OutageKind.NoVotes, holder, target, tally.Pulses[target].LastVote)
             {
-                IsFromEnded = pair.On(holder) is { Pod.IsEnding: true },
+                IsHolderUncertain = IsHolderUncertain(holder, pair, tally, last),
             },
             ({ } node, _) when pair.Voter is not null && tally.Stands(node) => new(
                 OutageKind.Stands,
@@ -135,6 +135,18 @@ internal static class FailoverRule
             _ when outage.From is null => "no switch left it so, and the identity may be meant to run elsewhere",
             _ => null,
         };
+
+    /// <summary>An unreachable node is treated as the holder even if it was ended before, or was only about to take the identity.</summary>
+    private static bool IsHolderUncertain(string node, PairObservation pair, VoteTally tally, SwitchEntry? last)
+    {
+        if (pair.On(node) is { Pod.IsEnding: true })
+        {
+            return true;
+        }
+
+        var isOpenTarget = last is not null && last.IsOpen() && last.To == node;
+        return pair.Voter is null && (isOpenTarget || tally.WasSpare(node));
+    }
 
     /// <summary>'up' or 'validator start' is giving the identity to a node.</summary>
     private static bool IsBeingStarted(SwitchEntry? last) => last is { From: null, Result: SwitchResult.Unfinished, HasRecovered: false };

@@ -9,12 +9,16 @@ internal sealed record ValidatorNews(NewsKind Kind, string Validator, string Tex
     /// <summary>A person can paste this line.</summary>
     public AdvisedCommand? Command { get; init; }
 
+    /// <summary>The work that <see cref="Text"/> asks for before the command; null if there is none.</summary>
+    public ManualStep? Manual { get; init; }
+
     /// <summary>Adds the step as a sentence. Its command gets a line of its own.</summary>
     public ValidatorNews With(NextStep step) =>
         this with
         {
             Text = $"{Text} {char.ToUpperInvariant(step.Text[0])}{step.Text[1..]}{(step.Command is null ? "" : ":")}",
             Command = step.Command,
+            Manual = step.Manual,
         };
 }
 

@@ -57,6 +57,9 @@ internal sealed class VoteTally
     /// <summary>Tells whether a node was a holder that stood when it last answered.</summary>
     public bool StoodAsHolder(string node) => _counts.GetValueOrDefault(node) is { Pulse.IsHolder: true, Standing: >= Limit };
 
+    /// <summary>Checks whether a node ran without the staked identity when it last responded.</summary>
+    public bool WasSpare(string node) => _counts.GetValueOrDefault(node) is { Pulse.IsHolder: false };
+
     /// <summary>Tells whether a node is so far behind another that it can make no blocks.</summary>
     public bool Lags(string node) =>
         Pulses.TryGetValue(node, out var own) && _before.Values.Max(slot => (long?)slot) - own.Slot > CatchUp.HealthyBehind;

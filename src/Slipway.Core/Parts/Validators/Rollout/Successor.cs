@@ -102,12 +102,12 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
     private Advice? CheckNode() =>
         (Moment, Seen) switch
         {
-            (StartMoment.Now, null) => new($"{Node.Name} is not in Kubernetes", "'slipway status' shows the node"),
+            (StartMoment.Now, null) => new($"{Node.Name} is not in Kubernetes", NextStep.SeeWhy(AdvisedCommand.Status)),
             (StartMoment.Now, { IsCordoned: true }) or (StartMoment.AfterUp, { HasForeignCordon: true }) => new(
                 $"{Node.Name} is cordoned",
                 $"first run: kubectl uncordon {Seen!.Name}"
             ),
-            (StartMoment.Now, { Ready: false }) => new($"{Node.Name} is not ready", $"run: slipway doctor --node {Node.Name} --brief"),
+            (StartMoment.Now, { Ready: false }) => new($"{Node.Name} is not ready", NextStep.Run(AdvisedCommand.Doctor(Node.Name))),
             _ => null,
         };
 
@@ -116,7 +116,7 @@ internal sealed record Successor(NodeSpec Node, SetView Set, StartMoment Moment)
         return Seen?.Taints.FirstOrDefault(taint => taint.IsBinding && Lasts(taint) && !Set.Tolerates(taint)) switch
         {
             null => null,
-            { IsTransient: true } taint => new($"{Node.Name} has the taint {taint}", $"run: slipway doctor --node {Node.Name} --brief"),
+            { IsTransient: true } taint => new($"{Node.Name} has the taint {taint}", NextStep.Run(AdvisedCommand.Doctor(Node.Name))),
             var taint => new(
                 $"its manifest does not tolerate the taint {taint} of {Node.Name}",
                 $"first remove the taint, or name it under the taints of {Node.Name} in the spec and {Apply}"

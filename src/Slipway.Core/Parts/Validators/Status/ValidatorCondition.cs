@@ -211,7 +211,10 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
                 Title = $"{name} still votes, although its holder is gone",
                 Fault = wiped.Advice! with
                 {
-                    Step = "ask 'slipway status' again in a minute. If the votes go on, the identity runs elsewhere: stop it there first",
+                    Step = NextStep.Do(
+                        new ManualStep.Wait(),
+                        "ask 'slipway status' again in a minute. If the votes go on, the identity runs elsewhere: stop it there first"
+                    ),
                 },
                 Explained = [wiped.Node.Name],
             };
@@ -336,7 +339,9 @@ internal sealed record ValidatorCondition(string Name, VotingState State)
             var start = (fault.AwayNode, node) switch
             {
                 (not null, { IsSilent: true, State: not NodeState.Moved }) => fault.Step,
-                (null, _) when member is { Loss: not null, StoppedOnPurpose: false } => fault.Step.After("start its machine if it is off"),
+                (null, _) when member is { Loss: not null, StoppedOnPurpose: false } => NextStep
+                    .Do(new ManualStep.PowerOn(member.Node), "start its machine if it is off")
+                    .Or(fault.Step),
                 _ => null,
             };
             return members.Count > 1 && start is not null ? fault with { Step = SwitchHint.AfterSnapshot(start, member.Node) } : fault;
@@ -350,7 +355,7 @@ internal static class ValidatorFault
     public static Advice Find(ValidatorReport report, NodeCondition? node)
     {
         var logs = NextStep.SeeWhy(AdvisedCommand.ValidatorLogs(report.Node));
-        var cause = $"the validator of {report.Node} {report.Detail}";
+        var podProblem = report.Pod is { Problem: { } problem } pod ? $"; pod {pod.Name}: {problem}" : "";
         return report switch
         {
             // A client that Kubernetes still reaches has a fault of its own, also where the node's Talos API is silent.
@@ -363,11 +368,28 @@ internal static class ValidatorFault
             { State: ValidatorState.CaughtUp, Delinquent: true } => new($"the validator of {report.Node} is delinquent", logs),
             { State: ValidatorState.CaughtUp } => new($"the validator of {report.Node} does not tell who votes", logs),
             { Loss: { } loss, StoppedOnPurpose: false } => new(loss, NextStep.SeeWhy(AdvisedCommand.Doctor(report.Node))),
+            { PendingPod: { } pending, StoppedOnPurpose: false } => pending with
+            {
+                Cause = $"the validator of {report.Node} does not run: {pending.Cause}{podProblem}",
+            },
             _ => new(
-                report.Pod is { Problem: { } problem } pod ? $"{cause}; pod {pod.Name}: {problem}" : cause,
-                ValidatorRoles.FindOwnStep(report) ?? logs
+                $"the validator of {report.Node} {report.Detail}{podProblem}",
+                ValidatorRoles.FindOwnStep(report) ?? FindWait(report) ?? logs
             ),
         };
+    }
+
+    /// <returns>Null unless the state may pass by itself.</returns>
+    private static NextStep? FindWait(ValidatorReport report)
+    {
+        var text = report switch
+        {
+            { GetsNoBlocks: true } => "check again in a minute, when a halt of the Solana cluster would be reported; read its log with",
+            { Starting: true } or { State: ValidatorState.Behind, Stuck: false, SlotsWithoutVote: null } =>
+                "wait for it to catch up; if it does not, see why with",
+            _ => null,
+        };
+        return text is null ? null : NextStep.Do(new ManualStep.Wait(), text, AdvisedCommand.ValidatorLogs(report.Node));
     }
 
     /// <summary>Finds all reports with the identity of this one, which is among them.</summary>

@@ -106,6 +106,12 @@ public sealed record ValidatorReport
     /// <inheritdoc cref="PairMember.Loss"/>
     internal string? Loss { get; init; }
 
+    /// <summary>True if it has replayed all that it received, and no new blocks arrive.</summary>
+    internal bool GetsNoBlocks { get; init; }
+
+    /// <summary>Why its pod has not started any container; null if one has run.</summary>
+    internal Advice? PendingPod { get; init; }
+
     /// <summary>Its pod was deleted, and has not ended yet.</summary>
     internal bool IsEnding { get; init; }
 

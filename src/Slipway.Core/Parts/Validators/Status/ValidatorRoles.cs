@@ -80,7 +80,8 @@ internal static class ValidatorRoles
         {
             _ when (report.MissingIdentity ?? report.RecordFault?.Advice) is { } advice => advice.Step.After(advice.Cause),
             { StoppedOnPurpose: true } => new("to start it, run", AdvisedCommand.StartValidator(report.Node)),
-            { ClusterHalted: true, Starting: false } => new(
+            { ClusterHalted: true, Starting: false } => NextStep.Do(
+                new ManualStep.Wait(),
                 "if a restart of the Solana cluster is announced, follow docs/cluster-restart.md"
             ),
             { LacksOwnBlock: true, Pair: null } => new("if that lasts, give it an identity without stake until it has caught up"),

@@ -18,7 +18,7 @@ internal static class SecondHolders
         return new(
             $"would start with the staked key, also while {rival.Node} is the holder",
             set.Pair is not null && set.VoteAccount is not null
-                ? $"run 'slipway up', which restores {set.Id}, and do not apply its old manifest again"
+                ? NextStep.Run(AdvisedCommand.Up).Append($", which restores {set.Id}, and do not apply its old manifest again")
                 : "give it a Secret with a key of its own, or name both nodes under one validator with its voteAccount and run 'slipway up'"
         );
 

@@ -63,17 +63,18 @@ internal static class SwitchFailures
         };
 
     /// <summary>Adds where the identity is now.</summary>
-    public static SlipwayException WithOutcome(SlipwayException error, string validator, string? holder) =>
-        new(error.Reason, error.Message, error)
+    public static SlipwayException WithOutcome(SlipwayException error, string validator, string? holder)
+    {
+        var step = error.Step ?? Retry(error.Hint ?? "mend the cause, and run the same command again");
+        return new(error.Reason, error.Message, error)
         {
             Kind = error.Kind,
             Node = error.Node,
             Expected = error.Expected,
             Found = error.Found,
-            Hint =
-                (holder is null ? $"no node is seen to have the identity of {validator}" : $"{holder} has the identity")
-                + $"; {error.Hint ?? "mend the cause, and run the same command again"}",
+            Step = step.After(holder is null ? $"no node is seen to have the identity of {validator}" : $"{holder} has the identity"),
         };
+    }
 
     public static SlipwayException ClusterHalted(string validator, string node, string reason) =>
         new(FailureReason.Unsafe, $"{node} cannot take the identity of {validator} while the Solana cluster stands still")
@@ -81,7 +82,7 @@ internal static class SwitchFailures
             Kind = SwitchFault.CannotVote,
             Node = node,
             Found = $"its validator {reason}",
-            Hint = "run the same command again when the cluster goes on; docs/cluster-restart.md says what works meanwhile",
+            Step = Retry("run the same command again when the cluster goes on; docs/cluster-restart.md says what works meanwhile"),
         };
 
     public static void ThrowIfWrongKey(PairObservation pair, PairMember target)
@@ -97,7 +98,7 @@ internal static class SwitchFailures
                 Node = target.Node,
                 Expected = $"{wanted} as identity.json in its Secret",
                 Found = key,
-                Hint = "put the right key into the Secret; a pod sees it within 2 minutes; then run the same command again",
+                Step = Retry("put the right key into the Secret; a pod sees it within 2 minutes; then run the same command again"),
             };
         }
     }
@@ -113,7 +114,9 @@ internal static class SwitchFailures
             )
             {
                 Found = problem,
-                Hint = "check that 'kubectl exec' reaches its pod, which needs the node's port 10250; then run the same command again",
+                Step = Retry(
+                    "check that 'kubectl exec' reaches its pod, which needs the node's port 10250; then run the same command again"
+                ),
             };
         }
     }
@@ -121,11 +124,13 @@ internal static class SwitchFailures
     public static Advice LostSpare(string validator, string node, string loss) =>
         new(
             loss,
-            $"start {node}, and run the same command again; if it is gone for good, take it out of the nodes of {validator} in the spec"
+            NextStep
+                .Do(new ManualStep.PowerOn(node), $"start {node}, and run the same command again")
+                .Append($"; if it is gone for good, take it out of the nodes of {validator} in the spec")
         );
 
     public static SlipwayException NotAsInSpec(string validator) =>
-        new(FailureReason.Unsafe, $"{validator} does not run as the spec says") { Hint = "first run 'slipway up'" };
+        new(FailureReason.Unsafe, $"{validator} does not run as the spec says") { Step = new("first run", AdvisedCommand.Up) };
 
     public static SlipwayException NotReady(string validator, string target, string reason) =>
         new(FailureReason.TimedOut, $"the identity of {validator} was not given to {target}")
@@ -134,7 +139,7 @@ internal static class SwitchFailures
             Node = target,
             Expected = "a validator that has caught up, and a moment between leader slots",
             Found = reason,
-            Hint = "'slipway validator status' shows the validators; the same command tries again",
+            Step = Retry("'slipway validator status' shows the validators; the same command tries again"),
         };
 
     public static SlipwayException Stopped(string name, string node) =>
@@ -142,22 +147,22 @@ internal static class SwitchFailures
         {
             Kind = SwitchFault.CannotVote,
             Node = node,
-            Hint = $"first {StopMarks.StartHint(node)}",
+            Step = new("first run", AdvisedCommand.StartValidator(node)),
         };
 
-    public static SlipwayException DoesNotStart(string validator, string node, string cause, string hint) =>
+    public static SlipwayException DoesNotStart(string validator, string node, string cause, NextStep step) =>
         new(FailureReason.Unsafe, $"the identity of {validator} was not moved: the validator of {node} does not start")
         {
             Kind = SwitchFault.CannotVote,
             Node = node,
             Found = cause,
-            Hint = hint,
+            Step = step,
         };
 
     public static SlipwayException KeepsFailing(string validator, string node) =>
         new(FailureReason.Unsafe, $"the validator of {node} keeps failing, and {validator} may have no holder")
         {
-            Hint = $"'slipway validator status' shows why; mend that, and run 'slipway validator switch {validator}'",
+            Step = new("'slipway validator status' shows why; mend that, and run", AdvisedCommand.Switch(validator, target: null)),
         };
 
     public static SlipwayException NotSwitchedOff(PairObservation pair, string node, string found) =>
@@ -167,10 +172,16 @@ internal static class SwitchFailures
             Node = node,
             Expected = "a holder that answers, or one that is switched off",
             Found = found,
-            Hint = pair.Members.FirstOrDefault(member => member.Node != node) is { } other
-                ? "switch its machine off, at the console or at the hoster; "
-                    + $"then run: slipway validator switch {pair.Name} --switched-off --to {other.Node}"
-                : $"restart its machine, at the console or at the hoster; then run: slipway validator switch {pair.Name}",
+            Step = pair.Members.FirstOrDefault(member => member.Node != node) is { } other
+                ? new(
+                    "switch its machine off, at the console or at the hoster; then run",
+                    AdvisedCommand.Switch(pair.Name, other.Node, switchedOff: true)
+                )
+                : NextStep.Do(
+                    new ManualStep.PowerOn(node),
+                    "restart its machine, at the console or at the hoster; then run",
+                    AdvisedCommand.Switch(pair.Name, target: null)
+                ),
         };
 
     public static SlipwayException TermRefused(string validator, ManifestId map, SlipwayException refusal) =>
@@ -190,7 +201,7 @@ internal static class SwitchFailures
     public static SlipwayException IgnoresRecord(string target) =>
         new(FailureReason.Unsafe, $"the validator of {target} still runs as 'validator manifest' made it")
         {
-            Hint = $"first run: slipway validator restart {target}",
+            Step = new("first run", AdvisedCommand.RestartValidator(target)),
         };
 
     public static SlipwayException OldIdentityVotes(PairObservation pair) =>
@@ -200,17 +211,22 @@ internal static class SwitchFailures
         )
         {
             Found = $"{pair.Identity} votes, and the Secret has {pair.AccountIdentity}",
-            Hint = "run the same command when the votes have stopped; to move the old identity now, put its key back into the Secret",
+            Step = Retry(
+                "run the same command when the votes have stopped; to move the old identity now, put its key back into the Secret"
+            ),
         };
 
     public static SlipwayException NoGap(string validator, string target, LeaderMargin margin) =>
         new(FailureReason.Unsafe, $"the leader slots of {validator} leave no gap for a switch")
         {
             Expected = $"{margin.Before + margin.After} slots in a row in which it is not leader",
-            Hint =
+            Step =
                 margin == LeaderMargin.Full
-                    ? $"a shorter gap may cost blocks; to use one: slipway validator switch {validator} --to {target} --skip-restart-window"
-                    : "a shorter gap can crash the client; 'solana leader-schedule' shows when to run the same command again",
+                    ? new(
+                        "a shorter gap may cost blocks; to use one, run",
+                        AdvisedCommand.Switch(validator, target).With("--skip-restart-window")
+                    )
+                    : Retry("a shorter gap can crash the client; 'solana leader-schedule' shows when to run the same command again"),
         };
 
     public static SlipwayException NothingFinal(string validator, string target, string found) =>
@@ -220,7 +236,7 @@ internal static class SwitchFailures
             Node = target,
             Expected = "a Solana cluster that finalizes slots without this validator",
             Found = found,
-            Hint = $"run 'slipway validator switch {validator} --to {target}' when the cluster finalizes slots",
+            Step = NextStep.Do(new ManualStep.Wait(), "when the cluster finalizes slots, run", AdvisedCommand.Switch(validator, target)),
         };
 
     public static SlipwayException VotesElsewhere(PairObservation pair, long slot) =>
@@ -229,7 +245,7 @@ internal static class SwitchFailures
             Kind = SwitchFault.VotesElsewhere,
             Expected = $"no new votes in the vote account {pair.VoteAccount}",
             Found = $"a vote for slot {slot}",
-            Hint = "stop that validator, make sure that it does not start again with this identity, and run the same command again",
+            Step = Retry("stop that validator, make sure that it does not start again with this identity, and run the same command again"),
         };
 
     public static SlipwayException SilentButVoting(string validator, PairMember silent, string spare) =>
@@ -239,10 +255,10 @@ internal static class SwitchFailures
         )
         {
             Found = silent.Problem,
-            Hint = silent.Problem is null
-                ? $"to end it and vote on the spare, run: slipway validator switch {validator} --to {spare}"
-                : "when 'kubectl exec' reaches its pod, run the same command again. To move the identity before that, "
-                    + SwitchHint.Create(validator, spare, silent.Node),
+            Step = silent.Problem is null
+                ? new("to end it and vote on the spare, run", AdvisedCommand.Switch(validator, spare))
+                : Retry("when 'kubectl exec' reaches its pod, run the same command again")
+                    .Or(SwitchHint.Create(validator, spare, silent.Node), ". To move the identity before that, "),
         };
 
     public static SlipwayException NoVotes(PairObservation pair, string holder, string found, bool stands) =>
@@ -252,8 +268,13 @@ internal static class SwitchFailures
             Node = holder,
             Expected = $"new votes in the vote account {pair.VoteAccount}",
             Found = found,
-            Hint = stands
-                ? $"to let {holder} catch up and try again, run: slipway validator switch {pair.Name} --to {holder}"
-                : $"read the log of {holder}, and check the authorized voter and the balance of the vote account",
+            Step = stands
+                ? new($"to let {holder} catch up and try again, run", AdvisedCommand.Switch(pair.Name, holder))
+                : new(
+                    "check the authorized voter and the balance of the vote account, and read the log with",
+                    AdvisedCommand.ValidatorLogs(holder)
+                ),
         };
+
+    private static NextStep Retry(string text) => NextStep.Do(new ManualStep.Retry(), text);
 }

@@ -16,7 +16,11 @@ internal static class SwitchHint
 
     public static NextStep AfterStart(string validator, string lost) =>
         AfterSnapshot(
-            new($"start or restart the machine {lost}, wait until its node is ready, then run", AdvisedCommand.Switch(validator, lost)),
+            NextStep.Do(
+                new ManualStep.PowerOn(lost),
+                $"start or restart the machine {lost}, wait until its node is ready, then run",
+                AdvisedCommand.Switch(validator, lost)
+            ),
             lost
         );
 

@@ -60,6 +60,8 @@ internal sealed class SwitchMemory(IEnumerable<string> silentInPlan, string? stu
     /// <returns>False when the node has refused before.</returns>
     public bool NoteRefusal(string node) => _refusing.Add(node);
 
+    public void NoteStuck(string node) => _stuck = node;
+
     public void NoteLook(PairObservation pair, string target)
     {
         _stuck = pair.Voter?.Node == _stuck ? _stuck : null;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Slipway.Core.Failures;
 
 namespace Slipway.Core.Validators;
 
@@ -17,7 +18,7 @@ internal static class StopMarks
 
     public const string Reason = "it was stopped on purpose";
 
-    public static string StartHint(string node) => $"run 'slipway validator start {node}'";
+    public static NextStep StartHint(string node) => NextStep.Run(AdvisedCommand.StartValidator(node));
 
     /// <summary>Creates the patch that scales a StatefulSet and marks it in one write.</summary>
     /// <param name="mark">Null starts the validator.</param>

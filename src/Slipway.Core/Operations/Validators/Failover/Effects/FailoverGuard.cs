@@ -31,8 +31,8 @@ internal sealed class FailoverGuard(
 
     public string? From => outage.From;
 
-    /// <summary>A holder that stands may be about to hang. Its silence alone ends nobody, so a short look is enough.</summary>
-    public IReadOnlyList<string> Suspects => outage.Kind == OutageKind.Stands && !HasBegun ? [outage.From!] : [];
+    /// <summary>A failing holder may hang at any moment. Its silence alone ends nobody, so a short look is enough.</summary>
+    public IReadOnlyList<string> Suspects => outage.Kind is OutageKind.Stands or OutageKind.NoVotes ? [outage.From!] : [];
 
     public bool HasBegun { get; private set; }
 

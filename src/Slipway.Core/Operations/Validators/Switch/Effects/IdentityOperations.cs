@@ -44,6 +44,12 @@ internal static class IdentityOperations
             [
                 .. pair.Members.Where(member => Handover.StateOf(pair, member) == MemberState.Silent && (pair.Voter is null || mustRetake)),
             ];
+            var isRestarting = !mustRetake && await IsRestartingHolderAsync(pairs, pair, target, cancellationToken);
+            if (isRestarting)
+            {
+                silent.RemoveAll(member => member.Node == target);
+            }
+
             var (off, refusal) = (new List<string>(), FindRefusal(validator, pair, target, readOnly.Facts.Cluster));
             var isVoting =
                 pair.Voter is null
@@ -70,11 +76,11 @@ internal static class IdentityOperations
                     && KubeletSigns.IsUnheard(readOnly.Facts.Cluster.Nodes!.FirstOrDefault(known => known.Name == node))
                 )
                 {
-                    refusal ??= switchedOff ? Answers(node) : SwitchFailures.NotSwitchedOff(pair, node, loss);
+                    refusal ??= switchedOff ? Answers(pair.Name, node, target) : SwitchFailures.NotSwitchedOff(pair, node, loss);
                 }
             }
 
-            refusal ??= switchedOff && pair.Voter is { } voter && voter.Node != target ? Answers(voter.Node) : null;
+            refusal ??= switchedOff && pair.Voter is { } voter && voter.Node != target ? Answers(pair.Name, voter.Node, target) : null;
             var request = new SwitchRequest(validator, target)
             {
                 EndsSilent = true,
@@ -86,6 +92,7 @@ internal static class IdentityOperations
                         : [],
                 SwitchedOff = off,
                 IsTargetStuck = mustRetake,
+                IsTargetRestarting = isRestarting,
                 IsTargetHung =
                     Handover.IsSilentSpare(pair, pair.On(target))
                     && await pairs.FindRpc(pair, target).IdentifyAsync(cancellationToken) is { Hangs: true },
@@ -117,7 +124,38 @@ internal static class IdentityOperations
         }
 
         var status = await pairs.FindRpc(pair, holder.Node).AskStatusAsync(cancellationToken);
-        return status.IsStuck || (status.IsStarting && PodTrouble.HasFailedRepeatedly(holder.Pod));
+
+        // With two holders, the failures are explained: a client exits when it sees its duplicate.
+        return status.IsStuck || (status.IsStarting && pair.Rival is null && PodTrouble.HasFailedRepeatedly(holder.Pod));
+    }
+
+    /// <summary>Checks whether the target has a valid holder's record, and either has a rival or is starting normally.</summary>
+    private static async Task<bool> IsRestartingHolderAsync(
+        PairAccess pairs,
+        PairObservation pair,
+        string target,
+        CancellationToken cancellationToken
+    )
+    {
+        if (pair.Recorded is not { } holder || holder.Node != target)
+        {
+            return false;
+        }
+
+        if (pair.Rival is not null)
+        {
+            return true;
+        }
+
+        // Without a term the pod waits, and starts no client.
+        if (Handover.StateOf(pair, holder) != MemberState.Silent || pair.Term == 0 || PodTrouble.HasFailedRepeatedly(holder.Pod))
+        {
+            return false;
+        }
+
+        // A client counts as absent until it has opened its sockets, and it may have begun to respond since the pair was observed.
+        var status = await pairs.FindRpc(pair, target).IdentifyAsync(cancellationToken);
+        return status.IsStarting || status.State == ValidatorState.Absent || status.Identity is not null;
     }
 
     private static bool IsSettled(PairObservation pair, string target) =>
@@ -132,6 +170,7 @@ internal static class IdentityOperations
         var summary = pair.Voter?.Node switch
         {
             _ when pair.Rival is not null => $"end one of two holders, and leave the staked identity to {target}",
+            _ when request.IsTargetRestarting => $"let {target} finish starting with the staked identity",
             null
                 when request.Silent is [var silent]
                     && pair.On(target)?.Votes is { } votes
@@ -156,10 +195,11 @@ internal static class IdentityOperations
                 : null,
             "a validator that does not let go or take over within seconds is ended, and starts again as a spare",
         ];
+        var keepsIdentity = request.IsTargetRestarting || (pair.Voter?.Node == target && !request.IsTargetStuck);
         return PlannedAction.Execute(ValidatorObjects.TargetOf(pair.Name), summary) with
         {
             TargetKind = TargetKind.KubernetesObject,
-            Consequences = pair.Voter?.Node == target && !request.IsTargetStuck ? ends : [.. consequences.OfType<string>()],
+            Consequences = keepsIdentity ? ends : [.. consequences.OfType<string>()],
         };
 
         string? DescribeEnd(PairMember member)
@@ -168,6 +208,8 @@ internal static class IdentityOperations
             var node = member.Node;
             return Handover.StateOf(pair, member) switch
             {
+                _ when node == target && request.IsTargetRestarting =>
+                    $"it waits until {node} has caught up, and restarts that validator only if it hangs or keeps crashing",
                 MemberState.Silent when request.SwitchedOff.Contains(node) =>
                     $"{node} must be switched off. It boots again as a spare; take a new snapshot of etcd, which knows that",
                 MemberState.Silent when member.IsStopped && request.Silent.Contains(member) =>
@@ -199,7 +241,7 @@ internal static class IdentityOperations
             {
                 Node = target,
                 Found = taker.Loss,
-                Hint = "'slipway validator status' shows the validators, and --to names another node",
+                Step = new("--to names another node; to see which one can vote, run", AdvisedCommand.Status),
             }
             : null;
     }
@@ -293,11 +335,14 @@ internal static class IdentityOperations
         }
     }
 
-    private static SlipwayException Answers(string node) =>
+    private static SlipwayException Answers(string validator, string node, string target) =>
         new(FailureReason.Unsafe, $"{node} is not switched off: it answers")
         {
             Node = node,
-            Hint = "run the same command without --switched-off, or switch the machine off",
+            Step = new NextStep("to switch without --switched-off, run", AdvisedCommand.Switch(validator, target)).Or(
+                NextStep.Do(new ManualStep.Retry(), "or switch the machine off and run the same command again"),
+                ", "
+            ),
         };
 
     public static RunPhases Phases(

@@ -110,13 +110,13 @@ internal sealed class ValidatorStart(
         {
             if (SecondHolders.Find(set, [rival]) is { } twice)
             {
-                throw target.Refuse($"{set.Id} {twice.Cause}", twice.Hint);
+                throw target.Refuse($"{set.Id} {twice.Cause}", twice.Step);
             }
         }
 
         if ((await successors.GatherAsync(target.Node, target.Set, StartMoment.Now, cancellationToken)).FindObstacle() is { } obstacle)
         {
-            throw target.Refuse(obstacle.Cause, obstacle.Hint);
+            throw target.Refuse(obstacle.Cause, obstacle.Step);
         }
     }
 

@@ -143,8 +143,8 @@ internal sealed record WorkTarget(NodeSpec Node, KubernetesNode? Seen, SetView S
 
     public bool IsStopped => Set.IsStoppedOnPurpose;
 
-    public SlipwayException Refuse(string reason, string hint) =>
-        new(FailureReason.Unsafe, $"the validator of {Name} was left as it is: {reason}") { Node = Name, Hint = hint };
+    public SlipwayException Refuse(string reason, NextStep step) =>
+        new(FailureReason.Unsafe, $"the validator of {Name} was left as it is: {reason}") { Node = Name, Step = step };
 
     public void ThrowIfWorkedOn()
     {

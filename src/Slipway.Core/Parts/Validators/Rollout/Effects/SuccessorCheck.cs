@@ -147,10 +147,13 @@ internal sealed class SuccessorCheck(
             {
                 Node = node,
                 Found = $"{claimant} is recorded as the holder, {map} is missing, and the disk of {unread} cannot be read",
-                Hint =
-                    $"if {claimant} votes, run 'slipway up'. Else bring {unread} back, or let {claimant} start as a spare: "
-                    + $"kubectl create configmap -n {map.Namespace} {map.Name} --from-literal={HolderScripts.TermKey}={newest + 1}; "
-                    + "then run the same command again",
+                Step = new NextStep($"if {claimant} votes, run", AdvisedCommand.Up)
+                    .Or(NextStep.Do(new ManualStep.PowerOn(unread), $"Else bring {unread} back"), ". ")
+                    .Append(
+                        $", or let {claimant} start as a spare: kubectl create configmap "
+                            + $"-n {map.Namespace} {map.Name} --from-literal={HolderScripts.TermKey}={newest + 1}; "
+                            + "then run the same command again"
+                    ),
             };
         }
 
@@ -176,7 +179,7 @@ internal sealed class SuccessorCheck(
             throw new SlipwayException(FailureReason.Preflight, $"the validator of {node.Name} cannot start: {obstacle.Cause}")
             {
                 Node = node.Name,
-                Hint = obstacle.Hint,
+                Step = obstacle.Step,
             };
         }
     }
@@ -195,12 +198,12 @@ internal sealed class SuccessorCheck(
 
         if (SecondHolders.Find(set, sets) is { } twice)
         {
-            return (Refuse(node, "it could become a second holder", $"its next pod {twice.Cause}", twice.Hint), set, null);
+            return (Refuse(node, "it could become a second holder", $"its next pod {twice.Cause}", twice.Step), set, null);
         }
 
         if (await holders.FindUnnamedHolderAsync(set, isWiped: false, cancellationToken) is { } unnamed)
         {
-            return (Refuse(node, unnamed.Message, unnamed.Found, unnamed.Hint), set, null);
+            return (Refuse(node, unnamed.Message, unnamed.Found, unnamed.Step ?? unnamed.Hint), set, null);
         }
 
         var pod = await kubernetes.FindPodAsync(set.PodId, cancellationToken);
@@ -255,13 +258,13 @@ internal sealed class SuccessorCheck(
     }
 
     private static SlipwayException CannotStart(NodeSpec node, Advice obstacle) =>
-        Refuse(node, "it could not start again", obstacle.Cause, obstacle.Hint);
+        Refuse(node, "it could not start again", obstacle.Cause, obstacle.Step);
 
-    private static SlipwayException Refuse(NodeSpec node, string reason, string found, string hint) =>
+    private static SlipwayException Refuse(NodeSpec node, string reason, string found, NextStep step) =>
         new(FailureReason.Unsafe, $"the validator of {node.Name} was not stopped: {reason}")
         {
             Node = node.Name,
             Found = found,
-            Hint = hint,
+            Step = step,
         };
 }

@@ -370,7 +370,7 @@ internal sealed class ValidatorGate(
         roster.NoteStop(node, own);
     }
 
-    private void HintOnce(NodeSpec node, string hint)
+    private void HintOnce(NodeSpec node, NextStep hint)
     {
         lock (_lock)
         {
@@ -382,7 +382,7 @@ internal sealed class ValidatorGate(
     }
 
     /// <param name="Hint">The next step for an operator who does not want to wait.</param>
-    private sealed record Wait(string Reason, string Hint, bool IsForOthers);
+    private sealed record Wait(string Reason, NextStep Hint, bool IsForOthers);
 
     /// <summary>A turn holds what the gate remembers from one look at a node to the next.</summary>
     private sealed class Turn(NodeSpec node, Moment started)

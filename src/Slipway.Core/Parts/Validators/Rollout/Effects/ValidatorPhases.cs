@@ -64,7 +64,10 @@ internal sealed class ValidatorsPhase(
                 )
                 {
                     Found = found,
-                    Hint = "'slipway validator status' shows the pods; 'slipway validator switch' gives the identity to a node that runs",
+                    Step = new(
+                        "'slipway validator status' shows the pods; to give the identity to a node that runs, run",
+                        AdvisedCommand.Switch(latest.Cluster.Pairs!.First(IsUndecided).Name, target: null)
+                    ),
                 },
                 cancellationToken
             );
@@ -90,7 +93,7 @@ internal sealed class ValidatorsPhase(
                 is { MissingIdentity: { } missing } pair
         )
         {
-            throw new SlipwayException(FailureReason.Preflight, $"{pair.Name} has no identity: {missing.Cause}") { Hint = missing.Hint };
+            throw new SlipwayException(FailureReason.Preflight, $"{pair.Name} has no identity: {missing.Cause}") { Step = missing.Step };
         }
     }
 

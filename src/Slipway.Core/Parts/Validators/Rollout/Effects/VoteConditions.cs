@@ -62,7 +62,7 @@ internal sealed class VoteConditions(
         {
             (false, _) => Verdict.Waiting(reason),
             (true, VotingState.VotingWithSpare or VotingState.VotingWithoutSpare) => Verdict.Met,
-            _ => Verdict.Failed(reason, cause: FailureReason.Unfit) with { Fix = condition?.Fault?.Hint },
+            _ => Verdict.Failed(reason, cause: FailureReason.Unfit) with { Step = condition?.Fault?.Step },
         };
     }
 

@@ -22,6 +22,9 @@ internal sealed class ValidatorRpc(
 
     public bool HasBamUrl => shell.Pod?.FindOption("--bam-url") is not null;
 
+    /// <inheritdoc cref="ClientShell.Pod"/>
+    public PodView? Pod => shell.Pod;
+
     public bool IsEnding => shell.Pod is { IsEnding: true };
 
     /// <inheritdoc cref="ClientShell.Kubelet"/>

@@ -45,6 +45,8 @@ internal sealed class ValidatorExaminer(ICluster kubernetes, ITalosFleet fleet, 
         {
             Pod = pod,
             Loss = loss,
+            PendingPod =
+                set is not null && status.State == ValidatorState.Stopped ? PendingPod.Explain(set, rpc.Pod, cluster.NodeFor(node)) : null,
             IsEnding = status.Identity is not null && rpc.IsEnding,
             Client = gossip?.Client,
             Version = gossip?.Version,

@@ -91,6 +91,7 @@ public static class ValidatorSurvey
     {
         var isHalted =
             pair.Members.Count > 1
+            && pair.Members.All(member => ChainHalt.IsOld(member.BlockAge))
             && pair.Members.All(member =>
                 member is { IsLevel: false, IsHealthy: true, Votes: { Newest: > 0 } votes } && stands(member.Node, votes.Slot)
             )
@@ -126,6 +127,10 @@ public static class ValidatorSurvey
                 AccountIdentity = member.AccountIdentity,
                 Role = member.Identity is null ? null : role,
                 Loss = member.Loss,
+                PendingPod =
+                    status.State == ValidatorState.Stopped
+                        ? PendingPod.Explain(member.Set, member.Pod, await run.Kubernetes.FindNodeAsync(member.Node, cancellationToken))
+                        : null,
                 IsEnding = member is { Identity: not null, Pod.IsEnding: true },
                 StoppedOnPurpose = member.IsStopped,
                 ClusterHalted = isHalted,
@@ -152,7 +157,10 @@ public static class ValidatorSurvey
             (Stands: true, false) => new(
                 ValidatorState.Behind,
                 $"gets no blocks after slot {votes.Slot}: it is cut off, or the Solana cluster stands still"
-            ),
+            )
+            {
+                WaitsForCluster = true,
+            },
 
             // After a start, a client's own ledger looks caught up for some seconds. The readiness probe waits for that.
             _ when isBehind || member is not ({ IsLevel: true } or { Pod.IsReady: true } or { Pod.Client.IsReady: true }) => new(
@@ -215,6 +223,7 @@ public static class ValidatorSurvey
             Starting = status.IsStarting,
             StartStage = status.StartStage,
             ClusterHalted = status.Halt is not null,
+            GetsNoBlocks = status.WaitsForCluster,
             Stuck = status.IsStuck,
             LacksOwnBlock = status.LacksOwnBlock,
             Healthy = status.IsHealthy,

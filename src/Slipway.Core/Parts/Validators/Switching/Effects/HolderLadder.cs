@@ -79,10 +79,33 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
             ?? throw SwitchFailures.NotSwitchedOff(pair, member.Node, cause);
     }
 
-    public Task KeepLogAsync(PairMember member, CancellationToken cancellationToken) =>
+    /// <summary>Removes what would delay the start of the newest holder, once its rival has ended and the term is restored.</summary>
+    /// <param name="pair">The pair as it was before that repair.</param>
+    public async Task UnblockHolderAsync(PairObservation pair, CancellationToken cancellationToken)
+    {
+        if (pair.Claimants is not [var holder, ..])
+        {
+            return;
+        }
+
+        var pod = await kubernetes.FindPodAsync(holder.Set.PodId, cancellationToken);
+
+        // Kubelet's first restart is immediate, but later backoffs last up to 5 minutes. A new pod starts with the same record.
+        if (pair.Rival is not null && pod is { Phase: PodPhase.Running, ClientRuns: false, Client.Restarts: > 0 })
+        {
+            await KeepLogAsync(holder, cancellationToken);
+            await DeletePodAsync(holder, cancellationToken);
+        }
+        else if (pod is not null && pair.Term == 0)
+        {
+            await steps.RefreshMountsAsync(holder, cancellationToken);
+        }
+    }
+
+    private Task KeepLogAsync(PairMember member, CancellationToken cancellationToken) =>
         new ClientLogKeeper(kubernetes, effects, log, time).KeepAsync(member, cancellationToken);
 
-    public Task DeletePodAsync(PairMember member, CancellationToken cancellationToken) =>
+    private Task DeletePodAsync(PairMember member, CancellationToken cancellationToken) =>
         effects.StepAsync(member.Node, "delete the pod of its validator", () =>
             IUrgentPods.For(kubernetes).EndAsync(member.Set.PodId, cancellationToken)
         );

@@ -115,18 +115,7 @@ internal sealed class IdentitySwitch(
                 ? ladder.EndAsync(pair, rival, pair.NewestTerm, new(), cancellationToken)
                 : steps.RecordAsync(pair, cancellationToken)
         );
-        switch (pair.Claimants)
-        {
-            // The rival has ended it, and kubelet's backoff may last for minutes.
-            case [{ Pod: { Phase: PodPhase.Running, ClientRuns: false } } crashed, _]:
-                await ladder.KeepLogAsync(crashed, cancellationToken);
-                await ladder.DeletePodAsync(crashed, cancellationToken);
-                break;
-            case [{ Pod: not null } holder, ..] when pair.Term == 0:
-                await steps.RefreshMountsAsync(holder, cancellationToken);
-                break;
-        }
-
+        await ladder.UnblockHolderAsync(pair, cancellationToken);
         return fault;
     }
 
@@ -231,6 +220,9 @@ internal sealed record SwitchRequest(ValidatorSpec Validator, string Target)
 
     /// <summary>The plan has found that the target is <see cref="MemberState.Stuck"/>.</summary>
     public bool IsTargetStuck { get; init; }
+
+    /// <summary>The plan has found that the target is the rightful holder, and is restarting or may be about to.</summary>
+    public bool IsTargetRestarting { get; init; }
 
     /// <summary>The plan has found that the target is a spare whose client hangs.</summary>
     public bool IsTargetHung { get; init; }

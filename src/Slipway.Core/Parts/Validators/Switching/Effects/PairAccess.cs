@@ -151,6 +151,7 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
 
             var answers = new RpcAnswers(questions, new("", responses));
             var (votes, isHealthy) = (answers.ReadVotes(voteAccount), answers.Read(RpcQuestion.Health).Value is { IsOk: true });
+            var blockAge = answers.ReadBlockAge(time.GetUtcNow());
             return member with
             {
                 Record = HolderRecord.Parse(record),
@@ -160,7 +161,8 @@ internal sealed class PairAccess(ClusterSpec spec, ICluster kubernetes, Validato
                 AccountIdentity = answers.Read(RpcQuestion.Account(voteAccount)).Value?.Identity,
                 Votes = votes,
                 IsHealthy = isHealthy,
-                IsLevel = isHealthy && CatchUp.IsLevel(votes, answers.ReadBlockAge(time.GetUtcNow())),
+                IsLevel = isHealthy && CatchUp.IsLevel(votes, blockAge),
+                BlockAge = blockAge,
             };
         }
         catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)

@@ -41,6 +41,9 @@ internal sealed class SwitchCourse(SwitchRequest request, RunClock clock)
     /// <summary>From its first move on, the switch goes on until a node has the identity.</summary>
     public bool HasBegun => Fallback is not null;
 
+    /// <summary>True while the target is expected to come up with the identity by itself.</summary>
+    public bool AwaitsRestart => request.IsTargetRestarting && Target == request.Target && !HasTaken;
+
     public MemberState StateOf(PairObservation pair, PairMember? member) => Memory.StateOf(pair, member, Target);
 
     public void NoteMove(string node)

@@ -31,7 +31,10 @@ internal sealed class SwitchLoop(
 
     private IAsyncDisposable? _lock;
 
-    private Moment? _plannedAt = request.PlannedAt;
+    /// <summary>Members that have just been found silent. The next look does not wait for them again if it follows at once.</summary>
+    private IReadOnlyList<PairMember> _silent = request.Silent;
+
+    private Moment? _silentAt = request.PlannedAt;
 
     private string Target => course.Target;
 
@@ -114,19 +117,17 @@ internal sealed class SwitchLoop(
 
     private async Task<PairObservation> ObserveAsync(CancellationToken cancellationToken)
     {
+        var failingHolders = course.HasTaken ? null : request.Failover?.Suspects;
         var options = new LookOptions
         {
             IsPatient = course.HasTaken,
-            Suspects =
-            [
-                .. request.Silent.Where(member => member.IsOutOfReach).Select(member => member.Node),
-                .. request.Failover?.Suspects ?? [],
-            ],
+            Suspects = [.. request.Silent.Where(member => member.IsOutOfReach).Select(member => member.Node), .. failingHolders ?? []],
             AsksEndingPods = request.LeavesEndingPod && !course.HasBegun,
-            Known = _plannedAt?.IsWithin(s_answerTimeout) == true ? request.Silent : [],
+            Known = _silentAt?.IsWithin(s_answerTimeout) == true ? _silent : [],
         };
         var pair = await pairs.ObserveAsync(request.Validator, options, cancellationToken);
-        (course.Holder, _plannedAt) = (pair.Voter?.Node, null);
+        course.Holder = pair.Voter?.Node;
+        _silentAt = null;
         course.Choose(request.AcceptsAnyHolder && !course.HasTaken ? course.Holder ?? Target : Target);
         course.Memory.NoteLook(pair, Target);
         return pair;
@@ -148,6 +149,11 @@ internal sealed class SwitchLoop(
         }
 
         var move = Handover.NextMove(course.StateOf(pair, target), course.StateOf(pair, other));
+        if (course.AwaitsRestart && await CheckRestartAsync(move, pair, target, cancellationToken) is { } pending)
+        {
+            await UnlockAsync();
+            return pending;
+        }
 
         // The daemon has seen its target replay, and so does a take that must watch for votes. Then one look is enough here.
         var replays = request.Failover is not null || (move == SwitchMove.Take && Handover.Find(pair).Source is null);
@@ -168,11 +174,17 @@ internal sealed class SwitchLoop(
         };
         if (obstacle is not null)
         {
-            return await WaitOrTurnBackAsync(pair, obstacle);
+            return await WaitOrTurnBackAsync(pair, obstacle, cancellationToken);
         }
 
         if (_lock is null)
         {
+            if (request.Failover is not null)
+            {
+                _silent = [.. pair.Members.Where(member => member.HasTimedOut)];
+                _silentAt = clock.Now;
+            }
+
             // Another run may have changed the pair since this look, so the next look decides.
             _lock = await locks.AcquireAsync(Name, cancellationToken);
             return MoveResult.LookAgain;
@@ -181,7 +193,42 @@ internal sealed class SwitchLoop(
         request.Failover?.Begin();
         await notes.BeginAsync(pair, move, Target, cancellationToken);
         var result = await moves.MakeAsync(move, pair, target, other, cancellationToken);
-        return result is MoveResult.Waiting(var reason) ? await WaitOrTurnBackAsync(pair, reason) : result;
+        return result is MoveResult.Waiting(var reason) ? await WaitOrTurnBackAsync(pair, reason, cancellationToken) : result;
+    }
+
+    /// <summary>Lets the rightful holder finish its start. Ending it would discard its progress and its vote history.</summary>
+    /// <returns>Null if the move can be made now.</returns>
+    private async Task<MoveResult?> CheckRestartAsync(
+        SwitchMove move,
+        PairObservation pair,
+        PairMember target,
+        CancellationToken cancellationToken
+    )
+    {
+        var isSilent = move == SwitchMove.EndTarget && course.StateOf(pair, target) == MemberState.Silent;
+        if (isSilent && await obstacles.IsStillStartingAsync(pair, target, cancellationToken))
+        {
+            // Kubelet may still report a crash loop for a container that is running again.
+            return target.Problem is null
+                ? new MoveResult.Waiting("its validator is starting")
+                : new MoveResult.Waiting(await obstacles.ExplainSilenceAsync(pair, target, cancellationToken));
+        }
+
+        if (move != SwitchMove.Finish)
+        {
+            return null;
+        }
+
+        var status = await pairs.FindRpc(pair, Target).AskStatusAsync(cancellationToken);
+        if (status.IsStuck)
+        {
+            // A client cannot fetch the blocks that a second holder made with its identity.
+            course.Memory.NoteStuck(Target);
+            return MoveResult.LookAgain;
+        }
+
+        var hasCaughtUp = !status.IsDown || status.HasStoppedVoting || status.Halt is not null;
+        return hasCaughtUp ? null : new MoveResult.Waiting($"its validator {status.Reason}");
     }
 
     /// <returns>Why a member is not ended yet. One lost answer is no reason to end a validator.</returns>
@@ -203,10 +250,14 @@ internal sealed class SwitchLoop(
     }
 
     /// <summary>A wait gives the lock up, so that it never holds up a rescue.</summary>
-    private async Task<MoveResult> WaitOrTurnBackAsync(PairObservation pair, string reason)
+    private async Task<MoveResult> WaitOrTurnBackAsync(PairObservation pair, string reason, CancellationToken cancellationToken)
     {
         // Slow answers count against the target too: nobody votes meanwhile.
-        if (course.CanTurnBack(pair) && !course.MovedAt.IsWithin(s_answerTimeout))
+        if (
+            course.CanTurnBack(pair)
+            && !course.MovedAt.IsWithin(s_answerTimeout)
+            && await obstacles.CanTakeOverAsync(pair, pair.On(course.Fallback!)!, cancellationToken)
+        )
         {
             return TurnBack(SwitchFailures.NotReady(Name, Target, reason));
         }

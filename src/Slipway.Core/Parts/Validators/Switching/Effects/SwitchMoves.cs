@@ -195,7 +195,8 @@ internal sealed class SwitchMoves(
         var term = pair.Term;
         if (!Handover.IsSilentSpare(pair, member) || member.Node != Target)
         {
-            course.NoteMove(member.Node);
+            // A rival had no right to the identity, so the switch must never turn back to it.
+            course.NoteMove(member == pair.Rival ? Target : member.Node);
             term = member == pair.Rival ? pair.NewestTerm : steps.NextTerm(pair);
         }
 
@@ -205,6 +206,11 @@ internal sealed class SwitchMoves(
         if (end == HolderEnd.SwitchedOff)
         {
             course.NotePowerCut();
+        }
+
+        if (member == pair.Rival)
+        {
+            await ladder.UnblockHolderAsync(pair, cancellationToken);
         }
 
         if (

@@ -19,13 +19,13 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
                 pair.Name,
                 member.Node,
                 "its StatefulSet is scaled to 0",
-                "'slipway up' starts it again"
+                new("to start it again, run", AdvisedCommand.Up)
             ),
             _ when PodTrouble.Find(member.Pod) is { } trouble => throw SwitchFailures.DoesNotStart(
                 pair.Name,
                 member.Node,
                 trouble.Cause,
-                trouble.Hint
+                trouble.Step
             ),
             _ => $"the validator of {member.Node} does not answer: {member.Problem ?? "it may be starting"}",
         };
@@ -43,13 +43,36 @@ internal sealed class TargetObstacles(PairAccess pairs, ICluster kubernetes, Run
         if (trouble is not null)
         {
             return _troubles.Lasts(node, trouble, asked)
-                ? throw SwitchFailures.DoesNotStart(pair.Name, node, trouble.Cause, trouble.Hint)
+                ? throw SwitchFailures.DoesNotStart(pair.Name, node, trouble.Cause, trouble.Step)
                 : trouble.Cause;
         }
 
         return pair is { Voter: null, Recorded.Node: var holder } && holder != node
             ? $"{silence}; if {holder} hangs, 'slipway validator switch {pair.Name} --to {holder}' restarts it"
             : silence;
+    }
+
+    /// <summary>Checks whether a holder that does not respond is still starting, rather than hung, crash-looping or unreachable.</summary>
+    public async Task<bool> IsStillStartingAsync(PairObservation pair, PairMember holder, CancellationToken cancellationToken)
+    {
+        if (holder.Problem is not null)
+        {
+            return !holder.IsOutOfReach && !holder.HasTimedOut && PodTrouble.Find(holder.Pod) is null;
+        }
+
+        return await pairs.FindRpc(pair, holder.Node).IdentifyAsync(cancellationToken) is { Hangs: false };
+    }
+
+    /// <summary>Checks whether a spare has caught up, or waits only for a Solana cluster that has stalled.</summary>
+    public async Task<bool> CanTakeOverAsync(PairObservation pair, PairMember spare, CancellationToken cancellationToken)
+    {
+        if (spare.IsLevel)
+        {
+            return true;
+        }
+
+        var status = await pairs.FindRpc(pair, spare.Node).AskStatusAsync(cancellationToken);
+        return !status.IsDown || status.WaitsForCluster;
     }
 
     /// <summary>Tells whether a rescue would be faster with another member than with its target.</summary>
