@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 
@@ -14,14 +15,21 @@ internal static class EtcdSnapshot
     private const string StoreKey = "/rehearsal/store";
 
     /// <param name="ca">The Kubernetes CA; null before there was an API server.</param>
-    public static byte[] Write(byte[] content, string? ca = null, DateTimeOffset now = default)
+    public static byte[] Write(byte[] content, string? ca = null, DateTimeOffset now = default, IEnumerable<EtcdMembership>? members = null)
     {
         (string Key, byte[] Value)[] keys = [(StoreKey, content), .. ca is null ? [] : Marks(ca, now)];
         var database = BoltFile.Write(
             ([.. "key"u8], [.. keys.Select((pair, index) => Revision(index + 2, pair.Key, pair.Value))]),
+            ([.. "members"u8], [.. (members ?? []).OrderBy(member => $"{member.Id:x}", StringComparer.Ordinal).Select(Member)]),
             ([.. "meta"u8], [([.. "storageVersion"u8], [.. "3.6.0"u8])])
         );
         return [.. database, .. SHA256.HashData(database)];
+    }
+
+    private static (byte[] Key, byte[] Value) Member(EtcdMembership member)
+    {
+        var json = $$"""{"id":{{member.Id}},"peerURLs":["{{member.PeerUrl}}"],"name":"{{member.Hostname}}"}""";
+        return (Encoding.UTF8.GetBytes($"{member.Id:x}"), Encoding.UTF8.GetBytes(json));
     }
 
     /// <summary>etcd files each value under its revision (etcd: api/mvccpb, KeyValue; server/storage/mvcc/revision.go).</summary>

@@ -1,9 +1,28 @@
+using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
+using System.Text;
 using Slipway.Rehearsal.Nodes;
 
 namespace Slipway.Rehearsal.Clusters;
 
 /// <param name="Id">As EtcdMember.id on the wire.</param>
-internal sealed record EtcdMembership(ulong Id, string Hostname, string Address, RehearsedNode Node);
+internal sealed record EtcdMembership(ulong Id, string Hostname, string Address, RehearsedNode Node)
+{
+    public string PeerUrl => FormatPeerUrl(Address);
+
+    /// <summary>Derives the ID as etcd does (etcd: membership/member.go, computeMemberID).</summary>
+    /// <param name="suffix">The cluster token at a bootstrap, nothing at a restore, and the time at a join.</param>
+    [SuppressMessage("Security", "CA5350", Justification = "etcd defines its member IDs with SHA-1.")]
+    public static EtcdMembership Create(RehearsedNode node, string suffix)
+    {
+        var address = node.Info.Address.ToString();
+        var hash = SHA1.HashData(Encoding.UTF8.GetBytes(FormatPeerUrl(address) + suffix));
+        return new(BinaryPrimitives.ReadUInt64BigEndian(hash), node.Hostname, address, node);
+    }
+
+    private static string FormatPeerUrl(string address) => $"https://{address}:{EtcdState.PeerPort}";
+}
 
 /// <summary>
 /// One etcd cluster. A second bootstrap makes a second one, with the same keys and other data: the disaster that Slipway must never cause.
@@ -23,10 +42,13 @@ internal sealed class EtcdState
 
     public bool JoinInProgress { get; set; }
 
+    /// <summary>The member that is catching up. It is listed, but does not vote and is not among <see cref="Members"/>.</summary>
+    public EtcdMembership? Learner { get; set; }
+
     public long RaftIndex { get; set; } = 1000;
 
-    /// <summary>How often a machine became a member: each time it gets another id.</summary>
-    public Dictionary<string, int> Joins { get; } = [];
+    /// <summary>The Kubernetes objects from when another cluster replaced this one; null until then.</summary>
+    public byte[]? Content { get; set; }
 
     /// <summary>
     /// Why a member cannot be removed now, in etcd's words; null when it can (etcd: server.go, mayRemoveMember). A dead member can go, a
@@ -43,6 +65,7 @@ internal sealed class EtcdState
 
     public void Remove(EtcdMembership leaving)
     {
+        Learner = Learner == leaving ? null : Learner;
         Members.Remove(leaving);
         Running.Remove(leaving.Node);
     }

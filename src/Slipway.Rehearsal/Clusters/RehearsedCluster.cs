@@ -1,7 +1,4 @@
-using System.Buffers.Binary;
 using System.Net;
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json.Nodes;
 using Slipway.Core.Secrets;
 using Slipway.MachineConfig.Versions;
@@ -48,21 +45,25 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
     public Trustd Trustd => field ??= new(world, VirtualIps);
 
     /// <summary>Everything that etcd holds.</summary>
-    public byte[] TakeSnapshot() => EtcdSnapshot.Write(_kubernetes?.Snapshot() ?? [], _kubernetesCa?.Certificate, world.Clock.GetUtcNow());
+    public byte[] TakeSnapshot(EtcdState? etcd) =>
+        EtcdSnapshot.Write(
+            etcd?.Content ?? _kubernetes?.Snapshot() ?? [],
+            _kubernetesCa?.Certificate,
+            world.Clock.GetUtcNow(),
+            etcd?.Members
+        );
 
     /// <summary>A new etcd cluster begins with this node.</summary>
     /// <param name="content">Content of the snapshot that it recovers from; null for an empty one.</param>
     public EtcdState BootstrapEtcd(RehearsedNode node, byte[]? content)
     {
         var etcd = new EtcdState();
-        etcd.Members.Add(MembershipOf(etcd, node));
+        etcd.Members.Add(EtcdMembership.Create(node, content is null ? "etcd-cluster" : ""));
         etcd.Running.Add(node);
         // Those who waited join whichever cluster appeared first, unless nothing is left of it on machines that are on.
         if (_etcd is null || !_etcd.Members.Exists(member => member.Node is { Disk.EtcdData: true, Api: not ApiPresence.Away }))
         {
-            _etcd = etcd;
-            _unread = content;
-            _kubernetes?.Restore(content);
+            Serve(etcd, content);
         }
 
         world.Ledger.Write(node.Info.Name, content is null ? LedgerKind.EtcdBootstrapped : LedgerKind.EtcdRecovered, Key);
@@ -86,7 +87,13 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
 
     public void EtcdUp(EtcdState etcd, RehearsedNode node)
     {
-        etcd.Running.Add(node);
+        // A member that was removed exits as soon as its peers tell it so.
+        if (etcd.Members.Exists(member => member.Node == node))
+        {
+            etcd.Running.Add(node);
+        }
+
+        OverwriteRestoredMember(etcd);
         JoinNext(etcd);
         UpdateAvailability();
     }
@@ -259,6 +266,38 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         UpdateAvailability();
     }
 
+    /// <summary>Makes the simulated Kubernetes API, of which there is only one, serve this cluster's data.</summary>
+    private void Serve(EtcdState etcd, byte[]? content)
+    {
+        _etcd?.Content = _kubernetes?.Snapshot();
+        _etcd = etcd;
+        etcd.Content = null;
+        _unread = content;
+        _kubernetes?.Restore(content);
+    }
+
+    /// <summary>
+    /// A second restore at one address repeats the member ID and the cluster ID. The leader of the previous cluster takes that member
+    /// for its own and replaces its data, as was seen on Talos 1.13.9.
+    /// </summary>
+    private void OverwriteRestoredMember(EtcdState previous)
+    {
+        if (_etcd is not { } restored || restored == previous || !previous.HasQuorum)
+        {
+            return;
+        }
+
+        if (restored.Members.Find(previous.Members.Contains) is { } member && restored.Running.Remove(member.Node))
+        {
+            previous.Running.Add(member.Node);
+            member.Node.MoveToEtcd(previous);
+            if (!restored.HasQuorum)
+            {
+                Serve(previous, previous.Content);
+            }
+        }
+    }
+
     private static string ListMarks(NodeConfig config) => string.Join(' ', config.NodeLabels.Concat(config.NodeTaints));
 
     private void OnNodeReady(string name, bool ready)
@@ -313,6 +352,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         }
 
         etcd.JoinInProgress = true;
+        etcd.Learner = node.WaitsForEtcd ? EtcdMembership.Create(node, $"{world.Clock.GetUtcNow().ToUnixTimeSeconds()}") : null;
         world.Clock.CreateTimer(_ => Joined(etcd, node), null, node.Takes(5, 20, "etcd-join"), Timeout.InfiniteTimeSpan);
     }
 
@@ -335,9 +375,11 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         lock (world.Gate)
         {
             etcd.JoinInProgress = false;
-            if (node.WaitsForEtcd)
+            var learner = etcd.Learner;
+            etcd.Learner = null;
+            if (node.WaitsForEtcd && learner is not null)
             {
-                etcd.Members.Add(MembershipOf(etcd, node));
+                etcd.Members.Add(learner);
                 etcd.Running.Add(node);
                 etcd.RaftIndex += 100;
                 node.JoinedEtcd(etcd);
@@ -346,18 +388,5 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
 
             JoinNext(etcd);
         }
-    }
-
-    /// <summary>etcd makes ids from the peer URLs and the time; here it is the name, so that runs can be compared.</summary>
-    private EtcdMembership MembershipOf(EtcdState etcd, RehearsedNode node)
-    {
-        var joins = etcd.Joins[node.Info.Name] = etcd.Joins.GetValueOrDefault(node.Info.Name) + 1;
-        var text = joins == 1 ? $"{Key}/{node.Info.Name}" : $"{Key}/{node.Info.Name}/{joins}";
-        return new EtcdMembership(
-            BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))) | 1,
-            node.Hostname,
-            node.Info.Address.ToString(),
-            node
-        );
     }
 }

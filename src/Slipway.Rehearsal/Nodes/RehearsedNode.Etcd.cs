@@ -15,6 +15,9 @@ internal sealed partial class RehearsedNode
 
     public EtcdState? Etcd => _etcd;
 
+    /// <summary>The cluster in which this node is a learner; null if it is none.</summary>
+    public EtcdState? LearnsFrom => WaitsForEtcd && Cluster?.Etcd is { } etcd && etcd.Learner?.Node == this ? etcd : null;
+
     /// <summary>Whether the other node's firewall takes connections from this one.</summary>
     public bool Reaches(RehearsedNode other, int port) => other.Active is not { } config || NodeFirewall.Admits(config, Info.Address, port);
 
@@ -64,15 +67,23 @@ internal sealed partial class RehearsedNode
     }
 
     /// <summary>
-    /// Whether the node's own etcd is asked or any makes no difference: Talos wants a leader for both (v1alpha1_server.go, EtcdMemberList).
+    /// Lists the members, which needs a leader. Talos sends a query that is not local to a random control plane (v1alpha1_server.go,
+    /// EtcdMemberList). Here it reaches the learner whenever there is one.
     /// </summary>
     /// <exception cref="Refusal">No member runs here, or there is no quorum.</exception>
-    public IReadOnlyList<EtcdMembership> EtcdMembers()
+    public IReadOnlyList<EtcdMembership> EtcdMembers(bool local = true)
     {
         lock (_simulation.Gate)
         {
+            if (LearnsFrom is not null || (!local && _etcd?.Learner is not null))
+            {
+                throw new Refusal(RefusalCode.Unknown, "etcdserver: rpc not supported for learner");
+            }
+
             var etcd = RunningEtcd();
-            return etcd.HasQuorum ? [.. etcd.Members] : throw new Refusal(RefusalCode.Unknown, "etcdserver: no leader");
+            return etcd.HasQuorum
+                ? [.. etcd.Members.Append(etcd.Learner).OfType<EtcdMembership>()]
+                : throw new Refusal(RefusalCode.Unknown, "etcdserver: no leader");
         }
     }
 
@@ -98,7 +109,7 @@ internal sealed partial class RehearsedNode
         lock (_simulation.Gate)
         {
             RunningEtcd();
-            return Cluster!.TakeSnapshot();
+            return Cluster!.TakeSnapshot(_etcd);
         }
     }
 
@@ -107,7 +118,7 @@ internal sealed partial class RehearsedNode
     {
         lock (_simulation.Gate)
         {
-            return Cluster!.TakeSnapshot()[..^System.Security.Cryptography.SHA256.HashSizeInBytes];
+            return Cluster!.TakeSnapshot(_disk.Etcd)[..^System.Security.Cryptography.SHA256.HashSizeInBytes];
         }
     }
 
@@ -191,6 +202,13 @@ internal sealed partial class RehearsedNode
     {
         Write(LedgerKind.EtcdJoined);
         EtcdRuns(etcd);
+    }
+
+    /// <summary>The leader of another cluster has replaced this member's data; called under the lock.</summary>
+    public void MoveToEtcd(EtcdState etcd)
+    {
+        _etcd = etcd;
+        _disk = _disk with { Etcd = etcd };
     }
 
     private void StartEtcd()

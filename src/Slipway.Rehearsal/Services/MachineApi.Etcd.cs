@@ -20,7 +20,8 @@ internal sealed partial class MachineApi
     public override Task<EtcdMemberListResponse> EtcdMemberList(EtcdMemberListRequest request, ServerCallContext context)
     {
         var members = new EtcdMembers();
-        foreach (var member in NodeCall.Create(context).Node.EtcdMembers())
+        var (listed, learner) = NodeCall.Ask(context, node => (node.EtcdMembers(request.QueryLocal), node.Etcd?.Learner));
+        foreach (var member in listed)
         {
             members.LegacyMembers.Add(member.Hostname);
             members.Members.Add(
@@ -28,7 +29,8 @@ internal sealed partial class MachineApi
                 {
                     Id = member.Id,
                     Hostname = member.Hostname,
-                    PeerUrls = { $"https://{member.Address}:2380" },
+                    IsLearner = member == learner,
+                    PeerUrls = { member.PeerUrl },
                     ClientUrls = { $"https://{member.Address}:2379" },
                 }
             );
@@ -39,7 +41,7 @@ internal sealed partial class MachineApi
 
     public override Task<EtcdStatusResponse> EtcdStatus(Empty request, ServerCallContext context)
     {
-        var status = NodeCall.Ask(context, node => StatusOf(node.RunningEtcd(), node));
+        var status = NodeCall.Ask(context, node => StatusOf(node.LearnsFrom ?? node.RunningEtcd(), node));
         return Task.FromResult(new EtcdStatusResponse { Messages = { new EtcdStatus { MemberStatus = status } } });
     }
 
@@ -107,6 +109,7 @@ internal sealed partial class MachineApi
         new()
         {
             MemberId = Self(etcd, node).Id,
+            IsLearner = node.LearnsFrom is not null,
             Leader = etcd.HasQuorum ? etcd.Members.First(member => etcd.Running.Contains(member.Node)).Id : 0,
             DbSize = 4_194_304,
             DbSizeInUse = 2_097_152,
@@ -118,5 +121,6 @@ internal sealed partial class MachineApi
         };
 
     private static EtcdMembership Self(EtcdState etcd, RehearsedNode node) =>
-        etcd.Members.FirstOrDefault(member => member.Node == node) ?? throw Refusal.NotNow("this node was removed from the etcd cluster");
+        etcd.Members.Append(etcd.Learner).FirstOrDefault(member => member?.Node == node)
+        ?? throw Refusal.NotNow("this node was removed from the etcd cluster");
 }

@@ -156,6 +156,13 @@ internal static partial class RpcFailures
                 LateAnswer.Hint
             ),
 
+            // A member that joins is a learner until it has caught up.
+            _ when detail.EndsWith("etcdserver: rpc not supported for learner", StringComparison.Ordinal) => (
+                FailureReason.NotYet,
+                told,
+                null
+            ),
+
             // Talos hands the deadline on to etcd, and passes its timeouts back under other codes.
             _ when call is "EtcdStatus" or "EtcdMemberList" && IsTimeout(detail) => (
                 FailureReason.TimedOut,

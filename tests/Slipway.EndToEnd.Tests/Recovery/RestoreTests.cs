@@ -12,9 +12,7 @@ public sealed class RestoreTests
     public async Task Two_of_three_control_planes_are_lost_for_good_and_the_program_says_the_way_out()
     {
         await using var lab = await StartAsync();
-        lab.Host.Machines[1].Shutdown();
-        lab.Host.Machines[2].Shutdown();
-        await lab.PassAsync(TimeSpan.FromMinutes(2), Cancel);
+        await SwitchOffTwoAsync(lab);
 
         var status = await lab.SlipwayAsync("etcd", "status");
         Assert.Contains("slipway etcd restore --dead cp2 --dead cp3", status.Out.ReplaceLineEndings(" "), StringComparison.Ordinal);
@@ -24,6 +22,46 @@ public sealed class RestoreTests
         var plan = await lab.PlanAsync();
         Assert.True(plan.ExitCode == 0, $"{plan.Out}\n{plan.Error}");
         Assert.Equal(1, lab.Count(LedgerKind.EtcdRecovered));
+    }
+
+    [Fact]
+    public async Task Old_members_that_return_are_wiped_after_a_first_restore_and_reported_after_a_second()
+    {
+        await using var lab = await Lab.StartAsync(controlPlanes: 3, workers: 0, Cancel);
+        var dayZero = await lab.UpAsync();
+        Assert.DoesNotContain("etcd restore", dayZero.Said, StringComparison.Ordinal);
+        await RestoreAndReturnAsync();
+
+        Assert.Equal(4, (await lab.SlipwayAsync("etcd", "status")).ExitCode);
+        Assert.Contains("from cp1", (await lab.SlipwayAsync("etcd", "snapshot", "etcd.db")).Out, StringComparison.Ordinal);
+        var refused = await lab.UpAsync();
+        Assert.Equal(7, refused.ExitCode);
+        Assert.Contains("slipway node reset cp2", refused.Error, StringComparison.Ordinal);
+        foreach (var index in Enumerable.Range(1, 2))
+        {
+            var name = $"cp{index + 1}";
+            Ended(await lab.SlipwayAsync("node", "reset", name, "--yes"));
+            var fingerprint = lab.Host.Nodes[index].MaintenanceFingerprint;
+            Ended(await lab.SlipwayAsync("reprovision", name, "--trust-fingerprint", $"{name}={fingerprint}", "--yes"));
+        }
+
+        Assert.Contains("same cluster ID", await RestoreAndReturnAsync(), StringComparison.Ordinal);
+        var undone = await lab.SlipwayAsync("etcd", "status");
+        Assert.Equal(4, undone.ExitCode);
+        Assert.Contains("old members have returned", undone.Out, StringComparison.Ordinal);
+        Ended(await lab.SlipwayAsync("etcd", "restore", "--resume", "--yes"));
+        Ended(await lab.SlipwayAsync("status", "--detailed-exitcode"));
+
+        async Task<string> RestoreAndReturnAsync()
+        {
+            await SwitchOffTwoAsync(lab);
+            var restore = await lab.SlipwayAsync("etcd", "restore", "--dead", "cp2", "--dead", "cp3", "--yes");
+            Ended(restore);
+            lab.Host.Machines[1].PowerOn();
+            lab.Host.Machines[2].PowerOn();
+            await lab.PassAsync(TimeSpan.FromMinutes(5), Cancel);
+            return restore.Said;
+        }
     }
 
     [Fact]
@@ -96,6 +134,13 @@ public sealed class RestoreTests
         Ended(await lab.UpAsync());
         Ended(await lab.SlipwayAsync("etcd", "snapshot", "etcd.db"));
         return lab;
+    }
+
+    private static Task SwitchOffTwoAsync(Lab lab)
+    {
+        lab.Host.Machines[1].Shutdown();
+        lab.Host.Machines[2].Shutdown();
+        return lab.PassAsync(TimeSpan.FromMinutes(2), Cancel);
     }
 
     private static void Ended(SlipwayProcess process) => Assert.True(process.ExitCode == 0, $"{process.Out}\n{process.Error}");

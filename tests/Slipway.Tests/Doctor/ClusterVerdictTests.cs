@@ -130,7 +130,7 @@ public sealed class ClusterVerdictTests
         var finding = Assert.Single((status with { ApiReady = false, Pending = pending }).Findings);
 
         Assert.Equal((FindingKind.NoKubernetes, "cp1"), (finding.Kind, finding.Subject));
-        Assert.Contains("'slipway etcd status'", finding.Fix, StringComparison.Ordinal);
+        Assert.Contains("'slipway node replace cp1 --with ADDRESS", finding.Fix, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using Slipway.Core.Etcd;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
 using Slipway.Core.Journal;
+using Slipway.Core.Observing.Effects;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.MachineConfig.Diagnostics;
@@ -201,7 +202,28 @@ public sealed class EtcdRestoreTests : RunTests
         var error = await Assert.ThrowsAsync<SlipwayException>(() => RunAsync(restore));
 
         Assert.Equal((FailureReason.TimedOut, "w2", "none since the restore from w2"), (error.Reason, error.Node, error.Found));
-        Assert.EndsWith("do not restore again", error.Hint, StringComparison.Ordinal);
+        Assert.EndsWith("'slipway etcd restore --resume'", error.Hint, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restore_that_failed_after_etcd_started_is_finished_without_a_second_wipe(bool resumes)
+    {
+        await UpAsync();
+        var file = await SnapshotFile.CheckAsync(await SaveAsync(), Cancel);
+        Fake.Nodes["w2"].SilentUntil = DateTimeOffset.MaxValue;
+        await Assert.ThrowsAsync<SlipwayException>(async () => await RunAsync(await PrepareAsync(file.Path)));
+        Fake.Nodes["w2"].SilentUntil = DateTimeOffset.MinValue;
+        var status = await ClusterStatus.GatherAsync(Fake.Context(new ReadOnlyJournal("")), Cancel);
+
+        var request = new RestoreRequest(resumes ? null : file, []) { Resumes = resumes };
+        var rest = await EtcdRestore.PrepareAsync(Fake.Context(new ReadOnlyJournal("")), request, Cancel);
+        await RunAsync(rest);
+
+        Assert.Equal(AdvisedCommand.ResumeRestore([]), status.Findings[0].Step!.Command);
+        Assert.Equal(["w1", "w2", "release/cilium"], rest.Plan.Actions.Select(action => action.Target));
+        Assert.Contains((await PrepareAsync(file.Path)).Plan.Actions, action => action.Target == "cp1");
     }
 
     [Fact]

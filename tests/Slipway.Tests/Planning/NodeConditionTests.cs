@@ -31,7 +31,7 @@ public sealed class NodeConditionTests
     [InlineData("w1", "late no-cni", "Unknown", "it may only be slow")]
     [InlineData("w1", "late", "Unknown", "it may only be slow")]
     [InlineData("w1", "silent lost in-progress", "Unknown", "check the console")]
-    [InlineData("cp2", "silent no-quorum", "Unknown", "'slipway etcd status'")]
+    [InlineData("cp2", "silent no-quorum", "Unknown", "'slipway etcd restore --dead cp2'")]
     public void The_facts_decide_the_condition_and_its_fix(string name, string facts, string state, string? fix)
     {
         var condition = NodeCondition.Decide(s_desired, Node(name), Observe(name, facts));

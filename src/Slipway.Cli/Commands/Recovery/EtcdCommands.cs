@@ -15,7 +15,7 @@ internal sealed class EtcdStatusCommand()
 {
     public override IReadOnlyList<Example> Examples { get; } =
     [
-        new("slipway etcd status", "exits with 4 when etcd has no quorum, and with 5 when a control plane does not answer"),
+        new("slipway etcd status", "exits with 4 when etcd has no quorum or is split, and with 5 when a control plane does not answer"),
         new("slipway etcd status -o json", "for a script"),
     ];
 
@@ -23,12 +23,19 @@ internal sealed class EtcdStatusCommand()
     {
         await using var session = await ClusterSession.OpenForRescueAsync(context, [], cancellationToken);
         var health = await EtcdSurvey.AskAsync(session.Fleet, [.. session.Spec.ControlPlanes], cancellationToken);
-        var problems = health.Problems().ToList();
+        var restore = new RestoreFile(session.Folder).Read(session.Time.GetUtcNow());
+        var problems = health.Problems(restore).ToList();
+        var hasFailed = health.FindConflict(restore) is not null || health.StaleMembers.Count > 0;
         context.Output.Write(
             "EtcdStatus",
             new Result(health.HasQuorum, health.MayFail, health.Nodes, health.Members, problems, Quorum(health)),
-            console => Write(console, health, problems)
+            console => Write(console, health, problems, hasFailed)
         );
+        if (hasFailed)
+        {
+            return ExitCodes.Preflight;
+        }
+
         return health.Nodes.Any(node => node.Status is null) ? ExitCodes.Unreachable
             : health.HasQuorum ? ExitCodes.Ok
             : health.HasLostQuorum ? ExitCodes.Preflight
@@ -40,20 +47,20 @@ internal sealed class EtcdStatusCommand()
         : health.HasLostQuorum ? "lost"
         : "unknown";
 
-    private static void Write(IAnsiConsole console, EtcdHealth health, IReadOnlyList<string> problems)
+    private static void Write(IAnsiConsole console, EtcdHealth health, IReadOnlyList<string> problems, bool hasFailed)
     {
         console.Table(
             health.Nodes,
             new("NODE", node => node.Node),
             new("MEMBER", node => node.Status?.MemberId),
-            new("ROLE", node => node.Role),
+            new("ROLE", node => node.IsStale ? "not a member" : node.Role),
             new("DATA", node => Size(node.Status?.DatabaseBytes)),
             new("IN USE", node => Size(node.Status?.DatabaseBytesInUse)),
             new("RAFT INDEX", node => $"{node.Status?.RaftIndex}") { IsDetail = true },
             new("APPLIED", node => $"{node.Status?.RaftAppliedIndex}") { IsDetail = true }
         );
         console.WriteLine();
-        if (health.HasQuorum)
+        if (health.HasQuorum && !hasFailed)
         {
             console.Line($"[green]etcd has a quorum:[/] {health.Up} of {health.Voters} members are up; {health.MayFail} may fail");
         }
@@ -111,7 +118,16 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         }
 
         await using var session = await ClusterSession.OpenForRescueAsync(context, [], cancellationToken);
-        var (node, member) = await ChooseAsync(context, session, cancellationToken);
+        var named = context.Get(_node) is { } name ? ChosenNodes.SelectOne(session.Spec, [name]) : null;
+        // Only the other control planes can tell that a named one is no longer a member.
+        var health = await EtcdSurvey.AskAsync(session.Fleet, [.. session.Spec.ControlPlanes], cancellationToken);
+        var conflict = health.FindConflict(new RestoreFile(session.Folder).Read(session.Time.GetUtcNow()));
+        if (conflict is not null && health.Members is null && named is null)
+        {
+            throw new SlipwayException(FailureReason.Unsafe, $"no snapshot was saved: {conflict.Cause}") { Step = conflict.Step };
+        }
+
+        var (node, member) = await ChooseAsync(session, health, named, cancellationToken);
         var saved = await MemberData.SaveAsync(session.Fleet.Node(node), member, path, context.Get(_force), cancellationToken);
         if (!member.IsUp)
         {
@@ -123,18 +139,38 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         );
         context.Output.Note($"It holds every secret of Kubernetes. Keep {session.Spec.SecretsFile} too: a restore needs both.");
         GitWarning.Print(context, path);
-        return ExitCodes.Ok;
+        if (conflict is null)
+        {
+            return ExitCodes.Ok;
+        }
+
+        context.Output.Warn(conflict.ToString());
+        return named is null ? ExitCodes.Preflight : ExitCodes.Ok;
     }
 
-    private async Task<(NodeSpec Node, EtcdNode Member)> ChooseAsync(
-        CommandContext context,
+    private static async Task<(NodeSpec Node, EtcdNode Member)> ChooseAsync(
         ClusterSession session,
+        EtcdHealth health,
+        NodeSpec? named,
         CancellationToken cancellationToken
     )
     {
-        var named = context.Get(_node) is { } name ? ChosenNodes.SelectOne(session.Spec, [name]) : null;
-        NodeSpec[] asked = named is null ? [.. session.Spec.ControlPlanes] : [named];
-        var health = await EtcdSurvey.AskAsync(session.Fleet, asked, cancellationToken);
+        NodeSpec[] asked = [.. session.Spec.ControlPlanes];
+        if (named is not null)
+        {
+            if (health.StaleMembers.Contains(named.Name))
+            {
+                throw new SlipwayException(FailureReason.Unsafe, $"no snapshot was saved: {EtcdAdvice.ForStaleMember(named.Name).Cause}")
+                {
+                    Node = named.Name,
+                    Hint = "leave out --node to save the current cluster",
+                };
+            }
+
+            asked = [named];
+            health = await EtcdSurvey.AskAsync(session.Fleet, asked, cancellationToken);
+        }
+
         var found = await MemberData.FindAsync(session.Fleet, asked, health, cancellationToken);
         return found.Where(one => named is not null || !one.Member.IsLate).ToList() is [var newest, ..]
             ? newest

@@ -25,6 +25,11 @@ internal sealed class EtcdRestoreCommand : OperationCommand
         HelpName = "name",
     };
 
+    private readonly Option<bool> _resume = new("--resume")
+    {
+        Description = "finish an interrupted restore; wipes nothing if etcd has a quorum",
+    };
+
     private readonly WindowFlag _windows = new();
     private readonly TrustedFingerprints _trusted = new();
 
@@ -32,7 +37,7 @@ internal sealed class EtcdRestoreCommand : OperationCommand
         : base("restore", "Start etcd again when it has lost its quorum or its data for good; says first what is lost")
     {
         Arguments.Add(_path);
-        AddOptions(_dead, _trusted.Option, _windows.Option);
+        AddOptions(_dead, _resume, _trusted.Option, _windows.Option);
     }
 
     public override IReadOnlyList<Example> Examples { get; } =
@@ -47,6 +52,11 @@ internal sealed class EtcdRestoreCommand : OperationCommand
 
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
+        if (context.Get(_resume) && context.Get(_path) is not null)
+        {
+            throw TextFiles.Bad(_resume.Name, "an interrupted restore continues with its own snapshot", "either a file or --resume");
+        }
+
         var input = await SpecInput.ReadAsync(context, cancellationToken);
         await using var session = ClusterSession.Open(context, input with { Place = spec => _trusted.Into(spec, context) });
         session.Options = _windows.Into(session.Options, context);
@@ -55,7 +65,8 @@ internal sealed class EtcdRestoreCommand : OperationCommand
             : null;
         var names = ChosenNodes.ToNames(session.Spec, context.Get(_dead) ?? [], _dead.Name);
         var dead = session.Spec.Nodes.Where(node => names.Contains(node.Name)).ToList();
-        if (!await RunAsync(context, session, RestoreOperation.Create(new RestoreRequest(snapshot, names)), cancellationToken))
+        var request = new RestoreRequest(snapshot, names) { Resumes = context.Get(_resume) };
+        if (!await RunAsync(context, session, RestoreOperation.Create(request), cancellationToken))
         {
             return ExitCodes.Ok;
         }

@@ -34,6 +34,9 @@ internal enum FindingKind
 {
     RunningTwice,
 
+    /// <summary>etcd is split, has lost its data, or is in the middle of a restore.</summary>
+    Etcd,
+
     /// <summary>Comes before validators and nodes, which may only suffer from it.</summary>
     NoNetwork,
     Silent,

@@ -148,6 +148,7 @@ internal sealed class ClusterVerdict
                 NodeState.New => $"{name} is in maintenance mode",
                 NodeState.Wiped => $"{name} was wiped",
                 NodeState.Moved => $"{name} has another address",
+                NodeState.StaleMember => $"{name} is not a member of etcd",
                 NodeState.Dead => $"{name} is down",
                 NodeState.Stranger => $"another machine has the place of {name}",
                 _ => $"{name} does not answer",
@@ -239,6 +240,12 @@ internal sealed class ClusterVerdict
 
         foreach (var problem in problems)
         {
+            if (problem.IsEtcdFailure)
+            {
+                yield return new(FindingKind.Etcd, cluster, problem.Found, problem.Step) { Title = "etcd needs repair" };
+                continue;
+            }
+
             var kind = problem.IsUnknown ? FindingKind.Unknown : FindingKind.Unmet;
             var step = problem.Step ?? new("see the details with", AdvisedCommand.Doctor(node: null));
             yield return new(kind, problem.Node ?? cluster, $"{problem}", step)

@@ -55,6 +55,9 @@ internal sealed record AdvisedCommand
     public static AdvisedCommand RestoreEtcd(string? file, IEnumerable<string> dead, string? blank) =>
         new(["etcd restore", file, .. dead.Select(node => Option(Dead, node)), blank is null ? null : Trust(blank)]);
 
+    public static AdvisedCommand ResumeRestore(IEnumerable<string> dead) =>
+        new(["etcd restore", "--resume", .. dead.Select(node => Option(Dead, node))]);
+
     public static AdvisedCommand ValidatorStatus(string validator) => new("validator status", validator);
 
     public static AdvisedCommand ValidatorLogs(string node) => new("validator logs", node);

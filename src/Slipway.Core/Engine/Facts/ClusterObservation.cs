@@ -24,6 +24,12 @@ public sealed record ClusterObservation
     /// <summary>True when <see cref="Etcd"/> is null and a control plane gave no answer in time: etcd may be well.</summary>
     internal bool IsEtcdLate { get; init; }
 
+    /// <summary>True if the control planes run two etcd clusters. <see cref="Etcd"/> is the current one, if that is known.</summary>
+    internal bool IsEtcdSplit { get; init; }
+
+    /// <summary>The names of running control planes that were members of etcd, and that the current cluster does not list.</summary>
+    internal IReadOnlyList<string> StaleMembers { get; init; } = [];
+
     /// <summary>The etcd status that each control plane reports; null while none was asked.</summary>
     public IReadOnlyList<EtcdNode>? EtcdNodes { get; init; }
 

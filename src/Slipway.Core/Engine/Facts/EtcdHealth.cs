@@ -34,13 +34,41 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
     /// <summary>True when a control plane gave no answer in time.</summary>
     public bool IsLate => Nodes.Any(node => node.IsLate);
 
+    /// <summary>True if the control planes run two clusters. <see cref="Members"/> is null if neither is known to be current.</summary>
+    internal bool IsSplit { get; init; }
+
+    internal IReadOnlyList<string> StaleMembers => [.. Nodes.Where(node => node.IsStale).Select(node => node.Node)];
+
+    /// <summary>Returns what makes the data of etcd doubtful: two clusters, or a restore that old members have undone.</summary>
+    internal Advice? FindConflict(RestoreRecord? restore)
+    {
+        if (IsSplit)
+        {
+            return EtcdAdvice.ForSplit(StaleMembers, Silent);
+        }
+
+        return restore?.IsUndoneBy(Members) == true ? EtcdAdvice.ForUndoneRestore([.. Silent]) : null;
+    }
+
     private IEnumerable<string> Silent =>
         Nodes.Where(node => node is { Status: null, Cause: FailureReason.Unreachable }).Select(node => node.Node);
 
     /// <summary>Problems that need an operator's attention, a sentence each.</summary>
-    public IEnumerable<string> Problems()
+    public IEnumerable<string> Problems() => Problems(restore: null);
+
+    /// <inheritdoc cref="Problems()"/>
+    internal IEnumerable<string> Problems(RestoreRecord? restore)
     {
-        if (HasLostQuorum)
+        if (FindConflict(restore) is { } conflict)
+        {
+            yield return conflict.ToString();
+        }
+        else if (!HasQuorum && restore?.Dead.Intersect(Silent).Any() == true)
+        {
+            yield return "no quorum is seen, and control planes that the last restore left out may have to stay off: "
+                + $"'{AdvisedCommand.Status}' shows the next step";
+        }
+        else if (HasLostQuorum)
         {
             yield return "etcd has no quorum: Kubernetes takes no changes. "
                 + (
@@ -68,6 +96,12 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
 
         foreach (var node in Nodes)
         {
+            if (node.IsStale)
+            {
+                yield return EtcdAdvice.ForStaleMember(node.Node).ToString();
+                continue;
+            }
+
             if (node.Problem is { } problem)
             {
                 yield return $"{node.Node}: {LateAnswer.Describe(problem, node.IsLate)}";
@@ -97,13 +131,25 @@ public sealed record EtcdNode(string Node, EtcdStatus? Status, string? Problem)
     /// <summary>Kind of the <see cref="Problem"/>; TimedOut for every answer that did not come in time.</summary>
     internal FailureReason? Cause { get; init; }
 
-    /// <summary>It votes, and sees a leader.</summary>
-    internal bool IsUp => Status is { IsLearner: false, LeaderId: not null };
+    /// <summary>The members as this node's own etcd lists them; null without a leader, and on a learner.</summary>
+    internal IReadOnlyList<EtcdMember>? Members { get; init; }
+
+    /// <summary>Whether the node's disk has an etcd database; null if that is unknown.</summary>
+    internal bool? HasData { get; init; }
+
+    /// <summary>The node was a member, but the current cluster does not list it: it was removed, or left out of a restore.</summary>
+    internal bool IsStale { get; init; }
+
+    /// <summary>It votes in the current cluster, and sees a leader.</summary>
+    internal bool IsUp => !IsStale && Status is { IsLearner: false, LeaderId: not null };
 
     internal bool IsLate => Cause == FailureReason.TimedOut;
 
     /// <summary>The node says that its etcd service has failed or was stopped.</summary>
     internal bool HasStopped { get; init; }
+
+    /// <summary>Talos has stopped the etcd service, as it does when the member leaves its cluster.</summary>
+    internal bool HasLeft { get; init; }
 
     internal bool IsStarting => Cause == FailureReason.NotYet && !HasStopped;
 

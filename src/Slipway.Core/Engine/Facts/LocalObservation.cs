@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
+using Slipway.Core.Etcd;
 
 namespace Slipway.Core.Observing;
 
@@ -26,6 +27,8 @@ public sealed record LocalObservation
     internal IReadOnlyList<CertificateLife> Certificates { get; init; } = [];
 
     public BootstrapRecord? Bootstrap { get; init; }
+
+    internal RestoreRecord? Restore { get; init; }
 
     /// <summary>A run of this folder began a new cluster, and none has finished it.</summary>
     internal bool IsDayZero => Bootstrap is { IsDayZero: true };

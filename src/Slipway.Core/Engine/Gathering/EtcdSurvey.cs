@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
@@ -11,52 +12,75 @@ namespace Slipway.Core.Etcd.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EtcdSurvey
 {
+    internal const string DatabaseFolder = "/var/lib/etcd/member/snap";
+    internal const string DatabaseFile = "db";
+
     public static async Task<EtcdHealth> AskAsync(
         ITalosFleet fleet,
         IReadOnlyList<NodeSpec> controlPlanes,
         CancellationToken cancellationToken
     )
     {
-        var answers = await InParallel.SelectAsync(controlPlanes, AskAsync, cancellationToken);
-        return new EtcdHealth(
-            [.. answers.Select(answer => answer.Node)],
-            answers.Select(answer => answer.Members).FirstOrDefault(members => members is not null)
-        );
-
-        async Task<(EtcdNode Node, IReadOnlyList<EtcdMember>? Members)> AskAsync(NodeSpec node, CancellationToken token)
-        {
-            EtcdStatus? status = null;
-            try
-            {
-                status = await fleet.Node(node).EtcdStatusAsync(token);
-                // Without a leader nobody lists the members.
-                var members = status.LeaderId is null ? null : await fleet.Node(node).EtcdMembersAsync(local: true, token);
-                return (new EtcdNode(node.Name, status, null), members);
-            }
-            catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
-            {
-                // The caller adds the node's name when it prints the problem.
-                var names = error.Message.StartsWith($"{node.Name} (", StringComparison.Ordinal);
-                var problem = names ? error.Message.Split("): ", 2)[^1] : error.Message;
-                var answer = new EtcdNode(node.Name, status, problem)
-                {
-                    Cause = error.IsLate ? FailureReason.TimedOut : error.Reason,
-                    HasStopped = error.Reason == FailureReason.NotYet && await HasStoppedAsync(fleet.Node(node), token),
-                };
-                return (answer, null);
-            }
-        }
+        var answers = await InParallel.SelectAsync(controlPlanes, (node, token) => AskAsync(fleet, node, token), cancellationToken);
+        return CurrentEtcd.Decide(controlPlanes, [.. answers]);
     }
 
-    private static async Task<bool> HasStoppedAsync(ITalosNode node, CancellationToken cancellationToken)
+    /// <returns>Null if the node does not tell.</returns>
+    internal static async Task<bool?> HasDatabaseAsync(ITalosNode node, CancellationToken cancellationToken)
     {
         try
         {
-            return (await node.ServicesAsync(cancellationToken)).Any(service => service.Id == "etcd" && service.HasStopped());
+            var folders = await node.ListFoldersAsync([DatabaseFolder], cancellationToken);
+            return folders.GetValueOrDefault(DatabaseFolder)?.Contains(DatabaseFile) == true;
+        }
+        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
+        {
+            return null;
+        }
+    }
+
+    private static async Task<EtcdNode> AskAsync(ITalosFleet fleet, NodeSpec node, CancellationToken cancellationToken)
+    {
+        EtcdStatus? status = null;
+        try
+        {
+            status = await fleet.Node(node).EtcdStatusAsync(cancellationToken);
+            // A query that is not local goes to a random control plane, which may be a learner or belong to another cluster.
+            var canList = status is { LeaderId: not null, IsLearner: false };
+            var members = canList ? await fleet.Node(node).EtcdMembersAsync(local: true, cancellationToken) : null;
+            return new EtcdNode(node.Name, status, null) { Members = members, HasData = true };
         }
         catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
         {
-            return false;
+            // The caller adds the node's name when it prints the problem.
+            var names = error.Message.StartsWith($"{node.Name} (", StringComparison.Ordinal);
+            var problem = names ? error.Message.Split("): ", 2)[^1] : error.Message;
+            var answer = new EtcdNode(node.Name, status, problem) { Cause = error.IsLate ? FailureReason.TimedOut : error.Reason };
+            if (error.Reason != FailureReason.NotYet || await FindServiceAsync(fleet.Node(node), cancellationToken) is not { } service)
+            {
+                return answer;
+            }
+
+            // A service that waits for its volumes has no data directory yet, although the disk may have one.
+            var isMounted = service.HasStopped() || service.State == "Preparing";
+            return answer with
+            {
+                HasStopped = service.HasStopped(),
+                HasLeft = service.HasStopped() && service.State == "Finished",
+                HasData = isMounted ? await HasDatabaseAsync(fleet.Node(node), cancellationToken) : null,
+            };
+        }
+    }
+
+    private static async Task<ServiceObservation?> FindServiceAsync(ITalosNode node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await node.ServicesAsync(cancellationToken)).FirstOrDefault(service => service.Id == "etcd");
+        }
+        catch (SlipwayException error) when (error.Reason is not FailureReason.Interrupted)
+        {
+            return null;
         }
     }
 }

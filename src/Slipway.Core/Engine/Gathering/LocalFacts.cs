@@ -42,6 +42,7 @@ internal sealed partial class LocalFacts(
             Certificates = [.. ReadCertificate(folder.Talosconfig), .. ReadCertificate(folder.Kubeconfig)],
             Bootstrap = bootstrap,
             BootstrapProblem = bootstrapProblem,
+            Restore = new RestoreFile(folder).Read(time.GetUtcNow()),
             Archives = InstallerArchives.Observe(desired.Spec, desired.ActiveNodes),
             Upgraded = new UpgradeFile(folder).Read(),
             Wiped = new ResetFile(folder).FindUnfinished(time.GetUtcNow()),

@@ -31,49 +31,36 @@ internal sealed class NodeFacts(ITalosFleet fleet, DesiredState desired, FactSto
         });
     }
 
-    /// <summary>Members as the first control plane that serves etcd lists them; null when none does.</summary>
+    /// <summary>Observes the members of the current etcd cluster, and the state of etcd on each control plane.</summary>
     public Task ObserveEtcdAsync(CancellationToken cancellationToken) => ObserveEtcdAsync(desired.ActiveControlPlanes, cancellationToken);
 
     /// <inheritdoc cref="ObserveEtcdAsync(CancellationToken)"/>
     public async Task ObserveEtcdAsync(IEnumerable<NodeSpec> controlPlanes, CancellationToken cancellationToken)
     {
         controlPlanes = [.. controlPlanes];
-        IReadOnlyList<EtcdMember>? members = null;
-        string? problem = null;
-        var isLate = controlPlanes.Any(node => latest.Nodes.GetValueOrDefault(node.Name)?.Failure?.IsLate == true);
-        foreach (var node in controlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured))
-        {
-            try
-            {
-                members = await fleet.Node(node).EtcdMembersAsync(local: false, cancellationToken);
-                if (members.Count > 0)
-                {
-                    break;
-                }
-            }
-            catch (SlipwayException error)
-            {
-                // etcd does not run there (yet); another control plane may know.
-                problem = error.IsLate || problem is null ? LateAnswer.Describe(error) : problem;
-                isLate |= error.IsLate;
-            }
-        }
-
+        var running = controlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured).ToList();
+        var health = await EtcdSurvey.AskAsync(fleet, running, cancellationToken);
+        var isLate = health.IsLate || controlPlanes.Any(node => latest.Nodes.GetValueOrDefault(node.Name)?.Failure?.IsLate == true);
+        var notAsked = latest.Cluster.StaleMembers.Except(controlPlanes.Select(node => node.Name));
         latest.Cluster = latest.Cluster with
         {
-            Etcd = members,
-            IsEtcdLate = isLate && members is null,
-            Gaps = latest.Cluster.Gaps with { Etcd = members is null ? problem : null },
+            Etcd = health.Members,
+            EtcdNodes = health.Nodes,
+            IsEtcdLate = isLate && health.Members is null,
+            IsEtcdSplit = health.IsSplit,
+            StaleMembers = [.. health.StaleMembers, .. notAsked],
+            Gaps = latest.Cluster.Gaps with { Etcd = health.Members is null ? DescribeGap(health) : null },
         };
     }
 
-    /// <summary>Members, and how each of them is: what <see cref="QuorumRule"/> asks for.</summary>
-    public async Task ObserveEtcdHealthAsync(IEnumerable<NodeSpec> controlPlanes, CancellationToken cancellationToken)
+    private static string? DescribeGap(EtcdHealth health)
     {
-        controlPlanes = [.. controlPlanes];
-        var up = controlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured).ToList();
-        await ObserveEtcdAsync(controlPlanes, cancellationToken);
-        var health = await EtcdSurvey.AskAsync(fleet, up, cancellationToken);
-        latest.Cluster = latest.Cluster with { EtcdNodes = health.Nodes };
+        if (health.IsSplit)
+        {
+            return "the control planes belong to two etcd clusters";
+        }
+
+        var node = health.Nodes.OrderByDescending(answer => answer.IsLate).FirstOrDefault();
+        return node is null ? null : $"{node.Node}: {LateAnswer.Describe(node.Problem ?? $"etcd reports: {node.Role}", node.IsLate)}";
     }
 }

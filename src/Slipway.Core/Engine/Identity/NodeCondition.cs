@@ -31,6 +31,9 @@ internal enum NodeState
     /// <summary>Another machine answers at its address.</summary>
     Stranger,
 
+    /// <summary>A running control plane that the current etcd no longer lists. It cannot rejoin until it is wiped.</summary>
+    StaleMember,
+
     /// <summary>The facts do not tell: it may boot, be slow or refuse us, or it has died within the last minute.</summary>
     Unknown,
 }
@@ -80,7 +83,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         var other = machine is null ? null : FindForeignMark(spec, node, machine, observed.Cluster);
         if (machine is { Mode: NodeMode.Configured } && other is null)
         {
-            return new(node, NodeState.Running);
+            return observed.Cluster.StaleMembers.Contains(node.Name) ? ForStaleMember(node) : new(node, NodeState.Running);
         }
 
         var fixes = new NodeFixes(spec, node, observed);
@@ -96,6 +99,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
                     + $"found {Excerpt.Clean(other.Found, 200)}",
                 machine switch
                 {
+                    { IsBlank: true } when fixes.LacksQuorum && HadCluster(observed) => fixes.RestoreEtcd,
                     { IsBlank: true } => fixes.AcceptStranger,
                     _ when HasOnlyOtherRole(node, machine) => fixes.KeepRole,
                     _ => fixes.CorrectEntry,
@@ -159,17 +163,26 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
     private static NodeCondition Create(NodeSpec node, NodeState state, string cause, NextStep step) =>
         new(node, state) { Advice = new(cause, step) { AwayNode = node.Name } };
 
+    private static NodeCondition ForStaleMember(NodeSpec node)
+    {
+        var advice = EtcdAdvice.ForStaleMember(node.Name);
+        return Create(node, NodeState.StaleMember, advice.Cause, advice.Step) with { CanBeSpared = true };
+    }
+
+    /// <summary>Without a quorum, only the state folder, etcd's data and the nodes that have joined show that there was a cluster.</summary>
+    private static bool HadCluster(ObservedState observed) =>
+        !observed.Local.IsDayZero
+        && (
+            observed.Local.Bootstrap is not null
+            || observed.Cluster.EtcdNodes?.Any(answer => answer.HasData == true) == true
+            || observed.Nodes.Values.Any(seen => seen is { Mode: NodeMode.Configured, Stage: NodeStage.Running })
+        );
+
     private static NodeCondition ForBlank(ClusterSpec spec, NodeSpec node, ObservedState observed, NodeFixes fixes)
     {
         var (cluster, local) = (observed.Cluster, observed.Local);
         var isConfirmed = BlankMachineCheck.Find(spec, [node], observed).Count == 0;
-        // Without a quorum, only the state folder and the nodes that have joined show that there was a cluster.
-        var hadCluster =
-            !local.IsDayZero
-            && (
-                local.Bootstrap is not null
-                || observed.Nodes.Values.Any(seen => seen is { Mode: NodeMode.Configured, Stage: NodeStage.Running })
-            );
+        var hadCluster = HadCluster(observed);
         var hasTakenQuorum = hadCluster && node.Role == NodeRole.ControlPlane && cluster.Etcd is not { Count: > 0 };
         var wasNode =
             cluster.NodeFor(node) is not null
@@ -205,14 +218,15 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             var cause =
                 $"{node.Name} is down: it does not answer at {node.Address}, and Kubernetes has lost it"
                 + (registered!.IsCordonedByUs ? " since a run drained it" : "");
-            return Create(node, NodeState.Dead, cause, WithLease(fixes.PowerOn($"start {node.Name}").Or(fixes.WayOut)));
+            return Create(node, NodeState.Dead, cause, WithLease(fixes.BringBack($"start {node.Name}")));
         }
 
         var maySeemSlow = isLate && !mayBoot && (registered is not null || observed.Cluster.Nodes is null);
-        var step = (maySeemSlow, EtcdBootstrap.HasHappened(fixes.Spec, observed) == true || observed.Local.IsDayZero) switch
+        var hasCluster = EtcdBootstrap.HasHappened(fixes.Spec, observed) == true || HadCluster(observed);
+        var step = (maySeemSlow, hasCluster || observed.Local.IsDayZero) switch
         {
             (true, _) => LateAnswer.Step,
-            (_, true) => WithLease(fixes.PowerOn($"check the console and the network of {node.Name}").Or(fixes.WayOut)),
+            (_, true) => WithLease(fixes.BringBack($"check the console and the network of {node.Name}")),
             _ => WithLease(fixes.PowerOn($"check the console and the network of {node.Name}, and its address in the spec")),
         };
         return Create(node, NodeState.Unknown, $"{node.Name} does not answer at {node.Address}", step);

@@ -13,35 +13,11 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     private bool MayVote => NameRules.MayVote(Node, Observed);
 
-    /// <summary>For a wiped control plane without which etcd has no quorum.</summary>
-    public NextStep RestoreEtcd
-    {
-        get
-        {
-            var others = Spec
-                .ControlPlanes.Select(other => Observed.Nodes.GetValueOrDefault(other.Name))
-                .OfType<NodeObservation>()
-                .ToList();
-            var silent = others.Where(other => other.IsSilent).Select(other => other.Name).ToList();
-            var fromFile = AdvisedCommand.RestoreEtcd("SNAPSHOT", silent, blank: Node.Name);
-            var noQuorum =
-                silent.Count > 0
-                    ? "etcd has no quorum: start the control planes that are off; if too few are left,"
-                    : "etcd has no quorum:";
-            return others.Find(other => other.Mode == NodeMode.Configured) switch
-            {
-                _ when Observed.Cluster.IsEtcdLate => new NextStep("see with", AdvisedCommand.EtcdStatus).Append(
-                    " whether etcd has a quorum without it"
-                ),
-                not null => new(
-                    $"{noQuorum} restore it from the data that are left with",
-                    AdvisedCommand.RestoreEtcd(file: null, silent, blank: null)
-                ),
-                null when silent.Count > 0 => new($"{noQuorum} {WithFingerprint}", fromFile),
-                null => new($"etcd is lost: {WithFingerprint}", fromFile),
-            };
-        }
-    }
+    /// <summary>For a control plane without which etcd has no quorum.</summary>
+    public NextStep RestoreEtcd => new QuorumRecovery(Spec, Observed).Suggest();
+
+    /// <summary>True for a control plane while etcd has no quorum. It can then be neither removed nor replaced.</summary>
+    public bool LacksQuorum => IsControlPlane && Observed.Cluster is { Etcd: null or [], ApiReady: false } && !Observed.Local.IsDayZero;
 
     public NextStep Reprovision => new(IsControlPlane ? WithFingerprint : "run", AdvisedCommand.Reprovision(Node.Name, IsControlPlane));
 
@@ -51,10 +27,10 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
         get
         {
             var condition = $"if {Node.Name} is gone for good";
-            if (IsControlPlane && Observed.Cluster is { Etcd: null or [], ApiReady: false } && !Observed.Local.IsDayZero)
+            if (LacksQuorum)
             {
-                // Without a quorum no control plane can be removed or replaced.
-                return new NextStep($"{condition},", AdvisedCommand.EtcdStatus).Append(" names the way back");
+                var restore = new QuorumRecovery(Spec, Observed).SuggestRestore();
+                return restore with { Text = $"{condition}, {restore.Text}" };
             }
 
             var replace = Replace(condition, "ADDRESS");
@@ -88,6 +64,26 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     public AdvisedCommand Follow(string address) =>
         AdvisedCommand.ReplaceNode(Node.Name, address, switchedOff: false, needsFingerprint: false);
+
+    /// <summary>Returns the options for an unreachable node. A control plane that etcd does not list is never told to start.</summary>
+    /// <param name="powerOn">The words that ask the operator to bring the machine back.</param>
+    public NextStep BringBack(string powerOn)
+    {
+        if (LacksQuorum)
+        {
+            return RestoreEtcd;
+        }
+
+        var isUnlisted = IsControlPlane && Observed.Cluster.Etcd is { Count: > 0 } members && !members.Any(member => member.IsOn(Node));
+        if (!isUnlisted || Observed.Local.IsDayZero || Observed.Local.Wiped.Contains(Node.Name))
+        {
+            return PowerOn(powerOn).Or(WayOut);
+        }
+
+        return Observed.Local.InProgress.Contains(Node.Name)
+            ? NextStep.Do(new ManualStep.Wait(), $"check again in a few minutes: a recent run may have rebooted {Node.Name}").Or(WayOut)
+            : WayOut.After($"etcd does not list {Node.Name}: if its machine was a member, keep it off until its system disk is wiped");
+    }
 
     /// <summary>Asks the operator to bring the node's machine back, in the given words.</summary>
     public NextStep PowerOn(string text) => NextStep.Do(new ManualStep.PowerOn(Node.Name), text);

@@ -19,7 +19,11 @@ internal static class SkippedNodes
     /// </summary>
     public static bool IsSkipped(DesiredState desired, NodeCondition condition) =>
         condition.CanBeSpared
-        && (condition.IsSilent || !desired.Concerns(condition.Node.Name) || (condition.State == NodeState.Wiped && desired.Scope is null));
+        && (
+            condition.IsSilent
+            || !desired.Concerns(condition.Node.Name)
+            || (condition.State is NodeState.Wiped or NodeState.StaleMember && desired.Scope is null)
+        );
 
     /// <summary>Says nothing of a silent node whose state is unknown: the run waits for that one.</summary>
     public static IEnumerable<PlanWarning> Warnings(DesiredState desired, ObservedState observed)
@@ -67,7 +71,7 @@ internal static class SkippedNodes
         var late = skipped.Where(one => EtcdBootstrap.MayBeWaitingForBootstrap(desired.Spec, one.Node, observed)).ToList();
         var caveat = late.Count == 0 ? "" : $", but first wait for {Names(late)} to respond after the etcd bootstrap";
         return new(
-            skipped.All(one => one.State == NodeState.Wiped) ? FailureReason.Unsafe : FailureReason.Unreachable,
+            skipped.All(one => one.State is NodeState.Wiped or NodeState.StaleMember) ? FailureReason.Unsafe : FailureReason.Unreachable,
             isPreview ? $"a run would skip {names}{caveat}" : $"{happened}; all other nodes match the spec"
         )
         {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Slipway.Core.Etcd;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Reporting;
@@ -21,6 +22,7 @@ namespace Slipway.Core.Journal;
 [JsonSerializable(typeof(IDictionary<string, ResetRecord>), TypeInfoPropertyName = "Resets")]
 [JsonSerializable(typeof(IDictionary<string, UpgradeRecord>), TypeInfoPropertyName = "Upgrades")]
 [JsonSerializable(typeof(JournalLine))]
+[JsonSerializable(typeof(RestoreRecord))]
 [JsonSerializable(typeof(UpgradeMark))]
 // The payloads of notes.
 [JsonSerializable(typeof(bool))]

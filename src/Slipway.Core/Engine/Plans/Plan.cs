@@ -92,6 +92,9 @@ public sealed record UnmetVerification(string Phase, string Expected, string? No
     /// <summary>The problem is that the node is down, wiped or replaced. Its <see cref="NodeCondition"/> has the details.</summary>
     internal bool IsMissingNode { get; init; }
 
+    /// <summary>etcd as a whole has failed, which makes everything else that Kubernetes reports doubtful.</summary>
+    internal bool IsEtcdFailure { get; init; }
+
     /// <summary>The step that fixes the problem; null if the check does not know one.</summary>
     internal NextStep? Step { get; init; }
 

@@ -55,7 +55,7 @@ internal static class QuorumRule
 
     private static List<Member> Judge(IEnumerable<NodeSpec> controlPlanes, ObservedState observed, NodeSpec? leaving)
     {
-        var answers = (observed.Cluster.EtcdNodes ?? []).Where(answer => answer.Node != leaving?.Name).ToList();
+        var answers = (observed.Cluster.EtcdNodes ?? []).Where(answer => answer.Node != leaving?.Name && !answer.IsStale).ToList();
         var newest = answers.Max(answer => answer.Status?.RaftIndex) ?? 0;
         var leader = answers
             .Select(answer => answer.Status?.LeaderId)

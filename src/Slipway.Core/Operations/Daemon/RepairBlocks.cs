@@ -25,6 +25,11 @@ internal static class RepairBlocks
     /// <summary>Finds a gap other than nodes that can be spared. Those hold back only the actions that need them.</summary>
     public static string? FindGap(DesiredState desired, Plan plan, ObservedState observed)
     {
+        if (EtcdProblems.FindSplit(desired.Spec, observed) is { } split)
+        {
+            return split.ToString();
+        }
+
         var spared = NodeCondition.DecideAll(desired, observed).Where(one => one.CanBeSpared).Select(one => one.Node.Name).ToHashSet();
         return FindGap(plan with { Unknown = [.. plan.Unknown.Where(part => !spared.Contains(part.Node ?? ""))] }, observed);
     }

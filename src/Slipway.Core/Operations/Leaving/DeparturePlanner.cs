@@ -164,8 +164,11 @@ public static class DeparturePlanner
         && NameRules.HasSameUuid(registered, node, seen?.Machine) != false;
 
     /// <summary>Whether a machine runs that Kubernetes may have given pods.</summary>
+    /// <remarks>A stale member's kubelet may report to the previous cluster, so it would never confirm an eviction.</remarks>
     internal static bool HasPods(Departure departure, ObservedState observed) =>
-        Runs(departure, observed) && FindNode(departure, observed) is not null;
+        Runs(departure, observed)
+        && FindNode(departure, observed) is not null
+        && !observed.Cluster.StaleMembers.Contains(departure.Node.Name);
 
     /// <summary>Whether there is a machine to be drained and wiped. One that is silent may be there.</summary>
     internal static bool Runs(Departure departure, ObservedState observed) =>

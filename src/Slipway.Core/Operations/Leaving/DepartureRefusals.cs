@@ -24,6 +24,7 @@ public static class DepartureRefusals
         var isLeftover = DeparturePlanner.HasLostAddress(departure, observed) && spec.Nodes.All(known => known.Name != node.Name);
         var isDead = departure.IsDead || isLeftover;
         return (isLeftover ? null : DataLossRules.FindOtherMachine(spec, node, seen))
+            ?? FindSplit(node, spec, observed)
             ?? (departure.IsDead && EtcdBootstrap.IsYetToCome(spec, observed) ? BeforeBootstrap(node, spec, observed) : null)
             ?? (departure is { IsDead: true, Returns: false } && !isLeftover && seen is { Mode: NodeMode.Configured } ? Alive(node) : null)
             ?? (isDead && DeparturePlanner.FindNode(departure, observed) is { Ready: true } ? Ready(node) : null)
@@ -58,6 +59,12 @@ public static class DepartureRefusals
     private static bool Destroys(Departure departure, ObservedState observed) =>
         DeparturePlanner.Runs(departure, observed) || DeparturePlanner.FindMember(departure, observed) is not null;
 
+    /// <summary>While there are two etcd clusters, only the members of the older one may leave.</summary>
+    private static ChangeRefusal? FindSplit(NodeSpec node, ClusterSpec spec, ObservedState observed) =>
+        !observed.Cluster.StaleMembers.Contains(node.Name) && EtcdProblems.FindSplit(spec, observed) is { } split
+            ? new([node.Name], split.Cause, "one etcd cluster", "two", split.Step)
+            : null;
+
     private static ChangeRefusal? Unlisted(NodeSpec node, ObservedState observed) =>
         observed.Cluster.Etcd is { Count: > 0 }
             ? null
@@ -66,7 +73,7 @@ public static class DepartureRefusals
                 "no control plane lists the members of etcd, so it is unknown whether the cluster can do without this node",
                 "etcd with a quorum",
                 observed.Cluster.Gaps.Etcd ?? "no members",
-                "start the other control planes; 'slipway etcd status' shows them, and the way back if they are lost"
+                new NextStep("first bring back etcd: see how with", AdvisedCommand.Status)
             );
 
     private static ChangeRefusal BeforeBootstrap(NodeSpec node, ClusterSpec spec, ObservedState observed) =>
@@ -125,6 +132,12 @@ public static class DepartureRefusals
     private static ChangeRefusal? ControlPlane(Departure departure, ClusterSpec spec, ClusterSpec wanted, ObservedState observed)
     {
         var node = departure.Node;
+        if (observed.Cluster.StaleMembers.Contains(node.Name) && !departure.IsRemoved)
+        {
+            // The node serves neither the current etcd nor its Kubernetes API, so the cluster loses nothing.
+            return Unlisted(node, observed);
+        }
+
         if (FindEndpointLoss(departure, spec, wanted, observed) is { } loss)
         {
             return loss;
@@ -135,7 +148,8 @@ public static class DepartureRefusals
             return Unlisted(node, observed);
         }
 
-        if (DeparturePlanner.Reset(departure, observed).Count > 0 && EtcdRemoval.FindMissing(wanted, observed, node) is [_, ..] missing)
+        var wipesMember = DeparturePlanner.Reset(departure, observed).Count > 0 && !observed.Cluster.StaleMembers.Contains(node.Name);
+        if (wipesMember && EtcdRemoval.FindMissing(wanted, observed, node) is [_, ..] missing)
         {
             var names = string.Join(", ", missing);
             return new ChangeRefusal(
@@ -143,7 +157,7 @@ public static class DepartureRefusals
                 $"{names} {(missing.Count == 1 ? "is" : "are")} not in etcd yet: one control plane after the other would be wiped",
                 "every other control plane of the spec is a member of etcd",
                 string.Join(", ", observed.Cluster.Etcd.Select(EtcdRemoval.Name)),
-                $"first bring back {names}: 'slipway up'"
+                new NextStep($"first bring back {names}: see how with", AdvisedCommand.Status)
             );
         }
 

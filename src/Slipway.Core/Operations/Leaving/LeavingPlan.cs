@@ -198,6 +198,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             cluster = cluster with
             {
                 Etcd = cluster.Etcd?.Where(other => other != member).ToList(),
+                StaleMembers = [.. cluster.StaleMembers.Where(name => name != departure.Node.Name)],
                 Nodes = cluster.Nodes?.Where(other => other != node).ToList(),
             };
             if (DeparturePlanner.KeepsNode(departure, observed))

@@ -1,4 +1,5 @@
 using Slipway.Core.Cilium;
+using Slipway.Core.Failures;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -13,15 +14,23 @@ internal static class RestorePlanner
 {
     public const string Phase = PhaseIds.Restore;
 
-    /// <summary>For hints after etcd has started: other runs go on when they are repeated, and this one begins anew.</summary>
-    public const string NotAgain = "etcd runs with the data of the snapshot, so do not restore again";
+    /// <summary>The step after a failure that happens once etcd has started.</summary>
+    public static NextStep Resume { get; } = new("then finish the restore with", AdvisedCommand.ResumeRestore([]));
 
     private const string Target = "etcd";
 
     public static IReadOnlyList<PlannedAction> Plan(RestoreRequest request, DesiredState desired, ObservedState observed) =>
         [
+            .. request.StartNode is null ? [] : PlanStart(request, desired, observed),
+            .. desired.ActiveWorkers.Select(worker =>
+                Action(worker.Name, ActionCost.Live, "restart kubelet, which does not notice by itself that the data went back")
+            ),
+        ];
+
+    private static IReadOnlyList<PlannedAction> PlanStart(RestoreRequest request, DesiredState desired, ObservedState observed) =>
+        [
             .. desired
-                .ActiveControlPlanes.Where(node => !request.Installed.Contains(node.Name))
+                .ActiveControlPlanes.Where(node => !request.SkipsWipe && !request.Installed.Contains(node.Name))
                 .Select(node =>
                     Action(
                         node.Name,
@@ -42,7 +51,7 @@ internal static class RestorePlanner
             Action(
                     Target,
                     ActionCost.Live,
-                    $"start etcd on {EtcdBootstrap.Choose(desired.ActiveControlPlanes, observed.Nodes).Name} with {DescribeSource(request)}",
+                    $"start etcd on {request.StartNode} with {DescribeSource(request)}",
                     "all that changed in Kubernetes since then is lost: objects, secrets, and which pod runs where",
                     "volumes keep their data; those that were created since then have no owner any more"
                 )
@@ -52,9 +61,6 @@ internal static class RestorePlanner
                     ? $"all changes to Kubernetes' objects and Secrets since the snapshot ({file.Age})"
                     : "the last changes to Kubernetes' objects and Secrets that no survivor has in its database",
             },
-            .. desired.ActiveWorkers.Select(node =>
-                Action(node.Name, ActionCost.Live, "restart kubelet, which does not notice by itself that the data went back")
-            ),
         ];
 
     public static IReadOnlyList<PlannedAction> PlanCiliumRestart() =>

@@ -7,6 +7,15 @@ namespace Slipway.Core.Etcd;
 /// <param name="Dead">Names of nodes that are gone for good.</param>
 internal sealed record RestoreRequest(EtcdSnapshot? File, IReadOnlyCollection<string> Dead)
 {
+    /// <summary>Continues the last restore instead of starting a new one.</summary>
+    public bool Resumes { get; init; }
+
+    /// <summary>The control plane that starts from the snapshot; null if etcd runs already, so that only the restarts are left.</summary>
+    public string? StartNode { get; init; }
+
+    /// <summary>An interrupted run has deleted the previous data already.</summary>
+    public bool SkipsWipe { get; init; }
+
     /// <summary>The data that an interrupted restore without a file has saved.</summary>
     public EtcdSnapshot? Unfinished { get; init; }
 

@@ -43,6 +43,7 @@ public static class Planner
         HubbleCertificates.Warnings,
         FilterSettings.Warnings,
         BootstrapPlanner.Warnings,
+        EtcdProblems.Warnings,
         ArrayRules.Warnings,
         ImageRefusals.Warnings,
         UpgradeWarnings.Find,

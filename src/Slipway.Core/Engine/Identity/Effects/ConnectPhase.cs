@@ -77,17 +77,20 @@ internal sealed class ConnectPhase(RunContext run) : Phase
     private async Task ObserveAsync(IReadOnlyList<NodeSpec> nodes, CancellationToken cancellationToken)
     {
         await NodeFacts.For(run).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
-        if (NodeCondition.DecideAll(run.Wanted, run.Facts.Snapshot()).All(condition => condition.State == NodeState.Running))
+        // A control plane that responds may still be outside the etcd cluster of the others.
+        if (!AreAllRunning() || run.Facts.Nodes.Values.Any(seen => seen.EtcdMemberId is not null))
         {
-            return;
+            await NodeFacts.For(run).ObserveEtcdAsync(cancellationToken);
         }
 
-        await NodeFacts.For(run).ObserveEtcdAsync(cancellationToken);
-        if (EtcdBootstrap.HasHappened(run.Wanted.Spec, run.Facts.Snapshot()) == true)
+        if (!AreAllRunning() && EtcdBootstrap.HasHappened(run.Wanted.Spec, run.Facts.Snapshot()) == true)
         {
             await KubernetesFacts.For(run).ObserveAsync(cancellationToken);
         }
     }
+
+    private bool AreAllRunning() =>
+        NodeCondition.DecideAll(run.Wanted, run.Facts.Snapshot()).All(condition => condition.State == NodeState.Running);
 
     private bool IsSkipped(NodeCondition condition) => SkippedNodes.IsSkipped(run.Wanted, condition);
 

@@ -37,7 +37,8 @@ internal sealed class EtcdBackup(
 
         // An etcd that is slow or has no quorum tells no member id, and may still give a snapshot.
         var up = desired.ActiveControlPlanes.Where(node => latest.Nodes.GetValueOrDefault(node.Name)?.Mode == NodeMode.Configured);
-        foreach (var node in up.OrderBy(node => latest.Nodes[node.Name].EtcdMemberId is null))
+        var stale = (await EtcdSurvey.AskAsync(fleet, [.. up], cancellationToken)).StaleMembers;
+        foreach (var node in up.ExceptBy(stale, node => node.Name).OrderBy(node => latest.Nodes[node.Name].EtcdMemberId is null))
         {
             try
             {

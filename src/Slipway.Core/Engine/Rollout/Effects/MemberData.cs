@@ -1,4 +1,3 @@
-using Slipway.Core.Failures;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
@@ -8,15 +7,13 @@ namespace Slipway.Core.Etcd.Effects;
 /// <summary>Saves the data of etcd's members, also without a quorum and while etcd does not run.</summary>
 internal static class MemberData
 {
-    private const string Folder = "/var/lib/etcd/member/snap";
-    private const string Database = "db";
-
     /// <summary>Orders the members, those with the newest data first. Among equals, the leader has other work to do.</summary>
     /// <param name="health">Has the same control planes, in their order.</param>
     public static IReadOnlyList<(NodeSpec Node, EtcdNode Member)> Rank(IEnumerable<NodeSpec> controlPlanes, EtcdHealth health) =>
         [
             .. controlPlanes
                 .Zip(health.Nodes, (node, member) => (Node: node, Member: member))
+                .Where(one => !one.Member.IsStale)
                 .OrderByDescending(one => one.Member.IsUp)
                 .ThenByDescending(one => one.Member.IsUp ? null : one.Member.Status?.RaftAppliedIndex)
                 .ThenBy(one => one.Member.Status?.LeaderId == one.Member.Status?.MemberId),
@@ -35,7 +32,7 @@ internal static class MemberData
             members,
             async (one, token) =>
                 one.Member is { Status: not null } or { IsLate: true }
-                || (!health.HasQuorum && await HasDatabaseAsync(fleet.Node(one.Node), token)),
+                || (!health.HasQuorum && await EtcdSurvey.HasDatabaseAsync(fleet.Node(one.Node), token) == true),
             cancellationToken
         );
         return [.. members.Where((_, index) => hasData[index])];
@@ -56,23 +53,11 @@ internal static class MemberData
 
     /// <summary>Writes the database as it is on the node's disk, unchecked.</summary>
     public static Task CopyAsync(ITalosNode node, Stream target, CancellationToken cancellationToken) =>
-        node.CopyFileAsync($"{Folder}/{Database}", target, cancellationToken);
+        node.CopyFileAsync($"{EtcdSurvey.DatabaseFolder}/{EtcdSurvey.DatabaseFile}", target, cancellationToken);
 
     /// <summary>
     /// Talos holds the call for a snapshot while etcd does not run, and older versions of etcd give none of a learner. A member that is
     /// only slow may be writing, which would tear a copy.
     /// </summary>
     public static bool GivesSnapshot(EtcdNode member) => member is { Status.IsLearner: false } or { IsLate: true };
-
-    private static async Task<bool> HasDatabaseAsync(ITalosNode node, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (await node.ListFoldersAsync([Folder], cancellationToken)).GetValueOrDefault(Folder)?.Contains(Database) == true;
-        }
-        catch (SlipwayException error) when (error.Reason != FailureReason.Interrupted)
-        {
-            return false;
-        }
-    }
 }

@@ -67,7 +67,7 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
                 clock.Options.EtcdTimeout,
                 async token =>
                 {
-                    await nodeFacts.ObserveEtcdHealthAsync(desired.ActiveControlPlanes, token);
+                    await nodeFacts.ObserveEtcdAsync(desired.ActiveControlPlanes, token);
                     return latest.Cluster.Etcd is { Count: > 0 }
                         ? QuorumRule.FindUnwell(desired.ActiveControlPlanes, latest.Snapshot())
                         : "no control plane lists etcd's members";
@@ -109,7 +109,7 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
     {
         var controlPlanes = desired.Spec.ControlPlanes.ToList();
         await nodeFacts.ObserveAsync(controlPlanes, ObservationDepth.Full, cancellationToken);
-        await nodeFacts.ObserveEtcdHealthAsync(controlPlanes, cancellationToken);
+        await nodeFacts.ObserveEtcdAsync(controlPlanes, cancellationToken);
         var seen = latest.Snapshot();
         return seen.Cluster.Etcd is { Count: > 0 } ? QuorumRule.FindForReboot(controlPlanes, seen, node)
             : seen.Nodes.Values.Any(other => other.EtcdMemberId is not null)

@@ -67,7 +67,7 @@ public sealed partial class Repairer
         if (blank.Any(node => node.Role == NodeRole.ControlPlane))
         {
             await facts.ObserveAsync(spec.ControlPlanes.Except(blank), ObservationDepth.Full, cancellationToken);
-            await facts.ObserveEtcdHealthAsync(spec.ControlPlanes, cancellationToken);
+            await facts.ObserveEtcdAsync(spec.ControlPlanes, cancellationToken);
         }
 
         var (observed, now) = (run.Facts.Snapshot(), time.GetUtcNow());

@@ -84,7 +84,7 @@ internal sealed class DepartureSteps(
             await AwaitAnswerAsync(cancellationToken);
         }
 
-        await nodes.ObserveEtcdHealthAsync(before.ControlPlanes, cancellationToken);
+        await nodes.ObserveEtcdAsync(before.ControlPlanes, cancellationToken);
         await ObserveKubernetesAsync(cancellationToken);
         DataGuard.ThrowIfRefused(DepartureRefusals.Find(departure, before, wanted, Seen), "nothing was changed");
         if (departure.Returns && DeparturePlanner.Steps.Any(step => step.Plan(departure, Seen).Count > 0))
@@ -213,7 +213,7 @@ internal sealed class DepartureSteps(
     private async Task ObserveOthersAsync(CancellationToken cancellationToken)
     {
         await nodes.ObserveAsync(Others, ObservationDepth.Full, cancellationToken);
-        await nodes.ObserveEtcdHealthAsync(Others, cancellationToken);
+        await nodes.ObserveEtcdAsync(Others, cancellationToken);
     }
 
     /// <summary>A machine that an earlier run has wiped may be on its way back, and must not be drained meanwhile.</summary>

@@ -81,7 +81,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                 ObservationDepth.Full,
                 cancellationToken
             );
-        await NodeFacts.For(readOnly).ObserveEtcdHealthAsync(before.Spec.ControlPlanes, cancellationToken);
+        await NodeFacts.For(readOnly).ObserveEtcdAsync(before.Spec.ControlPlanes, cancellationToken);
         var plan = LeavingPlan.Create(Departures, readOnly.Desired, before, readOnly.Facts.Snapshot(), GoesOn);
         foreach (var departure in Departures.Where(departure => departure.Validators is [_, ..]))
         {

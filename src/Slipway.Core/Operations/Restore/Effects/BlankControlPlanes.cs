@@ -30,14 +30,13 @@ internal static class BlankControlPlanes
         // A command in a sentence stands in quotes, and can have none inside.
         var file = request.File?.Path is { } path && ShellText.Quote(path) != path ? "SNAPSHOT" : request.File?.Path;
         var step = new NextStep(NodeFixes.WithFingerprint, AdvisedCommand.RestoreEtcd(file, request.Dead.Except([first.Name]), first.Name));
-        var prepare = $"boot a blank machine, and write its address, identity and install disk into the entry of {first.Name}";
         return confirmed.Count > 0
             ? confirmed
             : throw new SlipwayException(FailureReason.Unsafe, "no control plane is left on which etcd could start")
             {
                 Expected = "a control plane that has its config, or a blank one whose fingerprint is confirmed",
                 Found = string.Join(", ", spec.ControlPlanes.Select(node => $"{node.Name} is {(blank.Contains(node) ? "blank" : "dead")}")),
-                Hint = $"{(candidates.Count > 0 ? step : step.After(prepare))}",
+                Step = candidates.Count > 0 ? step : new QuorumRecovery(spec, observed).SuggestRestore(),
             };
     }
 

@@ -41,10 +41,12 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
     /// <inheritdoc cref="PrepareAsync(RunContext, EtcdSnapshot, IReadOnlyCollection{string}, CancellationToken)"/>
     internal static async Task<EtcdRestore> PrepareAsync(RunContext run, RestoreRequest request, CancellationToken cancellationToken)
     {
-        var dead = request.Dead;
         ThrowIfOfOther(run.Desired, request.File);
         LocalFacts.For(run).Observe();
         await NodeFacts.For(run).ObserveAsync(run.Wanted.ActiveNodes, ObservationDepth.Full, cancellationToken);
+        var progress = RestoreProgress.For(run);
+        request = progress.InheritDead(request, run.Desired.Spec, run.Facts.Snapshot());
+        var dead = request.Dead;
         var gone = run.Wanted.ActiveNodes.Where(node => dead.Contains(node.Name)).ToList();
         var seen = run.Facts.Snapshot();
         ThrowIfAlive(gone, seen);
@@ -94,7 +96,27 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
             Installed = [.. installed.Select(node => node.Name)],
             HadQuorum = health.HasQuorum,
         };
-        ThrowIfWithoutSource(request);
+        ThrowIfSplit(request, health);
+        List<string> sourceWarnings = ["etcd runs, so nothing is wiped: this run only finishes the restore"];
+        if (progress.HasStartedEtcd(request, health))
+        {
+            run.LeaveOut([.. run.Wanted.ActiveControlPlanes.Where(node => health.StaleMembers.Contains(node.Name))]);
+        }
+        else
+        {
+            var origin = RestoreOrigin.Choose(whole, [.. run.Wanted.ActiveControlPlanes], health, seen);
+            request = await progress.ContinueAsync(request with { StartNode = origin.Name }, health, cancellationToken);
+            ThrowIfWithoutSource(request);
+            sourceWarnings = [.. ListSourceWarnings(request, health, run.Desired)];
+            if (gone.Exists(node => node.Role == NodeRole.ControlPlane) && RestoreOrigin.RepeatsClusterId(origin, health, seen))
+            {
+                sourceWarnings.Add(
+                    $"etcd was restored on {origin.Name} before, so it gets the same cluster ID again: "
+                        + "dead control planes that start with their old disks will overwrite the restored data"
+                );
+            }
+        }
+
         var holders = await RestoredHolders.ReadAsync(run, cancellationToken);
         var ofBlank = blank.ConvertAll(node =>
             $"{node.Name} is in maintenance mode and left as it is; after the restore, {new NodeFixes(whole, node, seen).Reprovision}"
@@ -114,24 +136,15 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
             new PhaseDefinition("heartbeats", "Kubelets report again", null, HeartbeatsPhase.For),
             new PhaseDefinition("restart-cilium", "Restart Cilium", (_, _) => RestorePlanner.PlanCiliumRestart(), CiliumRestartPhase.For),
             new PhaseDefinition(PhaseIds.Nodes, "Nodes ready", null, RestoredNodesPhase.For),
+            new PhaseDefinition("finish-restore", "Record the restore", null, FinishRestorePhase.For),
         ])
         {
             Work = new("etcd restore") { LeavesSpec = true },
             Remaining = (_, _) => new Plan([], ofBlank),
         };
-        var fromSurvivors = AdvisedCommand.RestoreEtcd(file: null, dead, blank: null);
         string[] warnings =
         [
-            .. health.HasQuorum ? ["etcd is well: a restore is for a cluster that lost it, or its data"] : (string[])[],
-            .. !health.HasQuorum && !health.HasLostQuorum && installed.Count == 0
-                ? [$"the state of etcd is unknown, and it may be well{(health.IsLate ? $"; {LateAnswer.Hint}" : "")}"]
-                : (string[])[],
-            .. request is { File: not null, HadQuorum: false, Survivors: [var survivor, ..] }
-                ? [$"{survivor} has data that may be newer than the file; to start from those, run '{fromSurvivors}'"]
-                : (string[])[],
-            .. request.File is { } snapshot && snapshot.IsOf(run.Desired.Kubernetes.Ca) is null
-                ? [$"{snapshot.Path} does not name its cluster: make sure that it is {run.Wanted.Spec.Name}"]
-                : (string[])[],
+            .. sourceWarnings,
             .. gone.Where(node => node.Role == NodeRole.ControlPlane)
                 .Select(node =>
                     $"keep {node.Name} switched off until its disk is wiped: with other old members it would start the old cluster again"
@@ -153,6 +166,39 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         return new EtcdRestore(phases, shown, run.Wanted) { Installs = installed.Count > 0 };
     }
 
+    private static IEnumerable<string> ListSourceWarnings(RestoreRequest request, EtcdHealth health, DesiredState desired)
+    {
+        if (health.HasQuorum)
+        {
+            yield return "etcd is well: a restore is for a cluster that lost it, or its data";
+        }
+        else if (!health.HasLostQuorum && request is { Installed: [], SkipsWipe: false })
+        {
+            yield return $"the state of etcd is unknown, and it may be well{(health.IsLate ? $"; {LateAnswer.Hint}" : "")}";
+        }
+
+        if (request is { File: not null, HadQuorum: false, SkipsWipe: false, Survivors: [var survivor, ..] } && !health.IsSplit)
+        {
+            var fromSurvivors = AdvisedCommand.RestoreEtcd(file: null, request.Dead, blank: null);
+            yield return $"{survivor} has data that may be newer than the file; to start from those, run '{fromSurvivors}'";
+        }
+
+        if (request.File is { } snapshot && snapshot.IsOf(desired.Kubernetes.Ca) is null)
+        {
+            yield return $"{snapshot.Path} does not name its cluster: make sure that it is {desired.Spec.Name}";
+        }
+    }
+
+    /// <summary>With two clusters, only a file says which data the operator wants to keep.</summary>
+    private static void ThrowIfSplit(RestoreRequest request, EtcdHealth health)
+    {
+        if (health.IsSplit && request.File is null)
+        {
+            var split = EtcdAdvice.ForSplit(health.StaleMembers, request.Dead);
+            throw new SlipwayException(FailureReason.Unsafe, split.Cause) { Step = split.Step };
+        }
+    }
+
     private static void ThrowIfWithoutSource(RestoreRequest request)
     {
         var fromFile = AdvisedCommand.RestoreEtcd("SNAPSHOT", request.Dead, request.Installed is [var first, ..] ? first : null);
@@ -160,10 +206,10 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         {
             throw new SlipwayException(FailureReason.Unsafe, "etcd has a quorum, so its own data need no restore")
             {
-                Hint =
-                    $"to go back to older data, name their file in '{fromFile}'. If a restore was interrupted after etcd had started, run "
-                    + $"'slipway service NODE --restart kubelet' for each worker, then '{CiliumRestartPhase.ByHand}', "
-                    + "and then 'slipway up'",
+                Step = new(
+                    $"to go back to older data, name their file in '{fromFile}'. To finish an interrupted restore, run",
+                    AdvisedCommand.ResumeRestore(request.Dead)
+                ),
             };
         }
 
@@ -214,7 +260,7 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         new(FailureReason.Unsafe, $"{alive.Name} is not dead: it answers at {alive.Address}")
         {
             Node = alive.Name,
-            Hint = $"etcd may be well with it: check 'slipway etcd status' before you run the command without --dead {alive.Name}",
+            Step = new($"etcd may be well with it: before you restore without --dead {alive.Name}, run", AdvisedCommand.Status),
         };
 
     private static void ThrowIfOfOther(DesiredState desired, EtcdSnapshot? snapshot)

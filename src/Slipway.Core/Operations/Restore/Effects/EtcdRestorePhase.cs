@@ -23,6 +23,8 @@ internal sealed class EtcdRestorePhase(
     NodeConnector connector,
     NodeWaiter waiter,
     RestoreSource source,
+    RestoreProgress progress,
+    IJournal journal,
     DownRequest request,
     EtcdStarter starter,
     ClusterLock held,
@@ -42,6 +44,8 @@ internal sealed class EtcdRestorePhase(
             NodeConnector.For(run),
             NodeWaiter.For(run),
             RestoreSource.For(run),
+            RestoreProgress.For(run),
+            run.Journal,
             DownRequest.For(run),
             EtcdStarter.For(run),
             run.Lock,
@@ -61,27 +65,44 @@ internal sealed class EtcdRestorePhase(
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         var planned = actions.ToLookup(action => action.Node);
-        NodeSpec[] wiped = [.. desired.ActiveControlPlanes.Where(node => planned.Contains(node.Name))];
-        var snapshot = await source.PrepareAsync(restore, wiped, cancellationToken);
-        await guard.CheckRestoreAsync([.. wiped.Select(node => (node, planned[node.Name].First()))], restore.HadQuorum, cancellationToken);
-        await ForEachAsync(wiped, WipeAsync);
-        if (desired.ActiveControlPlanes.FirstOrDefault(node => latest.Nodes[node.Name].EtcdMemberId is not null) is { } member)
+        if (restore.StartNode is not null)
         {
-            throw new SlipwayException(FailureReason.Unsafe, $"{member.Name} still is a member of etcd, so no other cluster was started")
-            {
-                Node = member.Name,
-                Hint = "it may have joined a control plane that still runs etcd: check 'slipway etcd status' before any other restore",
-            };
+            NodeSpec[] wiped = [.. desired.ActiveControlPlanes.Where(node => planned.Contains(node.Name))];
+            var snapshot = await source.PrepareAsync(restore, wiped, cancellationToken);
+            await guard.CheckRestoreAsync(
+                [.. wiped.Select(node => (node, planned[node.Name].First()))],
+                restore.HadQuorum,
+                cancellationToken
+            );
+            await progress.BeginAsync(restore, snapshot, journal.Folder, cancellationToken);
+            await ForEachAsync(wiped, WipeAsync);
+            await StartAsync(actions.Single(action => action.TargetKind == TargetKind.Etcd), snapshot, cancellationToken);
         }
 
-        held.ExpectFormerData();
-        var first = EtcdBootstrap.Choose(desired.ActiveControlPlanes, latest.Nodes);
-        var start = actions.Single(action => action.TargetKind == TargetKind.Etcd);
-        await effects.EffectAsync(start, () => starter.RecoverAsync(first, snapshot, cancellationToken));
         await ForEachAsync([.. desired.ActiveWorkers], RestartKubeletAsync);
 
         Task ForEachAsync(NodeSpec[] nodes, Func<NodeSpec, CancellationToken, Task> effect) =>
             NodeTasks.WhenAllAsync(nodes, node => effects.EffectAsync(planned[node.Name].First(), () => effect(node, cancellationToken)));
+    }
+
+    private Task StartAsync(PlannedAction start, EtcdSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        var first = desired.ActiveControlPlanes.First(node => node.Name == restore.StartNode);
+        var hasStartedMeanwhile = restore.SkipsWipe && IsMember(first);
+        if (!hasStartedMeanwhile && desired.ActiveControlPlanes.FirstOrDefault(IsMember) is { } member)
+        {
+            throw new SlipwayException(FailureReason.Unsafe, $"{member.Name} still is a member of etcd, so no other cluster was started")
+            {
+                Node = member.Name,
+                Step = new("it may have joined a control plane that still runs etcd: before any other restore, run", AdvisedCommand.Status),
+            };
+        }
+
+        progress.MarkWiped();
+        held.ExpectFormerData();
+        return effects.EffectAsync(start, () => starter.RecoverAsync(first, snapshot.Path, cancellationToken));
+
+        bool IsMember(NodeSpec node) => latest.Nodes[node.Name].EtcdMemberId is not null;
     }
 
     /// <summary>Deletes etcd's data on one control plane, and waits until it has rebooted.</summary>
@@ -99,7 +120,7 @@ internal sealed class EtcdRestorePhase(
         );
     }
 
-    /// <summary>A lost answer does not end the run here: the next one would delete the restored data again.</summary>
+    /// <summary>Restarts a kubelet, and retries after a lost response.</summary>
     private Task RestartKubeletAsync(NodeSpec node, CancellationToken cancellationToken) =>
         clock.RetryUntilAsync(
             clock.Options.CheckupTime,
@@ -119,8 +140,7 @@ internal sealed class EtcdRestorePhase(
             {
                 Node = node.Name,
                 Found = reason,
-                Hint =
-                    $"etcd runs with the data of the snapshot; when the node answers, run 'slipway service {node.Name} --restart kubelet'",
+                Step = RestorePlanner.Resume.After($"check the console and the network of {node.Name}"),
             },
             cancellationToken
         );

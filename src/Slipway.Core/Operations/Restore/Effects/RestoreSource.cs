@@ -34,13 +34,14 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
         {
             Expected = "a control plane with etcd's database, or a file",
             Found = found,
-            Hint =
-                $"no data were deleted; name a snapshot in '{fromFile}'. Runs keep theirs in the state folder, as runs/*/former/etcd-*.db",
+            Step = new NextStep("no data were deleted; name a snapshot in", fromFile).Append(
+                ". Runs keep theirs in the state folder, as runs/*/former/etcd-*.db"
+            ),
         };
 
-    /// <returns>The path of a whole snapshot.</returns>
+    /// <returns>A whole snapshot, with its checksum.</returns>
     /// <exception cref="SlipwayException">Unsafe: data could not be saved, or there are none to start from.</exception>
-    public async Task<string> PrepareAsync(RestoreRequest request, NodeSpec[] wiped, CancellationToken cancellationToken)
+    public async Task<EtcdSnapshot> PrepareAsync(RestoreRequest request, NodeSpec[] wiped, CancellationToken cancellationToken)
     {
         var health = await EtcdSurvey.AskAsync(fleet, wiped, cancellationToken);
         List<EtcdSnapshot> saved = request.Unfinished is { } earlier ? [earlier] : [];
@@ -98,7 +99,9 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
             {
                 Node = node.Name,
                 Found = error.Message,
-                Hint = $"run the same command again; to do without them, switch {node.Name} off and add --dead {node.Name}",
+                Step = NextStep
+                    .Do(new ManualStep.Retry(), "run the same command again")
+                    .Append($"; to do without them, switch {node.Name} off and add --dead {node.Name}"),
             };
         }
     }
@@ -128,23 +131,21 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
         }
     }
 
-    private async Task<string> AddChecksumAsync(EtcdSnapshot copy, CancellationToken cancellationToken)
+    private async Task<EtcdSnapshot> AddChecksumAsync(EtcdSnapshot copy, CancellationToken cancellationToken)
     {
         if (!copy.IsCopy)
         {
-            return copy.Path;
+            return copy;
         }
 
         await using var file = RegularFile.Open(copy.Path);
-        return (
-            await SnapshotFile.SaveAsync(
-                target => file.CopyToAsync(target, cancellationToken),
-                isCopy: true,
-                At("the.restore"),
-                replace: false,
-                cancellationToken
-            )
-        ).Path;
+        return await SnapshotFile.SaveAsync(
+            target => file.CopyToAsync(target, cancellationToken),
+            isCopy: true,
+            At("the.restore"),
+            replace: false,
+            cancellationToken
+        );
     }
 
     private static bool HadEtcd(string run) =>

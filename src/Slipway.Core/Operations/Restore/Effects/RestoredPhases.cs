@@ -39,7 +39,7 @@ internal sealed class HeartbeatsPhase(KubernetesFacts api, ICluster kubernetes, 
             ? Verdict.Met
             : Verdict.Waiting($"none since the restore from {ShortList.Names(silent, 5)}", silent[0]) with
             {
-                Fix = $"check 'slipway logs kubelet {silent[0]}', then run '{CiliumRestartPhase.ByHand}'; {RestorePlanner.NotAgain}",
+                Step = RestorePlanner.Resume.After($"check 'slipway logs kubelet {silent[0]}'"),
             };
 
         bool HasRenewed(NodeSpec node) =>
@@ -64,8 +64,6 @@ internal sealed class CiliumRestartPhase(
     RunClock clock
 ) : Phase
 {
-    public const string ByHand = "kubectl -n kube-system rollout restart daemonset/cilium deployment/cilium-operator";
-
     public static CiliumRestartPhase For(RunContext run) =>
         new(AgentReturn.For(run), KubernetesFacts.For(run), run.Kubernetes, run.Wanted, run.Facts, run.Effects, run.Log, run.Clock);
 
@@ -84,7 +82,7 @@ internal sealed class CiliumRestartPhase(
             {
                 log.Report(node, "restarting its Cilium agent");
                 await api.AwaitAsync(token => DeleteAsync(old, token), cancellationToken);
-                await agents.WaitAsync(node, old, $"then run '{ByHand}'; {RestorePlanner.NotAgain}", cancellationToken);
+                await agents.WaitAsync(node, old, RestorePlanner.Resume.ToString(), cancellationToken);
             }
         }
     }
@@ -110,7 +108,7 @@ internal sealed class CiliumRestartPhase(
             reason => new SlipwayException(FailureReason.TimedOut, "no Cilium operator runs on a node that answers")
             {
                 Found = reason,
-                Hint = $"remove dead nodes with 'slipway node remove NAME --dead', then run '{ByHand}'; {RestorePlanner.NotAgain}",
+                Step = RestorePlanner.Resume.After("remove dead nodes with 'slipway node remove NAME --dead'"),
             },
             cancellationToken
         );
@@ -146,6 +144,18 @@ internal sealed class CiliumRestartPhase(
         kubernetes.DeleteAsync(new ManifestId("v1", "Pod", pod.Namespace, pod.Name), cancellationToken);
 }
 
+/// <summary>Marks the restore as finished, so that the same command starts a new restore from now on.</summary>
+internal sealed class FinishRestorePhase(RestoreProgress progress, IFacts latest) : Phase
+{
+    public static FinishRestorePhase For(RunContext run) => new(RestoreProgress.For(run), run.Facts);
+
+    public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
+    {
+        progress.Finish(latest.Cluster.Etcd ?? []);
+        return Task.CompletedTask;
+    }
+}
+
 /// <summary>Waits until the nodes are Ready in Kubernetes, and Talos says that the control planes have finished their boot.</summary>
 internal sealed class RestoredNodesPhase(NodesPhase nodes, NodeFacts facts, DesiredState desired, IFacts latest, RunOptions options) : Phase
 {
@@ -172,7 +182,7 @@ internal sealed class RestoredNodesPhase(NodesPhase nodes, NodeFacts facts, Desi
                 booting[0].Name
             ) with
             {
-                Fix = $"run 'slipway doctor'; {RestorePlanner.NotAgain}",
+                Step = RestorePlanner.Resume.After("run 'slipway doctor'"),
             };
     }
 }

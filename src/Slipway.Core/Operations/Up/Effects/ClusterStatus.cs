@@ -176,7 +176,7 @@ public sealed record ClusterStatus
             (condition, token) => SingleCheck.CheckAsync(PhaseIds.Verify, condition, token),
             cancellationToken
         );
-        seen = seen with { Pending = seen.Pending with { Problems = [.. volumes.OfType<UnmetVerification>()] } };
+        seen = seen with { Pending = seen.Pending with { Problems = [.. seen.Pending.Problems, .. volumes.OfType<UnmetVerification>()] } };
 
         // Behind a silent API every other condition fails for the same reason, which is told already.
         if (!seen.ApiReady)
@@ -275,7 +275,7 @@ public sealed record ClusterStatus
             AuditsPolicies = observed.Cluster.DeployedRelease is { } deployed
                 ? CiliumPlanner.IsAudit(deployed.Values) || observed.Cluster.SwitchedToAudit.Count > 0
                 : null,
-            Pending = pending,
+            Pending = pending with { Problems = [.. EtcdProblems.Find(desired.Spec, observed), .. pending.Problems] },
             Certificates =
             [
                 .. ReadAuthorities(desired, run.Ports.Time.GetUtcNow()),

@@ -96,8 +96,8 @@ public sealed record NodeOverview
             KubernetesFacts.For(run).ObserveAsync(cancellationToken)
         );
 
-        // The way back of a wiped control plane depends on etcd's quorum.
-        if (nodes.Any(node => node.Role == NodeRole.ControlPlane && run.Facts.Nodes[node.Name].IsBlank))
+        // The condition of a control plane depends on etcd's quorum and members.
+        if (nodes.Any(node => node.Role == NodeRole.ControlPlane))
         {
             await facts.ObserveAsync(run.Desired.Spec.ControlPlanes.Except(nodes), ObservationDepth.Stage, cancellationToken);
             await facts.ObserveEtcdAsync(cancellationToken);
@@ -113,6 +113,7 @@ public sealed record NodeOverview
             NodeState.New when condition.IsMissing => "in maintenance mode",
             NodeState.Wiped => "wiped",
             NodeState.Moved => "at another address",
+            NodeState.StaleMember => "not in etcd",
             NodeState.Dead => "down",
             NodeState.Stranger when seen.Failure?.IsOfOtherCluster != true => "another machine",
             _ => NodeDescription.Brief(seen),

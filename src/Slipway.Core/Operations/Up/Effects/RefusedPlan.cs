@@ -18,7 +18,8 @@ public static class RefusedPlan
     public static SlipwayException? Find(RunContext run)
     {
         var narrowed = WithoutSkipped(run);
-        return Catch(PhaseIds.Connect, () => FingerprintGate.For(narrowed).ThrowIfUnproven(narrowed.Wanted.ActiveNodes))
+        return Catch(PhaseIds.Connect, () => EtcdProblems.ThrowIfSplit(run.Wanted.Spec, run.Facts.Snapshot()))
+            ?? Catch(PhaseIds.Connect, () => FingerprintGate.For(narrowed).ThrowIfUnproven(narrowed.Wanted.ActiveNodes))
             ?? Catch(PhaseIds.Preflight, DayZero.Preflight(narrowed).ThrowIfRefused);
     }
 

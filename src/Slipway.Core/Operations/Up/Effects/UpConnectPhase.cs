@@ -1,4 +1,5 @@
 using Slipway.Core.Identity.Effects;
+using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
@@ -13,6 +14,7 @@ internal sealed class UpConnectPhase(RunContext run) : Phase
     public override async Task ObserveAsync(CancellationToken cancellationToken)
     {
         await new ConnectPhase(run).ObserveAsync(cancellationToken);
+        EtcdProblems.ThrowIfSplit(run.Wanted.Spec, run.Facts.Snapshot());
         var skipped = run.Wanted.LeftOut.Where(node => node.Role == NodeRole.ControlPlane).ToList();
         if (skipped.Count == 0 && run.Wanted.ActiveControlPlanes.Count() != 2)
         {

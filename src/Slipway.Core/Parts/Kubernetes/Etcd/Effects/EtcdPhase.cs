@@ -40,6 +40,12 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
                 );
         }
 
+        if (missing.Find(node => latest.Cluster.StaleMembers.Contains(node.Name)) is { } stale)
+        {
+            var advice = EtcdAdvice.ForStaleMember(stale.Name);
+            return Verdict.Failed(advice.Cause, stale.Name, FailureReason.Unsafe) with { Step = advice.Step };
+        }
+
         // Only those are looked at that are waited for: one that is away is why, and one that was silent may know the members next time.
         await nodes.ObserveAsync(missing, ObservationDepth.Full, cancellationToken);
         return Missing([.. voting.Select(member => member.Hostname).Order(StringComparer.Ordinal)]);
@@ -62,7 +68,8 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
         );
         if (away is null)
         {
-            return Verdict.Waiting(found);
+            // The step is shown only after the timeout: a healthy join can hide the members for a moment.
+            return Verdict.Waiting(found) with { Step = EtcdProblems.Find(desired.Spec, latest.Snapshot()).FirstOrDefault()?.Step };
         }
 
         var seen = latest.Nodes.GetValueOrDefault(away.Name);
@@ -83,8 +90,6 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
         // etcd may be healthy behind a network fault, and a restore would lose all that is newer than the snapshot.
         return desired.ActiveControlPlanes.Any(node => latest.Nodes.GetValueOrDefault(node.Name) is null or { Mode: NodeMode.Unreachable })
             ? "the members are unknown, and etcd may still be running: check power and network of the unreachable control planes"
-            : $"no control plane lists a member, although etcd was bootstrapped{(record.Node is null ? "" : $" on {record.Node}")}: "
-                + "run 'slipway etcd status'; only if the members are lost for good, run 'slipway etcd restore' "
-                + "(Slipway does not bootstrap twice, because that would create an empty cluster)";
+            : $"no control plane lists a member, although etcd was bootstrapped{(record.Node is null ? "" : $" on {record.Node}")}";
     }
 }

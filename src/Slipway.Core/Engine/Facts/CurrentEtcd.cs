@@ -1,0 +1,60 @@
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Etcd;
+
+/// <summary>
+/// Decides which etcd cluster is the current one, and which control planes are outside it. Talos reports no cluster ID, so this compares
+/// member lists: a cluster that still lists a machine which has moved on to another cluster is the older one.
+/// </summary>
+internal static class CurrentEtcd
+{
+    /// <param name="answers">One for each of the control planes, in their order.</param>
+    public static EtcdHealth Decide(IReadOnlyList<NodeSpec> controlPlanes, IReadOnlyList<EtcdNode> answers)
+    {
+        var witnesses = answers.Where(answer => answer.Members is { Count: > 0 }).ToList();
+        if (witnesses.Count == 0)
+        {
+            return new(answers, Members: null);
+        }
+
+        var undecided = new EtcdHealth(answers, Members: null) { IsSplit = true };
+        var candidates = witnesses.FindAll(witness => !answers.Any(other => IsOutside(other, witness) && ListsMachine(witness, other)));
+        if (candidates.Count == 0 || candidates.Exists(other => IsOutside(other, candidates[0])))
+        {
+            return undecided;
+        }
+
+        var current = candidates[0];
+        var isSplit = witnesses.Exists(other => IsOutside(other, current));
+        if (isSplit && current.Members!.Any(member => member.Id == EtcdMemberIds.ForBootstrap(member.PeerUrls)))
+        {
+            // The newer cluster comes from a second bootstrap and started empty, so the older one may have the data to keep.
+            return undecided;
+        }
+
+        var nodes = answers.Select(answer => answer with { IsStale = IsOutside(answer, current) || WasRemoved(answer) });
+        return new([.. nodes], current.Members) { IsSplit = isSplit };
+
+        // A removed member exits at every start. A failed etcd without data has never joined.
+        bool WasRemoved(EtcdNode node) => (node.HasLeft || node is { HasStopped: true, HasData: true }) && !ListsMachine(current, node);
+
+        bool ListsMachine(EtcdNode witness, EtcdNode other)
+        {
+            var node = controlPlanes.First(known => known.Name == other.Node);
+            return witness.Members!.Any(member => member.IsOn(node));
+        }
+    }
+
+    private static bool IsOutside(EtcdNode node, EtcdNode witness)
+    {
+        // The answers are not simultaneous, so a list may lack a member that is joining or leaving.
+        if (node.Status is null or { IsLearner: true, LeaderId: null } || node.Status.LeaderId == witness.Status!.LeaderId)
+        {
+            return false;
+        }
+
+        return !ListsId(witness, node) || (node.Members is { Count: > 0 } && !ListsId(node, witness));
+    }
+
+    private static bool ListsId(EtcdNode witness, EtcdNode other) => witness.Members!.Any(member => member.Id == other.Status!.MemberId);
+}

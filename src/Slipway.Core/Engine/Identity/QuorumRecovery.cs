@@ -1,0 +1,111 @@
+using Slipway.Core.Etcd;
+using Slipway.Core.Failures;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Observing;
+
+/// <summary>Suggests how to recover an etcd that has no quorum.</summary>
+internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
+{
+    private List<NodeSpec> Configured => [.. spec.ControlPlanes.Where(node => FindMachine(node)?.Mode == NodeMode.Configured)];
+
+    private List<NodeSpec> Survivors => Configured.FindAll(node => FindEtcd(node)?.HasData != false);
+
+    private List<NodeSpec> Silent => [.. spec.ControlPlanes.Where(node => FindMachine(node)?.IsSilent == true)];
+
+    /// <summary>Includes workers, because a restore waits for every node that is not named with --dead.</summary>
+    public IReadOnlyList<string> Unreachable =>
+        [.. spec.Nodes.Where(node => FindMachine(node) is { Mode: NodeMode.Unreachable, IsBlank: false }).Select(node => node.Name)];
+
+    /// <summary>True if an interrupted restore has yet to start etcd.</summary>
+    public bool IsRestorePending => observed.Local.Restore?.AwaitsStart(Survivors.Select(node => node.Name)) == true;
+
+    /// <summary>Returns the options: starting the control planes that are off, or a restore.</summary>
+    public NextStep Suggest() => OfferPowerOn(Silent.FindAll(MayBeStarted), SuggestRestore());
+
+    /// <summary>Returns the options for a restore whose etcd runs already.</summary>
+    public NextStep SuggestResume()
+    {
+        var missing = Unreachable.Except(observed.Local.Restore?.Dead ?? []).ToList();
+        var resume = new NextStep("finish the restore with", AdvisedCommand.ResumeRestore(missing));
+        return OfferPowerOn([.. spec.Nodes.Where(node => missing.Contains(node.Name) && FindMachine(node)!.IsSilent)], resume);
+    }
+
+    /// <summary>Returns the restore that fits the machines that are left, or a wait while etcd may recover by itself.</summary>
+    public NextStep SuggestRestore()
+    {
+        if (observed.Cluster.IsEtcdLate)
+        {
+            return NextStep.Do(new ManualStep.Wait(), "check again in a minute: a control plane is slow, so etcd may have a quorum");
+        }
+
+        if (Survivors.Find(node => FindEtcd(node)?.IsStarting == true) is { } starting)
+        {
+            return NextStep.Do(new ManualStep.Wait(), $"check again in a minute: etcd is starting on {starting.Name}");
+        }
+
+        if (Configured.Count > 0 && IsRestorePending)
+        {
+            return new("finish the interrupted restore with", AdvisedCommand.ResumeRestore(Unreachable));
+        }
+
+        if (Survivors.Count > 0)
+        {
+            return new("restore etcd from the data that are left with", AdvisedCommand.RestoreEtcd(file: null, Unreachable, blank: null));
+        }
+
+        if (Configured.Count > 0)
+        {
+            return RestoreSnapshot("restore etcd from a snapshot with");
+        }
+
+        var blank = spec.ControlPlanes.Where(node => FindMachine(node)?.IsBlank == true).ToList();
+        if (blank.Find(node => NodeCondition.FindForeignMark(spec, node, FindMachine(node)!, observed.Cluster) is null) is { } own)
+        {
+            return RestoreSnapshot(NodeFixes.WithFingerprint, own.Name);
+        }
+
+        var replaced = blank.FirstOrDefault() ?? spec.ControlPlanes.First();
+        var address = blank.Count > 0 ? null : "ADDRESS";
+        return new(
+            $"choose a blank machine to restore a snapshot on: {NodeFixes.WithFingerprint}",
+            AdvisedCommand.ReplaceNode(replaced.Name, address, switchedOff: false, needsFingerprint: true)
+        );
+    }
+
+    /// <param name="blank">A blank control plane that the restore installs.</param>
+    public NextStep RestoreSnapshot(string text, string? blank = null) =>
+        new(text, AdvisedCommand.RestoreEtcd("SNAPSHOT", Unreachable, blank));
+
+    private static NextStep OfferPowerOn(List<NodeSpec> nodes, NextStep otherwise)
+    {
+        if (nodes.Count == 0)
+        {
+            return otherwise;
+        }
+
+        var names = string.Join(", ", nodes.Select(node => node.Name));
+        var powerOn = NextStep.Do(new ManualStep.PowerOn(nodes[0].Name), $"check the console, the power and the network of {names}");
+        return powerOn.Or(otherwise, $"; if {names} {(nodes.Count == 1 ? "is" : "are")} gone for good, ");
+    }
+
+    /// <summary>
+    /// A control plane that the last restore left out may have the previous cluster on its disk. It must have rejoined since if all the
+    /// others respond and one of them still has no leader.
+    /// </summary>
+    private bool MayBeStarted(NodeSpec node)
+    {
+        var leftOut = observed.Local.Restore?.Dead ?? [];
+        if (!leftOut.Contains(node.Name))
+        {
+            return true;
+        }
+
+        var others = spec.ControlPlanes.Where(other => !leftOut.Contains(other.Name)).ToList();
+        return observed.Local.Restore?.Stage == RestoreStage.Finished && others.TrueForAll(other => FindEtcd(other)?.Status is not null);
+    }
+
+    private NodeObservation? FindMachine(NodeSpec node) => observed.Nodes.GetValueOrDefault(node.Name)?.Machine;
+
+    private EtcdNode? FindEtcd(NodeSpec node) => observed.Cluster.EtcdNodes?.FirstOrDefault(answer => answer.Node == node.Name);
+}

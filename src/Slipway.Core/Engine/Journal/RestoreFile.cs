@@ -1,0 +1,37 @@
+using System.Text.Json;
+using Slipway.Core.Files;
+using Slipway.Core.Journal;
+
+namespace Slipway.Core.Etcd.Effects;
+
+/// <summary>restore.json: how far the last etcd restore got.</summary>
+internal sealed class RestoreFile(StateFolder folder)
+{
+    /// <summary>A restore may be abandoned before it wipes anything. Its snapshot must not be suggested in a later outage.</summary>
+    private static readonly TimeSpan MaxWipingAge = TimeSpan.FromDays(1);
+
+    private string FilePath => Path.Combine(folder.Path, "restore.json");
+
+    /// <returns>Null if the file is missing, damaged or expired.</returns>
+    public RestoreRecord? Read(DateTimeOffset now)
+    {
+        if (!File.Exists(FilePath))
+        {
+            return null;
+        }
+
+        try
+        {
+            var record = JsonSerializer.Deserialize(RegularFile.ReadText(FilePath), StateJson.Default.RestoreRecord);
+            var hasExpired = record?.Stage == RestoreStage.Wiping && now - record.Started > MaxWipingAge;
+            return hasExpired || record?.Source is null ? null : record;
+        }
+        catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    public void Write(RestoreRecord record) =>
+        PrivateFiles.Write(FilePath, JsonSerializer.Serialize(record, StateJson.Default.RestoreRecord));
+}
