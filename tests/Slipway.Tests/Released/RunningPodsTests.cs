@@ -23,6 +23,8 @@ public sealed class RunningPodsTests
     [InlineData(5, true)]
     [InlineData(6, false)]
     [InlineData(6, true)]
+    [InlineData(7, false)]
+    [InlineData(7, true)]
     public void A_released_pod_runs_on_while_its_StatefulSet_gets_the_new_scripts(int format, bool wasTakenOver)
     {
         var released = Released(format);
@@ -35,7 +37,7 @@ public sealed class RunningPodsTests
         var restarted = updated with { PodObject = Template(updated) };
 
         var changes = ValidatorSettings.Compare(Template(released), Template(updated)).Select(change => change.Path);
-        Assert.Equal(format == 6 ? [] : ["pod"], changes);
+        Assert.Equal(format >= 6 ? [] : ["pod"], changes);
         Assert.All([updated, Update(updated, Spec), Update(restarted, Spec)], member =>
         {
             Assert.False(IsDue(member));
