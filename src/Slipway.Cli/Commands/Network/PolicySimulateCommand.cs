@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using System.Text.Json.Nodes;
 using Slipway.Cli.Completion;
 using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
@@ -68,6 +69,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
     public override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var others = new List<Manifest>();
+        IReadOnlyList<Manifest> networkPolicies = [];
         // Slipway's policies follow from the spec, and select nodes by all their labels.
         ClusterSpec spec,
             nodes;
@@ -81,6 +83,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
             using var cluster = session.Clusters.Connect(session.Desired.Kubernetes);
             others.AddRange(await LiveAsync(session, cluster, cancellationToken));
             WarnOfRejected(context, session.Spec, others);
+            networkPolicies = await ReadNetworkPoliciesAsync(session, cluster, cancellationToken);
             var seen = ClusterObservation.Nothing with { Nodes = await cluster.NodesAsync(cancellationToken) };
             (spec, nodes) = (session.Spec, LiveLabels.AddTo(session.Spec, seen));
             forwarded = await ReadForwardedAsync(spec, cluster, seen, cancellationToken);
@@ -112,7 +115,7 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         }
 
         Manifest[] policies = [.. PolicySet.For(spec), .. others];
-        var simulation = new PolicySimulation(policies, mode: mode)
+        var simulation = new PolicySimulation([.. policies, .. networkPolicies], mode: mode)
         {
             Firewalls = firewalls,
             Forwarded = forwarded,
@@ -127,11 +130,37 @@ internal sealed class PolicySimulateCommand : SlipwayCommand
         context.Output.Write("PolicySimulation", new Simulation(spec.Policies.Audit, cut, rows), console =>
             TrafficView.Write(console, rows, cut, spec.Policies.Audit)
         );
+        if (cut.Length == 0 && networkPolicies.Count > 0)
+        {
+            // Exit code 7 is for the policies that 'up' refuses, and 'up' does not read NetworkPolicies.
+            foreach (var traffic in ControlTraffic.FindCut(nodes, new PolicySimulation([.. policies, .. networkPolicies], mode: mode)))
+            {
+                context.Output.Warn($"Kubernetes NetworkPolicies would cut off {traffic}");
+            }
+        }
+
         ExplainFirewall(context, spec, firewalls);
         return cut.Length == 0 ? ExitCodes.Ok : ExitCodes.Unsafe;
 
         IReadOnlyList<NetworkEnd> Ends(Option<string[]> option, string name) =>
             [.. (context.Get(option) ?? []).Select(text => EndArgument.Parse(nodes, name, text))];
+    }
+
+    /// <summary>Returns the Kubernetes NetworkPolicies that Cilium enforces, as Cilium policies.</summary>
+    private static async Task<IReadOnlyList<Manifest>> ReadNetworkPoliciesAsync(
+        ClusterSession session,
+        ICluster cluster,
+        CancellationToken cancellationToken
+    )
+    {
+        if (session.Desired.CiliumValues["k8sNetworkPolicy"] is JsonObject setting && $"{setting["enabled"]}" == "false")
+        {
+            return [];
+        }
+
+        var translator = new KubernetesPolicies(await cluster.ObjectsAsync("v1", "Namespace", cancellationToken));
+        var policies = await cluster.ObjectsAsync("networking.k8s.io/v1", "NetworkPolicy", cancellationToken);
+        return [.. policies.Select(translator.Translate)];
     }
 
     private static async Task<ForwardedPorts> ReadForwardedAsync(

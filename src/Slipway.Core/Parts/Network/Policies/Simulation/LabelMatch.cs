@@ -5,7 +5,7 @@ namespace Slipway.Core.Policies.Simulation;
 /// <summary>Whether a selector of a Cilium policy selects a pod or a node.</summary>
 internal static class LabelMatch
 {
-    private const string NamespaceKey = "io.kubernetes.pod.namespace";
+    public const string NamespaceKey = "io.kubernetes.pod.namespace";
     private const string NamespaceLabels = "io.cilium.k8s.namespace.labels.";
 
     /// <summary>
@@ -60,6 +60,13 @@ internal static class LabelMatch
         }
 
         return Matches(selector, Identity(end, subject));
+    }
+
+    /// <summary>Checks the namespaceSelector of a Kubernetes NetworkPolicy against a Namespace object.</summary>
+    public static bool SelectsNamespace(JsonNode selector, Manifest ns)
+    {
+        var labels = (ns.Content["metadata"]?["labels"] as JsonObject ?? []).Select(label => ("k8s", label.Key, $"{label.Value}"));
+        return Matches(selector, [.. labels, ("k8s", "kubernetes.io/metadata.name", ns.Id.Name)]);
     }
 
     private static bool Matches(JsonNode? selector, IReadOnlyList<(string Source, string Name, string Value)> labels) =>
