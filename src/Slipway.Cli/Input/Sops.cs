@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Text;
@@ -90,9 +91,19 @@ internal sealed partial class Sops(Func<string, string?> variable)
 
     /// <summary>Takes a decrypted file out of the key 'data', under which sops keeps a file that it did not parse.</summary>
     private static string Unwrap(string text) =>
-        WrapperStart().IsMatch(text) && FindWrapped(YamlText.Load("", SopsFile.AsYaml(text), [])) is { } content
-            ? Unwrap(content.Text() ?? ConfigWriter.WriteFlow(content))
+        WrapperKey().IsMatch(text) && FindWrapped(YamlText.Load("", SopsFile.AsYaml(text), [])) is { } content
+            ? Unwrap(ReadContent(content))
             : text;
+
+    /// <summary>Decodes a wrapped file like a plain one. sops prints content that is not UTF-8, such as UTF-16, in base64.</summary>
+    private static string ReadContent(YamlNode content)
+    {
+        var text = content.Text() ?? ConfigWriter.WriteFlow(content);
+        var isBinary = content.Tag == "tag:yaml.org,2002:binary" && Base64.IsValid(text);
+        var bytes = isBinary ? Convert.FromBase64String(text) : Encoding.UTF8.GetBytes(text);
+        using var reader = new StreamReader(new MemoryStream(bytes), Encoding.UTF8, detectEncodingFromByteOrderMarks: true);
+        return reader.ReadToEnd();
+    }
 
     private static YamlNode? FindWrapped(IReadOnlyList<YamlNode> documents) =>
         documents is [YamlMappingNode { Children.Count: 1 } map] ? map.Find("data") : null;
@@ -100,7 +111,9 @@ internal sealed partial class Sops(Func<string, string?> variable)
     private string Decrypt(string file, string text)
     {
         var format = SopsFile.IsJson(text) ? "json" : "yaml";
-        var result = Run(file, ["--decrypt", "--input-type", format, "--output-type", format], text);
+        // JSON output would lose the bytes of a wrapped file that are not UTF-8.
+        var outputFormat = FindWrapped(SopsFile.ReadDocuments(text)) is YamlScalarNode ? "yaml" : format;
+        var result = Run(file, ["--decrypt", "--input-type", format, "--output-type", outputFormat], text);
         if (result.IsSuccess)
         {
             // As one value, sops encrypts a file a second time without a word.
@@ -157,8 +170,8 @@ internal sealed partial class Sops(Func<string, string?> variable)
         }
     }
 
-    [GeneratedRegex(@"\A[\s{]*""?data""?\s*:", RegexOptions.CultureInvariant)]
-    private static partial Regex WrapperStart();
+    [GeneratedRegex(@"^[ \t{]*""?data""?\s*:", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
+    private static partial Regex WrapperKey();
 
     [GeneratedRegex(@"^[ -]+recipient: (age1\w+|ssh-\w+ \S+)", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
     private static partial Regex AgeRecipient();

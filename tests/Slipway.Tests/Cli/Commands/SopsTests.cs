@@ -239,6 +239,21 @@ public sealed class SopsTests : IDisposable
     }
 
     [Theory]
+    [InlineData("utf-8", "yaml", "1i # the keys of the lab")]
+    [InlineData("utf-16", "yaml", "")]
+    [InlineData("utf-16", "json", "")]
+    public async Task A_file_encrypted_as_one_value_may_have_a_comment_or_a_byte_order_mark(string encoding, string format, string edit)
+    {
+        await File.WriteAllTextAsync(_folder.At("secrets.yaml"), _folder.Read("secrets.yaml"), Encoding.GetEncoding(encoding), Cancel);
+        await EncryptAsync("binary", format);
+        await ShellAsync($"sed -i '{edit}' {Encrypted}");
+
+        var run = await RunAsync("config render --node cp1 --show-secrets");
+
+        Assert.True(run.Out.Contains(Token, StringComparison.Ordinal), run.Error);
+    }
+
+    [Theory]
     [InlineData("echo '# password: former' >> login.yaml", "warning: SOPS has left a secret in a comment")]
     [InlineData(": | sops encrypt --input-type binary --filename-override a.yaml /dev/stdin > login.yaml", "error: .*is empty")]
     [InlineData("sed -i '/^sops:/,$d' login.yaml", "error: .*has no section 'sops'")]
