@@ -7,12 +7,13 @@ using Slipway.Core.Installers;
 using Slipway.Core.Running;
 using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
+using Slipway.Core.Validators;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Yaml;
 
 namespace Slipway.Cli.Composition;
 
-/// <summary>Keeps a cluster's folder safe to commit: 'git add .' takes all that a clone needs, and no plain key and no installer.</summary>
+/// <summary>Checks that 'git add .' in a cluster's directory takes all that a clone needs, and no plain key or installer.</summary>
 internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<FolderFile> files)
 {
     private string Folder => PrivateFiles.FolderOf(specFile);
@@ -27,7 +28,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
         CancellationToken cancellationToken
     ) => new(specFile, spec, await FolderFile.FindAsync(specFile, spec, keys, cancellationToken));
 
-    /// <summary>Updates the .gitignore files, and warns of all that only the operator can mend.</summary>
+    /// <summary>Adds the cluster's own keys and installers to .gitignore, and warns about other files that seem to contain secrets.</summary>
     public async Task MakeSafeToCommitAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var states = await GitFiles.FindStatesAsync(files.Select(file => file.Path), cancellationToken);
@@ -36,11 +37,23 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
             // The cluster's folder may become a repository later. Other folders get a .gitignore only when git would take the key.
             var isOurs = file.Folder == Folder || (file.Use != FileUse.None && UserPaths.IsBelow(Folder, file.Path));
             var isExposed = states[file.Path] == GitState.Untracked || (isOurs && states[file.Path] != GitState.Ignored);
-            if (file.HasSecret && isExposed && GitIgnore.TryAdd(file.Path))
+            if (file.HasSecret && !IsKnownKeyFile(file))
+            {
+                // In a repository, CheckAsync reports the file.
+                if (isOurs && states[file.Path] == GitState.Unknown && GitIgnore.IsUnlisted(file.Path))
+                {
+                    context.Output.Warn($"{file.Path} seems to have {file.Secret} in plain text; keep it out of version control");
+                }
+            }
+            else if (file.HasSecret && isExposed && GitIgnore.TryAdd(file.Path))
             {
                 context.Output.Note($"{file.Path} has {file.Secret} in plain text, so it was added to .gitignore");
             }
-            else if (file is { HasSecret: false, IsEncrypted: true } && GitIgnore.TryRemove(file.Path))
+            else if (
+                file is { HasSecret: false, IsEncrypted: true }
+                && (file.Use != FileUse.None || IsKnownKeyFile(file))
+                && GitIgnore.TryRemove(file.Path)
+            )
             {
                 context.Output.Note($"{file.Path} is encrypted now, so it was taken out of .gitignore");
             }
@@ -147,6 +160,10 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
             _ => null,
         };
     }
+
+    /// <summary>True for a file that exists to hold keys. For any other file, a secret is only a guess from its content.</summary>
+    private bool IsKnownKeyFile(FolderFile file) =>
+        file.Use is FileUse.Secrets or FileUse.Key || file.Path == Path.Combine(Folder, IdentitySecrets.FileName);
 
     private IEnumerable<Diagnostic> FindInlineSecrets() =>
         from patch in spec?.AllPatches ?? []

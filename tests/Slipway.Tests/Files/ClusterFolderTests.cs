@@ -18,7 +18,7 @@ public sealed class ClusterFolderTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Keys_that_the_operator_brought_are_named_by_validate_and_ignored_after_up()
+    public async Task Up_ignores_the_secrets_file_and_only_warns_about_other_files_with_keys()
     {
         string[] keys =
         [
@@ -44,8 +44,23 @@ public sealed class ClusterFolderTests : IDisposable
         await GitAsync("add .");
 
         Assert.All(keys, key => Assert.Matches($"{key}: warning: .*'git add' would take it", before));
-        Assert.All(keys, key => Assert.Matches($"{key} has a secret .* added to .gitignore", up.Error));
-        Assert.Equal("ca.crt\ncluster.yaml\n", await GitAsync("ls-files :!*.gitignore"));
+        Assert.All(keys[1..], key => Assert.Matches($"{key}: warning: .*'git add' would take it", up.Error));
+        Assert.Equal("secrets.yaml\n", await GitAsync("ls-files --others"));
+        Assert.Equal(".gitignore\n", await GitAsync("ls-files *.gitignore"));
+    }
+
+    [Fact]
+    public async Task A_patch_with_a_password_is_reported_outside_a_repository_and_when_git_ignores_it()
+    {
+        Write("patches/a.yaml", Login);
+
+        var up = await _folder.Run("up", "--node", "nobody");
+
+        Assert.Matches("warning: .*patches/a.yaml seems to have a secret", up.Error);
+        Assert.False(File.Exists(_folder.At("patches/.gitignore")));
+
+        Write("patches/.gitignore", "a.yaml");
+        await GitAsync("init");
         Assert.Matches("patches/a.yaml: warning: .*a clone will lack it.*sops encrypt", await ValidateAsync());
     }
 

@@ -13,15 +13,16 @@ public static class GitIgnore
     private const string Installers = "installer-*.tar";
 
     /// <summary>True when the file lies in a git repository, and the .gitignore beside it does not name it.</summary>
-    public static bool IsMissing(string path)
+    public static bool IsMissing(string path) => IsInRepository(PrivateFiles.FolderOf(path)) && IsUnlisted(path);
+
+    /// <summary>True if the .gitignore next to the file lacks the lines that Slipway writes for it.</summary>
+    internal static bool IsUnlisted(string path)
     {
-        var folder = PrivateFiles.FolderOf(path);
-        var ignore = Path.Combine(folder, FileName);
+        var ignore = Path.Combine(PrivateFiles.FolderOf(path), FileName);
         try
         {
             // Git does not read a .gitignore that is a link.
-            return IsInRepository(folder)
-                && (FileStatus.IsSpecial(ignore) || FindMissing(Read(ignore), WithDrafts(Pattern(path))).Count > 0);
+            return FileStatus.IsSpecial(ignore) || FindMissing(Read(ignore), WithDrafts(Pattern(path))).Count > 0;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
