@@ -122,7 +122,7 @@ public sealed record FailureReport
         {
             try
             {
-                output.Document(Json.Document("Failure", this));
+                output.WriteFailure(Json.Document("Failure", this));
             }
             catch (IOException)
             {

@@ -24,6 +24,7 @@ public sealed class CliOutput : IDisposable
     private readonly RedactingWriter _error;
     private readonly bool _outIsTerminal;
     private readonly Action<object?> _printed;
+    private JsonObject? _heldResult;
 
     public CliOutput(CliEnvironment environment, GlobalSettings settings, Redactor redactor)
     {
@@ -67,6 +68,9 @@ public sealed class CliOutput : IDisposable
 
     internal CommandPrinter Commands { get; }
 
+    /// <summary>Holds a result document back until <see cref="FlushResult"/>, so that a later failure can be added to it.</summary>
+    internal bool HoldsResult { get; init; }
+
     /// <summary>Standard output, for results as tables and lines.</summary>
     public IAnsiConsole Result { get; }
 
@@ -94,10 +98,44 @@ public sealed class CliOutput : IDisposable
 
             _out.Flush();
         }
+        else if (HoldsResult)
+        {
+            FlushResult();
+            _heldResult = Json.Document(kind, payload);
+        }
         else
         {
             Document(Json.Document(kind, payload));
         }
+    }
+
+    /// <summary>Prints the result that is held back, if any. A command calls this if it keeps running after its result.</summary>
+    internal void FlushResult()
+    {
+        if (_heldResult is { } result)
+        {
+            _heldResult = null;
+            Document(result);
+        }
+    }
+
+    /// <summary>Prints a failure as part of the result that is held back, or as its own document if there is no result.</summary>
+    internal void WriteFailure(JsonObject failure)
+    {
+        if (_heldResult is null)
+        {
+            Document(failure);
+            return;
+        }
+
+        // Scripts read fields such as 'reason' and 'hint' at the top level of the last document.
+        foreach (var (name, value) in failure)
+        {
+            _heldResult.TryAdd(name, value?.DeepClone());
+        }
+
+        _heldResult["failure"] = failure;
+        FlushResult();
     }
 
     /// <summary>Prints the result as plain <paramref name="lines"/>, or as a document.</summary>

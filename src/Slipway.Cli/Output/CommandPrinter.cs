@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Slipway.Core.Daemon;
 using Slipway.MachineConfig.Diagnostics;
 using Spectre.Console;
 
@@ -13,6 +14,12 @@ namespace Slipway.Cli.Output;
 internal sealed partial class CommandPrinter
 {
     private const string Program = "slipway ";
+
+    /// <summary>The start of a command. Sentences begin with "sops" and "git" too, so those need a subcommand.</summary>
+    private const string CommandStart = "slipway|kubectl|talosctl|sops (?:encrypt|decrypt|exec-file)|git (?:add|rm)";
+
+    /// <summary>An argument that <see cref="ShellText.Quote"/> has quoted.</summary>
+    private const string QuotedArgument = @"(?<= | ~/| \$)'[^']*'(?:\\''[^']*')*";
 
     /// <summary>These work without a spec, or write a new one.</summary>
     private static readonly string[] s_withoutSpec =
@@ -38,6 +45,21 @@ internal sealed partial class CommandPrinter
     /// <summary>Null unless the command line names one.</summary>
     public string? StateFolder { get; init; }
 
+    /// <summary>
+    /// Returns the printer for the daemon's messages. The paths in the daemon's pod do not exist on the operator's computer, so commands
+    /// from there get only the file name of the spec.
+    /// </summary>
+    public CommandPrinter ForDaemon(bool isInPod)
+    {
+        if (!isInPod || SpecFile?.StartsWith($"{DaemonManifest.SpecFolder}/", StringComparison.Ordinal) != true)
+        {
+            return this;
+        }
+
+        var name = Path.GetFileName(SpecFile);
+        return new CommandPrinter { SpecFile = name == GlobalOptions.DefaultFile ? null : name };
+    }
+
     public static string Complete(IAnsiConsole console, string text) =>
         console.Profile.Out is ConsoleSink { Commands: { } commands } ? commands.Complete(text) : text;
 
@@ -61,7 +83,7 @@ internal sealed partial class CommandPrinter
             .Replace(text, found =>
             {
                 var line = found.Groups["line"].Value;
-                return found.Value.Replace(line, string.Join(" && ", line.Split(" && ").Select(AddOptions)), StringComparison.Ordinal);
+                return found.Value.Replace(line, CompleteLine(line), StringComparison.Ordinal);
             });
         return Kubeconfig is { } path
             ? ProgramName().Replace(text, program => $"{program.Value} --kubeconfig {ShellText.Quote(path)}")
@@ -92,6 +114,9 @@ internal sealed partial class CommandPrinter
         }
     }
 
+    /// <summary>Adds the spec and the state directory to a command line that stands alone.</summary>
+    public string CompleteLine(string line) => string.Join(" && ", line.Split(" && ").Select(AddOptions));
+
     private string AddOptions(string command)
     {
         if (
@@ -112,7 +137,10 @@ internal sealed partial class CommandPrinter
     }
 
     /// <summary>A command stands in quotes, or after a colon at the end of a clause.</summary>
-    [GeneratedRegex(@"'(?<line>(?:slipway|kubectl|talosctl|helm) [^']*)'|(?<=: )(?<line>(?:slipway|kubectl|talosctl) (?:(?!\. )[^;])*)")]
+    [GeneratedRegex(
+        $"'(?<line>(?:{CommandStart}|helm) (?:{QuotedArgument}|[^'])*)'"
+            + $@"|(?<=: )(?<line>(?:{CommandStart}) (?:{QuotedArgument}|(?!\. | \()[^;])*)"
+    )]
     private static partial Regex Command();
 
     /// <summary>The next word tells a command from a sentence about the program.</summary>

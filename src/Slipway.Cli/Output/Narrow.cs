@@ -29,7 +29,8 @@ internal static class Narrow
     /// <param name="label">Begins the first line; the text goes on beneath its own beginning.</param>
     public static void Paragraph(this IAnsiConsole console, string label, string text, string style = "default")
     {
-        foreach (var (index, line) in Wrap(CommandPrinter.Complete(console, text), label.Length).Index())
+        text = CommandPrinter.KeepWhole(CommandPrinter.Complete(console, text));
+        foreach (var (index, line) in Wrap(text, label.Length).Index())
         {
             console.Write(new Paragraph(index == 0 ? label : new string(' ', label.Length)).Append(line, Style.Parse(style)).Append("\n"));
         }

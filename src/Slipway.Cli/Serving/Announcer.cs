@@ -9,7 +9,13 @@ using Slipway.Core.Spec;
 namespace Slipway.Cli.Serving;
 
 /// <summary>This class brings the news of validators to the log, the metrics and the webhook, without secrets.</summary>
-internal sealed partial class Announcer(Webhook? webhook, Counter failovers, Redactor redactor, ILogger<Announcer> log) : IReporter
+internal sealed partial class Announcer(
+    Webhook? webhook,
+    Counter failovers,
+    Redactor redactor,
+    CommandPrinter commands,
+    ILogger<Announcer> log
+) : IReporter
 {
     public void NoteWatch(ValidatorSpec validator)
     {
@@ -35,13 +41,13 @@ internal sealed partial class Announcer(Webhook? webhook, Counter failovers, Red
             NewsKind.ResumedVoting or NewsKind.Mended or NewsKind.WellAgain => LogLevel.Information,
             _ => LogLevel.Warning,
         };
-        Log(level, $"{news.Text} {news.Command}".TrimEnd());
+        Log(level, $"{news.Text} {commands.CompleteLine($"{news.Command}")}".TrimEnd());
     }
 
     public void Send(string cluster, ValidatorNews news)
     {
         var name = SimulationWatch.IsSimulated ? $"{cluster} (simulated)" : cluster;
-        webhook?.Post(WebhookBody.Write(name, news with { Text = redactor.Redact(news.Text) }));
+        webhook?.Post(WebhookBody.Write(name, news with { Text = redactor.Redact(news.Text) }, commands));
     }
 
     public void Warn(string text) => Log(LogLevel.Warning, text);

@@ -35,6 +35,9 @@ internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions
 {
     private readonly TimeProvider _time = context.Environment.Time;
     private readonly DriftMetrics _metrics = new();
+    private readonly CommandPrinter _commands = context.Output.Commands.ForDaemon(
+        isInPod: context.Environment.Variable("KUBERNETES_SERVICE_HOST") is not null
+    );
 
     private bool IsReadByPerson => context.Environment.OutIsTerminal && context.Settings.Format == OutputFormat.Table;
 
@@ -80,9 +83,10 @@ internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions
     private void AddLog(ILoggingBuilder logging)
     {
         var forJournal = SystemdHelpers.IsSystemdService() && context.Environment.Variable("JOURNAL_STREAM") is not null;
-        logging.Services.AddSingleton<ConsoleFormatter>(
-            IsReadByPerson ? new TerminalLogLines(context.Environment.Size.Width, context.Settings.Color, _time) : new LogLines(forJournal)
-        );
+        ConsoleFormatter lines = IsReadByPerson
+            ? new TerminalLogLines(context.Environment.Size.Width, context.Settings.Color, _time)
+            : new LogLines(forJournal);
+        logging.Services.AddSingleton<ConsoleFormatter>(new CommandLogFormatter(lines, _commands));
         logging
             .AddConsole(console => console.FormatterName = LogLines.FormatName)
             .AddFilter("Microsoft", LogLevel.Warning)
@@ -118,7 +122,7 @@ internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions
             var cluster = provider.GetRequiredService<WatchedCluster>();
             var watcher = provider.GetRequiredService<DriftWatcher>();
             var webhook = provider.GetService<Webhook>();
-            var announcer = new Announcer(webhook, _metrics.Failovers, context.Output.Redactor, GetLog<Announcer>(provider));
+            var announcer = new Announcer(webhook, _metrics.Failovers, context.Output.Redactor, _commands, GetLog<Announcer>(provider));
             return new FailoverService(cluster, CreateLoop, hasWebhook: webhook is not null, _time);
 
             VoteLoop CreateLoop() => new(context, cluster, watcher, leadership, settings.Fence, announcer);
@@ -132,7 +136,7 @@ internal sealed class DaemonHost(CommandContext context, DaemonSessions sessions
         host.MapGet("/readyz", () =>
             watcher.Problem is { } problem ? Results.Text(problem, statusCode: StatusCodes.Status503ServiceUnavailable) : Results.Text("ok")
         );
-        host.MapGet("/", CreateInstance<StatusEndpoint>(host.Services).AnswerAsync);
+        host.MapGet("/", CreateInstance<StatusEndpoint>(host.Services, _commands).AnswerAsync);
         host.MapMetrics(registry: _metrics.Registry);
     }
 

@@ -15,6 +15,7 @@ internal sealed class StatusEndpoint(
     DaemonLeader leader,
     WatchedCluster cluster,
     Redactor redactor,
+    CommandPrinter commands,
     TimeProvider time
 )
 {
@@ -43,7 +44,7 @@ internal sealed class StatusEndpoint(
             Pairs = await read.Pairs,
             OtherLeader = leader.State is { Leads: false } state ? state.Leader : null,
         };
-        var page = new StatusPage(status, redactor, time.GetUtcNow()).Render();
+        var page = new StatusPage(status, redactor, time.GetUtcNow()) { Commands = commands }.Render();
         http.Response.ContentType = "text/html; charset=utf-8";
         http.Response.Headers.ContentSecurityPolicy = s_policy;
         http.Response.Headers.CacheControl = "no-store";

@@ -34,6 +34,8 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
     private const int MostCards = 100;
     private const int MostLines = 12;
 
+    public CommandPrinter Commands { get; init; } = new();
+
     private RepairState Repairs => status.Repairs;
 
     /// <summary>A check that has failed leaves only an old view, from which nothing may be concluded.</summary>
@@ -345,7 +347,7 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
         )
         + "</dl>";
 
-    private string Command(string command) => $"<code>{Text(command)}</code>";
+    private string Command(string command) => $"<code>{Text(Commands.CompleteLine(command))}</code>";
 
     private string Time(DateTimeOffset time)
     {
@@ -358,5 +360,5 @@ internal sealed class StatusPage(StatusContent status, Redactor redactor, DateTi
     }
 
     /// <summary>Secrets go before the escaping, which would make them unrecognizable.</summary>
-    private string Text(string text) => HtmlPage.Text(BlankMachineCheck.HideFingerprints(redactor.Redact(text)));
+    private string Text(string text) => HtmlPage.Text(BlankMachineCheck.HideFingerprints(Commands.Complete(redactor.Redact(text))));
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Slipway.Cli.Output;
 using Slipway.Core.Failover;
 
 namespace Slipway.Cli.Serving;
@@ -10,10 +11,10 @@ internal static class WebhookBody
     /// <summary>Discord refuses more than 2,000 characters. This leaves room for a command, also if each character counts twice.</summary>
     private const int LongestText = 800;
 
-    public static string Write(string cluster, ValidatorNews news)
+    public static string Write(string cluster, ValidatorNews news, CommandPrinter commands)
     {
-        var text = Shorten($"Cluster {cluster}: {news.Text}");
-        string[] parts = news.Command is { } command ? [text, $"{command}"] : [text];
+        var text = Shorten($"Cluster {cluster}: {commands.Complete(news.Text)}");
+        string[] parts = news.Command is { } command ? [text, commands.CompleteLine($"{command}")] : [text];
         return new JsonObject
         {
             ["text"] = EscapeForSlack(string.Join('\n', parts)),

@@ -233,6 +233,8 @@ internal sealed class RehearseCommand : SlipwayCommand
             };
         }
 
+        // With --keep the command runs on until Ctrl-C.
+        context.Output.FlushResult();
         return proof?.Evidence.Failed > 0 ? ExitCodes.Preflight : ExitCodes.Ok;
     }
 

@@ -19,7 +19,7 @@ public sealed class WebhookTests
     public void Text_stays_text_for_Slack_and_for_Discord()
     {
         var body = JsonNode.Parse(
-            WebhookBody.Write("one", News("<!channel> & @everyone\n``` *b*") with { Command = AdvisedCommand.Status })
+            WebhookBody.Write("one", News("<!channel> & @everyone\n``` *b*") with { Command = AdvisedCommand.Status }, new())
         )!;
 
         Assert.Equal("Cluster one: &lt;!channel&gt; &amp; @everyone ``` *b*\nslipway status", (string?)body["text"]);
@@ -34,7 +34,7 @@ public sealed class WebhookTests
         var command = AdvisedCommand.Switch(new string('v', 63), new string('w', 253), switchedOff: true);
         var news = News(string.Concat(Enumerable.Repeat("\U0001F525", 3000)) + "Switch it off, then run:") with { Command = command };
 
-        var content = (string)JsonNode.Parse(WebhookBody.Write("one", news))!["content"]!;
+        var content = (string)JsonNode.Parse(WebhookBody.Write("one", news, new()))!["content"]!;
 
         Assert.InRange(content.Length, 0, 2000);
         Assert.EndsWith($"Switch it off, then run:\n```\n```\n{command}\n```", content, StringComparison.Ordinal);
@@ -64,16 +64,26 @@ public sealed class WebhookTests
     }
 
     [Fact]
+    public void Commands_name_the_spec_of_the_daemon()
+    {
+        var news = News("See 'slipway plan', then run:") with { Command = AdvisedCommand.Up };
+
+        var body = JsonNode.Parse(WebhookBody.Write("one", news, new() { SpecFile = "testnet.yaml" }))!;
+
+        Assert.Equal("Cluster one: See 'slipway plan -f testnet.yaml', then run:\nslipway up -f testnet.yaml", $"{body["text"]}");
+    }
+
+    [Fact]
     public async Task A_message_has_no_secret()
     {
         var redactor = new Redactor();
         redactor.Register(new Sensitive(_secret));
 
         var bodies = await DeliverAsync(200, webhook =>
-            new Announcer(webhook, new DriftMetrics().Failovers, redactor, NullLogger<Announcer>.Instance).Send("one", News(_secret))
+            new Announcer(webhook, new DriftMetrics().Failovers, redactor, new(), NullLogger<Announcer>.Instance).Send("one", News(_secret))
         );
 
-        Assert.Equal(WebhookBody.Write("one", News(Sensitive.Mask)), Assert.Single(bodies));
+        Assert.Equal(WebhookBody.Write("one", News(Sensitive.Mask), new()), Assert.Single(bodies));
     }
 
     private static ValidatorNews News(string text) => new(NewsKind.NeedsPerson, "main", text);

@@ -31,7 +31,7 @@ public sealed record DaemonManifest(ClusterSpec Spec, string Image, IReadOnlyLis
     private const int Port = 9469;
     private const int User = 65532;
     private const string ControlPlane = "node-role.kubernetes.io/control-plane";
-    private const string SpecFolder = "/etc/slipway";
+    internal const string SpecFolder = "/etc/slipway";
     private const string StateVolume = "/var/lib/slipway";
 
     /// <summary>True for a daemon that has <see cref="ReaderAccounts"/> in place of the cluster's keys.</summary>

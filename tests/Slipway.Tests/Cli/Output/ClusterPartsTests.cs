@@ -68,6 +68,18 @@ public sealed class ClusterPartsTests
         AssertCard(page, "none", "Cilium", "not checked");
     }
 
+    [Fact]
+    public void The_commands_on_the_page_name_the_spec_of_the_daemon()
+    {
+        var status = s_well with { Pending = new Plan([PlannedAction.Execute("cp1", "change 1 setting")], []) };
+        var content = new StatusContent(new(status, default, []), null, new RepairState());
+
+        var page = new StatusPage(content, new Redactor(), default) { Commands = new() { SpecFile = "testnet.yaml" } }.Render();
+
+        Assert.Contains("<code>slipway up -f testnet.yaml</code>", page, StringComparison.Ordinal);
+        Assert.Contains("slipway status -f testnet.yaml", page, StringComparison.Ordinal);
+    }
+
     private static void AssertCard(string page, string tone, string name, string text) =>
         Assert.Matches($"<article class=\"{tone}\"><header><h3>{name}</h3>.*{text}", page);
 

@@ -1,5 +1,8 @@
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Slipway.Cli.Output;
+using Slipway.Cli.Serving;
 
 namespace Slipway.Tests.Cli.Output;
 
@@ -40,6 +43,38 @@ public sealed class CommandPrinterTests
             "run 'slipway up -f other.yaml'",
             new CommandPrinter { SpecFile = "testnet.yaml" }.Complete("run 'slipway up -f other.yaml'")
         );
+
+    [Theory]
+    [InlineData("the lab in the cellar.yaml")]
+    [InlineData("~/Ann's lab; no. 2 (old)/cluster.yaml")]
+    public void A_command_with_a_quoted_path_stays_on_one_line(string path)
+    {
+        var printer = new CommandPrinter { SpecFile = path, StateFolder = path };
+        var command = printer.CompleteLine("slipway up");
+
+        var text = printer.Complete("run 'slipway up' or: slipway up (it asks)");
+
+        Assert.Equal(["run", $"'{command}'", "or:", command, "(it", "asks)"], Narrow.Wrap(CommandPrinter.KeepWhole(text), width: 1));
+        Assert.Equal(text, printer.Complete(text));
+    }
+
+    [Theory]
+    [InlineData(false, "testnet.yaml", "slipway up -f /etc/slipway/testnet.yaml --state-dir /state")]
+    [InlineData(true, "testnet.yaml", "slipway up -f testnet.yaml")]
+    [InlineData(true, "cluster.yaml", "slipway up")]
+    public void The_daemon_logs_commands_with_paths_that_the_operator_has(bool isInPod, string spec, string expected)
+    {
+        var printer = new CommandPrinter { SpecFile = $"/etc/slipway/{spec}", StateFolder = "/state" }.ForDaemon(isInPod);
+        var fields = new Dictionary<string, object?> { ["News"] = "run 'slipway up'" };
+        var entry = new LogEntry<object>(LogLevel.Warning, "serve", 0, fields, null, (_, _) => "run: slipway up");
+        using var line = new StringWriter();
+
+        new CommandLogFormatter(new LogLines(forJournal: false), printer).Write(entry, null, line);
+
+        var logged = JsonNode.Parse(line.ToString())!;
+        Assert.Equal($"run: {expected}", $"{logged["Message"]}");
+        Assert.Equal($"run '{expected}'", $"{logged["State"]!["News"]}");
+    }
 
     [Fact]
     public void In_a_result_advice_changes_and_data_stays()
