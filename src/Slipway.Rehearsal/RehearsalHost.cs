@@ -40,6 +40,7 @@ public sealed class RehearsalHost : IAsyncDisposable
             options.Time,
             options.Kubernetes,
             new IPEndPoint(block.VirtualAddress, 6443),
+            Enumerable.Range(0, options.ControlPlanes + options.Workers + options.Leased.Length).Select(block.Node),
             _ledger,
             store => new CiliumAgents(
                 store,

@@ -18,6 +18,9 @@ public sealed record ClusterSpec
     /// </summary>
     public required Uri Endpoint { get; init; }
 
+    /// <summary>The endpoints that the cluster had before, oldest first, each as <c>https://host:port</c>.</summary>
+    internal IReadOnlyList<string> PreviousEndpoints { get; init; } = [];
+
     /// <summary>Where each control plane serves the Kubernetes API (Talos: constants.DefaultControlPlanePort).</summary>
     internal const int ApiServerPort = 6443;
 

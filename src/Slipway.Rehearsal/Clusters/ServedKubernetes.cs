@@ -19,10 +19,12 @@ namespace Slipway.Rehearsal.Clusters;
 /// </summary>
 /// <param name="containers">Supplies the containers of a cluster with this store.</param>
 /// <param name="endpoint">The rehearsal's endpoint. Only a virtual IP or <see cref="StartLoadBalancer"/> makes it answer.</param>
+/// <param name="machines">The addresses of all machines. One certificate serves every control plane, also a later one.</param>
 internal sealed class ServedKubernetes(
     VirtualClock clock,
     ReleaseVersion version,
     IPEndPoint endpoint,
+    IEnumerable<IPAddress> machines,
     LedgerState ledger,
     Func<KubernetesStore, IContainers> containers
 ) : IRehearsedKubernetes, IAsyncDisposable
@@ -190,6 +192,7 @@ internal sealed class ServedKubernetes(
             "kubernetes",
             "kubernetes.default.svc",
             .. birth.Names,
+            .. machines.Select(address => $"{address}"),
         ];
         // From before the rehearsal's start and for long: helm and kubectl go by the real clock, Slipway by the virtual one.
         var pair = ServerCertificates.Issue(

@@ -45,26 +45,34 @@ public sealed partial class BeforeWipeTests
     }
 
     [Fact]
-    public async Task The_control_plane_that_is_the_endpoint_is_wiped_only_after_all_steps_of_the_hint()
+    public async Task The_endpoint_moves_away_from_a_dead_control_plane_without_a_patch()
     {
-        await using var lab = await Lab.StartAsync(controlPlanes: 3, workers: 0, Cancel);
-        await lab.ChangeSpecAsync(
-            spec => Endpoint().Replace(VirtualIp().Replace(spec, ""), $"endpoint: https://{lab.Host.Nodes[0].Address}:6443"),
-            Cancel
-        );
+        await using var lab = await Lab.StartAsync(controlPlanes: 3, workers: 1, Cancel);
+        var endpoints = lab.Host.Nodes.Select(node => $"https://{node.Address}:6443").ToList();
+        var spare = lab.Host.Nodes[3];
+        await lab.ChangeSpecAsync(spec => spec[..spec.IndexOf("- name: w1\n", StringComparison.Ordinal)], Cancel);
+        await lab.ChangeSpecAsync(spec => Endpoint().Replace(VirtualIp().Replace(spec, ""), $"endpoint: {endpoints[0]}"), Cancel);
         Ends(0, await lab.UpAsync());
-
-        var steps = Steps().Match(Ends(7, await lab.SlipwayAsync("reprovision", "cp1", "--yes")));
-        var patch = $"\npatches: {{controlPlane: {steps.Groups["patch"]}}}\n";
-        await lab.ChangeSpecAsync(spec => Endpoint().Replace(spec, $"endpoint: {steps.Groups["endpoint"]}") + patch, Cancel);
-        Assert.Contains(
-            "running nodes still have its address",
-            Ends(7, await lab.SlipwayAsync("reprovision", "cp1", "--yes")),
-            StringComparison.Ordinal
-        );
-        Ends(0, await lab.UpAsync());
-
         Ends(0, await lab.SlipwayAsync("reprovision", "cp1", "--dry-run"));
+
+        lab.Host.Machines[0].Shutdown();
+        await lab.PassAsync(TimeSpan.FromMinutes(2), Cancel);
+        var fingerprint = $"cp1={spare.MaintenanceFingerprint}";
+        Ends(
+            0,
+            await lab.SlipwayAsync("node", "replace", "cp1", "--with", $"{spare.Address}", "--trust-fingerprint", fingerprint, "--yes")
+        );
+        Assert.Contains($"endpoint: {endpoints[1]}", await ReadSpecAsync(), StringComparison.Ordinal);
+        Ends(0, await lab.PlanAsync());
+
+        // The next operator has a copy of the spec that lacks the previous endpoint.
+        lab.Host.Machines[1].Shutdown();
+        await lab.PassAsync(TimeSpan.FromMinutes(2), Cancel);
+        await lab.ChangeSpecAsync(spec => Endpoint().Replace(PreviousEndpoints().Replace(spec, ""), $"endpoint: {endpoints[2]}"), Cancel);
+        Assert.Contains("all other nodes match the spec", Ends(5, await lab.UpAsync()), StringComparison.Ordinal);
+        Assert.Contains($"previousEndpoints: [\"{endpoints[0]}\", \"{endpoints[1]}\"]", await ReadSpecAsync(), StringComparison.Ordinal);
+
+        Task<string> ReadSpecAsync() => File.ReadAllTextAsync(Path.Combine(lab.Folder, "cluster.yaml"), Cancel);
     }
 
     private static string Ends(int exitCode, SlipwayProcess process)
@@ -83,6 +91,6 @@ public sealed partial class BeforeWipeTests
     [GeneratedRegex(@"(?m)^ *virtualIP:.*\n")]
     private static partial Regex VirtualIp();
 
-    [GeneratedRegex(@"such as (?<endpoint>\S+), .*valid: (?<patch>\[.*\]); run 'slipway up'")]
-    private static partial Regex Steps();
+    [GeneratedRegex("previousEndpoints:.*")]
+    private static partial Regex PreviousEndpoints();
 }

@@ -28,8 +28,8 @@ public sealed class NodeConditionTests
     [InlineData("w1", "silent elsewhere nat", "Unknown", "check the console")]
     [InlineData("w1", "silent lost", "Dead", "'slipway node remove w1 --dead'")]
     [InlineData("w1", "late lost", "Dead", "'slipway node replace w1 --with ADDRESS'")]
-    [InlineData("w1", "late no-cni", "Unknown", "it may only be slow")]
-    [InlineData("w1", "late", "Unknown", "it may only be slow")]
+    [InlineData("w1", "late no-cni", "Unknown", "if the machine is only slow")]
+    [InlineData("w1", "late", "Unknown", "check the console and the network of w1")]
     [InlineData("w1", "silent lost in-progress", "Unknown", "check the console")]
     [InlineData("cp2", "silent no-quorum", "Unknown", "'slipway etcd restore --dead cp2'")]
     public void The_facts_decide_the_condition_and_its_fix(string name, string facts, string state, string? fix)
@@ -64,6 +64,25 @@ public sealed class NodeConditionTests
         Assert.Empty(plan.Actions);
         Assert.Equal(condition.Problem, Assert.Single(plan.Unknown).Reason);
         Assert.Equal(condition, NodeCondition.Decide(s_desired, Node("w1"), WrongMachines.Exclude(s_desired, observed)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_operator_networks_are_named_when_all_nodes_time_out_behind_a_firewall(bool hasFirewall)
+    {
+        var observed = Observe("w1", "late no-quorum");
+        var nodes = observed.Nodes.Keys.ToDictionary(name => name, name => observed.Nodes["w1"] with { Name = name });
+        var spec = s_desired.Spec with
+        {
+            Policies = new() { HostFirewall = hasFirewall },
+            Network = s_desired.Spec.Network with { OperatorCidrs = ["192.0.2.0/24"] },
+        };
+
+        var fix = NodeCondition.Decide(spec, Node("cp1"), observed with { Nodes = nodes }).Fix!;
+
+        Assert.StartsWith("no node responds", fix, StringComparison.Ordinal);
+        Assert.Equal(hasFirewall, fix.Contains("operatorCIDRs (192.0.2.0/24)", StringComparison.Ordinal));
     }
 
     private static NodeSpec Node(string name) => s_desired.Spec.Nodes.Single(node => node.Name == name);

@@ -1,14 +1,17 @@
+using Slipway.Core.Configs;
+using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
-using Slipway.Tests.Cli.Commands;
 using Slipway.Tests.Pki;
+using Slipway.Tests.Planning;
 
 namespace Slipway.Tests.Refusals;
 
 public sealed class EndpointRefusalsTests
 {
+    private const string Previous = "https://10.0.0.98:6443";
     private const string Old = "https://10.0.0.10:6443";
     private const string New = "https://10.0.0.99:6443";
 
@@ -27,20 +30,34 @@ public sealed class EndpointRefusalsTests
     }
 
     [Theory]
-    [InlineData("1.10.5")]
-    [InlineData("1.13.9")]
-    [InlineData("1.14.0")]
-    public void An_endpoint_moves_with_the_patch_that_the_refusal_names(string talos)
+    [InlineData("1.10.5", null)]
+    [InlineData("1.13.9", null)]
+    [InlineData("1.13.9", "cluster: {apiServer: {certSANs: {$patch: delete}}}")]
+    [InlineData("1.13.9", "cluster: {apiServer: {extraArgs: {service-account-issuer: https://oidc.example.org}}}")]
+    [InlineData("1.14.0", null)]
+    public void Previous_endpoints_keep_tokens_and_certificate_names_valid(string talos, string? patch)
     {
-        var refusal = Assert.Single(Move(talos, seen => seen));
+        var spec = Sample.Desired(controlPlanes: 1, workers: 1, talos).Spec;
+        var live = Render(spec with { Endpoint = new(Previous) }, patch);
+        var refusal = Assert.Single(TrustRefusalsTests.Find(talos, live, Render(spec, patch)));
+        Assert.Contains("previousEndpoints", refusal.Hint, StringComparison.Ordinal);
 
-        Assert.Contains("tokens of running pods", refusal.Message, StringComparison.Ordinal);
-        var patches = refusal.Hint[refusal.Hint.IndexOf("controlPlane: [", StringComparison.Ordinal)..];
-        var pasted = SpecReader.Read("cluster.yaml", $"{CommandFolder.Spec}\npatches:\n  {patches}\n");
-        var wanted = pasted.Spec!.ControlPlanePatches.Aggregate(Config(talos, New), (config, patch) => Patch(config, patch.Inline!));
-        Assert.Empty(TrustRefusalsTests.Find(talos, Config(talos, Old), wanted));
-        // And then nothing holds the next change up.
-        Assert.Empty(TrustRefusalsTests.Find(talos, wanted, wanted + "\n"));
+        var before = RunningSettings.Read(live, spec.Talos).Trust;
+        var wanted = Render(spec with { PreviousEndpoints = EndpointChanges.ListPreviousEndpoints(spec, [before]) }, patch);
+
+        Assert.Empty(TrustRefusalsTests.Find(talos, live, wanted));
+        Assert.Equal(before.Issuers, RunningSettings.Read(wanted, spec.Talos).Trust.Issuers);
+        Assert.Matches($"(api-audiences|issuerURL): \"?{Previous}", wanted);
+    }
+
+    [Fact]
+    public void A_spec_that_has_lost_its_previous_endpoints_does_not_change_the_issuer()
+    {
+        var spec = Sample.Desired(controlPlanes: 1, workers: 1, "1.13.9").Spec;
+
+        var refusals = TrustRefusalsTests.Find("1.13.9", Render(spec with { PreviousEndpoints = [Previous] }), Render(spec));
+
+        Assert.Contains($"list {Previous} under previousEndpoints", Assert.Single(refusals).Hint, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -65,6 +82,18 @@ public sealed class EndpointRefusalsTests
 
     private static string Config(string talos, string endpoint) => TrustRefusalsTests.Config(talos, TestSecrets.Bundle, endpoint);
 
-    private static string Patch(string config, string patch) =>
-        ConfigPatcher.Apply("config", config, [new PatchSource("patch", patch)]).Config!.Reveal();
+    private static string Render(ClusterSpec spec, string? patch = null)
+    {
+        var request = new RenderRequest
+        {
+            Spec = spec,
+            Node = spec.Nodes[0],
+            Secrets = TestSecrets.Bundle,
+            CiliumValues = null,
+            Patches = patch is null ? [] : [new PatchSource("patch", patch)],
+        };
+        var rendered = NodeRenderer.Render(request);
+        Assert.True(rendered.Config is not null, string.Join('\n', rendered.Findings));
+        return rendered.Config.Reveal();
+    }
 }

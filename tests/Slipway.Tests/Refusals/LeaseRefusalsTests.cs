@@ -25,6 +25,27 @@ public sealed class LeaseRefusalsTests
     }
 
     [Fact]
+    public void A_control_plane_does_not_give_up_the_lease_that_is_the_endpoint()
+    {
+        var (desired, observed) = AtLease(1, new() { Name = "eth0", Addresses = ["10.9.0.21/24"] });
+        desired = desired with { Spec = desired.Spec with { Endpoint = new($"https://{Lease}:6443") } };
+
+        var refusal = Assert.Single(LeaseRefusals.Find(desired, observed));
+
+        Assert.Equal(new ManualStep.EditSpec(Node: null, "endpoint", "https://10.9.0.21:6443"), refusal.Step!.Manual);
+    }
+
+    [Fact]
+    public void A_node_that_runs_at_its_lease_gets_its_static_address_by_a_reset()
+    {
+        var (desired, observed) = AtLease(1, new() { Name = "eth0", Addresses = ["10.9.0.21/24"] });
+
+        var step = new NodeFixes(desired.Spec, desired.Spec.Nodes[0], observed).FollowTo(Lease);
+
+        Assert.Equal(AdvisedCommand.ResetNode("cp1"), Assert.Single(step.Options).Command);
+    }
+
+    [Fact]
     public void One_machine_does_not_become_two_nodes()
     {
         var (desired, observed) = AtLease(2, new() { Name = "eth0", Addresses = ["10.9.0.21/24"] });

@@ -197,6 +197,7 @@ public static class GoodSpecs
             bpfJitHarden: 1
             xdpSlot: follow
         allowSingleEndpoint: false
+        previousEndpoints: ["https://old.example.org:6443"]
         allowNewerVersions: false
         daemon: {policy: manage, reinstallWorkers: automatic, inCluster: true}
         """;

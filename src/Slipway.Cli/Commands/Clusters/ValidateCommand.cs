@@ -42,7 +42,12 @@ internal sealed class ValidateCommand() : SlipwayCommand("validate", "Check the 
             )
         );
         // No finding: only the network tells a free address from a load balancer's.
-        if (FreeEndpoint.Find(spec, new Dictionary<string, NodeObservation>()) is { IsOnLink: true } free)
+        var free = FreeEndpoint.Find(spec, new Dictionary<string, NodeObservation>());
+        if (free?.FindLeaseHolder(spec) is { } holder)
+        {
+            context.Output.Hint($"the endpoint is only the maintenanceAddress of {holder.Name}: set it to {NodeEndpoints.Format(holder)}");
+        }
+        else if (free is { IsOnLink: true })
         {
             context.Output.Hint($"the endpoint needs a load balancer at {free.Address}, or 'virtualIP: {free.Address}' under 'network'");
         }

@@ -78,6 +78,13 @@ public static class NodeStanzas
         return KeepsOthers(file, before, text, [name]) ? text : null;
     }
 
+    /// <summary>Returns the text with another value for a top-level key.</summary>
+    /// <param name="value">YAML that fits into one line.</param>
+    internal static string? WithClusterKey(string file, string text, string key, string value) =>
+        YamlText.Load(file, text, new List<Diagnostic>()) is [YamlMappingNode root] && root.Find(key) is not { Anchor.IsEmpty: false }
+            ? Set(text, new YamlPlaces(text), root, [key], value)
+            : null;
+
     /// <summary>Anchors carry a change to other nodes, and an alias does not outlive its anchor.</summary>
     private static bool KeepsOthers(string file, string before, string after, IReadOnlyCollection<string> edited)
     {

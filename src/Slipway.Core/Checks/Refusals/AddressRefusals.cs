@@ -1,5 +1,6 @@
 using System.Net;
 using Slipway.Core.Doctor;
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
@@ -14,8 +15,6 @@ namespace Slipway.Core.Refusals;
 /// </summary>
 internal static class AddressRefusals
 {
-    private const string AllNodes = "run 'slipway up' without --node, while all nodes answer";
-
     private const string TwoSteps =
         "go in two steps: add the links while network.privateCIDRs lists the networks in use now, and run 'slipway up'; "
         + "then remove that key, and run it again";
@@ -49,11 +48,11 @@ internal static class AddressRefusals
             {
                 yield return Refuse(
                     $"{unseen.Name}, which this run leaves out, may not have yet",
-                    $"{AllNodes}. If they lack it, {TwoSteps}"
+                    NextStep.Run(AdvisedCommand.Up).Append($" without --node, while all nodes answer. If they lack it, {TwoSteps}")
                 );
             }
 
-            ChangeRefusal Refuse(string lack, string hint) =>
+            ChangeRefusal Refuse(string lack, NextStep hint) =>
                 new(
                     [node.Name],
                     $"{service} would move to a network that {lack}, and lose the nodes that have not moved",

@@ -1,4 +1,6 @@
+using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
+using Slipway.Core.Failures;
 using Slipway.Core.Fit;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -17,12 +19,15 @@ internal static class EndpointRefusals
         if (
             before.Endpoint is not { } old
             || after.Endpoint is not { } wanted
-            || old == wanted
-            || !Uri.TryCreate(old, UriKind.Absolute, out var address)
             || EtcdBootstrap.HasHappened(desired.Spec, observed) == false
         )
         {
             return null;
+        }
+
+        if (old == wanted)
+        {
+            return FindInvalidTokens(desired.Spec, observed, node, before, after);
         }
 
         if (node.Role == NodeRole.Worker && Uri.TryCreate(wanted, UriKind.Absolute, out var own) && own != desired.Spec.Endpoint)
@@ -38,44 +43,19 @@ internal static class EndpointRefusals
         }
 
         var seen = observed.Cluster;
-        if ((seen.EndpointSilence?.Reason ?? (seen.ApiReady ? null : seen.Gaps.Kubernetes)) is { } silence)
+        var silence = seen.EndpointSilence?.Reason ?? (seen.ApiReady ? null : seen.Gaps.Kubernetes);
+        if (silence is not null && !AwaitsControlPlane(desired.Spec, observed))
         {
             return new ChangeRefusal(
                 [node.Name],
                 $"the endpoint cannot change from {old} to {wanted}: this cluster's API does not answer there, so all nodes would lose it",
                 $"the cluster's API at {wanted}",
                 silence,
-                $"set endpoint to {old} in the spec; or first make {wanted} reach the control planes (add network.virtualIP in a "
-                    + $"separate run), then run the same command again"
+                SuggestWorkingEndpoint(desired.Spec, observed, old)
             );
         }
 
-        // A cluster without a running pod or node has nothing that depends on the old address.
-        if (seen.Nodes is { } nodes && !nodes.Any(kubelet => kubelet.Ready))
-        {
-            return null;
-        }
-
-        if (node.Role == NodeRole.Worker)
-        {
-            // Tokens and certificates are the control planes' business, and are judged there.
-            return null;
-        }
-
-        var host = address.Host.Trim('[', ']');
-        var isNamed = after.CertificateNames.Contains(host) || desired.Spec.ControlPlanes.Any(other => other.Address == host);
-        var issuer = before.Issuers is [var first, ..] ? first : old;
-        return isNamed && after.Issuers.Contains(issuer)
-            ? null
-            : new ChangeRefusal(
-                [node.Name],
-                $"changing the endpoint from {old} to {wanted} would invalidate the tokens of running pods, including "
-                    + $"Cilium's, and remove {host} from the API server's certificate",
-                $"tokens of {issuer} and certificates for {host} stay valid",
-                "they do not",
-                $"set endpoint to {old} in the spec; or, to change it, add this to patches.controlPlane: "
-                    + $"[{Patch(desired.Spec.TalosOf(node).IsAtLeast(1, 14), issuer, host)}]"
-            );
+        return FindInvalidTokens(desired.Spec, observed, node, before, after);
     }
 
     /// <summary>Refuses an endpoint that nothing will raise: the vacant one of a new cluster, or a virtual IP that the spec lost.</summary>
@@ -99,7 +79,13 @@ internal static class EndpointRefusals
         }
         else if (IsVacant(free, observed) && EtcdBootstrap.HasHappened(desired.Spec, observed) == false)
         {
-            yield return new ChangeRefusal([], free.Cause, Expected, observed.Cluster.EndpointSilence!.Reason, free.Fix);
+            yield return new ChangeRefusal(
+                [],
+                free.Cause,
+                Expected,
+                observed.Cluster.EndpointSilence!.Reason,
+                free.SuggestFix(desired.Spec, observed)
+            );
         }
     }
 
@@ -130,7 +116,7 @@ internal static class EndpointRefusals
         {
             if (!FindUnraised(desired, observed).Any())
             {
-                yield return $"the endpoint does not answer, and {free.Cause}; {free.Fix}";
+                yield return $"the endpoint does not answer, and {free.Cause}; {free.SuggestFix(desired.Spec, observed)}";
             }
         }
         else if (observed.Cluster.ApiReady)
@@ -139,15 +125,60 @@ internal static class EndpointRefusals
         }
     }
 
-    /// <summary>Names all steps that move the endpoint of a running cluster from one control plane to another.</summary>
-    /// <param name="running">The settings of a control plane; null when none was seen.</param>
-    public static string DescribeMove(ClusterSpec spec, NodeSpec from, NodeSpec to, RunningTrust? running)
+    private static ChangeRefusal? FindInvalidTokens(
+        ClusterSpec spec,
+        ObservedState observed,
+        NodeSpec node,
+        RunningTrust before,
+        RunningTrust after
+    )
     {
-        var old = running?.Endpoint ?? spec.Endpoint.GetLeftPart(UriPartial.Authority);
-        var next = new UriBuilder(spec.Endpoint) { Host = to.Address }.Uri.GetLeftPart(UriPartial.Authority);
-        var patch = Patch(spec.TalosOf(from).IsAtLeast(1, 14), running?.Issuers is [var first, ..] ? first : old, from.Address);
-        return $"first set endpoint in the spec to an address of another control plane, such as {next}, or of all of them; "
-            + $"add this to patches.controlPlane, so that tokens stay valid: [{patch}]; run 'slipway up', and then the same command again";
+        // A cluster without a ready node has nothing that depends on the old address.
+        var isUnused = observed.Cluster.Nodes?.All(kubelet => !kubelet.Ready) == true;
+        if (node.Role == NodeRole.Worker || isUnused || !EndpointChanges.DropsPreviousEndpoint(spec, before, after))
+        {
+            return null;
+        }
+
+        var previous = EndpointChanges.ListPreviousEndpoints(spec, [before]);
+        var step = previous.SequenceEqual(spec.PreviousEndpoints)
+            ? new NextStep($"keep {before.Issuers[0]} as the token issuer in the patches, and change the issuer in a separate run")
+            : new NextStep(
+                $"list {string.Join(", ", previous)} under previousEndpoints in the spec, or let Slipway do that with",
+                AdvisedCommand.Up
+            );
+        return new ChangeRefusal(
+            [node.Name],
+            $"the config for the endpoint {after.Endpoint} would invalidate the tokens of running pods, or remove the previous endpoint "
+                + "from the API server's certificate",
+            $"tokens of {before.Issuers[0]} and certificates for {before.Endpoint} stay valid",
+            "they do not",
+            step
+        );
+    }
+
+    /// <summary>True if the API is down everywhere, and the endpoint is a reachable control plane that will serve it.</summary>
+    private static bool AwaitsControlPlane(ClusterSpec spec, ObservedState observed) =>
+        !observed.Cluster.ApiReady
+        && spec.Endpoint.Port == ClusterSpec.ApiServerPort
+        && spec.ControlPlanes.Any(node =>
+            NodeEndpoints.IsAddressOf(node, spec.Endpoint) && observed.Nodes.GetValueOrDefault(node.Name) is { IsSilent: false }
+        );
+
+    private static NextStep SuggestWorkingEndpoint(ClusterSpec spec, ObservedState observed, string old)
+    {
+        // The endpoint often moves to a control plane because the old address is gone, so going back would not help.
+        var isControlPlane = spec.ControlPlanes.Any(node => NodeEndpoints.IsAddressOf(node, spec.Endpoint));
+        if (isControlPlane && NodeEndpoints.FindAlternative(spec, observed) is { } alternative)
+        {
+            return NodeEndpoints.SuggestMove(alternative);
+        }
+
+        return NextStep.Do(
+            new ManualStep.EditSpec(Node: null, "endpoint", old),
+            $"set endpoint to {old} in the spec; or first make the new endpoint reach the control planes (add network.virtualIP in a "
+                + "separate run), then run the same command again"
+        );
     }
 
     private static bool IsVacant(FreeEndpoint free, ObservedState observed) =>
@@ -155,12 +186,4 @@ internal static class EndpointRefusals
 
     private static bool Raises(NodeObservation? seen, FreeEndpoint free) =>
         seen?.Config is { } config && NodeNetworkReader.ReadVirtualIps(config.Reveal()).Contains(free.Address);
-
-    /// <summary>The old issuer stays the one that signs: tokens, and whoever checks them outside, notice nothing.</summary>
-    private static string Patch(bool hasDocuments, string issuer, string host) =>
-        hasDocuments
-            ? $"{{apiVersion: v1alpha1, kind: KubeServiceAccountConfig, issuer: {{issuerURL: \"{issuer}\"}}}}, {{apiVersion: "
-                + $"v1alpha1, kind: KubeAPIServerConfig, certExtraSANs: [\"{host}\"]}}"
-            : $"{{cluster: {{apiServer: {{certSANs: [\"{host}\"], extraArgs: {{service-account-issuer: \"{issuer}\", "
-                + $"api-audiences: \"{issuer}\"}}}}}}}}";
 }

@@ -1,3 +1,4 @@
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
@@ -8,7 +9,37 @@ namespace Slipway.Core.Refusals;
 internal static class LeaseRefusals
 {
     public static IEnumerable<ChangeRefusal> Find(DesiredState desired, ObservedState observed) =>
-        [.. FindLost(desired, observed), .. FindUnmoved(desired, observed), .. FindShared(desired, observed)];
+        [
+            .. FindLost(desired, observed),
+            .. FindUnmoved(desired, observed),
+            .. FindShared(desired, observed),
+            .. FindLostEndpoint(desired, observed),
+        ];
+
+    /// <summary>Refuses an install that would give up the lease which is the cluster's endpoint.</summary>
+    private static IEnumerable<ChangeRefusal> FindLostEndpoint(DesiredState desired, ObservedState observed) =>
+        from node in desired.NodesInScope
+        let seen = observed.Nodes.GetValueOrDefault(node.Name)
+        where node.Role == NodeRole.ControlPlane && seen?.Lease == desired.Spec.Endpoint.DnsSafeHost
+        where desired.Spec.FindForeignEndpoint() is not null && !KeepsLease(seen, desired.Spec.NetworkOf(node))
+        select new ChangeRefusal(
+            [node.Name],
+            $"the endpoint is the lease {seen.Lease}, which {node.Name} gives up when it is installed at {node.Address}",
+            "an endpoint that leads to a control plane after the install",
+            desired.Spec.Endpoint.Authority,
+            NodeEndpoints.SuggestMove(NodeEndpoints.FindAlternative(desired.Spec, observed) ?? node)
+        );
+
+    private static bool KeepsLease(NodeObservation seen, NodeNetwork network)
+    {
+        if (seen.Links.FirstOrDefault(link => HasAddress(link, seen.Lease!)) is not { } live)
+        {
+            return false;
+        }
+
+        var configured = network.Links.FirstOrDefault(link => link.Name == live.Name);
+        return configured?.UsesDhcp ?? network.Links.All(link => link.UsesDhcp || KeepsDhcp(live, network, link));
+    }
 
     /// <summary>DHCP on a new VLAN may give the address, and NAT may lead it to a static one of another network.</summary>
     private static IEnumerable<ChangeRefusal> FindUnmoved(DesiredState desired, ObservedState observed) =>
@@ -20,7 +51,11 @@ internal static class LeaseRefusals
             $"{node.Name} would stay at {lease}, because its config has no static address",
             $"a config with {node.Address}",
             "DHCP",
-            $"write 'addresses' and 'gateway' into its interface; or, to stay with DHCP, set 'address: {lease}' and no maintenanceAddress"
+            NextStep.Do(
+                new ManualStep.EditSpec(node.Name, "interface.addresses", Value: null),
+                "write 'addresses' and 'gateway' into its interface; "
+                    + $"or, to stay with DHCP, set 'address: {lease}' and no maintenanceAddress"
+            )
         );
 
     /// <summary>Nodes may name one lease, which DHCP hands out again, but only one of them may match the machine there.</summary>
@@ -35,7 +70,10 @@ internal static class LeaseRefusals
             $"the machine at {same.Key.Address} matches several nodes",
             "a machine for each node",
             string.Join(", ", same),
-            "correct their maintenanceAddress and identity in the spec; 'slipway discover' lists the machines"
+            NextStep.Do(
+                new ManualStep.EditSpec(same.Last(), "maintenanceAddress", Value: null),
+                "correct their maintenanceAddress and identity in the spec; 'slipway discover' lists the machines"
+            )
         );
 
     private static IEnumerable<ChangeRefusal> FindLost(DesiredState desired, ObservedState observed) =>
@@ -46,10 +84,10 @@ internal static class LeaseRefusals
         let lost = LostAddress.Find(node, network)
         where
             lost is not null
-            && (seen.Lease is not null || seen.Links.Any(live => HasAddress(live, node) && !KeepsDhcp(live, network, lost.Link)))
+            && (seen.Lease is not null || seen.Links.Any(live => HasAddress(live, node.Address) && !KeepsDhcp(live, network, lost.Link)))
         select new ChangeRefusal([node.Name], lost.Problem, $"a config with {node.Address}", $"{lost.Static}", lost.Fix);
 
-    private static bool HasAddress(LinkObservation live, NodeSpec node) => live.Addresses.Any(own => own.Split('/')[0] == node.Address);
+    private static bool HasAddress(LinkObservation live, string address) => live.Addresses.Any(own => own.Split('/')[0] == address);
 
     /// <summary>An item of machine.network.interfaces ends Talos' default DHCP only on its own link.</summary>
     private static bool KeepsDhcp(LinkObservation live, NodeNetwork network, NetworkLink configured) =>

@@ -38,12 +38,15 @@ internal static class NameRules
         var isWiped = seen.IsBlank && observed.Local.Wiped.Contains(node.Name);
         var isElsewhere = addresses.Count > 0 && !isWiped && !IsHere(addresses.Contains);
         var place = isElsewhere ? $"at {addresses[0]}" : $"on the machine with the UUID {uuid}";
+        var replace = AdvisedCommand.ReplaceNode(node.Name, address: null, switchedOff: false, needsFingerprint: false);
         if (registered is { Ready: true } && (isElsewhere || hasSameUuid == false))
         {
             return Refuse(
                 $"is Ready {place}",
-                $"To replace its machine, switch that off and run 'slipway node replace {node.Name}'. If it was wiped or switched off just "
-                    + "now, run the same command again in a minute"
+                new NextStep("To replace its machine, switch that off and run", replace).Or(
+                    NextStep.Do(new ManualStep.Wait(), "If it was wiped or switched off just now, run the same command again in a minute"),
+                    ". "
+                )
             );
         }
 
@@ -53,15 +56,12 @@ internal static class NameRules
             && !IsHere(member.IsAt)
         )
         {
-            return Refuse($"is a member of etcd at {url}", $"If that machine is gone for good, run 'slipway node replace {node.Name}'");
+            return Refuse($"is a member of etcd at {url}", new("If that machine is gone for good, run", replace));
         }
 
         // Silence proves nothing: only an operator can say that a validator's machine is off. A running machine is another node anyway.
         return (MayVote(node, observed) || !seen.IsBlank) && (hasSameUuid == false || (hasSameUuid is null && isElsewhere))
-            ? Refuse(
-                $"was last seen {place}, and may still run",
-                $"If that machine is gone for good, switch it off and run 'slipway node replace {node.Name}'"
-            )
+            ? Refuse($"was last seen {place}, and may still run", new("If that machine is gone for good, switch it off and run", replace))
             : null;
 
         // Cheap boards share UUIDs, and an entry keeps its private address for the next machine: neither is proof alone.
@@ -70,14 +70,19 @@ internal static class NameRules
             || seen.Links.SelectMany(link => link.Addresses).Any(address => isAt(address.Split('/')[0]))
             || (hasSameUuid == true && NodeAddresses.List(node).Any(isAt));
 
-        ChangeRefusal Refuse(string found, string otherwise) =>
+        ChangeRefusal Refuse(string found, NextStep otherwise) =>
             new(
                 [node.Name],
                 $"the machine at {at} is {(seen.IsBlank ? "blank" : seen.Hostname)}, but {node.Name} {found}",
                 $"{node.Name} at {node.Address}",
                 $"{node.Name} {found}",
-                $"correct the address of {node.Name} in the spec: 'kubectl get nodes -o wide' shows it. A further machine needs a name of "
-                    + $"its own. {otherwise}"
+                NextStep
+                    .Do(
+                        new ManualStep.EditSpec(node.Name, "address", Value: null),
+                        $"correct the address of {node.Name} in the spec: 'kubectl get nodes -o wide' shows it. A further machine needs "
+                            + "a name of its own"
+                    )
+                    .Or(otherwise, ". ")
             );
     }
 
@@ -94,14 +99,17 @@ internal static class NameRules
 
         var step =
             known.Address == address
-                ? $"'{AdvisedCommand.Up}' installs it, or after a wipe 'slipway reprovision {known.Name}'"
-                : $"to install it as {known.Name} at this address, run '{AdvisedCommand.ReplaceNode(known.Name, address, false, false)}'";
+                ? new NextStep("install it with", AdvisedCommand.Up).Append($", or after a wipe with 'slipway reprovision {known.Name}'")
+                : new NextStep(
+                    $"to install it as {known.Name} at this address, run",
+                    AdvisedCommand.ReplaceNode(known.Name, address, false, false)
+                );
         return new(
             [],
             $"the machine at {address} is {known.Name} in the spec",
             "a machine that the spec does not have",
             $"the marks of {known.Name}",
-            $"{step}. If it is another machine with the same marks, add its own mac to the identity of {known.Name}"
+            step.Append($". If it is another machine with the same marks, add its own mac to the identity of {known.Name}")
         );
 
         // A machine may have got another NIC, and virtual machines share the serial numbers of their disks.
@@ -146,8 +154,9 @@ internal static class NameRules
                 $"Kubernetes does not answer, so it is unknown whether another machine runs as {node.Name} and has its validator",
                 "the nodes of the cluster",
                 observed.Cluster.Gaps.Kubernetes ?? "no answer",
-                "first bring back the control planes ('slipway etcd status' shows them, 'slipway etcd restore' restores lost ones), then "
-                    + "run the same command again"
+                new NextStep("first bring back the control planes as advised by", AdvisedCommand.Status).Append(
+                    " ('slipway etcd restore' restores lost ones), then run the same command again"
+                )
             )
             : null;
 

@@ -225,11 +225,16 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         var hasCluster = EtcdBootstrap.HasHappened(fixes.Spec, observed) == true || HadCluster(observed);
         var step = (maySeemSlow, hasCluster || observed.Local.IsDayZero) switch
         {
-            (true, _) => LateAnswer.Step,
+            (true, _) => fixes.AfterTimeout(hasCluster),
             (_, true) => WithLease(fixes.BringBack($"check the console and the network of {node.Name}")),
             _ => WithLease(fixes.PowerOn($"check the console and the network of {node.Name}, and its address in the spec")),
         };
-        return Create(node, NodeState.Unknown, $"{node.Name} does not answer at {node.Address}", step);
+        return Create(
+            node,
+            NodeState.Unknown,
+            $"{node.Name} does not answer at {node.Address}",
+            LockOut.AddChecks(step, fixes.Spec, observed)
+        );
 
         NextStep WithLease(NextStep first) => LeasedMachine.AddStep(first, fixes.Spec, node, seen);
     }

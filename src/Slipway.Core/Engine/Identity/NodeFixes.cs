@@ -1,5 +1,6 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Guard;
+using Slipway.Core.Identity;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing;
@@ -56,11 +57,33 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     public NextStep Install(bool isConfirmed) =>
         isConfirmed ? NextStep.Run(AdvisedCommand.Up) : new(WithFingerprint, AdvisedCommand.Install(Node.Name));
 
-    /// <summary>No command gives a node the address of another, because the spec in between would be invalid.</summary>
-    public NextStep FollowTo(string address) =>
-        Spec.Nodes.Any(other => other.Address == address)
-            ? NextStep.Do(SetAddress(address), $"set the address of {Node.Name} in the spec to {address}, then run", AdvisedCommand.Up)
+    /// <summary>Returns the step for a node that runs at another address than the spec says.</summary>
+    public NextStep FollowTo(string address)
+    {
+        if (Spec.Nodes.Any(other => other.Address == address))
+        {
+            // No command gives a node the address of another, because the spec in between would be invalid.
+            return NextStep.Do(
+                SetAddress(address),
+                $"set the address of {Node.Name} in the spec to {address}, then run",
+                AdvisedCommand.Up
+            );
+        }
+
+        return LeasedMachine.HasStaticAddress(Spec, Node)
+            ? LeasedMachine.SuggestReinstall(Node, address)
             : new("if it shall stay there, change only its address with", Follow(address));
+    }
+
+    /// <summary>Returns the options after a timeout, which does not show whether the machine is slow, off or behind a firewall.</summary>
+    public NextStep AfterTimeout(bool hasCluster)
+    {
+        const string Slow = "if the machine is only slow, try again with a larger --request-timeout";
+        var check = $"check the console and the network of {Node.Name}";
+        // Without a quorum, Kubernetes will never report the node as lost.
+        var step = hasCluster && LacksQuorum ? BringBack(check) : PowerOn(check);
+        return step.Append($"; {Slow}");
+    }
 
     public AdvisedCommand Follow(string address) =>
         AdvisedCommand.ReplaceNode(Node.Name, address, switchedOff: false, needsFingerprint: false);

@@ -36,10 +36,17 @@ internal static class LeasedMachine
     /// <summary>Adds the step for a silent node whose machine may wait at a lease. The step of any other node stays as it is.</summary>
     public static NextStep AddStep(NextStep first, ClusterSpec spec, NodeSpec node, NodeObservation? seen)
     {
-        var isStatic = NetworkSettings.ParseRange(node.Address) is { } own && spec.NetworkOf(node).LinkWith(own.Address) is not null;
-        if (seen is not { IsSilent: true } || !(isStatic || node.MaintenanceAddress is not null))
+        if (seen is not { IsSilent: true } || !(HasStaticAddress(spec, node) || node.MaintenanceAddress is not null))
         {
             return first;
+        }
+
+        if (seen.LeaseFailure?.Reason == FailureReason.WrongNode)
+        {
+            // DHCP may have given the lease to any other installed machine.
+            first = first.Append(
+                $"; if {node.Name} still runs at {node.MaintenanceAddress}: {SuggestReinstall(node, node.MaintenanceAddress!)}"
+            );
         }
 
         var found = (node.MaintenanceAddress, seen.OtherAtLease) switch
@@ -55,6 +62,25 @@ internal static class LeasedMachine
                 + "maintenanceAddress in the spec ('slipway discover' finds it)"
         );
         return first.Or(setLease);
+    }
+
+    public static bool HasStaticAddress(ClusterSpec spec, NodeSpec node) =>
+        NetworkSettings.ParseRange(node.Address) is { } own && spec.NetworkOf(node).LinkWith(own.Address) is not null;
+
+    /// <summary>Returns the step for a node that runs at another address than the static address in its spec.</summary>
+    public static NextStep SuggestReinstall(NodeSpec node, string current)
+    {
+        var reset = AdvisedCommand.ResetNode(node.Name);
+        var goal = $"to move {node.Name} to {node.Address},";
+        var step =
+            node.MaintenanceAddress == current
+                ? new NextStep($"{goal} wipe it with", reset)
+                : NextStep.Do(
+                    new ManualStep.EditSpec(node.Name, "maintenanceAddress", current),
+                    $"{goal} set its maintenanceAddress to {current}, wipe it with",
+                    reset
+                );
+        return step.Append($" and install it with '{AdvisedCommand.Up}'; to keep it running, use {current} in its address and interface");
     }
 
     private static IdentityMismatch? FindForeignMark(NodeSpec node, NodeObservation blank)

@@ -19,6 +19,9 @@ public sealed record Departure(NodeSpec Node)
     /// <summary>The node leaves the spec too, and its validator is deleted with it.</summary>
     public bool IsRemoved { get; init; }
 
+    /// <summary>The targets of an unfinished earlier run of this replacement. Their pending changes belong to this run.</summary>
+    internal IReadOnlyList<string> ResumedTargets { get; init; } = [];
+
     /// <summary>The machine is wiped with whatever runs on it.</summary>
     public bool SkipsDrain { get; init; }
 

@@ -6,7 +6,6 @@ using Slipway.Core.Guard;
 using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
-using Slipway.MachineConfig.Diagnostics;
 
 namespace Slipway.Core.Leaving;
 
@@ -51,7 +50,7 @@ public static class DepartureRefusals
                     "it is still a member of etcd, so it is not wiped",
                     "etcd without this member",
                     $"member {member.Id}",
-                    "run the same command again"
+                    NextStep.Do(new ManualStep.Retry(), "run the same command again")
                 )
                 : null
         );
@@ -82,8 +81,9 @@ public static class DepartureRefusals
             "etcd has not been bootstrapped, so there is no cluster that it could leave",
             "a cluster that runs",
             "a first 'slipway up' that has not finished",
-            $"{new NodeFixes(spec, node, observed).WayOut}"
-                + (node.Role == NodeRole.Worker ? $"; without another machine, delete {node.Name} in the spec and run 'slipway up'" : "")
+            new NodeFixes(spec, node, observed).WayOut.Append(
+                node.Role == NodeRole.Worker ? $"; without another machine, delete {node.Name} in the spec and run 'slipway up'" : ""
+            )
         );
 
     private static ChangeRefusal Forwarded(NodeSpec node, string endpoint) =>
@@ -101,7 +101,9 @@ public static class DepartureRefusals
             $"it answers at {node.Address}, so it is not dead",
             "no answer",
             "a running node",
-            $"this machine is {node.Name} and runs. Only if it shall be drained and wiped, run the command without --dead"
+            new NextStep($"this machine is {node.Name} and runs: check it with", AdvisedCommand.Status).Append(
+                ". Only if it shall be drained and wiped, run the command without --dead"
+            )
         );
 
     /// <summary>Its Talos API may be cut off from here, while its pods run.</summary>
@@ -111,8 +113,11 @@ public static class DepartureRefusals
             "Kubernetes says that the node is Ready, so its machine runs and so do its pods",
             "a node that is NotReady",
             "Ready",
-            $"Kubernetes notices a dead machine after a minute. If {node.Name} stays Ready, find its machine with 'kubectl get node "
-                + $"{node.Name} -o wide', switch that one off, and run the same command again"
+            NextStep.Do(
+                new ManualStep.Wait(),
+                $"Kubernetes notices a dead machine after a minute. If {node.Name} stays Ready, find its machine with 'kubectl get node "
+                    + $"{node.Name} -o wide', switch that one off, and run the same command again"
+            )
         );
 
     /// <summary>A wipe leaves Talos on its disk, so the install that follows would be refused.</summary>
@@ -125,7 +130,7 @@ public static class DepartureRefusals
                 $"Talos runs from {system.Device}, and the spec would install it on {wanted.Device}: Talos would stay where it is",
                 $"install names {system.Device}{(system.Serial is { Length: > 0 } serial ? $", serial {serial}" : "")}",
                 $"{wanted.Device} ({InstallDisk.Describe(node.Install)})",
-                "correct install of the node in the spec"
+                NextStep.Do(new ManualStep.EditSpec(node.Name, "install", Value: null), "correct install of the node in the spec")
             )
             : null;
 
@@ -138,7 +143,7 @@ public static class DepartureRefusals
             return Unlisted(node, observed);
         }
 
-        if (FindEndpointLoss(departure, spec, wanted, observed) is { } loss)
+        if (FindEndpointLoss(departure, wanted, observed) is { } loss)
         {
             return loss;
         }
@@ -173,65 +178,51 @@ public static class DepartureRefusals
                 "it is the only member of etcd, which holds all data of the cluster",
                 "another member of etcd",
                 EtcdRemoval.Name(member),
-                "first add control planes, or save the data: 'slipway etcd snapshot'"
+                "first add control planes with 'slipway node add' and 'slipway up'; or save the data with 'slipway etcd snapshot', wipe "
+                    + $"the machine with talosctl, and run '{AdvisedCommand.RestoreEtcd("SNAPSHOT", [], node.Name)}'"
             );
         }
 
-        var others = NodeCondition.DecideAll(spec, spec.ControlPlanes.Where(other => other.Name != node.Name), observed);
         return QuorumRule.FindForRemoval(spec.ControlPlanes, observed, node, departure.IsDead) is { } problem
             ? new ChangeRefusal(
                 [node.Name],
                 $"etcd could lose its quorum: {problem}",
                 "every other control plane is a running member of etcd",
                 problem,
-                "bring back the other control planes ('slipway etcd status' shows them), then run the same command again"
-                    + (others.FirstOrDefault(other => other.IsMissing) is { } away ? $"; {away.Fix}" : "")
+                SuggestRecovery(
+                    spec,
+                    node,
+                    observed,
+                    "bring back the other control planes ('slipway etcd status' shows them), then run the same command again"
+                )
             )
             : null;
     }
 
-    /// <summary>The spec's endpoint counts, and so does the one that the running nodes still have.</summary>
-    private static ChangeRefusal? FindEndpointLoss(Departure departure, ClusterSpec spec, ClusterSpec wanted, ObservedState observed)
+    /// <summary>Adds the fix for another control plane that is missing. If none is missing, etcd may only need time.</summary>
+    private static NextStep SuggestRecovery(ClusterSpec spec, NodeSpec leaving, ObservedState observed, string text)
+    {
+        var others = NodeCondition.DecideAll(spec, spec.ControlPlanes.Where(other => other.Name != leaving.Name), observed);
+        return others.FirstOrDefault(other => other.IsMissing)?.Advice?.Step?.After(text) ?? NextStep.Do(new ManualStep.Wait(), text);
+    }
+
+    /// <summary>Refuses to remove a node whose address would remain the endpoint.</summary>
+    private static ChangeRefusal? FindEndpointLoss(Departure departure, ClusterSpec wanted, ObservedState observed)
     {
         var node = departure.Node;
-        // A machine that is blank already has nothing left to take from the endpoint.
-        var comesBack =
-            departure.Returns
-            && (DeparturePlanner.IsBlank(observed.Nodes.GetValueOrDefault(node.Name)) || DeparturePlanner.IsBack(departure, observed));
-        if (comesBack || DeparturePlanner.HasLostAddress(departure, observed))
+        var keepsEndpoint = wanted.ControlPlanes.Any(other => NodeEndpoints.IsAddressOf(other, wanted.Endpoint));
+        if (keepsEndpoint || !NodeEndpoints.IsAddressOf(node, wanted.Endpoint))
         {
             return null;
         }
 
-        var others = wanted.Nodes.Where(other => other.Name != node.Name).ToList();
-        var users = DeparturePlanner.Runs(departure, observed) ? others.FindAll(other => LeadsHere(ReadTrust(other)?.Endpoint)) : [];
-        var cause = users switch
-        {
-            _ when LeadsHere($"{spec.Endpoint}") =>
-                $"the cluster's endpoint {spec.Endpoint.Authority} is the address of this node: all nodes",
-            [] => null,
-            _ => $"running nodes still have its address as their endpoint: {ShortList.Names([.. users.Select(user => user.Name)], 5)}",
-        };
-        return cause is null
-            ? null
-            : new(
-                [node.Name],
-                $"{cause} would lose the Kubernetes API",
-                "an endpoint that leads to another control plane",
-                node.Address,
-                others.Find(other => other.Role == NodeRole.ControlPlane) is { } next
-                    ? EndpointRefusals.DescribeMove(spec, node, next, ReadTrust(next))
-                    : "first add control planes with 'slipway node add' and 'slipway up', then run the same command again"
-            );
-
-        RunningTrust? ReadTrust(NodeSpec other) =>
-            observed.Nodes.GetValueOrDefault(other.Name)?.Config is { } config
-                ? RunningSettings.Read(config.Reveal(), wanted.TalosOf(other)).Trust
-                : null;
-
-        bool LeadsHere(string? endpoint) =>
-            Uri.TryCreate(endpoint, UriKind.Absolute, out var address)
-            && NodeAddresses.List(node).Append(node.Address).Contains(address.Host.Trim('[', ']'));
+        return new(
+            [node.Name],
+            $"the cluster's endpoint {wanted.Endpoint.Authority} is the address of this node: all nodes would lose the Kubernetes API",
+            "an endpoint that leads to another control plane",
+            node.Address,
+            NodeEndpoints.SuggestMove(NodeEndpoints.FindAlternative(wanted, observed) ?? wanted.ControlPlanes.First(), "first ")
+        );
     }
 
     /// <summary>A machine joins only while etcd has a quorum, and a control plane only while every other member answers.</summary>
@@ -247,23 +238,30 @@ public static class DepartureRefusals
             )
             .Select(other => other.Name)
             .ToList();
-        if (away.Count == 0)
+        // A control plane that has only changed its address is a member already.
+        if (away.Count == 0 || (isControlPlane && DeparturePlanner.IsBack(departure, observed)))
         {
             return null;
         }
 
         var names = string.Join(", ", away);
+        var powerOn = new ManualStep.PowerOn(away[0]);
+        var remove = AdvisedCommand.RemoveDeadNode(string.Join(' ', away.Prepend(node.Name)), switchedOff: false);
         var wayOut = isControlPlane
-            ? $"first 'slipway node remove {node.Name} {string.Join(' ', away)} --dead', then 'slipway node add'"
-            : "'slipway etcd status' names the way back";
+            ? new NextStep("if it is gone for good, first", remove).Append(", then 'slipway node add'")
+            : new NodeFixes(wanted, wanted.ControlPlanes.First(other => other.Name == away[0]), observed).WayOut;
+        var mayBeSlow = away.Exists(name =>
+            observed.Nodes[name].Failure?.IsLate == true
+            && observed.Cluster.Nodes?.Any(known => known.Name == name && known.IsKubeletSilent) != true
+        );
         return new ChangeRefusal(
             [node.Name],
             $"{names} {(away.Count == 1 ? "does" : "do")} not answer, and a machine joins only while all control planes do",
             "all other control planes answer",
             names,
-            away.Exists(name => observed.Nodes[name].Failure?.IsLate == true)
-                ? $"check the console of {names}; {LateAnswer.Hint}"
-                : $"start {names}; if it is gone for good, {wayOut}"
+            mayBeSlow
+                ? NextStep.Do(powerOn, $"check the console of {names}; {LateAnswer.Hint}")
+                : NextStep.Do(powerOn, $"start {names}").Or(wayOut)
         );
     }
 }

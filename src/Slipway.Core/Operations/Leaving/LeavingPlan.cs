@@ -34,6 +34,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             .Select(departure => departure.Node.Name)
             .ToList();
         var pending = Planner.Plan(before, observed).Actions.Select(action => action.TargetKey).ToHashSet();
+        pending.ExceptWith(departures.SelectMany(departure => departure.ResumedTargets));
         // An unreachable machine cannot be planned for. The run waits for it before it does anything.
         var silent = departures
             .Where(departure =>
@@ -53,6 +54,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
             || action.Phase == PhaseIds.Firewalls
             // The file was compared with the control planes that are wanted afterwards, so it only seems to have been pending.
             || (action is { Phase: PhaseIds.Access, Target: AccessPlanner.Talosconfig } && observed.Local.TalosconfigProblem is not null)
+            || (action.Phase == PhaseIds.Access && desired.Spec.Endpoint != before.Spec.Endpoint)
         );
         var late = follows[false].Select(action => action.Target).Distinct().ToList();
         return new LeavingPlan(
@@ -66,6 +68,7 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
                     .. departures.SelectMany(departure => ContinuationWarnings(departure, observed)),
                     .. departures.SelectMany(departure => ConsoleWarnings(departure, observed)),
                     .. departures.SelectMany(departure => WipedNetwork.Warnings(departure, observed)),
+                    .. departures.SelectMany(departure => EndpointWarnings(departure, desired.Spec, observed)),
                     .. mustBeOff.Select(SwitchOff),
                     .. departures.SelectMany(ValidatorWarnings),
                     .. EmptyDisks.Warnings(desired with { Scope = returning }, predicted),
@@ -149,6 +152,19 @@ public sealed record LeavingPlan(Plan Plan, ChangeRefusal? Refusal)
         };
         yield return $"you will need the console of {name}: the wiped machine has a new fingerprint, and is not installed before you "
             + $"confirm it with --trust-fingerprint {name}=FINGERPRINT. Until then {etcd}";
+    }
+
+    private static IEnumerable<string> EndpointWarnings(Departure departure, ClusterSpec spec, ObservedState observed)
+    {
+        if (
+            DeparturePlanner.Runs(departure, observed)
+            && NodeEndpoints.IsAddressOf(departure.Node, spec.Endpoint)
+            && NodeEndpoints.FindAlternative(spec, observed) is { } other
+        )
+        {
+            yield return $"{departure.Node.Name} is the endpoint: until it is installed again, kubectl needs "
+                + $"--server {NodeEndpoints.Format(other)}";
+        }
     }
 
     private static string SwitchOff(string node) =>

@@ -1,3 +1,5 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Identity;
 using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
@@ -40,11 +42,24 @@ internal static class ReplacementRefusals
                     $"the machine at {address} would get {string.Join(", ", link.Addresses)} on {link.Name} in place of its own address",
                     string.Join(", ", has),
                     string.Join(", ", link.Addresses),
-                    $"write the new machine's addresses and gateways into the interface or the patches of {dead.Name}, and run this again; "
-                        + $"'slipway init --nodes {address}' prints them. "
-                        + $"If the machine shall take over {dead.Address}, set 'maintenanceAddress: {address}' instead"
+                    SuggestFix(dead, address, seen)
                 )
                 : null;
+    }
+
+    private static NextStep SuggestFix(NodeSpec node, string address, NodeObservation seen)
+    {
+        if (seen.Mode == NodeMode.Configured)
+        {
+            return LeasedMachine.SuggestReinstall(node, address);
+        }
+
+        return NextStep.Do(
+            new ManualStep.EditSpec(node.Name, "maintenanceAddress", address),
+            $"write the new machine's addresses and gateways into the interface or the patches of {node.Name}, and run this again; "
+                + $"'slipway init --nodes {address}' prints them. "
+                + $"If the machine shall take over {node.Address}, set 'maintenanceAddress: {address}' instead"
+        );
     }
 
     private static bool IsPublic(Cidr own) => own is { IsGlobal: true, IsIpv6: false } && !Cidr.Host(own.Address).IsPrivate;

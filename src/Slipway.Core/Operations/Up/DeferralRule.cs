@@ -1,3 +1,4 @@
+using Slipway.Core.Configs;
 using Slipway.Core.Daemon;
 using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
@@ -31,7 +32,8 @@ internal static class DeferralRule
         if (missing.Find(condition => members.Any(member => member.IsOn(condition.Node))) is { } away)
         {
             return Defer(
-                ofControlPlanes,
+                // The missing member may be the endpoint, so a move away from it must not wait for it.
+                ofControlPlanes.Where(action => !EndpointChanges.IsOnlyMove(action)),
                 away.IsSilent ? FailureReason.Unreachable : FailureReason.Unsafe,
                 away.IsSilent ? $"the control plane {away.Node.Name} does not answer" : away.Problem!,
                 $"run 'slipway up' again when it is back: {away.Fix}"

@@ -32,6 +32,13 @@ internal static class ClusterKeys
                 (spec, endpoint) => spec with { Endpoint = endpoint }
             )
             .Key(
+                "previousEndpoints",
+                List(Text(MiscFormats.Endpoint)),
+                "Endpoints that the cluster had before, oldest first. Slipway writes this key when the endpoint moves. The first entry "
+                    + "remains the issuer of service account tokens, and all entries remain in the API server's certificate.",
+                (spec, endpoints) => spec with { PreviousEndpoints = endpoints }
+            )
+            .Key(
                 "allowSingleEndpoint",
                 Flag,
                 "Accept the address of one control plane as endpoint without a warning. While that node is down, workloads keep running, "

@@ -61,8 +61,11 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
             { } verdict when silence.Kind == SilenceKind.Vacant && FreeEndpoint.Find(desired, observed) is not null => Verdict.Failed(
                 $"{verdict.Reason}; {verdict.Fix}",
                 cause: FailureReason.Unfit
-            ),
-            { } verdict => Verdict.Waiting($"{verdict.Reason}; {verdict.Fix}"),
+            ) with
+            {
+                Step = verdict.Step,
+            },
+            { } verdict => Verdict.Waiting($"{verdict.Reason}; {verdict.Fix}") with { Step = verdict.Step },
         };
     }
 
@@ -83,7 +86,10 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
         {
             // A load balancer may drop packets until it has a backend.
             return observed.Cluster.ApiReady || (silence.Kind == SilenceKind.Vacant && free.IsOnLink)
-                ? Verdict.Fail(expected, free.Cause, $"{free.Fix}; then run 'slipway up'")
+                ? Verdict.Fail(expected, free.Cause, fix: null) with
+                {
+                    Step = free.SuggestFix(desired.Spec, observed),
+                }
                 : Verdict.Warn(expected, free.Cause, free.Fix);
         }
 

@@ -41,6 +41,23 @@ internal static class DepartingMachines
             : node;
     }
 
+    /// <summary>Returns the node with its maintenanceAddress as address if it still runs there, and otherwise unchanged.</summary>
+    public static async Task<NodeSpec> LocateAsync(RunContext readOnly, NodeSpec node, CancellationToken cancellationToken)
+    {
+        var fleet = readOnly.Ports.Fleet;
+        if (
+            node.MaintenanceAddress is not { } lease
+            || !(await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken)).IsSilent
+        )
+        {
+            return node;
+        }
+
+        var atLease = node with { Address = lease, MaintenanceAddress = null };
+        var seen = await fleet.Node(atLease).ObserveAsync(ObservationDepth.Full, cancellationToken);
+        return seen.Mode == NodeMode.Configured && seen.Hostname == node.Name ? atLease : node;
+    }
+
     /// <summary>
     /// Refuses at once what the run would only find by waiting, or after its first change: a machine that is dead or elsewhere, and a blank
     /// one that may not be installed.
@@ -71,7 +88,7 @@ internal static class DepartingMachines
                 Node = absent.Node.Name,
                 Expected = $"the machine of {absent.Node.Name} at {absent.Node.Address}",
                 Found = NodeDescription.Brief(planned.Facts.Nodes[absent.Node.Name].Machine),
-                Hint = $"nothing was changed; {absent.Fix}",
+                Step = absent.Advice!.Step?.After("nothing was changed"),
             };
         }
 

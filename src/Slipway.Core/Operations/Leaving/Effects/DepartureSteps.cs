@@ -126,9 +126,11 @@ internal sealed class DepartureSteps(
                         Node = _node.Name,
                         Expected = "etcd without this member",
                         Found = reason,
-                        Hint =
+                        Step = NextStep.Do(
+                            new ManualStep.Wait(),
                             "the machine was not wiped; check the other control planes with 'slipway status', then run the same "
-                            + "command to continue",
+                                + "command to continue"
+                        ),
                     },
                     cancellationToken
                 ));
@@ -186,7 +188,10 @@ internal sealed class DepartureSteps(
             throw new SlipwayException(FailureReason.NotApproved, $"{_node.Name}: not in the approved plan: delete {other.StatefulSet}")
             {
                 Node = _node.Name,
-                Hint = "it was created since, or Kubernetes did not answer before; run the same command again for a new plan",
+                Step = NextStep.Do(
+                    new ManualStep.Retry(),
+                    "it was created since, or Kubernetes did not answer before; run the same command again for a new plan"
+                ),
             };
         }
     }
@@ -226,15 +231,18 @@ internal sealed class DepartureSteps(
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut)
         {
+            var fixes = new NodeFixes(before, _node, Seen);
+            var wayOut = departure.IsRemoved
+                ? NextStep.Do(new ManualStep.Retry("--dead"), "if it is gone for good, add --dead")
+                : fixes.WayOut;
             throw new SlipwayException(FailureReason.Unreachable, $"{_node.Name} ({_node.Address}) does not answer", error)
             {
                 Node = _node.Name,
                 Expected = error.Expected,
                 Found = error.Found,
-                Hint =
-                    isLate ? $"check the machine's console; {LateAnswer.Hint}"
-                    : departure.Returns ? "start the machine, or let another one take its place: 'slipway node replace'"
-                    : "start the machine and run the same command again; if it is gone for good, add --dead",
+                Step = isLate
+                    ? fixes.PowerOn($"check the machine's console; {LateAnswer.Hint}")
+                    : fixes.PowerOn("start the machine and run the same command again").Or(wayOut),
             };
         }
 
@@ -296,7 +304,7 @@ internal sealed class DepartureSteps(
                 Node = _node.Name,
                 Expected = Blank,
                 Found = NodeDescription.Describe(after),
-                Hint = "the machine's console says why; then run the same command to continue",
+                Step = NextStep.Do(new ManualStep.Retry(), "the machine's console says why; then run the same command to continue"),
             };
         }
 

@@ -88,6 +88,11 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
             plan = plan with { Refusal = plan.Refusal ?? await FindValidatorRefusalAsync(readOnly, departure, cancellationToken) };
         }
 
+        foreach (var departure in Departures)
+        {
+            plan = plan with { Refusal = plan.Refusal ?? await EndpointWipeCheck.FindRefusalAsync(readOnly, departure, cancellationToken) };
+        }
+
         // The phases of 'up' would refuse this too, but only after the machine was wiped.
         return GoesOn ? plan with { Refusal = plan.Refusal ?? NewerVersions.Find(readOnly.Desired.Spec).FirstOrDefault() } : plan;
     }
@@ -97,14 +102,14 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
     public RunPhases CreatePhases(ClusterSpec now, ClusterSpec before) =>
         new([
             .. Departures.SelectMany(departure => Leave(Current(departure, now), before, now)),
-            .. IsGone ? Write() : [],
+            // The old machines have left the cluster at this point, whatever happens in the later phases.
+            .. Write(),
             .. GoesOn ? DayZero.Phases : [],
-            .. IsGone ? [] : Write(),
         ])
         {
             Work =
                 Departures.Any(departure => departure.IsRemoved) ? new("node remove") { AppliesSpec = true }
-                : GoesOn ? new(Edit is null ? "reprovision" : "node replace") { AppliesSpec = true }
+                : GoesOn ? new(Departures.Any(departure => departure.IsDead) ? "node replace" : "reprovision") { AppliesSpec = true }
                 : new("node reset") { LeavesSpec = true },
         };
 
@@ -116,19 +121,29 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
         return up with
         {
             Plan = up.Plan with { Actions = [.. edit, .. up.Plan.Actions] },
-            Phases = new([.. checks, .. Write(), .. up.Phases.All.Skip(checks.Count)]) { IsUp = true, Work = up.Phases.Work },
+            Phases = new([.. checks, .. Write(), .. up.Phases.All.Skip(checks.Count)])
+            {
+                IsUp = true,
+                Work = up.Phases.Work,
+                Remaining = up.Phases.Remaining,
+            },
         };
     }
 
     /// <summary>Before day 0 a node is only an entry in the spec.</summary>
     internal Proposal ProposeEditAlone() => new(Complete(new Plan([], [])), new RunPhases([.. Write()]));
 
+    /// <summary>Proposes to write the spec and then fail, for a command whose remaining work needs another command.</summary>
+    internal Proposal ProposeEditThenFail(SlipwayException failure)
+    {
+        var stop = new PhaseDefinition(PhaseIds.Preflight, "Preflight", null, _ => new StepPhase(_ => Task.FromException(failure), null));
+        return new(Complete(new Plan([], [])), new RunPhases([.. Write(), stop]) { AlwaysRuns = true }) { Ending = failure };
+    }
+
     /// <summary>The plan with the change of the spec at its place.</summary>
     public Plan Complete(Plan plan)
     {
-        var before = IsGone
-            ? plan.Actions.TakeWhile(action => DeparturePlanner.Steps.Any(step => step.Id == action.Phase)).Count()
-            : plan.Actions.Count;
+        var before = plan.Actions.TakeWhile(action => DeparturePlanner.Steps.Any(step => step.Id == action.Phase)).Count();
         return Edit is null
             ? plan
             : plan with
@@ -168,7 +183,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
 
         StartMoment? moment = departure.IsDead || departure.SkipsDrain ? null : StartMoment.AfterDrain;
         return departure.Returns && await SuccessorCheck.For(readOnly).FindRefusalAsync(node, moment, cancellationToken) is { } refusal
-            ? new([node.Name], refusal.Message, "a validator that can start again", refusal.Found!, refusal.Hint!)
+            ? new([node.Name], refusal.Message, "a validator that can start again", refusal.Found!, refusal.Step ?? refusal.Hint!)
             : null;
     }
 
@@ -228,12 +243,6 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
                 create(DepartureSteps.For(run, departure, before, wanted))
             );
     }
-
-    /// <summary>
-    /// Nodes that are gone for good are not in the spec any more, whatever becomes of the phases that follow: 'slipway up' would bring them
-    /// back. A machine that takes the place of another is named last, so that the same command can be run again.
-    /// </summary>
-    private bool IsGone => Departures.All(departure => !departure.Returns);
 
     /// <summary>A run that is cut off before the spec is written finds in it what it still has to do.</summary>
     private IEnumerable<PhaseDefinition> Write() =>

@@ -26,8 +26,12 @@ public static class NodeOperations
 {
     /// <summary>'slipway node reset': the machine is blank afterwards, and stays in the spec.</summary>
     public static Operation Reset(string name) =>
-        (readOnly, cancellationToken) =>
-            ProposeAsync(readOnly, readOnly.Desired, new([new(Find(readOnly, name))], GoesOn: false), false, cancellationToken);
+        async (readOnly, cancellationToken) =>
+        {
+            var node = await DepartingMachines.LocateAsync(readOnly, Find(readOnly, name), cancellationToken);
+            var located = readOnly.For(WithNode(readOnly.Desired, node));
+            return await ProposeAsync(located, located.Desired, new([new(node)], GoesOn: false), false, cancellationToken);
+        };
 
     /// <summary>'slipway reprovision': the machine is wiped and installed again.</summary>
     public static Operation Reprovision(string name) => Reprovision(name, hasFingerprint: false);
@@ -38,9 +42,9 @@ public static class NodeOperations
         bool? mayWipe = null;
         return async (readOnly, cancellationToken) =>
         {
-            var (node, spec) = (Find(readOnly, name), readOnly.Desired.Spec);
+            var node = Find(readOnly, name);
             var known = hasFingerprint ? node : await DepartingMachines.RecogniseAsync(readOnly, node, cancellationToken);
-            var wanted = readOnly.Desired with { Spec = spec with { Nodes = [.. spec.Nodes.Select(one => one == node ? known : one)] } };
+            var wanted = WithNode(readOnly.Desired, known);
             var leaving = new LeavingRun([new(known) { Returns = true }], GoesOn: true);
             var proposal = await ProposeAsync(readOnly, wanted, leaving, switchedOff: false, cancellationToken);
 
@@ -69,7 +73,7 @@ public static class NodeOperations
             {
                 if (await LeavingRun.FindNodeAsync(readOnly, name, cancellationToken) is not { } found)
                 {
-                    return await RemovalRecord.ProposeRestAsync(readOnly, names, cancellationToken)
+                    return await RemovalRecord.ProposeRestAsync(readOnly, "node remove", names, cancellationToken)
                         ?? throw Bad(
                             "NAME",
                             $"{name} is neither in the spec nor in the cluster",
@@ -96,9 +100,20 @@ public static class NodeOperations
             ThrowIfEven(before, [.. nodes.Where(before.Nodes.Contains)], dead);
             var known = nodes.Where(before.Nodes.Contains).Select(node => node.Name).ToList();
             var summary = $"delete {string.Join(", ", known)} under nodes";
-            var edit = known.Count == 0 ? null : source.Edit(NodeStanzas.Without(source.File, source.Text, known), summary);
+            var text = known.Count == 0 ? null : NodeStanzas.Without(source.File, source.Text, known);
             var spec = source.Read(source.Text);
-            var wanted = await source.Build(spec with { Nodes = [.. spec.Nodes.Where(node => !known.Contains(node.Name))] });
+            spec = spec with { Nodes = [.. spec.Nodes.Where(node => !known.Contains(node.Name))] };
+            if (before.ControlPlanes.Any(node => known.Contains(node.Name) && NodeEndpoints.IsAddressOf(node, before.Endpoint)))
+            {
+                var observed = await ObserveControlPlanesAsync(readOnly, except: known, cancellationToken);
+                var move = EndpointMove.Create(spec, NodeEndpoints.FindAlternative(spec, observed) ?? spec.ControlPlanes.First(), observed);
+                spec = move.Apply(spec);
+                text = text is null ? null : move.Apply(source.File, text);
+                summary += $"; {move.Summary}";
+            }
+
+            var edit = source.Edit(text, summary);
+            var wanted = await source.Build(spec);
             var leaving = new LeavingRun([.. nodes.Select(node => new Departure(node) { IsDead = dead, IsRemoved = true })], true, edit);
             var proposal = RemovalRecord.AddTo(await ProposeAsync(readOnly, wanted, leaving, switchedOff, cancellationToken), names);
             return known.Count > 0 && edit is null
@@ -128,13 +143,18 @@ public static class NodeOperations
             var seen = await ObserveSuccessorAsync(readOnly.Ports.Fleet, node, old, at, cancellationToken);
             // A blank machine at the node's lease takes over the node's address.
             var final = at == node.MaintenanceAddress && seen.Mode != NodeMode.Configured ? node.Address : at;
+            var resumed = RemovalRecord.ListUnfinishedTargets(readOnly, name);
             if (
                 old.Mode == NodeMode.Configured
                 && NodeIdentityCheck.Mismatches(node, old).Count == 0
                 && !DataLossRules.IsCalledOtherwise(node, old)
             )
             {
-                return KeepLiving(node, final);
+                var rest =
+                    resumed.Count > 0 && final == node.Address
+                        ? await RemovalRecord.ProposeRestAsync(readOnly, "node replace", [name], cancellationToken)
+                        : null;
+                return rest ?? KeepLiving(node, final);
             }
 
             if (DataLossRules.IsCalledOtherwise(node, seen))
@@ -162,18 +182,38 @@ public static class NodeOperations
                     "a list 'nodes' with one item for each node",
                     "set address, identity and install of the new machine yourself, then run 'slipway node remove --dead' and 'slipway up'"
                 );
-            var spec = source.Read(text);
-            var departure = new Departure(spec.Nodes.First(other => other.Name == name)) { IsDead = true, Returns = true };
-            var leaving = new LeavingRun([departure], GoesOn: true, source.Edit(text, $"name the machine at {at} as {name}"));
-            var wanted = await source.Build(spec);
-            var network = wanted.Spec.NetworkOf(wanted.Spec.Nodes.First(other => other.Name == name));
+            var summary = $"name the machine at {at} as {name}";
+            var wanted = await source.Build(source.Read(text));
+            var successor = wanted.Spec.Nodes.First(other => other.Name == name);
+            var network = wanted.Spec.NetworkOf(successor);
             if (ReplacementRefusals.Find(node, network, final, seen) is { } refusal)
             {
                 throw LeavingRun.Refuse(refusal);
             }
 
+            if (NodeEndpoints.IsAddressOf(node, wanted.Spec.Endpoint) && !NodeEndpoints.IsAddressOf(successor, wanted.Spec.Endpoint))
+            {
+                // A blank machine joins through the endpoint, so that should be a control plane which runs already.
+                var observed = await ObserveControlPlanesAsync(readOnly, except: [name], cancellationToken);
+                var target = hasMoved ? successor : NodeEndpoints.FindAlternative(wanted.Spec, observed) ?? successor;
+                var move = EndpointMove.Create(wanted.Spec, target, observed);
+                text = move.Apply(source.File, text)
+                    ?? throw Bad(source.File, "could not change the endpoint", "a value without an anchor", $"{move.Summary} yourself");
+                summary += $"; {move.Summary}";
+                wanted = await source.Build(source.Read(text));
+            }
+
+            var departure = new Departure(source.Read(text).Nodes.First(other => other.Name == name))
+            {
+                IsDead = true,
+                Returns = true,
+                ResumedTargets = resumed,
+            };
+            var leaving = new LeavingRun([departure], GoesOn: true, source.Edit(text, summary));
+            // A node that has moved may be the only control plane, so etcd must be queried at the new address.
+            var before = hasMoved ? readOnly.For(WithNode(readOnly.Desired, node with { Address = final })) : readOnly;
             var proposal = await ProposeDayZeroAsync(readOnly.For(wanted), leaving, switchedOff, cancellationToken)
-                ?? await ProposeAsync(readOnly, wanted, leaving, switchedOff, cancellationToken);
+                ?? RemovalRecord.AddTo(await ProposeAsync(before, wanted, leaving, switchedOff, cancellationToken), [name]);
             return node.Role == NodeRole.ControlPlane && seen is { Mode: NodeMode.Maintenance, Fingerprint: { } fingerprint }
                 ? proposal with
                 {
@@ -195,12 +235,18 @@ public static class NodeOperations
     {
         var skipsDrain = before.Options.Drain.Skip;
         leaving = leaving with { Departures = [.. leaving.Departures.Select(departure => departure with { SkipsDrain = skipsDrain })] };
-        leaving = await leaving.FindValidatorsAsync(before, cancellationToken);
         var after = before.For(wanted);
+        leaving = await leaving.FindValidatorsAsync(after, cancellationToken);
         var plan = await leaving.PlanAsync(after, before.Desired, cancellationToken);
         if (leaving.Departures.All(departure => departure.IsRemoved) && HasNeverRun(after))
         {
             return leaving.ProposeEditAlone();
+        }
+
+        var unconfirmed = plan.MustBeOff.Count > 0 && !switchedOff ? NotSwitchedOff(plan.MustBeOff) : null;
+        if (leaving.Edit is not null && FindNeededRestore(before.Desired.Spec, after, leaving.Departures[0]) is { } restore)
+        {
+            return leaving.ProposeEditThenFail(restore) with { Desired = wanted, Unconfirmed = unconfirmed };
         }
 
         var shown = leaving.Complete(plan.Plan);
@@ -223,10 +269,57 @@ public static class NodeOperations
                     : null,
             Unchanged = refusal is null ? "Nothing is left to do." : "Nothing can be done yet.",
             Refusal = refusal,
-            Unconfirmed = plan.MustBeOff.Count > 0 && !switchedOff ? NotSwitchedOff(plan.MustBeOff) : null,
+            Unconfirmed = unconfirmed,
             Begin = () => resets.Begin(wiped),
         };
     }
+
+    /// <summary>
+    /// Finds a replacement that has no etcd to join. A restore needs the new machine in the spec if no other control plane is left, or if
+    /// the machine occupies the node's address.
+    /// </summary>
+    private static SlipwayException? FindNeededRestore(ClusterSpec before, RunContext after, Departure departure)
+    {
+        var node = departure.Node;
+        var observed = after.Facts.Snapshot();
+        var isReplacement = departure.Returns && node.Role == NodeRole.ControlPlane && observed.Nodes[node.Name].IsBlank;
+        if (!isReplacement || observed.Cluster.Etcd is { Count: > 0 })
+        {
+            return null;
+        }
+
+        var hasSurvivor = before.ControlPlanes.Any(other => observed.Nodes.GetValueOrDefault(other.Name)?.Mode == NodeMode.Configured);
+        if (hasSurvivor && before.NodesWith(node.Address).Count == 0)
+        {
+            return null;
+        }
+
+        return new(FailureReason.Unsafe, $"{node.Name} is replaced only in the spec, because there is no etcd that its machine could join")
+        {
+            Node = node.Name,
+            Expected = "etcd with a quorum",
+            Found = observed.Cluster.Gaps.Etcd ?? "no members",
+            Step = new NodeFixes(after.Desired.Spec, node, observed).RestoreEtcd,
+        };
+    }
+
+    private static async Task<ObservedState> ObserveControlPlanesAsync(
+        RunContext readOnly,
+        List<string> except,
+        CancellationToken cancellationToken
+    )
+    {
+        var nodes = readOnly.Desired.Spec.ControlPlanes.Where(node => !except.Contains(node.Name)).ToList();
+        await NodeFacts.For(readOnly).ObserveAsync(nodes, ObservationDepth.Full, cancellationToken);
+        await NodeFacts.For(readOnly).ObserveEtcdAsync(nodes, cancellationToken);
+        return readOnly.Facts.Snapshot();
+    }
+
+    private static DesiredState WithNode(DesiredState desired, NodeSpec node) =>
+        desired with
+        {
+            Spec = desired.Spec with { Nodes = [.. desired.Spec.Nodes.Select(other => other.Name == node.Name ? node : other)] },
+        };
 
     /// <summary>No run has begun, and all control planes that were asked are blank.</summary>
     private static bool HasNeverRun(RunContext asked) =>
@@ -274,7 +367,10 @@ public static class NodeOperations
                 Node = node.Name,
                 Expected = $"no answer at {node.Address}",
                 Found = "the machine in the spec",
-                Hint = "nothing was changed. If another machine shall take its place, shut it down first",
+                Step = new(
+                    "nothing was changed. If another machine shall take its place, shut it down first; otherwise check it with",
+                    AdvisedCommand.Status
+                ),
             };
 
     private static SlipwayException InstalledMeanwhile(string name) =>
@@ -284,7 +380,7 @@ public static class NodeOperations
                 "somebody has installed the machine since this command began",
                 "a machine that need not be wiped",
                 "a running node",
-                "see it with 'slipway status'; only if it shall be wiped, run the same command again"
+                new NextStep("see it with", AdvisedCommand.Status).Append("; only if it shall be wiped, run the same command again")
             ),
             "the machine was not wiped"
         );
@@ -296,7 +392,7 @@ public static class NodeOperations
                 "nobody has confirmed that the old machine is switched off: its validator may still run",
                 "a machine that is switched off",
                 "no answer from it, which proves nothing",
-                "switch it off, then add --switched-off"
+                NextStep.Do(new ManualStep.Retry("--switched-off"), "switch it off, then add --switched-off")
             )
         );
 
@@ -311,7 +407,10 @@ public static class NodeOperations
                 Node = name,
                 Expected = "a fingerprint that was compared with the machine's console",
                 Found = confirmation,
-                Hint = $"nothing was changed. {BlankMachineCheck.KeyRenewal}. If they match, add --trust-fingerprint {confirmation}",
+                Step = NextStep.Do(
+                    new ManualStep.Retry($"--trust-fingerprint {confirmation}"),
+                    $"nothing was changed. {BlankMachineCheck.KeyRenewal}. If they match, add --trust-fingerprint {confirmation}"
+                ),
             };
 
     /// <summary>Looks at the machine that takes the place of the old one, whatever keys it has by now.</summary>
@@ -332,16 +431,20 @@ public static class NodeOperations
                 Node = node.Name,
                 Expected = "a machine in maintenance mode",
                 Found = old.OtherAtLease is null ? seen.Failure?.Message : $"a blank machine at {node.MaintenanceAddress} instead",
-                Hint =
-                    (
-                        seen.Failure?.IsLate == true
-                            ? $"check the address; {LateAnswer.Hint}"
-                            : "boot the new machine from a Talos image; 'slipway discover' finds it; name its address with --with"
-                    )
-                    + (
-                        node.Role == NodeRole.ControlPlane ? $". Without another machine, run 'slipway node remove {node.Name} --dead'" : ""
-                    ),
+                Step = SuggestSuccessor(node, seen),
             };
+    }
+
+    private static NextStep SuggestSuccessor(NodeSpec node, NodeObservation seen)
+    {
+        var check =
+            seen.Failure?.IsLate == true
+                ? $"check the address; {LateAnswer.Hint}"
+                : "boot the new machine from a Talos image; 'slipway discover' finds it; name its address with --with";
+        var step = NextStep.Do(new ManualStep.Wait(), $"{check}. If an interrupted run has started its install, wait for the reboot");
+        return node.Role == NodeRole.ControlPlane
+            ? step.Or(new("Without another machine, run", AdvisedCommand.RemoveDeadNode(node.Name, switchedOff: false)), ". ")
+            : step;
     }
 
     /// <summary>A dead member counts for etcd's quorum and adds nothing to it, so it may leave an even number behind.</summary>

@@ -9,8 +9,8 @@ using Slipway.Core.Running;
 namespace Slipway.Core.Leaving.Effects;
 
 /// <summary>
-/// Keeps the steps of a 'node remove' in its run's folder. The same command can then finish them when neither the spec nor the cluster has
-/// the nodes any more.
+/// Keeps the steps of a 'node remove' or 'node replace' in its run's folder. The same command can then finish them when neither the spec
+/// nor the cluster has the old machines any more.
 /// </summary>
 internal static class RemovalRecord
 {
@@ -30,33 +30,52 @@ internal static class RemovalRecord
         {
             Phases = new(proposal.Phases.All)
             {
-                Work = new("node remove") { AppliesSpec = true },
+                Work = proposal.Phases.Work,
                 Begin = effects => effects.Keep(FileName, string.Join('\n', lines)),
             },
         };
     }
 
+    /// <param name="command">The name of the command, for the daemon.</param>
     /// <returns>Null unless the last run removed these nodes, and the spec is as that run left it.</returns>
     public static async Task<Proposal?> ProposeRestAsync(
         RunContext readOnly,
+        string command,
         IReadOnlyList<string> names,
         CancellationToken cancellationToken
     )
     {
-        var last = JournalReader.LockedRuns(readOnly.Folder, readOnly.Ports.Time.GetUtcNow()).TakeLast(1);
-        if (
-            last.Select(folder => Path.Combine(folder, FileName)).FirstOrDefault(File.Exists) is not { } path
-            || RegularFile.ReadText(path).Split('\n') is not [var heading, .. var lines]
-            || heading != Heading(readOnly.Desired, names)
-        )
+        if (FindLastRun(readOnly) is not { } folder || ReadSteps(folder, Heading(readOnly.Desired, names)) is not { } steps)
         {
             return null;
         }
 
-        var steps = lines.Select(line => line.Split(' ', 2)).Select(words => (Phase: words[0], Target: words[^1])).ToHashSet();
         var wanted = readOnly.Desired with { Scope = steps.Select(step => step.Target).ToHashSet(), Steps = steps };
         var plan = (await ClusterStatus.GatherAsync(readOnly.For(wanted), cancellationToken)).Pending;
-        return AddTo(new Proposal(plan, new(DayZero.Phases)) { Desired = wanted, Unchanged = "Nothing is left to do." }, names);
+        var phases = new RunPhases(DayZero.Phases) { Work = new(command) { AppliesSpec = true } };
+        return AddTo(new Proposal(plan, phases) { Desired = wanted, Unchanged = "Nothing is left to do." }, names);
+    }
+
+    /// <summary>Lists the targets of the last run if it replaced this node in the spec, and then failed or was interrupted.</summary>
+    public static List<string> ListUnfinishedTargets(RunContext readOnly, string name) =>
+        FindLastRun(readOnly) is { } folder
+        && ReadSteps(folder, Heading(readOnly.Desired, [name])) is { } steps
+        && !JournalReader.Read(folder).Succeeded
+            ? [.. steps.Select(step => step.Target)]
+            : [];
+
+    private static string? FindLastRun(RunContext readOnly) =>
+        JournalReader.LockedRuns(readOnly.Folder, readOnly.Ports.Time.GetUtcNow()).TakeLast(1).FirstOrDefault();
+
+    private static HashSet<(string Phase, string Target)>? ReadSteps(string folder, string heading)
+    {
+        var path = Path.Combine(folder, FileName);
+        if (!File.Exists(path) || RegularFile.ReadText(path).Split('\n') is not [var first, .. var lines] || first != heading)
+        {
+            return null;
+        }
+
+        return [.. lines.Select(line => line.Split(' ', 2)).Select(words => (words[0], words[^1]))];
     }
 
     private static string Heading(DesiredState wanted, IReadOnlyList<string> names) =>

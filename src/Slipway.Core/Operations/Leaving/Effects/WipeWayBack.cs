@@ -47,9 +47,11 @@ internal sealed class WipeWayBack(UpgradeMarks marks, ITalosFleet fleet, IFacts 
                 Node = error.Node,
                 Expected = error.Expected,
                 Found = error.Found,
-                Hint =
+                Step = NextStep.Do(
+                    new ManualStep.EditSpec(node.Name, "maintenanceAddress", Value: null),
                     "the machine's console shows whether it has an address. If it has a DHCP lease, set that as the node's "
-                    + $"maintenanceAddress in the spec. {WipedNetwork.WayOn(node)}",
+                        + $"maintenanceAddress in the spec. {WipedNetwork.WayOn(node)}"
+                ),
             };
         }
     }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Slipway.Core.Configs.Final;
 using Slipway.Core.Configs.Generation;
+using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
@@ -101,6 +102,13 @@ public static class NodeRenderer
     {
         var config = new BaseConfig(request.Spec.Talos, read.Documents);
         List<PatchSource> patches = [.. TalosPatches.For(config, request), .. NodePatches.For(config, request), .. request.Patches];
+        if (request.Node.Role == NodeRole.ControlPlane && request.Spec.PreviousEndpoints.Count > 0)
+        {
+            // These patches come last, because the patches of an imported cluster may delete the certificate names.
+            var patched = ConfigPatcher.Apply(read, patches, request.Spec.Talos, new SourceMap(read.Places), new List<Diagnostic>());
+            patches.AddRange(PreviousEndpointPatches.For(new BaseConfig(request.Spec.Talos, patched), request.Spec));
+        }
+
         return ConfigPatcher.Apply(read, patches, request.Spec.Talos, sources, findings);
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
@@ -16,6 +17,21 @@ internal sealed record FreeEndpoint(IPAddress Address, bool IsOnLink)
         IsOnLink
             ? $"set 'virtualIP: {Address}' under 'network' in the spec; if the address is a load balancer's, start that first"
             : $"start the load balancer at {Address}, or use a free address of the control planes' network as endpoint and virtualIP";
+
+    /// <summary>Returns the possible fixes. Only the operator knows what the address was meant to be.</summary>
+    public NextStep SuggestFix(ClusterSpec spec, ObservedState observed)
+    {
+        var leaseHolder = FindLeaseHolder(spec);
+        var target = NodeEndpoints.FindAlternative(spec, observed) ?? leaseHolder ?? spec.ControlPlanes.First();
+        // DHCP will hand out the lease again, so it must not become a virtual IP.
+        return leaseHolder is null
+            ? NodeEndpoints.SuggestMove(target, "if the address was a control plane's, ").After(Fix)
+            : NodeEndpoints.SuggestMove(target, $"{Address} is only the maintenanceAddress of {leaseHolder.Name}: ");
+    }
+
+    /// <summary>Finds the control plane that has the address only in maintenance mode.</summary>
+    public NodeSpec? FindLeaseHolder(ClusterSpec spec) =>
+        spec.ControlPlanes.FirstOrDefault(node => node.MaintenanceAddress == $"{Address}");
 
     /// <summary>Null for a DNS name, a node's address and a virtual IP.</summary>
     /// <param name="seen">By node name; it settles what DHCP leaves open.</param>

@@ -1,0 +1,29 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Observing;
+
+/// <summary>A cluster that drops the operator's packets looks the same as one whose machines are all off.</summary>
+internal static class LockOut
+{
+    /// <summary>If no node responds, puts the checks of this computer's access before the step for an unreachable node.</summary>
+    public static NextStep AddChecks(NextStep step, ClusterSpec spec, ObservedState observed)
+    {
+        if (observed.Cluster.ApiReady || !observed.Nodes.Values.All(node => node.IsSilent))
+        {
+            return step;
+        }
+
+        const string Check = "no node responds, so first check this computer's network, VPN and proxy";
+        var filtersIngress = spec.Policies is { Enabled: true, Audit: false } or { HostFirewall: true };
+        if (!filtersIngress || spec.Network.OperatorCidrs.Count == 0)
+        {
+            return step.After(Check);
+        }
+
+        return step.After(
+            $"{Check}, and that its address is still in network.operatorCIDRs ({string.Join(", ", spec.Network.OperatorCidrs)}): "
+                + "see \"Regain access\" in docs/troubleshooting.md"
+        );
+    }
+}

@@ -1,0 +1,81 @@
+using Slipway.Core.Access;
+using Slipway.Core.Observing;
+using Slipway.Core.Planning;
+using Slipway.Core.Refusals;
+using Slipway.Core.Spec;
+using Slipway.Core.Spec.Formats;
+
+namespace Slipway.Core.Configs;
+
+/// <summary>Compares machine configs before and after a move of the endpoint.</summary>
+internal static class EndpointChanges
+{
+    private static readonly string[] s_endpointPaths = ["v1alpha1.cluster.controlPlane.endpoint", "KubeClusterConfig.endpoint"];
+
+    private static readonly string[] s_dependentPaths =
+    [
+        "v1alpha1.machine.certSANs",
+        "v1alpha1.cluster.apiServer.certSANs",
+        "v1alpha1.cluster.apiServer.extraArgs",
+        "KubeAPIServerConfig.certExtraSANs",
+    ];
+
+    /// <summary>True if the action changes only the endpoint, certificate names and API server flags, which do not affect etcd.</summary>
+    public static bool IsOnlyMove(PlannedAction action)
+    {
+        var paths = action.Changes.Select(change => $"{change.Document}.{change.Path}").ToList();
+        return action.Cost == ActionCost.Live
+            && paths.Intersect(s_endpointPaths).Any()
+            && paths.Except(s_endpointPaths).All(path => s_dependentPaths.Any(root => ConfigPaths.IsBelow(path, root)));
+    }
+
+    /// <summary>True if a control plane's new config drops the token issuer or the certificate name of an earlier endpoint.</summary>
+    public static bool DropsPreviousEndpoint(ClusterSpec spec, RunningTrust before, RunningTrust after)
+    {
+        if (!Uri.TryCreate(before.Endpoint, UriKind.Absolute, out var previous) || after.Endpoint is null)
+        {
+            return false;
+        }
+
+        var keepsIssuer = after.Issuers.Contains(before.Issuers[0]);
+        if (before.Endpoint == after.Endpoint)
+        {
+            // The endpoint moved earlier, and this copy of the spec lacks previousEndpoints.
+            return !keepsIssuer && FindOriginalEndpoint(before) is not null && after.Issuers[0] == after.Endpoint;
+        }
+
+        var host = previous.DnsSafeHost;
+        var keepsName = after.CertificateNames.Contains(host) || spec.ControlPlanes.Any(node => node.Address == host);
+        return !keepsIssuer || !keepsName;
+    }
+
+    /// <summary>Returns the value that previousEndpoints needs for the spec's endpoint.</summary>
+    /// <param name="running">The current settings of the control planes.</param>
+    public static List<string> ListPreviousEndpoints(ClusterSpec spec, IReadOnlyList<RunningTrust> running)
+    {
+        var wanted = KubernetesAccess.FormatEndpoint(spec.Endpoint);
+        var original = running.Select(FindOriginalEndpoint);
+        var outdated = running.Select(trust => trust.Endpoint).Where(endpoint => endpoint != wanted);
+        return
+        [
+            .. original.Concat(spec.PreviousEndpoints).Concat(outdated).OfType<string>().Where(MiscFormats.Endpoint.IsValid).Distinct(),
+        ];
+    }
+
+    /// <summary>Reads the current settings of a node; null if its config was not observed.</summary>
+    public static RunningTrust? ReadRunning(ClusterSpec spec, NodeSpec node, ObservedState observed) =>
+        observed.Nodes.GetValueOrDefault(node.Name)?.Config is { } config
+            ? RunningSettings.Read(config.Reveal(), spec.TalosOf(node)).Trust
+            : null;
+
+    /// <summary>Returns the token issuer if it is or was the endpoint, and null for an issuer that the user chose.</summary>
+    private static string? FindOriginalEndpoint(RunningTrust trust)
+    {
+        if (trust.Issuers is not [var issuer, ..] || !MiscFormats.Endpoint.IsValid(issuer))
+        {
+            return null;
+        }
+
+        return issuer == trust.Endpoint || trust.CertificateNames.Contains(new Uri(issuer).DnsSafeHost) ? issuer : null;
+    }
+}

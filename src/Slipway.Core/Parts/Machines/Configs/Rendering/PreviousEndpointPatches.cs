@@ -1,0 +1,47 @@
+using Slipway.Core.Access;
+using Slipway.Core.Configs.Generation;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig;
+using Slipway.MachineConfig.Documents;
+using YamlDotNet.RepresentationModel;
+
+namespace Slipway.Core.Configs.Rendering;
+
+/// <summary>
+/// Keeps tokens and certificate names valid after the endpoint has moved. Talos uses the endpoint as issuer and audience of service account
+/// tokens (controllers/k8s/control_plane_final.go), and the API server rejects a token with any other issuer or audience.
+/// </summary>
+internal static class PreviousEndpointPatches
+{
+    private const string ApiServer = "KubeAPIServerConfig";
+    private const string ServiceAccounts = "KubeServiceAccountConfig";
+
+    /// <param name="config">A control plane's config with all other patches. An issuer or audience that it sets is kept.</param>
+    public static IEnumerable<PatchSource> For(BaseConfig config, ClusterSpec spec) =>
+        CreateDocuments(config, spec)
+            .Select(patch => new PatchSource("cluster.yaml, previousEndpoints", ConfigWriter.Write(patch)) { IsGenerated = true });
+
+    private static IEnumerable<YamlMappingNode> CreateDocuments(BaseConfig config, ClusterSpec spec)
+    {
+        var issuer = spec.PreviousEndpoints[0];
+        var issuerUrl = config.Text(ServiceAccounts, "issuer.issuerURL");
+        if (issuerUrl == KubernetesAccess.FormatEndpoint(spec.Endpoint))
+        {
+            // This document's audience defaults to its issuer.
+            yield return Tree.Document(ServiceAccounts, ("issuer", Tree.Map(("issuerURL", Tree.Text(issuer)))));
+        }
+
+        var flags = issuerUrl is null ? Tree.Section(DefaultFlag("service-account-issuer"), DefaultFlag("api-audiences")) : null;
+        var names = Tree.Texts(spec.PreviousEndpoints.Select(endpoint => new Uri(endpoint).DnsSafeHost).Distinct());
+        yield return config.UsesDocuments(NodePatches.Documents, "cluster.apiServer")
+            ? Tree.Document(ApiServer, ("certExtraSANs", names), ("extraArgs", flags))
+            : Tree.Map(("cluster", Tree.Map(("apiServer", Tree.Map(("certSANs", names), ("extraArgs", flags))))));
+
+        (string, YamlNode?) DefaultFlag(string name)
+        {
+            var current = config.Find(ApiServer, $"extraArgs.{name}")
+                ?? config.Find(ConfigDocument.LegacyKind, $"cluster.apiServer.extraArgs.{name}");
+            return (name, current is null ? Tree.Text(issuer) : null);
+        }
+    }
+}
