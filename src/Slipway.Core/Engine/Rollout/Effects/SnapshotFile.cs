@@ -11,11 +11,6 @@ namespace Slipway.Core.Etcd.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SnapshotFile
 {
-    /// <summary>In a database's first page (etcd: bbolt, magic and its place in the meta page).</summary>
-    private const uint Magic = 0xED0CDAED;
-
-    private const int MagicAt = 16;
-
     /// <summary>A database has pages of at least this size, and the checksum follows them (etcd: client/v3/snapshot).</summary>
     private const int Sector = 512;
 
@@ -78,7 +73,7 @@ public static class SnapshotFile
     public static Task<EtcdSnapshot> CheckAsync(string path, CancellationToken cancellationToken) =>
         CheckAsync(path, mayBeCopy: false, cancellationToken);
 
-    /// <param name="mayBeCopy">Also takes a copy of etcd's database, which has no checksum.</param>
+    /// <param name="mayBeCopy">For a restore: also accepts a copy of etcd's database without a checksum, and checks the pages.</param>
     /// <inheritdoc cref="CheckAsync(string, CancellationToken)"/>
     internal static async Task<EtcdSnapshot> CheckAsync(string path, bool mayBeCopy, CancellationToken cancellationToken)
     {
@@ -87,14 +82,14 @@ public static class SnapshotFile
             await using var file = RegularFile.Open(path);
             var written = File.GetLastWriteTimeUtc(path);
             var isCopy = mayBeCopy && file.Length % Sector == 0;
-            var (data, start) = (file.Length - (isCopy ? 0 : SHA256.HashSizeInBytes), new byte[MagicAt + sizeof(uint)]);
+            var (data, start) = (file.Length - (isCopy ? 0 : SHA256.HashSizeInBytes), new byte[BoltPages.MagicOffset + sizeof(uint)]);
             if (data % Sector != 0 || data < Sector)
             {
                 throw Damaged(path, $"{file.Length:N0} bytes, which end without a checksum");
             }
 
             await file.ReadExactlyAsync(start, cancellationToken);
-            if (BitConverter.ToUInt32(start, MagicAt) != Magic)
+            if (BitConverter.ToUInt32(start, BoltPages.MagicOffset) != BoltPages.Magic)
             {
                 throw Damaged(path, "another kind of file");
             }
@@ -125,13 +120,22 @@ public static class SnapshotFile
 
             var (found, stored) = (hash.GetHashAndReset(), new byte[file.Length - data]);
             await file.ReadExactlyAsync(stored, cancellationToken);
-            return isCopy || found.AsSpan().SequenceEqual(stored)
-                ? new EtcdSnapshot(path, file.Length, Convert.ToHexStringLower(found), Age(marks, written), marks.Authorities)
-                {
-                    IsCopy = isCopy,
-                    Newest = marks.Newest,
-                }
-                : throw Damaged(path, "a checksum that does not match its data");
+            if (!isCopy && !found.AsSpan().SequenceEqual(stored))
+            {
+                throw Damaged(path, "a checksum that does not match its data");
+            }
+
+            // etcd computes the checksum of a snapshot from whatever its disk holds.
+            if (mayBeCopy && !isCopy && !BoltPages.AreWhole(file))
+            {
+                throw Damaged(path, "a correct checksum, but pages of the database were damaged before the snapshot was taken");
+            }
+
+            return new EtcdSnapshot(path, file.Length, Convert.ToHexStringLower(found), Age(marks, written), marks.Authorities)
+            {
+                IsCopy = isCopy,
+                Newest = marks.Newest,
+            };
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

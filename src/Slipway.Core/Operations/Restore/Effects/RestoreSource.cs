@@ -87,7 +87,7 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
                     ? await SnapshotFile.SaveAsync(machine, path, replace: false, cancellationToken)
                     : await CopyAsync(machine, path, cancellationToken)
             );
-            return saved;
+            return saved is null || saved.IsCopy ? saved : await CheckAsync(machine, path, cancellationToken);
         }
         catch (SlipwayException error) when (error.Reason is not (FailureReason.LocalState or FailureReason.Interrupted))
         {
@@ -118,13 +118,22 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
                 draft.Commit();
             }
 
-            return await SnapshotFile.CheckAsync(path, mayBeCopy: true, cancellationToken);
+            return await CheckAsync(node, path, cancellationToken);
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.NotFound)
         {
             return null;
         }
-        catch (SlipwayException error) when (error.Reason == FailureReason.Rejected && File.Exists(path))
+    }
+
+    /// <returns>Null if the saved database is damaged.</returns>
+    private async Task<EtcdSnapshot?> CheckAsync(ITalosNode node, string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await SnapshotFile.CheckAsync(path, mayBeCopy: true, cancellationToken);
+        }
+        catch (SlipwayException error) when (error.Reason == FailureReason.Rejected)
         {
             log.Notice($"the database of {node.Spec.Name} is damaged, and is only kept as {path}: {error.Found}", warning: true);
             return null;
