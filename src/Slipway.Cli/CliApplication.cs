@@ -3,10 +3,15 @@ using System.CommandLine.Completions;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using Slipway.Cli.Commands;
+using Slipway.Cli.Commands.Checks;
+using Slipway.Cli.Commands.Clusters;
 using Slipway.Cli.Commands.Nodes;
+using Slipway.Cli.Commands.Recovery;
 using Slipway.Cli.Completion;
 using Slipway.Cli.Failures;
 using Slipway.Cli.Output;
+using Slipway.Cli.Reporting;
+using Slipway.Core.Failures;
 using Slipway.Core.Ports;
 
 namespace Slipway.Cli;
@@ -122,12 +127,33 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
     private async Task<int> RunAsync(SlipwayCommand command, ParseResult parsed, CancellationToken cancellationToken)
     {
         var settings = GlobalSettings.From(parsed, _globals, environment);
-        using var output = new CliOutput(environment, settings, new Redactor());
+        // With --progress json, standard output is a stream of documents, and a failure stays its last line.
+        using var output = new CliOutput(environment, settings, new Redactor()) { HoldsResult = settings.Progress != ProgressMode.Json };
         var context = new CommandContext(parsed, settings, output, environment);
         SimulationWatch.Start(() => output.Message("note: ", "yellow", SimulationMark.Note));
+        var exitCode = await ExecuteAsync(command, context, cancellationToken);
+        // Without the file a command uses throwaway secrets, so its error blames certificates or nodes. The excluded commands also run
+        // before the file exists, and report it themselves.
+        if (
+            exitCode is ExitCodes.Unreachable or ExitCodes.Unsafe
+            && command is not (UpCommand or ReadOnlyCommand or DoctorCommand or EtcdRestoreCommand)
+            && context.SecretsPath is { } path
+            && !File.Exists(path)
+        )
+        {
+            output.Warn($"{path} does not exist, so Slipway cannot authenticate to an installed cluster; {MissingSecrets.Step}");
+        }
+
+        return exitCode;
+    }
+
+    private async Task<int> ExecuteAsync(SlipwayCommand command, CommandContext context, CancellationToken cancellationToken)
+    {
         try
         {
-            return await command.ExecuteAsync(context, cancellationToken);
+            var exitCode = await command.ExecuteAsync(context, cancellationToken);
+            context.Output.FlushResult();
+            return exitCode;
         }
 #pragma warning disable CA1031 // Last catch of the process: print one line and write a log instead of crashing.
         catch (Exception error)
@@ -135,7 +161,7 @@ public sealed class CliApplication(CliEnvironment environment, SlipwayCommand? r
         {
             var report = FailureReport.Create(error, context, cancellationToken);
             environment.Printed(report);
-            return report.Write(output);
+            return report.Write(context.Output);
         }
     }
 }

@@ -4,6 +4,7 @@ using Slipway.Cli.Composition;
 using Slipway.Cli.Output;
 using Slipway.Core.Draining.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Refusals;
 using Slipway.Core.Refusals.Effects;
@@ -55,7 +56,14 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
 
         // The plan itself warns of the refusals that follow from its facts.
         var isRefused = ReportsRefusal && RefusedPlan.Find(run) is not null;
-        var stop = ReportsRefusal && !isRefused ? await RefusedPlan.PreviewAsync(run, seen.Pending, cancellationToken) ?? ofDrain : null;
+        SlipwayException? stop = null;
+        if (ReportsRefusal && !isRefused)
+        {
+            stop = NewCluster.FindRefusal(run.Desired.Spec, run.Facts.Snapshot())
+                ?? await RefusedPlan.PreviewAsync(run, seen.Pending, cancellationToken)
+                ?? ofDrain;
+        }
+
         if (stop is not null && TransientFailures.IsTransient(stop.Reason))
         {
             // A pipeline repeats a plan with unknown parts, and calls a person for a refused one.

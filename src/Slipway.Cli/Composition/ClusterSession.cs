@@ -65,6 +65,7 @@ public sealed partial record ClusterSession : IAsyncDisposable
     private void PrepareOutput(CommandContext context)
     {
         context.Output.Redactor.Register(Secrets);
+        context.SecretsPath = Desired.SecretsPath;
         context.Output.Commands.Kubeconfig = Folder.Kubeconfig;
         DiagnosticsView.Write(context, Warnings);
     }

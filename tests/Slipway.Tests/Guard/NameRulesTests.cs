@@ -130,11 +130,13 @@ public sealed class NameRulesTests : RunTests
         var run = Fake.Context(new ReadOnlyJournal(""));
         await DayZero.Gatherer(run).ObserveAllAsync(Cancel);
         var (node, action) = (run.Wanted.Spec.Workers.First(), Assert.Single(ConfigPlanner.Workers(run.Wanted, run.Facts.Snapshot())));
-        await DataGuard.For(run).CheckConfigAsync(node, action, Cancel);
+        await DataGuard.For(run).CheckConfigAsync(node, action, run.Desired.Configs[node.Name], Cancel);
 
         meanwhile();
 
-        return await Assert.ThrowsAsync<SlipwayException>(() => DataGuard.For(run).CheckConfigAsync(node, action, Cancel));
+        return await Assert.ThrowsAsync<SlipwayException>(() =>
+            DataGuard.For(run).CheckConfigAsync(node, action, run.Desired.Configs[node.Name], Cancel)
+        );
     }
 
     private static DesiredState Change(DesiredState desired, Func<NodeSpec, NodeSpec> change) =>

@@ -81,7 +81,7 @@ public sealed class PlannedDiskTests
         var mapped = Disk("dm-0", null) with { Serial = null, Members = ["/dev/D"], Symlinks = [$"/dev/disk/by-id/{link}"] };
         var seen = Running("", Disk("D", "u-data"), mapped);
 
-        Assert.All([PlannedDisk.Find(s_node, seen), PlannedDisk.ForConfig(s_node, seen, ["u-new"])], disks =>
+        Assert.All([PlannedDisk.Find(s_node, seen), PlannedDisk.ForConfig(s_node, seen, [ConfigVolume.CreateUserVolume("new")])], disks =>
             Assert.Equal(isListed ? ["/dev/Sw1", "/dev/D", "/dev/dm-0"] : ["/dev/Sw1", "/dev/D"], disks.Select(disk => disk.Device))
         );
     }

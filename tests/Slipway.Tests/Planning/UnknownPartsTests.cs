@@ -3,6 +3,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
+using Slipway.Core.Verdicts;
 
 namespace Slipway.Tests.Planning;
 
@@ -219,6 +220,7 @@ public sealed class UnknownPartsTests
         var plan = Planner.Plan(_desired, observed);
 
         Assert.StartsWith(expected, Assert.Single(plan.Unknown).ToString(), StringComparison.Ordinal);
+        Assert.IsType<ManualStep.RestoreSecrets>(ClusterVerdict.Decide(new("test") { Pending = plan }).Findings[0].Step?.Manual);
         Assert.Equal(
             hasSecrets ? "the secrets belong to another cluster" : "secrets.yaml does not exist",
             UnknownParts.Gaps(_desired, observed).Etcd

@@ -69,8 +69,7 @@ internal sealed class AccessFile
             throw new SlipwayException(FailureReason.BadInput, $"file not found: {session.Desired.SecretsPath}")
             {
                 Expected = "the cluster's secrets file",
-                Hint =
-                    "'slipway up' creates it on the first run; for a cluster created with talosctl, set 'secrets' in the spec to its file",
+                Step = MissingSecrets.Step.Append(". For a new cluster, 'slipway up' creates it on the first run"),
             };
         }
     }

@@ -24,8 +24,7 @@ public sealed class UpCommand : SlipwayCommand
 
     private readonly Option<bool> _bootstrap = new("--bootstrap-etcd")
     {
-        Description =
-            "bootstrap etcd although the machines were already configured; creates an empty cluster, so use it only if this one never ran",
+        Description = "create an empty cluster: after all machines were reset, or on configured machines whose cluster never ran",
     };
 
     private readonly Option<TimeSpan?> _trialTime = DurationOption.Named(

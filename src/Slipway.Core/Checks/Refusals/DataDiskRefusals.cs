@@ -1,6 +1,7 @@
 using System.Globalization;
 using Slipway.Core.Configs;
 using Slipway.Core.Configs.Rendering;
+using Slipway.Core.Failures;
 using Slipway.Core.Filter;
 using Slipway.Core.Guard;
 using Slipway.Core.Observing;
@@ -85,12 +86,15 @@ internal static class DataDiskRefusals
                     $"no data disk with {mark} for the volume {volume}: {problem}",
                     "a data disk of its own for each volume",
                     string.Join(", ", disks.Where(free => free != install && !free.IsSystemDisk).Select(Show)),
-                    holder is null
-                        ? $"correct nodes.disks.{volume} of {node.Name} in the spec"
-                            + DescribeWipe(node, seen, disk == install ? null : disk)
-                        : $"set nodes.disks.{volume} of {node.Name} to the disk {holder.Device}; or, for an empty volume on another disk, "
-                            + "remove the volume from the spec, run 'slipway up', delete the old data with "
-                            + $"'talosctl wipe disk {ShellText.Quote(holder.Device.Split('/')[^1])}', and add the volume again"
+                    NextStep.Do(
+                        UserVolumes.SetDisk(node.Name, volume, holder?.Serial),
+                        holder is null
+                            ? $"correct nodes.disks.{volume} of {node.Name} in the spec, then run the same command again"
+                                + DescribeWipe(node, seen, disk == install ? null : disk)
+                            : $"set nodes.disks.{volume} of {node.Name} to the disk {holder.Device}; or, for an empty volume on another disk, "
+                                + "remove the volume from the spec, run 'slipway up', delete the old data with "
+                                + $"'talosctl wipe disk {ShellText.Quote(holder.Device.Split('/')[^1])}', and add the volume again"
+                    )
                 );
             }
             else

@@ -26,6 +26,8 @@ internal sealed record VerdictFacts(string Cluster)
     /// <summary>Says that the cluster has no Cilium; null when it has one, or that is not known.</summary>
     public Advice? MissingNetwork { get; init; }
 
+    public IReadOnlyList<ClusterFinding> UpgradeFindings { get; init; } = [];
+
     public IReadOnlyList<ValidatorSpec> Validators { get; init; } = [];
 
     public IReadOnlyList<ValidatorReport> Reports { get; init; } = [];
@@ -73,10 +75,12 @@ internal sealed class ClusterVerdict
             .. Validators.Where(validator => validator.Fault is not null).Select(Describe),
             .. others.Select(other => other.Finding),
             .. _away.Where(node => !toldNodes.Contains(node.Node.Name)).Select(Describe),
+            .. facts.UpgradeFindings,
             .. FindInDaemon(),
             .. FindInPlan(),
         ];
-        Findings = [.. all.OrderBy(finding => finding.Kind)];
+        // No other advice can be followed without the cluster's secrets.
+        Findings = [.. all.OrderByDescending(finding => finding.Step?.Manual is ManualStep.RestoreSecrets).ThenBy(finding => finding.Kind)];
     }
 
     /// <summary>Worst first; empty when all that was asked for is well.</summary>
@@ -257,7 +261,12 @@ internal sealed class ClusterVerdict
         foreach (var part in plan.Unknown.Where(part => !Explains(part)))
         {
             var isApi = _facts.IsApiSilent && part.Node is null;
-            yield return new(isApi ? FindingKind.NoKubernetes : FindingKind.Unknown, part.Target, Describe(part), null)
+            yield return new(
+                isApi ? FindingKind.NoKubernetes : FindingKind.Unknown,
+                part.Target,
+                part.Advice?.Cause ?? Describe(part),
+                part.Advice?.Step
+            )
             {
                 Title = isApi ? "the Kubernetes API cannot be asked" : $"{part.Target} could not be checked",
             };

@@ -242,6 +242,9 @@ public sealed record UnknownPart(string Target, string Reason)
     [JsonIgnore]
     public string? Node => IsNode ? Target : null;
 
+    /// <summary>The <see cref="Reason"/> as a cause and a step; null if no step is known.</summary>
+    internal Advice? Advice { get; init; }
+
     private bool IsNode { get; init; } = true;
 
     /// <summary>For a part that is no node, whatever its name.</summary>

@@ -1,5 +1,6 @@
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
+using Slipway.Core.Failures;
 using Slipway.Core.Identity;
 using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
@@ -15,7 +16,8 @@ namespace Slipway.Core.Guard;
 /// </summary>
 internal static class DataLossRules
 {
-    private const string NewPlan = "run the same command again, and read its new plan before you approve it";
+    private static NextStep NewPlan { get; } =
+        NextStep.Do(new ManualStep.Retry(), "run the same command again, and read its new plan before you approve it");
 
     /// <summary>Null when the machine is the node.</summary>
     /// <param name="spec">Its other nodes are not to be hit. A node that it lacks has no marks, and its role is a guess.</param>

@@ -105,6 +105,12 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
                     _ => fixes.CorrectEntry,
                 }
             ),
+            { Failure.IsOfOtherCluster: true } when !observed.Local.HasSecrets => Create(
+                node,
+                NodeState.Stranger,
+                $"{spec.SecretsFile} does not exist, but the machine at {node.Address} belongs to a cluster",
+                MissingSecrets.Step
+            ),
             { Failure.IsOfOtherCluster: true } => Create(
                 node,
                 NodeState.Stranger,
@@ -202,8 +208,10 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
             (true, _, _) => fixes.RestoreEtcd,
             (_, true, _) => fixes.Reprovision,
             (_, _, true) => NextStep.Do(new ManualStep.Wait(), "ask 'slipway status' again when Kubernetes answers"),
+            _ when EtcdBootstrap.HasHappened(spec, observed) != true => NewCluster.Install(spec, observed, AdvisedCommand.Up),
             _ => fixes.Install(isConfirmed),
         };
+        step = NewCluster.FindStep(spec, observed) ?? step;
         return Create(node, wasNode ? NodeState.Wiped : NodeState.New, cause, step) with { IsInstallable = isConfirmed };
     }
 

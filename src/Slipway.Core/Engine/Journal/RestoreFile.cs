@@ -10,7 +10,7 @@ internal sealed class RestoreFile(StateFolder folder)
     /// <summary>A restore may be abandoned before it wipes anything. Its snapshot must not be suggested in a later outage.</summary>
     private static readonly TimeSpan MaxWipingAge = TimeSpan.FromDays(1);
 
-    private string FilePath => Path.Combine(folder.Path, "restore.json");
+    private string FilePath => folder.RestoreRecord;
 
     /// <returns>Null if the file is missing, damaged or expired.</returns>
     public RestoreRecord? Read(DateTimeOffset now)

@@ -30,6 +30,8 @@ public sealed class StateFolder(string path)
     /// <summary>This file lists the validators that worked until a run stopped them, and were not seen to catch up since.</summary>
     internal string RestartRecord => System.IO.Path.Combine(Path, "restarts.json");
 
+    internal string RestoreRecord => System.IO.Path.Combine(Path, "restore.json");
+
     internal string ResetRecord => System.IO.Path.Combine(Path, "resets.json");
 
     /// <summary>Tells this folder's runs from those of others.</summary>

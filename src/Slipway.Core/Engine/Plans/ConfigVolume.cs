@@ -1,3 +1,6 @@
+using Slipway.Core.Importing;
+using Slipway.Core.Observing;
+using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
 using Slipway.MachineConfig.Documents;
@@ -12,6 +15,27 @@ namespace Slipway.Core.Configs;
 /// <param name="IsLockedToState">Every key needs the salt on STATE (Talos: controllers/secrets/encryption_salt.go).</param>
 internal sealed record ConfigVolume(string Label, string? Type, decimal MinSize, bool IsLockedToState)
 {
+    private const string NotSystemDisk = " && !system_disk";
+
+    public string Name => Label[2..];
+
+    /// <summary>The CEL expression that selects the disk on which Talos creates the volume.</summary>
+    public string? Selector { get; init; }
+
+    /// <summary>The disk that <see cref="Selector"/> names; null for any other expression, which Slipway cannot evaluate.</summary>
+    public DiskMark? Disk =>
+        DiskExpression.Read(Selector?.Replace(NotSystemDisk, "", StringComparison.Ordinal)) switch
+        {
+            (_, null) => null,
+            ("serial", var serial) => new DataDiskSpec { Serial = serial },
+            ("wwid", var wwid) => new DataDiskSpec { Wwid = wwid },
+            (_, var path) => new DataDiskSpec { Disk = path },
+        };
+
+    public bool MaySelect(DiskObservation disk) => Disk is not { } mark || InstallDisk.Find(mark, [disk]) is not null;
+
+    public static ConfigVolume CreateUserVolume(string name) => new($"u-{name}", Type: null, MinSize: 0, IsLockedToState: false);
+
     public static IEnumerable<ConfigVolume> Read(Sensitive? config) =>
         config?.Reveal() is { } text && text.Contains("VolumeConfig", StringComparison.Ordinal)
             ? from document in MachineConfigText.Parse("config", text, new List<Diagnostic>())
@@ -23,11 +47,13 @@ internal sealed record ConfigVolume(string Label, string? Type, decimal MinSize,
                 Child(document.Root.Find("encryption"), "keys") is YamlSequenceNode { Children.Count: > 0 } keys
                     && keys.All(key => Scalars.IsTrue(Child(key, "lockToState")))
             )
+            {
+                Selector = Child(Child(document.Root.Find("provisioning"), "diskSelector"), "match").Text(),
+            }
             : [];
 
-    /// <summary>Labels of the volumes that need space of their own on a disk.</summary>
-    public static IEnumerable<string> OnDisks(Sensitive? config) =>
-        Read(config).Where(volume => volume.Type != "directory").Select(volume => volume.Label);
+    /// <summary>The volumes that need space of their own on a disk.</summary>
+    public static IEnumerable<ConfigVolume> OnDisks(Sensitive? config) => Read(config).Where(volume => volume.Type != "directory");
 
     public static string Describe(string label) => $"the {label[0] switch { 'r' => "raw ", 's' => "swap ", _ => "" }}volume {label[2..]}";
 

@@ -11,7 +11,11 @@ namespace Slipway.Core.Secrets;
 public static class ForeignSecrets
 {
     /// <summary>Null when the secrets are those of the nodes, or when no node can tell.</summary>
-    public static string? Problem(DesiredState desired, ObservedState observed)
+    public static string? Problem(DesiredState desired, ObservedState observed) =>
+        Advise(desired, observed) is { } advice ? $"{advice.Cause}; {advice.Step}" : null;
+
+    /// <inheritdoc cref="Problem"/>
+    internal static Advice? Advise(DesiredState desired, ObservedState observed)
     {
         var seen = desired.ActiveNodes.Select(node => observed.Nodes.GetValueOrDefault(node.Name)).OfType<NodeObservation>().ToList();
         var foreign = seen.Where(IsForeign).ToList();
@@ -22,11 +26,18 @@ public static class ForeignSecrets
 
         var names = ShortList.Names([.. foreign.Select(node => node.Name)], 5);
         var belong = foreign.Count == 1 ? "belongs" : "belong";
-        return observed.Local.HasSecrets
-            ? $"{desired.Spec.SecretsFile} does not match the cluster of {names}; use the secrets of that cluster, or correct "
-                + $"the nodes' addresses; {CaRotation.WayOn}"
-            : $"{desired.Spec.SecretsFile} does not exist, but {names} {belong} to a cluster; copy that cluster's secrets "
-                + $"file here, or set its path in the spec (secrets)";
+        if (!observed.Local.HasSecrets)
+        {
+            return new($"{desired.Spec.SecretsFile} does not exist, but {names} {belong} to a cluster", MissingSecrets.Step);
+        }
+
+        return new(
+            $"{desired.Spec.SecretsFile} does not match the cluster of {names}",
+            NextStep.Do(
+                new ManualStep.RestoreSecrets(),
+                $"use the secrets of that cluster, or correct the nodes' addresses; {CaRotation.WayOn}"
+            )
+        );
     }
 
     internal static bool IsForeign(NodeObservation? seen) => seen?.Failure is { IsOfOtherCluster: true };

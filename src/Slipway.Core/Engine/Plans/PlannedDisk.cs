@@ -34,6 +34,8 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     {
         var system = seen.Disks.FirstOrDefault(disk => disk.IsSystemDisk) ?? InstallDisk.Find(node.Install, seen.Disks);
         var volumes = ConfigVolume.Read(seen.ActiveConfig).Union(ConfigVolume.Read(seen.Config)).ToList();
+        // A node that keeps STATE reboots with its config.
+        var atBoot = wipesState ? null : PendingVolumes.FindDisksAtBoot(node, seen);
         return Create(node, seen, (disk, _) => string.Join("; ", Losses(disk).Distinct()) is { Length: > 0 } all ? all : null);
 
         IEnumerable<string> Losses(DiskObservation disk)
@@ -42,6 +44,11 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
             if (disk == system || data.Count > 0)
             {
                 yield return disk == system ? lost : $"data of pods and etcd ({string.Join(", ", data)})";
+            }
+
+            if (atBoot?.FirstOrDefault(planned => planned.Device == disk.Device)?.Lost is { } formatted)
+            {
+                yield return formatted;
             }
 
             foreach (var volume in volumes)
@@ -71,25 +78,38 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     /// does not run where Talos is installed. A data disk is formatted only where no partition has the label of its volume
     /// (controllers/block/internal/volumes).
     /// </summary>
-    /// <param name="volumes">Labels of the volumes that the config brings to the machine.</param>
-    internal static IReadOnlyList<PlannedDisk> ForConfig(NodeSpec node, NodeObservation seen, IReadOnlyList<string> volumes)
+    /// <param name="volumes">The result of <see cref="PendingVolumes"/>.</param>
+    internal static IReadOnlyList<PlannedDisk> ForConfig(NodeSpec node, NodeObservation seen, IReadOnlyList<ConfigVolume> volumes)
     {
         var install = seen.Mode == NodeMode.Configured ? null : InstallDisk.Find(node.Install, seen.Disks);
-        var patched = string.Join(" or ", FindPatched(node, seen, volumes));
+        var patched = FindPatched(node, seen, volumes).ToList();
+        var named = volumes.Where(volume => FindHolder(seen, volume.Label) is null).Except(patched).ToList();
         var arrays = DiskArrays.FindOn(DiskArrays.FindTargets(node, seen), seen.Disks);
-        return Create(node, seen, (disk, volume) => FindFate(disk, volume) is { } fate ? $"{fate}; {Describe(disk)}" : null);
+        return Create(node, seen, (disk, _) => FindFate(disk) is { } fate ? $"{fate}; {Describe(disk)}" : null);
 
-        string? FindFate(DiskObservation disk, string? volume) =>
-            volume switch
+        string? FindFate(DiskObservation disk)
+        {
+            if (disk == install && !disk.IsSystemDisk)
             {
-                _ when disk == install && !disk.IsSystemDisk => "overwritten with Talos",
-                _ when arrays.Contains(disk) => "an array that you must remove first",
-                not null when volumes.Contains($"u-{volume}") && !Labels(disk.Content).Contains($"u-{volume}") =>
-                    $"formatted as {node.Disks[volume].Filesystem} for the volume {volume}",
-                null when patched.Length > 0 && disk is { IsSystemDisk: false, Content: null or "" } =>
-                    $"may be formatted for {patched} of a patch",
-                _ => null,
-            };
+                return "overwritten with Talos";
+            }
+
+            if (arrays.Contains(disk))
+            {
+                return "an array that you must remove first";
+            }
+
+            // A staged config, or the config of a rollback, may select another disk than the spec.
+            if (named.Find(volume => InstallDisk.Find(volume.Disk ?? node.Disks[volume.Name], seen.Disks) == disk) is { } created)
+            {
+                return $"formatted as {node.Disks[created.Name].Filesystem} for the volume {created.Name}";
+            }
+
+            var candidates = patched.Where(volume => volume.MaySelect(disk)).Select(volume => ConfigVolume.Describe(volume.Label)).ToList();
+            return candidates.Count > 0 && disk is { IsSystemDisk: false, Content: null or "" }
+                ? $"may be formatted for {string.Join(" or ", candidates)} of a patch"
+                : null;
+        }
 
         static string Describe(DiskObservation disk) =>
             disk.Content switch
@@ -102,11 +122,14 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     }
 
     /// <summary>New volumes of patches. A patch chooses the disk by a selector of its own, so it may be any that has room.</summary>
-    internal static IEnumerable<string> FindPatched(NodeSpec node, NodeObservation seen, IEnumerable<string> volumes) =>
-        volumes
-            .Except(node.Disks.Keys.Select(name => $"u-{name}"))
-            .Where(label => FindHolder(seen, label) is null)
-            .Select(ConfigVolume.Describe);
+    internal static IEnumerable<ConfigVolume> FindPatched(NodeSpec node, NodeObservation seen, IEnumerable<ConfigVolume> volumes)
+    {
+        return volumes.Where(volume => FindHolder(seen, volume.Label) is null && (!IsInSpec(volume) || HasOwnSelector(volume)));
+
+        bool IsInSpec(ConfigVolume volume) => node.Disks.Keys.Any(name => volume.Label == $"u-{name}");
+
+        static bool HasOwnSelector(ConfigVolume volume) => volume is { Selector: not null, Disk: null };
+    }
 
     internal static string[] Labels(string? content) => content?.Split(", ", StringSplitOptions.RemoveEmptyEntries) ?? [];
 
@@ -114,7 +137,7 @@ public sealed record PlannedDisk(string Device, string? Serial, ulong Size, stri
     internal bool IsSame(PlannedDisk other) =>
         Serial == other.Serial && Size == other.Size && (Serial is not null || Device == other.Device);
 
-    private static DiskObservation? FindHolder(NodeObservation seen, string label) =>
+    internal static DiskObservation? FindHolder(NodeObservation seen, string label) =>
         seen.Disks.FirstOrDefault(disk => Labels(disk.Content).Contains(label));
 
     /// <param name="lose">Tells the loss of a disk with the volume that the spec puts on it.</param>

@@ -55,7 +55,10 @@ public static class UnknownParts
         var foreign = ForeignSecrets.Problem(desired, observed);
         if (foreign is not null)
         {
-            yield return UnknownPart.OfCluster(desired.Spec.SecretsFile, foreign);
+            yield return UnknownPart.OfCluster(desired.Spec.SecretsFile, foreign) with
+            {
+                Advice = ForeignSecrets.Advise(desired, observed),
+            };
         }
 
         foreach (var node in desired.ActiveNodes)

@@ -41,12 +41,8 @@ internal static class BootLosses
             Node = node.Name,
             Expected = $"{node.Name} with its kernel arguments and extensions",
             Found = lacks,
-            Hint = $"no other node was begun; {Remedy(node)}",
+            Step = ImageFixes.CorrectOrRollBack(node.Name).After("no other node was begun"),
         };
-
-    public static string Remedy(NodeSpec node) =>
-        $"correct the installer or the profile in the spec, then run 'slipway up'; 'slipway rollback --boot {node.Name}' boots the former "
-        + "system";
 
     private static string[]? Words(NodeObservation seen) => seen.Boot?.Cmdline?.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
 

@@ -5,6 +5,7 @@ using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
 using Slipway.Core.Spec;
+using Slipway.Core.Upgrades;
 using Slipway.MachineConfig;
 
 namespace Slipway.Core.Leaving;
@@ -68,7 +69,22 @@ internal static class ReinstallRules
                     .SelectMany(node => FailedChecks(desired, node, observed, predicted))
             )
             .Concat(ChangeRefusals.Find(desired with { Scope = running }, observed).Where(refusal => !refusal.EndsWithWipe))
+            .Concat(FindUpgradeRefusals(desired with { Scope = running }, observed))
             .FirstOrDefault();
+    }
+
+    /// <summary>The image survives the wipe, and some upgrades, such as for GRUB's arguments, are planned only after the install.</summary>
+    private static IEnumerable<ChangeRefusal> FindUpgradeRefusals(DesiredState desired, ObservedState observed)
+    {
+        var nodes = observed.Nodes.ToDictionary();
+        foreach (var node in desired.NodesInScope)
+        {
+            nodes[node.Name] = nodes[node.Name] with { Config = desired.Configs[node.Name], ActiveConfig = null };
+        }
+
+        var installed = observed with { Nodes = nodes };
+        var upgrades = UpgradePlanner.AfterConfig(desired, installed).Where(upgrade => desired.Concerns(upgrade.Target));
+        return UpgradeRefusals.Find(upgrades, desired, installed);
     }
 
     /// <summary>Those of the preflight that would end the run once the machine is blank.</summary>

@@ -1,6 +1,7 @@
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Refusals;
+using Slipway.Core.Rollouts;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Diagnostics;
@@ -24,7 +25,9 @@ internal static class BootRollback
                 "an upgrade was interrupted, so it is unknown which system a rollback would boot",
                 "a finished upgrade",
                 $"no answer from the installer of {last.Mark.Image}",
-                $"'slipway up' finishes the upgrade; 'slipway reboot {node.Name}' boots its image if that was written"
+                new NextStep("finish the upgrade with", AdvisedCommand.Up).Append(
+                    $"; 'slipway reboot {node.Name}' boots its image if that was written"
+                )
             );
         }
 
@@ -40,8 +43,10 @@ internal static class BootRollback
                 "its other boot entry holds an image that has failed on it, or whose installation was interrupted",
                 "a system that has worked",
                 system is null ? $"{last!.Mark.Image}, which did not boot" : $"Talos {system.Talos} from an upgrade that failed",
-                $"'slipway up' installs the image of the spec. 'talosctl -n {node.Address} rollback' switches the default entry unchecked, "
-                    + "which is what to do after a choice in the boot menu"
+                new NextStep("install the image of the spec with", AdvisedCommand.Up).Append(
+                    $". 'talosctl -n {node.Address} rollback' switches the default entry unchecked, "
+                        + "which is what to do after a choice in the boot menu"
+                )
             );
         }
 
@@ -78,8 +83,13 @@ internal static class BootRollback
                 $"Talos {former} has etcd {older}, which does not start on the data of etcd {newer}",
                 $"etcd {newer} or later",
                 $"etcd {older}",
-                $"pin an image of etcd {newer} with cluster.etcd.image in patches.controlPlane and run 'slipway up', then run the same "
-                    + "command again"
+                NextStep
+                    .Do(
+                        new ManualStep.EditSpec(null, "patches.controlPlane", null),
+                        $"pin an image of etcd {newer} with cluster.etcd.image in patches.controlPlane and run",
+                        AdvisedCommand.Up
+                    )
+                    .Append(", then run the same command again")
             );
         }
     }
@@ -100,7 +110,9 @@ internal static class BootRollback
                 $"Talos {former} cannot read its machine config",
                 $"a machine config for Talos {former}",
                 problem.Message,
-                "first undo the run that changed the config: 'slipway rollback --list'"
+                new NextStep("first undo the run that changed the config; if that was the last run, use", AdvisedCommand.Rollback).Append(
+                    ", and otherwise find it with 'slipway rollback --list'"
+                )
             );
         }
 
@@ -124,7 +136,9 @@ internal static class BootRollback
                 Node = node.Name,
                 Expected = "the system of the other boot entry",
                 Found = $"Talos {seen.Talos} from the boot entry {seen.Boot!.Entry}, as before",
-                Hint = "the other system may not start on this machine: watch the console during the next attempt",
+                Step = ImageFixes
+                    .Correct(node.Name, "or name a working image in the spec")
+                    .After("the other system may not start on this machine: watch the console during the next attempt"),
             };
         }
 
@@ -135,19 +149,21 @@ internal static class BootRollback
                 Node = node.Name,
                 Expected = $"Talos {wanted}, as before the last upgrade",
                 Found = wanted == seen.Talos ? $"Talos {wanted} with other extensions or kernel arguments" : $"Talos {seen.Talos}",
-                Hint = "another installer may have overwritten the former system; name its image in the spec, and run 'slipway up'",
+                Step = ImageFixes
+                    .Correct(node.Name, "name its image in the spec")
+                    .After("another installer may have overwritten the former system"),
             };
         }
 
         return !isSame || hasEntries;
     }
 
-    private static SlipwayException Refuse(NodeSpec node, string why, string expected, string found, string hint) =>
+    private static SlipwayException Refuse(NodeSpec node, string why, string expected, string found, NextStep step) =>
         new(FailureReason.Unsafe, $"{node.Name} was not rebooted: {why}")
         {
             Node = node.Name,
             Expected = expected,
             Found = found,
-            Hint = hint,
+            Step = step,
         };
 }

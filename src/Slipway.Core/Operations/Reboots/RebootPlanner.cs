@@ -1,3 +1,4 @@
+using Slipway.Core.Configs;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies;
@@ -28,6 +29,7 @@ internal static class RebootPlanner
                     Target = node.Name,
                     Kind = ActionKind.Execute,
                     Cost = ActionCost.Reboot,
+                    Disks = PendingVolumes.FindDisksAtBoot(node, observed.Nodes.GetValueOrDefault(node.Name)),
                     Summary = (entry, drains) switch
                     {
                         (null, true) => "drain and reboot",

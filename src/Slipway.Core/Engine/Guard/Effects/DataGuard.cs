@@ -1,3 +1,4 @@
+using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
@@ -9,6 +10,7 @@ using Slipway.Core.Ports;
 using Slipway.Core.Refusals;
 using Slipway.Core.Running;
 using Slipway.Core.Spec;
+using Slipway.MachineConfig;
 
 namespace Slipway.Core.Guard.Effects;
 
@@ -55,7 +57,7 @@ internal sealed class DataGuard(
             Node = refusal.Nodes.Count > 0 ? refusal.Nodes[0] : null,
             Expected = refusal.Expected,
             Found = refusal.Found,
-            Hint = $"{refusal.Hint}; {state}",
+            Step = (refusal.Step ?? refusal.Hint).Append($"; {state}"),
         };
 
     /// <inheritdoc cref="Refuse"/>
@@ -68,7 +70,7 @@ internal sealed class DataGuard(
     }
 
     /// <summary>Before a config is sent. Asks nothing unless it names the machine, installs Talos or brings a volume.</summary>
-    public async Task CheckConfigAsync(NodeSpec node, PlannedAction action, CancellationToken cancellationToken)
+    public async Task CheckConfigAsync(NodeSpec node, PlannedAction action, Sensitive config, CancellationToken cancellationToken)
     {
         await CheckNameAsync(node, cancellationToken);
         if (action.Disks is null)
@@ -79,20 +81,32 @@ internal sealed class DataGuard(
         var (planned, seen) = (FindApproved(action), await AskAsync(node, cancellationToken));
         var volumes =
             action.Cost == ActionCost.Install
-                ? node.Disks.Keys
-                : action.Disks.Where(disk => disk.Lost is not null).Select(disk => disk.Volume).OfType<string>();
+                ? PendingVolumes.ForInstall(node, config)
+                : PendingVolumes.ForChange(seen, config, reboots: action.Cost == ActionCost.Reboot);
         // After an interruption a plan may not have seen a machine that was rebooting. Its disks may then hold nothing but Talos.
-        var disks = PlannedDisk
-            .ForConfig(node, seen, [.. volumes.Select(name => $"u-{name}")])
-            .Where(disk => planned.Machine is not null || disk.Holds is { Length: > 0 });
+        var isUnseenInstall = planned is { Cost: ActionCost.Install, Machine: null };
+        var disks = PlannedDisk.ForConfig(node, seen, volumes).Where(disk => !isUnseenInstall || disk.Holds is { Length: > 0 });
         ThrowIfRefused(
             DataLossRules.FindOtherMachine(spec, node, seen)
                 ?? DataLossRules.FindOtherThanPlanned(planned, seen)
                 ?? ArrayRules.Find(node, seen)
                 ?? DataLossRules.FindForInstall(node, seen)
-                ?? DataLossRules.FindUnplannedLoss(planned, disks),
+                ?? FindUnapprovedLoss(action, disks),
             NotSent
         );
+    }
+
+    /// <summary>Checks the disks before a reboot, at which Talos formats a disk for each volume that it does not find.</summary>
+    public async Task CheckRebootAsync(NodeSpec node, PlannedAction action, CancellationToken cancellationToken)
+    {
+        // A new node may still be creating the volumes that were checked before its install.
+        if (latest.IsInstalledNow(node.Name) || latest.Local.IsDayZero || !ConfigVolume.OnDisks(latest.Nodes[node.Name].Config).Any())
+        {
+            return;
+        }
+
+        var seen = await fleet.Node(node).ObserveAsync(ObservationDepth.Full, cancellationToken);
+        ThrowIfRefused(FindUnapprovedLoss(action, PendingVolumes.FindDisksAtBoot(node, seen) ?? []), "the node was not rebooted");
     }
 
     /// <summary>Before a running node is wiped. The members of etcd were listed just now.</summary>
@@ -150,6 +164,7 @@ internal sealed class DataGuard(
         {
             var planned = FindApproved(action);
             ThrowIfRefused(FindStranger(node, planned, seen), State);
+            ThrowIfRefused(FindUnapprovedLoss(action, PendingVolumes.FindDisksAtBoot(node, seen) ?? []), State);
             ThrowIfRefused(
                 planned.Machine?.BootId is { } boot && boot != seen.BootId ? Restored([node.Name], $"{node.Name} has rebooted") : null,
                 State
@@ -208,6 +223,13 @@ internal sealed class DataGuard(
         seen.Mode != NodeMode.Configured
             ? DataLossRules.Changed(planned, "mode", "running", "maintenance")
             : DataLossRules.FindOtherMachine(spec, node, seen) ?? DataLossRules.FindOtherThanPlanned(planned, seen);
+
+    /// <summary>Any approved action of the node may show the disk, such as the config change before an upgrade.</summary>
+    private ChangeRefusal? FindUnapprovedLoss(PlannedAction action, IEnumerable<PlannedDisk> disks)
+    {
+        var actions = (approved?.Actions ?? []).Where(planned => planned.Node == action.Node).Append(FindApproved(action));
+        return DataLossRules.FindUnplannedLoss(action with { Disks = [.. actions.SelectMany(planned => planned.Disks ?? [])] }, disks);
+    }
 
     private PlannedAction FindApproved(PlannedAction action) =>
         approved?.Actions.FirstOrDefault(planned => planned.Phase == action.Phase && planned.Target == action.Target) ?? action;

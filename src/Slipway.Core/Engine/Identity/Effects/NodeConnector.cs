@@ -130,7 +130,7 @@ internal sealed class NodeConnector(
             Node = node.Name,
             Expected = "the secrets of the node's cluster",
             Found = "no such file",
-            Hint = "copy the cluster's secrets file here, or set its path in the spec (secrets); nothing was changed",
+            Step = MissingSecrets.Step.After("nothing was changed"),
         };
 
     /// <summary>A node of another cluster, another fingerprint and a wrong password for the proxy will not change by waiting.</summary>

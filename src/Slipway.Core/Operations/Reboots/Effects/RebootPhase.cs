@@ -1,4 +1,5 @@
 using Slipway.Core.Failures;
+using Slipway.Core.Guard.Effects;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
@@ -25,6 +26,7 @@ internal sealed class RebootPhase(
     Rollout rollout,
     DownRequest request,
     UpgradeMarks marks,
+    DataGuard guard,
     ITalosFleet fleet,
     DesiredState desired,
     IFacts latest,
@@ -42,6 +44,7 @@ internal sealed class RebootPhase(
             Rollout.For(run, ValidatorGate.For(run)),
             DownRequest.For(run),
             UpgradeMarks.For(run),
+            DataGuard.For(run),
             run.Ports.Fleet,
             run.Wanted,
             run.Facts,
@@ -84,6 +87,7 @@ internal sealed class RebootPhase(
         var wasCordoned = latest.Cluster.NodeFor(node) is { IsCordoned: true, IsCordonedByUs: true };
         return new()
         {
+            Stage = token => guard.CheckRebootAsync(node, action, token),
             Act = token =>
                 otherEntry is not null
                     ? request.StepAsync(

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Slipway.Core.Etcd;
 using Slipway.Core.Etcd.Effects;
+using Slipway.Core.Failures;
 using Slipway.Core.Refusals.Effects;
 
 namespace Slipway.Core.Operating;
@@ -15,6 +16,19 @@ public static class RestoreOperation
     internal static Operation Create(RestoreRequest request) =>
         async (readOnly, cancellationToken) =>
         {
+            if (!File.Exists(readOnly.Desired.SecretsPath))
+            {
+                throw new SlipwayException(
+                    FailureReason.Unsafe,
+                    $"{readOnly.Desired.Spec.SecretsFile} does not exist, and a restore requires it"
+                )
+                {
+                    Expected = "the secrets of the cluster that is restored",
+                    Found = "no such file",
+                    Step = MissingSecrets.Step.After("nothing was changed"),
+                };
+            }
+
             var restore = await EtcdRestore.PrepareAsync(readOnly, request, cancellationToken);
             var installs = restore.Installs ? BlankControlPlanes.Narrow(readOnly) : null;
             return new Proposal(restore.Plan, restore.Phases)

@@ -88,6 +88,8 @@ public sealed record ClusterStatus
 
     internal IReadOnlyList<ValidatorSpec> WantedValidators { get; init; } = [];
 
+    internal IReadOnlyList<ClusterFinding> UpgradeFindings { get; init; } = [];
+
     /// <inheritdoc cref="VerdictFacts.MissingNetwork"/>
     internal Advice? MissingNetwork { get; init; }
 
@@ -111,6 +113,7 @@ public sealed record ClusterStatus
                 select node.Name,
             ],
             IsApiSilent = Bootstrapped && !ApiReady,
+            UpgradeFindings = UpgradeFindings,
             MissingNetwork = MissingNetwork,
             HasOtherKubernetesCa = HasOtherKubernetesCa,
             Validators = WantedValidators,
@@ -230,6 +233,7 @@ public sealed record ClusterStatus
                 .. conditions.Values.Where(one => !hasForeignSecrets || !ForeignSecrets.IsForeign(observed.Nodes[one.Node.Name])),
             ],
             WantedValidators = desired.Spec.Validators,
+            UpgradeFindings = [.. FailedUpgrades.Find(desired.Spec, observed)],
             MissingNetwork = CiliumPlanner.FindMissing(observed.Cluster),
             HasOtherKubernetesCa = KubernetesCas.ExplainSilentApi(desired, observed),
             Nodes =

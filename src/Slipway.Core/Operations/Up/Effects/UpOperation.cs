@@ -1,5 +1,7 @@
 using System.ComponentModel;
 using Slipway.Core.Etcd.Effects;
+using Slipway.Core.Journal;
+using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
@@ -12,6 +14,10 @@ namespace Slipway.Core.Operating;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpOperation
 {
+    private const string BootstrapIgnored =
+        "warning: --bootstrap-etcd has no effect, because this cluster's etcd was bootstrapped already; to build an empty cluster, first "
+        + "reset all machines (see \"Start over\" in docs/recovery.md)";
+
     public static RunPhases Phases { get; } =
         new(DayZero.Phases)
         {
@@ -20,26 +26,70 @@ public static class UpOperation
             Remaining = Planner.Plan,
         };
 
-    /// <param name="allowBootstrap">Bootstraps etcd although the machines were configured already. The state folder remembers it.</param>
-    public static Operation Create(bool allowBootstrap = false) =>
-        async (readOnly, cancellationToken) =>
+    /// <param name="allowBootstrap">
+    /// Bootstraps etcd although the machines were configured already, which the state folder remembers. If all machines of the recorded
+    /// cluster were reset, builds a new cluster on them.
+    /// </param>
+    public static Operation Create(bool allowBootstrap = false)
+    {
+        var isFirstPlan = true;
+        return async (readOnly, cancellationToken) =>
         {
-            if (allowBootstrap)
+            // Once: a later plan must see that the first run has used it.
+            if (allowBootstrap && isFirstPlan)
             {
                 new BootstrapFile(readOnly.Folder).AllowBootstrap();
-                // Once: a later plan must see that the first run has used it.
-                allowBootstrap = false;
             }
 
-            var plan = (await ClusterStatus.GatherAsync(readOnly, cancellationToken)).Pending;
-            SpecFaults.ThrowIfConcerned(readOnly.Wanted, readOnly.Facts.Snapshot());
-            return new Proposal(plan, Phases)
+            isFirstPlan = false;
+            var proposal = await ProposeAsync(readOnly, cancellationToken);
+            var observed = readOnly.Facts.Snapshot();
+            if (allowBootstrap && NewCluster.CanStartOver(readOnly.Desired.Spec, observed))
             {
-                Ending = RefusedPlan.FindEnding(readOnly, plan),
-                Refusal = RefusedPlan.Find(readOnly),
-                Preview = token => RefusedPlan.PreviewAsync(readOnly, plan, token),
-                RunRefusesItself = true,
-                Unchanged = readOnly.Desired.Scope is { } scope ? $"Nothing to change on {string.Join(", ", scope)}." : null,
-            };
+                return await ProposeNewClusterAsync(readOnly, cancellationToken);
+            }
+
+            if (NewCluster.FindRefusal(readOnly.Desired.Spec, observed) is { } refusal)
+            {
+                return proposal with { Refusal = refusal, RunRefusesItself = false };
+            }
+
+            var isIgnored = allowBootstrap && observed.Local.Bootstrap is { IsDayZero: false };
+            return isIgnored ? proposal with { Notes = [BootstrapIgnored] } : proposal;
         };
+    }
+
+    private static async Task<Proposal> ProposeAsync(RunContext readOnly, CancellationToken cancellationToken)
+    {
+        var plan = (await ClusterStatus.GatherAsync(readOnly, cancellationToken)).Pending;
+        SpecFaults.ThrowIfConcerned(readOnly.Wanted, readOnly.Facts.Snapshot());
+        return new Proposal(plan, Phases)
+        {
+            Ending = RefusedPlan.FindEnding(readOnly, plan),
+            Refusal = RefusedPlan.Find(readOnly),
+            Preview = token => RefusedPlan.PreviewAsync(readOnly, plan, token),
+            RunRefusesItself = true,
+            Unchanged = readOnly.Desired.Scope is { } scope ? $"Nothing to change on {string.Join(", ", scope)}." : null,
+        };
+    }
+
+    /// <summary>Plans with an empty state directory. The real one changes only after the plan is approved.</summary>
+    private static async Task<Proposal> ProposeNewClusterAsync(RunContext readOnly, CancellationToken cancellationToken)
+    {
+        var archive = new StateArchive(readOnly.Folder, readOnly.Ports.Time.GetUtcNow());
+        var withoutState = new RunContext
+        {
+            Desired = readOnly.Desired,
+            Ports = readOnly.Ports,
+            Options = readOnly.Options,
+            Folder = archive.Target,
+            Journal = readOnly.Journal,
+        };
+        return await ProposeAsync(withoutState, cancellationToken) with
+        {
+            Notes = [$"This builds an empty cluster. The previous cluster's journals and etcd snapshots move to {archive.Target.Path}."],
+            RunRefusesItself = false,
+            Begin = archive.MoveRecords,
+        };
+    }
 }

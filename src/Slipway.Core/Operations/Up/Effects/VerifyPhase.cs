@@ -8,6 +8,7 @@ using Slipway.Core.Identity.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
+using Slipway.Core.Rollouts;
 using Slipway.Core.Running;
 using Slipway.Core.Upgrades;
 using Slipway.Core.Validators.Effects;
@@ -165,7 +166,10 @@ internal sealed class VerifyPhase(
         if (missing.Count > 0)
         {
             // All else is done: what an operator asked for and did not get must not pass for success.
-            return Verdict.Failed(string.Join("; ", missing));
+            var first = desired.NodesInScope.First(node =>
+                KernelArgumentCheck.Missing(desired.Spec, node, observed.Nodes[node.Name]).Count > 0
+            );
+            return Verdict.Failed(string.Join("; ", missing)) with { Step = ImageFixes.Correct(first.Name) };
         }
 
         var waiting = desired

@@ -101,7 +101,7 @@ public static class ConfigPlanner
     private static PlannedAction Install(DesiredState desired, NodeSpec node, NodeObservation seen)
     {
         var config = desired.Configs.GetValueOrDefault(node.Name);
-        var volumes = node.Disks.Keys.Select(name => $"u-{name}").Union(ConfigVolume.OnDisks(config)).ToList();
+        var volumes = PendingVolumes.ForInstall(node, config);
         var effect = InstallDisk.Find(node.Install, seen.Disks) switch
         {
             not { IsSystemDisk: true } => "all data is overwritten",
@@ -142,8 +142,10 @@ public static class ConfigPlanner
         }
     }
 
-    private static IEnumerable<string> TakenSpace(NodeSpec node, NodeObservation seen, IEnumerable<string> volumes) =>
-        PlannedDisk.FindPatched(node, seen, volumes).Select(volume => $"{volume} takes space on a disk that its diskSelector matches");
+    private static IEnumerable<string> TakenSpace(NodeSpec node, NodeObservation seen, IEnumerable<ConfigVolume> volumes) =>
+        PlannedDisk
+            .FindPatched(node, seen, volumes)
+            .Select(volume => $"{ConfigVolume.Describe(volume.Label)} takes space on a disk that its diskSelector matches");
 
     private static PlannedAction? Change(DesiredState desired, NodeSpec node, NodeObservation seen, Sensitive config)
     {
@@ -173,11 +175,11 @@ public static class ConfigPlanner
         var rebooting = settings.Where(setting => setting.Risks.HasFlag(Risks.Reboot)).ToList();
         var cost = rebooting.Count > 0 ? ActionCost.Reboot : ActionCost.Live;
         var trial = NetworkTrial.For(changes, cost, talos, () => NetworkFirst.Select(live, wanted, talos) is not null);
-        var added = ConfigVolume.OnDisks(config).Except(ConfigVolume.OnDisks(seen.ActiveConfig ?? seen.Config)).ToList();
+        var volumes = PendingVolumes.ForChange(seen, config, reboots: cost == ActionCost.Reboot);
         var action = new PlannedAction
         {
-            Disks = added.Count == 0 ? null : PlannedDisk.ForConfig(node, seen, added),
-            Machine = added.Count == 0 ? null : PlannedMachine.From(seen),
+            Disks = volumes.Count == 0 ? null : PlannedDisk.ForConfig(node, seen, volumes),
+            Machine = volumes.Count == 0 ? null : PlannedMachine.From(seen),
             Target = node.Name,
             Kind = ActionKind.Update,
             Cost = cost,
@@ -188,7 +190,7 @@ public static class ConfigPlanner
                 .. Unsaved(seen, config),
                 .. cost == ActionCost.Live && FilterSettings.FindStart(config, seen) is { } step ? new[] { step } : [],
                 .. cost == ActionCost.Live ? FilterSettings.DescribeSlotChange(config, seen) : [],
-                .. TakenSpace(node, seen, added),
+                .. TakenSpace(node, seen, volumes),
                 .. cost == ActionCost.Live ? ApiServerRestarts.Describe(desired.Spec, node, changes) : [],
             ],
             Trial = trial,

@@ -1,3 +1,4 @@
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Yaml;
@@ -21,6 +22,9 @@ internal static class UserVolumes
 
     /// <summary>Names of the volumes in the config that is in force on a node.</summary>
     public static IReadOnlyList<string> Names(NodeObservation? seen) => [.. Read(seen?.ActiveConfig ?? seen?.Config).Keys];
+
+    /// <summary>Asks the operator to name the disk of a volume in the spec.</summary>
+    public static ManualStep.EditSpec SetDisk(string node, string volume, string? serial = null) => new(node, $"disks.{volume}", serial);
 
     /// <returns>Talos' phase and reason; null when the volume is mounted.</returns>
     public static string? FindProblem(string name, IReadOnlyList<VolumeObservation> volumes) =>

@@ -1,9 +1,11 @@
 using Slipway.Core.Configs.Rendering;
 using Slipway.Core.Doctor;
+using Slipway.Core.Failures;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Refusals;
+using Slipway.Core.Rollouts;
 using Slipway.Core.Spec;
 using Slipway.Core.Spec.Rules;
 using Slipway.MachineConfig.Comparing;
@@ -100,7 +102,7 @@ internal static class ImageLosses
                 $"the upgrade to {image.Name} would remove {string.Join(" and ", lost.Select(loss => Describe(loss.Kind, loss.Items)))}",
                 $"an image with {string.Join(", ", lost.SelectMany(loss => loss.Items))}",
                 image.Name,
-                string.Join("; ", lost.Select(loss => loss.Hint))
+                NextStep.Do(ImageFixes.SetInstaller(node.Name), string.Join("; ", lost.Select(loss => loss.Hint)))
             );
 
         static string Describe(string kind, List<string> items) =>

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using Slipway.Core.Configs;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
@@ -120,6 +121,7 @@ public static class UpgradePlanner
             .Update(node.Name, $"{(downgrade is null ? "upgrade" : "downgrade")} to {image.Name}{Size(image, local)}", ActionCost.Upgrade)
             .With([.. changes.Select(Assess)]) with
         {
+            Disks = PendingVolumes.FindDisksAtBoot(node, seen),
             Consequences = [$"reboots for {string.Join(", ", changes.Select(Cause).Distinct())}"],
         };
         upgrade = upgrade.As(downgrade);

@@ -1,8 +1,10 @@
 using System.ComponentModel;
+using Slipway.Core.Failures;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
+using Slipway.Core.Rollouts;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Versions;
 
@@ -63,7 +65,13 @@ public static class UpgradeRefusals
                 $"Talos {runs.Line} cannot be upgraded directly to {wanted}",
                 $"at most two minor versions newer than {runs}",
                 wanted.ToString(),
-                $"first set talos.version to {runs.Major}.{runs.Minor + 2} or lower"
+                NextStep.Do(
+                    ImageFixes.SetVersion(node, runs) with
+                    {
+                        Value = null,
+                    },
+                    $"first set talos.version to {runs.Major}.{runs.Minor + 2} or lower"
+                )
             )
         : wanted.Minor < runs.Minor
             ? new ChangeRefusal(
@@ -71,8 +79,12 @@ public static class UpgradeRefusals
                 $"Talos {wanted} is older than {runs} on the node, and may not understand the config on its disk",
                 $"{runs.Line} or later",
                 wanted.ToString(),
-                $"set talos.version to {runs} in the spec, or boot the system from before the last upgrade with "
-                    + $"'slipway rollback --boot {node.Name}'"
+                NextStep
+                    .Do(ImageFixes.SetVersion(node, runs), $"set talos.version to {runs} in the spec")
+                    .Or(
+                        new("or boot the system from before the last upgrade with", AdvisedCommand.Rollback.With("--boot", node.Name)),
+                        ", "
+                    )
             )
         : null;
 
@@ -91,7 +103,7 @@ public static class UpgradeRefusals
                 $"Talos {wanted} does not support Kubernetes {kubernetes}, which the node runs",
                 $"Kubernetes {release.KubernetesRange}",
                 kubernetes.ToString(),
-                $"first upgrade Kubernetes alone: keep talos.version at {runs} for that run"
+                NextStep.Do(ImageFixes.SetVersion(node, runs), $"first upgrade Kubernetes alone: keep talos.version at {runs} for that run")
             )
             : null;
 }

@@ -29,7 +29,10 @@ internal static class UpgradeResult
             Node = node.Name,
             Expected = "the node stays up until its installer has ended",
             Found = $"a new boot of Talos {seen.Talos}, with no sign of the new image",
-            Hint = "look for a power cut, a crash or somebody's reboot in the machine's event log, then run the same command to continue",
+            Step = NextStep.Do(
+                new ManualStep.Retry(),
+                "look for a power cut, a crash or somebody's reboot in the machine's event log, then run the same command to continue"
+            ),
         };
 
     /// <exception cref="SlipwayException">Rejected: the node runs its former system, or lacks extensions or kernel arguments.</exception>
@@ -47,6 +50,7 @@ internal static class UpgradeResult
         var hasFallenBack = HasFallenBack(image, before, seen);
         if (!hasFallenBack && seen.Talos == image.Talos && FindLostExtensions(spec, node, image, before, seen) is { Count: > 0 } lost)
         {
+            var orDrop = lost.TrueForAll(image.Extensions.Contains) ? "" : ", or list them in talos.dropExtensions";
             throw new SlipwayException(
                 FailureReason.Rejected,
                 $"{node.Name} ({node.Address}): the new image lacks {(lost.Count == 1 ? "the extension" : "the extensions")} "
@@ -57,10 +61,10 @@ internal static class UpgradeResult
                 Expected = $"{image.Name} with {string.Join(", ", lost)}",
                 Found =
                     seen.Boot!.Extensions.Count == 0 ? "no extensions" : string.Join(", ", seen.Boot.Extensions.Select(has => has.Name)),
-                Hint =
-                    "no other node was upgraded; use an installer that contains them"
-                    + (lost.TrueForAll(image.Extensions.Contains) ? "" : ", or list them in talos.dropExtensions")
-                    + $"; 'slipway rollback --boot {node.Name}' boots the former system",
+                Step = ImageFixes
+                    .Correct(node.Name, $"use an installer that contains them{orDrop}")
+                    .Or(ImageFixes.RollBack(node.Name))
+                    .After("no other node was upgraded"),
             };
         }
 
@@ -74,11 +78,14 @@ internal static class UpgradeResult
                     stage == UpgradeStage.AfterConfig && image.Archive is null && missing is not null
                         ? missing
                         : Describe(left, seen, hasFallenBack),
-                Hint =
-                    "when a new Talos fails to start, it reverts to the old one; no other node was upgraded. "
-                    + (before.Talos?.IsAtLeast(1, 13) == false ? "A power cut during the upgrade looks the same. " : "")
-                    + "Watch the console during the "
-                    + $"next attempt, and check 'talosctl -n {node.Address} dmesg'; to stay on the old image, restore it in the spec",
+                Step = ImageFixes
+                    .KeepRunning(node, seen.Talos, image.Talos)
+                    .After(
+                        "when a new Talos fails to start, it reverts to the old one; no other node was upgraded. "
+                            + (before.Talos?.IsAtLeast(1, 13) == false ? "A power cut during the upgrade looks the same. " : "")
+                            + "Watch the console during the "
+                            + $"next attempt, and check 'talosctl -n {node.Address} dmesg'"
+                    ),
             };
         }
 
@@ -92,7 +99,7 @@ internal static class UpgradeResult
                 Node = node.Name,
                 Expected = string.Join(' ', image.KernelArguments.Select(KernelArgumentText.Mask)),
                 Found = missing,
-                Hint = $"no other node was upgraded; {BootLosses.Remedy(node)}",
+                Step = ImageFixes.CorrectOrRollBack(node.Name).After("no other node was upgraded"),
             };
         }
     }
@@ -161,7 +168,7 @@ internal static class UpgradeResult
             $"no other node is upgraded, because {image} failed on {node.Name}",
             $"{node.Name} with its kernel arguments and extensions",
             lacks,
-            BootLosses.Remedy(node)
+            ImageFixes.CorrectOrRollBack(node.Name)
         );
 
     private static string Describe(PlannedAction? upgrade, NodeObservation seen, bool hasFallenBack)

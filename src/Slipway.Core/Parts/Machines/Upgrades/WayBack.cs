@@ -1,7 +1,9 @@
+using Slipway.Core.Failures;
 using Slipway.Core.Installers;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Refusals;
+using Slipway.Core.Rollouts;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Comparing;
 
@@ -84,17 +86,31 @@ internal static class WayBack
     }
 
     /// <summary>Null when the installer may run.</summary>
-    public static ChangeRefusal? FindRefusal(string image, UpgradeMark next, LastUpgrade? last, LocalObservation local) =>
-        last is { Seen: { Mode: NodeMode.Configured, Name: var name } } && !local.IsDayZero && IsInVain(next, last)
-            ? new ChangeRefusal(
-                [name],
-                $"{image} has booted on {name} and failed; to install it again would overwrite the former system",
-                "an image that has not failed on the node",
-                $"{image} beside the former Talos {last.Mark.Former.Talos}",
-                $"'slipway rollback --boot {name}' boots the former system, and 'slipway up' may then try the image again; or name a "
-                    + "corrected image in the spec"
-            )
-            : null;
+    public static ChangeRefusal? FindRefusal(string image, UpgradeMark next, LastUpgrade? last, LocalObservation local)
+    {
+        if (last is null || local.IsDayZero || !IsInVain(next, last))
+        {
+            return null;
+        }
+
+        // A wipe keeps both systems on the disk, unless it erased the whole disk.
+        var isRunning = last.Seen.Mode == NodeMode.Configured;
+        if (!isRunning && !last.Seen.Disks.Any(disk => disk.IsSystemDisk))
+        {
+            return null;
+        }
+
+        var name = last.Seen.Name;
+        return new ChangeRefusal(
+            [name],
+            $"{image} has booted on {name} and failed; to install it again would overwrite the former system",
+            "an image that has not failed on the node",
+            $"{image} beside the former Talos {last.Mark.Former.Talos}",
+            isRunning
+                ? ImageFixes.CorrectOrRollBack(name).Append(", after which an image of the same name can be tried again")
+                : NextStep.Do(ImageFixes.SetInstaller(name), "name a corrected image in the spec, then run the same command again")
+        );
+    }
 
     /// <summary>The node runs this very image, and the plan still wants it.</summary>
     private static bool IsInVain(UpgradeMark next, LastUpgrade last) =>

@@ -107,9 +107,10 @@ internal sealed class BootstrapPhase(
                     {
                         Expected = "an etcd member, or a state folder from the run that installed these machines",
                         Found = $"{reason}, and {latest.Local.BootstrapProblem ?? $"{file.Path} does not exist"}",
-                        Hint =
-                            "start the control planes again; only if they are lost for good, restore a snapshot ('slipway etcd restore'); "
-                            + "if this cluster never ran, add --bootstrap-etcd",
+                        Step = new NextStep(
+                            "start the control planes again; only if their data is lost for good, run",
+                            AdvisedCommand.RestoreEtcd("SNAPSHOT", [], blank: null)
+                        ).Or(NextStep.Do(new ManualStep.Retry("--bootstrap-etcd"), "if this cluster never ran, add --bootstrap-etcd")),
                     },
             cancellationToken
         );

@@ -52,9 +52,42 @@ internal sealed class MountedVolumes(ITalosFleet fleet, DesiredState desired, IF
             var reason = $"{node.Name}: {string.Join("; ", problems)}";
 
             var staysFailed = failing.HasHeld(asked, volumes.Any(volume => volume.Phase == "failed"));
-            return problems.Count == 0 ? Verdict.Met
-                : staysFailed ? Verdict.Failed(reason, cause: FailureReason.Unfit)
-                : Verdict.Waiting(reason);
+            if (problems.Count == 0)
+            {
+                return Verdict.Met;
+            }
+
+            var verdict = staysFailed ? Verdict.Failed(reason, cause: FailureReason.Unfit) : Verdict.Waiting(reason);
+            return verdict with { Step = SuggestStep(node) };
         }
+    }
+
+    /// <summary>Returns null if neither the disks nor a pending change explain why a volume is not mounted.</summary>
+    private NextStep? SuggestStep(NodeSpec node)
+    {
+        if (latest.Nodes.GetValueOrDefault(node.Name) is not { Disks.Count: > 0 } seen)
+        {
+            return null;
+        }
+
+        foreach (var (volume, mark) in node.Disks)
+        {
+            if (InstallDisk.Find(mark, seen.Disks) is null)
+            {
+                var blank = seen
+                    .Disks.Where(disk => disk is { Content: "", ReadOnly: false })
+                    .Select(disk => $"{disk.Device} with serial {disk.Serial ?? "unknown"}");
+                return NextStep.Do(
+                    UserVolumes.SetDisk(node.Name, volume),
+                    $"{node.Name} has no disk with {InstallDisk.Describe(mark)} "
+                        + $"(blank disks: {string.Join(", ", blank.DefaultIfEmpty("none"))}); "
+                        + $"if the disk was replaced, set disks.{volume} of {node.Name} in the spec to the new disk, then run",
+                    AdvisedCommand.Up
+                );
+            }
+        }
+
+        var pending = PendingVolumes.ForChange(seen, desired.Configs.GetValueOrDefault(node.Name), reboots: false);
+        return pending.Count > 0 ? NextStep.Run(AdvisedCommand.Up) : null;
     }
 }

@@ -84,7 +84,7 @@ internal sealed class NodeConfigurer(
             await installs.BeginAsync(node, before, cancellationToken);
         }
 
-        await guard.CheckConfigAsync(node, action, cancellationToken);
+        await guard.CheckConfigAsync(node, action, wanted, cancellationToken);
         var trial = before.Mode == NodeMode.Configured && action.Trial is { Refusal: null } ? action.Trial : null;
         var change = new NodeChange
         {
@@ -120,17 +120,20 @@ internal sealed class NodeConfigurer(
                 Stage = async token =>
                 {
                     // The disks may have changed during the drain.
-                    await guard.CheckConfigAsync(node, action, token);
+                    await guard.CheckConfigAsync(node, action, wanted, token);
                     await SendAsync(ApplyMode.Staged, token);
                 },
-                Act = token =>
-                    request.StepAsync(
+                Act = async token =>
+                {
+                    await guard.CheckRebootAsync(node, action, token);
+                    await request.StepAsync(
                         node,
                         before,
                         "reboot into the new config",
                         () => fleet.Node(node).RebootAsync(CancellationToken.None),
                         token
-                    ),
+                    );
+                },
             };
 
         async Task SendAsync(ApplyMode mode, CancellationToken token)

@@ -47,7 +47,10 @@ internal sealed partial class NodeUpgrader
                         progress == UpgradeProgress.Unknown
                             ? "the node tells nothing in which that system and the new one differ"
                             : $"Talos {upgrade.Running.Talos} from another image",
-                    Hint = "run the same command again: its plan says whether the former system is overwritten",
+                    Step = NextStep.Do(
+                        new ManualStep.Retry(),
+                        "run the same command again: its plan says whether the former system is overwritten"
+                    ),
                 };
         }
     }
@@ -75,7 +78,10 @@ internal sealed partial class NodeUpgrader
                     Node = node.Name,
                     Expected = "the installer ends",
                     Found = found,
-                    Hint = $"check 'talosctl -n {node.Address} logs machined', then run the same command to continue",
+                    Step = NextStep.Do(
+                        new ManualStep.Retry(),
+                        $"check 'talosctl -n {node.Address} logs machined', then run the same command to continue"
+                    ),
                 },
             cancellationToken
         );

@@ -1,5 +1,6 @@
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Guard.Effects;
 using Slipway.Core.Identity.Effects;
 using Slipway.Core.Installers;
 using Slipway.Core.Installers.Effects;
@@ -23,6 +24,7 @@ internal sealed partial class NodeUpgrader(
     DownRequest request,
     QuorumGuard quorum,
     UpgradeMarks marks,
+    DataGuard guard,
     DesiredState desired,
     IFacts latest,
     EffectRecorder effects,
@@ -38,6 +40,7 @@ internal sealed partial class NodeUpgrader(
             DownRequest.For(run),
             QuorumGuard.For(run),
             UpgradeMarks.For(run),
+            DataGuard.For(run),
             run.Wanted,
             run.Facts,
             run.Effects,
@@ -79,7 +82,11 @@ internal sealed partial class NodeUpgrader(
                     : Takedown.Drain;
             },
             Stage = token => WriteAsync(upgrade, token),
-            Act = token => upgrade.Pulled.DoesTheRest ? WriteAndBootAsync(upgrade, token) : BootAsync(upgrade, token),
+            Act = async token =>
+            {
+                await guard.CheckRebootAsync(node, action, token);
+                await (upgrade.Pulled.DoesTheRest ? WriteAndBootAsync(upgrade, token) : BootAsync(upgrade, token));
+            },
             Expected = $"the node is running {upgrade.Image.Name}",
             BootsAnotherSystem = true,
             Check = (seen, token) => CheckAsync(upgrade, seen, token),
@@ -162,7 +169,7 @@ internal sealed partial class NodeUpgrader(
                     Node = node.Name,
                     Expected = "the former system stays, as the plan showed",
                     Found = harm,
-                    Hint = "the node was not upgraded; run the same command again for a new plan",
+                    Step = NextStep.Do(new ManualStep.Retry(), "the node was not upgraded; run the same command again for a new plan"),
                 };
             }
         }
@@ -229,7 +236,7 @@ internal sealed partial class NodeUpgrader(
     {
         if (image.Archive is not { } path)
         {
-            return await fleet.Node(node).PullAsync(image.Reference, Progress(node), cancellationToken);
+            return await PullFromRegistryAsync(node, image, cancellationToken);
         }
 
         try
@@ -245,6 +252,25 @@ internal sealed partial class NodeUpgrader(
             {
                 Node = node.Name,
                 Hint = "the node was not upgraded; run the same command again when the file is readable",
+            };
+        }
+    }
+
+    private async Task<PulledImage> PullFromRegistryAsync(NodeSpec node, NodeImage image, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await fleet.Node(node).PullAsync(image.Reference, Progress(node), cancellationToken);
+        }
+        catch (SlipwayException error) when (error.Reason is FailureReason.NotFound or FailureReason.Rejected)
+        {
+            var step = ImageFixes.KeepRunning(node, latest.Nodes[node.Name].Talos, image.Talos);
+            throw new SlipwayException(error.Reason, error.Message, error)
+            {
+                Node = node.Name,
+                Expected = error.Expected,
+                Found = error.Found,
+                Step = step.After(error.Hint ?? $"check that the node can pull {image.Name}"),
             };
         }
     }
@@ -328,7 +354,7 @@ internal sealed partial class NodeUpgrader(
             Node = node.Name,
             Expected = $"the node accepts {image.Name}",
             Found = $"failed {Resend.Attempts} times in a row: {error.Found ?? error.Message}",
-            Hint = "the node was not upgraded; run the same command to continue",
+            Step = NextStep.Do(new ManualStep.Retry(), "the node was not upgraded; run the same command to continue"),
         };
 
     /// <summary>One node's upgrade, while it goes on.</summary>

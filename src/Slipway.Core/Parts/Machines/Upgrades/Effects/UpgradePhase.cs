@@ -43,7 +43,7 @@ internal sealed class UpgradePhase(
                 Node = node.Name,
                 Expected = refusal.Expected,
                 Found = refusal.Found,
-                Hint = $"{refusal.Hint}; no node was upgraded",
+                Step = (refusal.Step ?? refusal.Hint).Append("; no node was upgraded"),
             };
         }
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Slipway.Core.Importing;
 
-/// <summary>Reads the CEL expression by which Talos 1.14 chooses its install disk.</summary>
+/// <summary>Reads the CEL expression by which Talos chooses the disk of a volume, and from 1.14 on its install disk.</summary>
 internal static partial class DiskExpression
 {
     /// <returns>The key of a node's 'install', and its value. The value is null unless the expression names exactly one disk.</returns>

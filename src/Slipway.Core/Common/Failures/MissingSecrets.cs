@@ -1,0 +1,13 @@
+namespace Slipway.Core.Failures;
+
+/// <summary>The advice for a cluster whose secrets file does not exist on this machine.</summary>
+internal static class MissingSecrets
+{
+    public static NextStep Step { get; } =
+        NextStep.Do(
+            new ManualStep.RestoreSecrets(),
+            "copy the cluster's secrets file here, or set its path in the spec (secrets). If the file is lost, "
+                + "'slipway import --talosconfig TALOSCONFIG --dir NEW_DIRECTORY' reads the secrets from a running cluster "
+                + "(see \"Recover a lost secrets file\" in docs/recovery.md)"
+        );
+}

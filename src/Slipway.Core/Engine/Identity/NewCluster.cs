@@ -1,0 +1,111 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Identity;
+using Slipway.Core.Spec;
+
+namespace Slipway.Core.Observing;
+
+/// <summary>
+/// Decides what can follow when every control plane is blank: a restore of the previous cluster, or a new cluster. Only the operator
+/// knows which of the two is wanted.
+/// </summary>
+internal static class NewCluster
+{
+    private const string BootstrapOption = "--bootstrap-etcd";
+    private const string WithFingerprints = "read the fingerprints on the machines' consoles, then run";
+
+    /// <summary>
+    /// True if the state directory records a cluster of which no machine is left. A worker that still runs, or is only unreachable, could
+    /// go on voting beside the validator of a new cluster.
+    /// </summary>
+    public static bool CanStartOver(ClusterSpec spec, ObservedState observed) => HadCluster(observed) && AreBlank(spec.Nodes, observed);
+
+    /// <summary>Returns the advice for machines that are all blank; null if they are not, or if nothing hints at a previous cluster.</summary>
+    public static NextStep? FindStep(ClusterSpec spec, ObservedState observed)
+    {
+        if (CanStartOver(spec, observed))
+        {
+            return OfferBoth(spec, observed, Install(spec, observed, AdvisedCommand.Up.With(BootstrapOption)));
+        }
+
+        if (observed.Local is { Bootstrap: null, HasSecrets: true } && AreBlank(spec.Nodes, observed))
+        {
+            return Install(spec, observed, AdvisedCommand.Up)
+                .Or(Restore(spec), "; to restore a cluster that these machines ran before instead, ");
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns a command that confirms all blank machines at once, because a run without etcd cannot skip any of them.</summary>
+    public static NextStep Install(ClusterSpec spec, ObservedState observed, AdvisedCommand up)
+    {
+        if (AreConfirmed(spec, observed))
+        {
+            return NextStep.Run(up);
+        }
+
+        // Confirmed machines are included, because their fingerprints may come from the command line of this run.
+        var pinned = spec.Nodes.Where(node =>
+            IsBlank(node, observed) && (node.Role == NodeRole.ControlPlane || node.MaintenanceFingerprint is not null)
+        );
+        return new(
+            WithFingerprints,
+            pinned.Aggregate(up, (command, node) => command.With("--trust-fingerprint", $"{node.Name}=FINGERPRINT"))
+        );
+    }
+
+    /// <summary>Returns the refusal of an 'up' that would install control planes and then wait for an etcd that is gone.</summary>
+    public static SlipwayException? FindRefusal(ClusterSpec spec, ObservedState observed)
+    {
+        if (!HadCluster(observed) || !AreBlank(spec.ControlPlanes, observed))
+        {
+            return null;
+        }
+
+        return new(FailureReason.Unsafe, "every control plane is in maintenance mode, but the state folder records a cluster")
+        {
+            Expected = "a control plane that has the cluster's etcd data",
+            Found = "only blank control planes",
+            Step = SuggestAfterRefusal(spec, observed).After("nothing was changed"),
+        };
+    }
+
+    private static NextStep SuggestAfterRefusal(ClusterSpec spec, ObservedState observed)
+    {
+        var remaining = spec.Nodes.Where(node => !IsBlank(node, observed)).Select(node => node.Name).ToList();
+        if (remaining.Count > 0)
+        {
+            return RestoreRecorded(spec, observed)
+                .Append(
+                    $"; to build an empty cluster instead, first reset {string.Join(", ", remaining)} (see \"Start over\" in docs/recovery.md)"
+                );
+        }
+
+        var retry = NextStep.Do(new ManualStep.Retry(BootstrapOption), $"run the same command with {BootstrapOption}");
+        return AreConfirmed(spec, observed) ? OfferBoth(spec, observed, retry) : FindStep(spec, observed)!;
+    }
+
+    private static NextStep OfferBoth(ClusterSpec spec, ObservedState observed, NextStep startOver) =>
+        RestoreRecorded(spec, observed).Or(startOver, "; to build an empty cluster instead, ");
+
+    private static NextStep RestoreRecorded(ClusterSpec spec, ObservedState observed) =>
+        observed.Local.HasSecrets
+            ? new NodeFixes(spec, spec.ControlPlanes.First(), observed).RestoreEtcd
+            : NextStep.Do(new ManualStep.RestoreSecrets(), $"to restore the cluster, first copy {spec.SecretsFile} from a backup");
+
+    private static NextStep Restore(ClusterSpec spec) =>
+        new("run", AdvisedCommand.RestoreEtcd("SNAPSHOT", [], spec.ControlPlanes.First().Name));
+
+    private static bool HadCluster(ObservedState observed) => observed.Local.Bootstrap is { Confirmed: true };
+
+    private static bool AreConfirmed(ClusterSpec spec, ObservedState observed) =>
+        spec
+            .Nodes.Where(node => IsBlank(node, observed))
+            .All(node => BlankMachineCheck.Find(node, observed.Nodes[node.Name], observed.Cluster, isBootstrapped: false) is null);
+
+    /// <summary>A Kubernetes API that responds shows that the cluster lives on machines which an outdated spec lacks.</summary>
+    private static bool AreBlank(IEnumerable<NodeSpec> nodes, ObservedState observed) =>
+        !observed.Cluster.ApiReady && nodes.All(node => IsBlank(node, observed));
+
+    private static bool IsBlank(NodeSpec node, ObservedState observed) => observed.Nodes.GetValueOrDefault(node.Name)?.IsBlank == true;
+}

@@ -1,0 +1,33 @@
+using Slipway.Core.Failures;
+using Slipway.Core.Spec;
+using Slipway.MachineConfig.Versions;
+
+namespace Slipway.Core.Rollouts;
+
+/// <summary>The steps that lead away from a failed image. Each changes the spec, or the next 'up' would install that image again.</summary>
+internal static class ImageFixes
+{
+    public static ManualStep.EditSpec SetInstaller(string node) => new(node, "talos.installer", null);
+
+    public static ManualStep.EditSpec SetVersion(NodeSpec node, ReleaseVersion version) =>
+        new(node.Talos is null ? null : node.Name, "talos.version", version.ToString());
+
+    public static NextStep Correct(string node, string edit = "correct the installer or the profile in the spec") =>
+        NextStep.Do(SetInstaller(node), $"{edit}, then run", AdvisedCommand.Up);
+
+    public static NextStep RollBack(string node) =>
+        NextStep.Do(
+            SetInstaller(node),
+            "or put the previous image back into the spec, and boot it with",
+            AdvisedCommand.Rollback.With("--boot", node)
+        );
+
+    public static NextStep CorrectOrRollBack(string node) => Correct(node).Or(RollBack(node));
+
+    /// <summary>For a node that runs its previous system again.</summary>
+    public static NextStep KeepRunning(NodeSpec node, ReleaseVersion? running, ReleaseVersion wanted)
+    {
+        var edit = running is null || running == wanted ? SetInstaller(node.Name) : SetVersion(node, running);
+        return NextStep.Do(edit, "to stay on the old image, restore it in the spec, then run", AdvisedCommand.Up);
+    }
+}
