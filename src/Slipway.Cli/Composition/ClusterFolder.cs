@@ -28,7 +28,7 @@ internal sealed class ClusterFolder(string specFile, ClusterSpec? spec, List<Fol
         CancellationToken cancellationToken
     ) => new(specFile, spec, await FolderFile.FindAsync(specFile, spec, keys, cancellationToken));
 
-    /// <summary>Adds the cluster's own keys and installers to .gitignore, and warns about other files that seem to contain secrets.</summary>
+    /// <summary>Adds the cluster's own keys and installers to .gitignore, and warns about other files that may hold secrets.</summary>
     public async Task MakeSafeToCommitAsync(CommandContext context, CancellationToken cancellationToken)
     {
         var states = await GitFiles.FindStatesAsync(files.Select(file => file.Path), cancellationToken);
