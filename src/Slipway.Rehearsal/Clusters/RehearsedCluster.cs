@@ -333,6 +333,13 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
             return;
         }
 
+        if (!node.WaitsForEtcd)
+        {
+            // The node has gone down since it asked, or has become a member of another cluster.
+            JoinNext(etcd);
+            return;
+        }
+
         if (etcd.Running.Any(member => !member.Reaches(node, EtcdState.PeerPort) || !node.Reaches(member, EtcdState.PeerPort)))
         {
             JoinLater(etcd, node);
@@ -352,7 +359,7 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         }
 
         etcd.JoinInProgress = true;
-        etcd.Learner = node.WaitsForEtcd ? EtcdMembership.Create(node, $"{world.Clock.GetUtcNow().ToUnixTimeSeconds()}") : null;
+        etcd.Learner = EtcdMembership.Create(node, $"{world.Clock.GetUtcNow().ToUnixTimeSeconds()}");
         world.Clock.CreateTimer(_ => Joined(etcd, node), null, node.Takes(5, 20, "etcd-join"), Timeout.InfiniteTimeSpan);
     }
 

@@ -1,4 +1,5 @@
 using Slipway.EndToEnd.Tests.Kills;
+using Slipway.EndToEnd.Tests.Leaving;
 using Slipway.Rehearsal;
 
 namespace Slipway.EndToEnd.Tests.Recovery;
@@ -11,13 +12,24 @@ public sealed class RestoreTests
     [Fact]
     public async Task Two_of_three_control_planes_are_lost_for_good_and_the_program_says_the_way_out()
     {
-        await using var lab = await StartAsync();
+        await using var lab = await SpareMachine.StartAsync(controlPlanes: 3, workers: 1, Cancel);
         await SwitchOffTwoAsync(lab);
 
         var status = await lab.SlipwayAsync("etcd", "status");
         Assert.Contains("slipway etcd restore --dead cp2 --dead cp3", status.Out.ReplaceLineEndings(" "), StringComparison.Ordinal);
-        Ended(await lab.SlipwayAsync("etcd", "restore", "--dead", "cp2", "--dead", "cp3", "--yes", "--progress", "plain"));
-        Ended(await lab.SlipwayAsync("node", "remove", "cp2", "cp3", "--dead", "--yes", "--progress", "plain"));
+        // Killed before etcd is started, and again after that.
+        await lab.RunAsync(CrashPoint.Parse("intended:2"), "etcd", "restore", "--dead", "cp2", "--dead", "cp3", "--yes");
+        await lab.PassAsync(TimeSpan.FromMinutes(1), Cancel);
+        Assert.Contains("slipway etcd restore --resume", (await lab.SlipwayAsync("status")).Out, StringComparison.Ordinal);
+        await lab.RunAsync(CrashPoint.Parse("effected:1"), "etcd", "restore", "--resume", "--yes");
+        Ended(await lab.SlipwayAsync("etcd", "restore", "--resume", "--yes"));
+        Assert.Equal(1, lab.Count(LedgerKind.Reset));
+
+        var spare = lab.Host.Nodes[^1];
+        var trusted = $"cp2={spare.MaintenanceFingerprint}";
+        Ended(await lab.SlipwayAsync("node", "remove", "cp2", "cp3", "--dead", "--dry-run"));
+        Ended(await lab.SlipwayAsync("node", "replace", "cp2", "--with", $"{spare.Address}", "--trust-fingerprint", trusted, "--yes"));
+        Ended(await lab.SlipwayAsync("node", "remove", "cp3", "--dead", "--yes", "--progress", "plain"));
 
         var plan = await lab.PlanAsync();
         Assert.True(plan.ExitCode == 0, $"{plan.Out}\n{plan.Error}");
@@ -29,7 +41,7 @@ public sealed class RestoreTests
     {
         await using var lab = await Lab.StartAsync(controlPlanes: 3, workers: 0, Cancel);
         var dayZero = await lab.UpAsync();
-        Assert.DoesNotContain("etcd restore", dayZero.Said, StringComparison.Ordinal);
+        Assert.DoesNotContain("etcd restore", dayZero.Out + dayZero.Error, StringComparison.Ordinal);
         await RestoreAndReturnAsync();
 
         Assert.Equal(4, (await lab.SlipwayAsync("etcd", "status")).ExitCode);
@@ -60,7 +72,7 @@ public sealed class RestoreTests
             lab.Host.Machines[1].PowerOn();
             lab.Host.Machines[2].PowerOn();
             await lab.PassAsync(TimeSpan.FromMinutes(5), Cancel);
-            return restore.Said;
+            return restore.Out + restore.Error;
         }
     }
 

@@ -69,7 +69,9 @@ internal static class EtcdProblems
 
         if (restore.IsUndoneBy(members))
         {
-            return EtcdAdvice.ForUndoneRestore(recovery.Unreachable);
+            // A control plane that is off may still have the restored data.
+            var undone = EtcdAdvice.ForUndoneRestore(recovery.Unreachable);
+            return undone with { Step = recovery.OfferPowerOn(undone.Step) };
         }
 
         return restore.Stage == RestoreStage.Wiped

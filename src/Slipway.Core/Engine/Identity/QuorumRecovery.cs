@@ -21,7 +21,10 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     public bool IsRestorePending => observed.Local.Restore?.AwaitsStart(Survivors.Select(node => node.Name)) == true;
 
     /// <summary>Returns the options: starting the control planes that are off, or a restore.</summary>
-    public NextStep Suggest() => OfferPowerOn(Silent.FindAll(MayBeStarted), SuggestRestore());
+    public NextStep Suggest() => OfferPowerOn(SuggestRestore());
+
+    /// <summary>Puts the option of starting the control planes that are off before another step.</summary>
+    public NextStep OfferPowerOn(NextStep otherwise) => OfferPowerOn(Silent.FindAll(MayBeStarted), otherwise);
 
     /// <summary>Returns the options for a restore whose etcd runs already.</summary>
     public NextStep SuggestResume()
@@ -41,7 +44,8 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
 
         if (Survivors.Find(node => FindEtcd(node)?.IsStarting == true) is { } starting)
         {
-            return NextStep.Do(new ManualStep.Wait(), $"check again in a minute: etcd is starting on {starting.Name}");
+            var text = $"check again in a minute: etcd is starting, and 'slipway dmesg {starting.Name}' shows what it waits for";
+            return NextStep.Do(new ManualStep.Wait(), text);
         }
 
         if (Configured.Count > 0 && IsRestorePending)

@@ -89,9 +89,10 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
 
         await DataGuard.For(run, whole).CheckMembersAsync(health, cancellationToken);
         var survivors = await MemberData.FindAsync(run.Ports.Fleet, run.Wanted.ActiveControlPlanes, health, cancellationToken);
+        var mayHaveSavedData = request.File is null && seen.Local.Restore?.Stage != RestoreStage.Finished;
         request = request with
         {
-            Unfinished = request.File is null ? await RestoreSource.FindUnfinishedAsync(run.Folder, cancellationToken) : null,
+            Unfinished = mayHaveSavedData ? await RestoreSource.FindUnfinishedAsync(run.Folder, cancellationToken) : null,
             Survivors = [.. survivors.Select(one => one.Node.Name)],
             Installed = [.. installed.Select(node => node.Name)],
             HadQuorum = health.HasQuorum,

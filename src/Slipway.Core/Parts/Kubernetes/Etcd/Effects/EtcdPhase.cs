@@ -82,6 +82,11 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
 
     private string NoMember()
     {
+        if (latest.Cluster.IsEtcdSplit)
+        {
+            return "the control planes disagree about the members";
+        }
+
         if (latest.Local.Bootstrap is not { Confirmed: true } record)
         {
             return "no member yet";
