@@ -91,7 +91,8 @@ internal static class DataDiskRefusals
                         holder is null
                             ? $"correct nodes.disks.{volume} of {node.Name} in the spec, then run the same command again"
                                 + DescribeWipe(node, seen, disk == install ? null : disk)
-                            : $"set nodes.disks.{volume} of {node.Name} to the disk {holder.Device}; or, for an empty volume on another disk, "
+                            : $"set nodes.disks.{volume} of {node.Name} to the disk {holder.Device}; "
+                                + "or, for an empty volume on another disk, "
                                 + "remove the volume from the spec, run 'slipway up', delete the old data with "
                                 + $"'talosctl wipe disk {ShellText.Quote(holder.Device.Split('/')[^1])}', and add the volume again"
                     )

@@ -19,7 +19,7 @@ internal static class NewCluster
     /// </summary>
     public static bool CanStartOver(ClusterSpec spec, ObservedState observed) => HadCluster(observed) && AreBlank(spec.Nodes, observed);
 
-    /// <summary>Returns the advice for machines that are all blank; null if they are not, or if nothing hints at a previous cluster.</summary>
+    /// <summary>Returns the advice for machines that are all blank; null if they are not, or if they never had a cluster.</summary>
     public static NextStep? FindStep(ClusterSpec spec, ObservedState observed)
     {
         if (CanStartOver(spec, observed))
@@ -77,7 +77,8 @@ internal static class NewCluster
         {
             return RestoreRecorded(spec, observed)
                 .Append(
-                    $"; to build an empty cluster instead, first reset {string.Join(", ", remaining)} (see \"Start over\" in docs/recovery.md)"
+                    $"; to build an empty cluster instead, first reset {string.Join(", ", remaining)} "
+                        + "(see \"Start over\" in docs/recovery.md)"
                 );
         }
 

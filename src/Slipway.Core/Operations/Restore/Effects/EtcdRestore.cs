@@ -272,7 +272,11 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
             {
                 Expected = $"the Kubernetes CA of {desired.Spec.SecretsFile}",
                 Found = "another CA in the ConfigMap kube-root-ca.crt",
-                Hint = $"choose a snapshot of {desired.Spec.Name}; if its CA was replaced since, use 'talosctl bootstrap --recover-from'",
+                Step = NextStep.Do(
+                    new ManualStep.RestoreSecrets(),
+                    $"use the secrets file that belongs to this snapshot, or choose a snapshot of {desired.Spec.Name}; "
+                        + "if its CA was replaced since, use 'talosctl bootstrap --recover-from'"
+                ),
             };
         }
     }
