@@ -10,6 +10,7 @@ public sealed class RestoreTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Needs", "clang")]
     public async Task Two_of_three_control_planes_are_lost_for_good_and_the_program_says_the_way_out()
     {
         await using var lab = await SpareMachine.StartAsync(controlPlanes: 3, workers: 1, Cancel);

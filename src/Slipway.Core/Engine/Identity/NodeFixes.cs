@@ -12,6 +12,9 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     private bool IsControlPlane => Node.Role == NodeRole.ControlPlane;
 
+    private bool IsUnlisted =>
+        IsControlPlane && Observed.Cluster.Etcd is { Count: > 0 } members && !members.Any(member => member.IsOn(Node));
+
     private bool MayVote => NameRules.MayVote(Node, Observed);
 
     /// <summary>For a control plane without which etcd has no quorum.</summary>
@@ -81,7 +84,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
         const string Slow = "if the machine is only slow, try again with a larger --request-timeout";
         var check = $"check the console and the network of {Node.Name}";
         // Without a quorum, Kubernetes will never report the node as lost.
-        var step = hasCluster && LacksQuorum ? BringBack(check) : PowerOn(check);
+        var step = hasCluster && (LacksQuorum || IsUnlisted) ? BringBack(check) : PowerOn(check);
         return step.Append($"; {Slow}");
     }
 
@@ -97,8 +100,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             return RestoreEtcd;
         }
 
-        var isUnlisted = IsControlPlane && Observed.Cluster.Etcd is { Count: > 0 } members && !members.Any(member => member.IsOn(Node));
-        if (!isUnlisted || Observed.Local.IsDayZero || Observed.Local.Wiped.Contains(Node.Name))
+        if (!IsUnlisted || Observed.Local.IsDayZero || Observed.Local.Wiped.Contains(Node.Name))
         {
             return PowerOn(powerOn).Or(WayOut);
         }

@@ -37,7 +37,8 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     /// <summary>Returns the restore that fits the machines that are left, or a wait while etcd may recover by itself.</summary>
     public NextStep SuggestRestore()
     {
-        if (observed.Cluster.IsEtcdLate)
+        // A dead machine can time out too, so only a node that responds shows that etcd is slow.
+        if (Configured.Exists(node => FindEtcd(node)?.IsLate == true))
         {
             return NextStep.Do(new ManualStep.Wait(), "check again in a minute: a control plane is slow, so etcd may have a quorum");
         }

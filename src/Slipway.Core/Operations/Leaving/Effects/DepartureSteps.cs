@@ -285,7 +285,11 @@ internal sealed class DepartureSteps(
 
     private Task RemoveAsync(EtcdMember member, CancellationToken cancellationToken) =>
         fleet
-            .Node(Others.First(other => latest.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null }))
+            .Node(
+                Others
+                    .ExceptBy(latest.Cluster.StaleMembers, other => other.Name)
+                    .First(other => latest.Nodes.GetValueOrDefault(other.Name) is { EtcdMemberId: not null })
+            )
             .EtcdRemoveMemberAsync(ulong.Parse(member.Id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture), cancellationToken);
 
     private async Task WipeAsync(CancellationToken cancellationToken)
