@@ -4,11 +4,13 @@ using Slipway.Cli.Composition;
 using Slipway.Cli.Output;
 using Slipway.Core.Draining.Effects;
 using Slipway.Core.Failures;
+using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Refusals;
 using Slipway.Core.Refusals.Effects;
 using Slipway.Core.Running;
+using Slipway.Talos.Pki;
 
 namespace Slipway.Cli.Commands;
 
@@ -33,7 +35,8 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
 
     public sealed override async Task<int> ExecuteAsync(CommandContext context, CancellationToken cancellationToken)
     {
-        await using var whole = await ClusterSession.OpenToReadAsync(context, cancellationToken);
+        var input = await SpecInput.ReadAsync(context, cancellationToken) with { NewSecrets = SecretsOptions.ThrowAway };
+        await using var whole = ClusterSession.Open(context, input);
         var session = _nodes?.Limit(context, whole) ?? whole;
         session = _identity is null ? session : await _identity.AddKeysAsync(context, session, cancellationToken);
         // 'plan' tells what 'up' would refuse.
@@ -41,6 +44,14 @@ internal abstract class ReadOnlyCommand : SlipwayCommand
         TalosconfigWarnings.Print(context, session);
         var run = session.ReadOnlyContext();
         var seen = await GatherAsync(run, cancellationToken);
+        if (await EndpointMove.RecordPreviousAsync(run, ClusterSession.Source(context, input)) is { } edited)
+        {
+            // 'up' would edit the spec first, so its plan is that of the edited spec.
+            run = run.For(edited.Desired);
+            seen = await GatherAsync(run, cancellationToken);
+            seen = seen with { Pending = new LeavingRun([], GoesOn: true, edited.Edit).Complete(seen.Pending) };
+        }
+
         SlipwayException? ofDrain = null;
         if (ReportsRefusal)
         {

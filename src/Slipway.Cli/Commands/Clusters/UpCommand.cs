@@ -3,6 +3,7 @@ using Slipway.Cli.Composition;
 using Slipway.Cli.Input;
 using Slipway.Cli.Output.Views;
 using Slipway.Core.Failures;
+using Slipway.Core.Leaving.Effects;
 using Slipway.Core.Operating;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
@@ -101,7 +102,8 @@ public sealed class UpCommand : SlipwayCommand
             context
         );
         TalosconfigWarnings.Print(context, session);
-        var (operations, up) = (session.Operations(context), UpOperation.Create(context.Get(_bootstrap)));
+        var operations = session.Operations(context);
+        var up = EndpointMove.AddTo(UpOperation.Create(context.Get(_bootstrap)), ClusterSession.Source(context, input));
         if (isDryRun)
         {
             OperationCommand.Print(context, await operations.PlanAsync(up, cancellationToken));

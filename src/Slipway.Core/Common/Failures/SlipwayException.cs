@@ -51,8 +51,6 @@ public static class LateAnswer
 {
     public const string Hint = "it may only be slow: try again, or wait longer with a larger --request-timeout";
 
-    internal static NextStep Step { get; } = NextStep.Do(new ManualStep.Wait(), Hint);
-
     /// <summary>The message, with the hint if the answer was late.</summary>
     internal static string Describe(string? message, bool isLate) => isLate ? $"{message}; {Hint}" : message ?? "";
 
