@@ -5,6 +5,7 @@ using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Ports;
 using Slipway.Core.Running;
+using Slipway.Core.Spec;
 
 namespace Slipway.Core.Doctor.Effects;
 
@@ -52,6 +53,12 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
             return Verdict.Met;
         }
 
+        if (desired.LeftOut.FirstOrDefault(IsEndpoint) is { } skipped)
+        {
+            // The node's own condition has the cause and the fix.
+            return Verdict.Skipped($"the endpoint is the address of {skipped.Name}, which is skipped");
+        }
+
         var (silence, observed) = (EndpointSilence.From(desired.Spec.Endpoint, error), latest.Snapshot());
         return Judge(silence, observed) switch
         {
@@ -93,6 +100,12 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
                 : Verdict.Warn(expected, free.Cause, free.Fix);
         }
 
+        var owners = NodeCondition.DecideAll(desired.Spec, desired.Spec.ControlPlanes.Where(IsEndpoint), observed);
+        if (observed.Cluster.ApiReady && owners.FirstOrDefault(owner => owner.IsAway) is { } missing)
+        {
+            return Verdict.Fail(expected, missing.Problem!, missing.Fix);
+        }
+
         return observed.Cluster.ApiReady
             ? Verdict.Fail(
                 expected,
@@ -101,6 +114,8 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
             )
             : null;
     }
+
+    private bool IsEndpoint(NodeSpec node) => desired.Spec.NodesWith(desired.Spec.Endpoint.DnsSafeHost).Contains(node);
 
     private string? FindHolder(ObservedState observed) =>
         desired
