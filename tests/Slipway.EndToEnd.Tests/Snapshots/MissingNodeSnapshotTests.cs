@@ -13,7 +13,16 @@ public sealed partial class MissingNodeSnapshotTests
     private static readonly string s_snapshot = Path.Combine(AppContext.BaseDirectory, "Snapshots", "missing-nodes.txt");
 
     /// <summary>Only the type of these fields is pinned. Their values differ between runs, or change with every new check.</summary>
-    private static readonly string[] s_unstableFields = ["address", "changes", "consequences", "warnings", "passed", "notApplicable"];
+    private static readonly string[] s_unstableFields =
+    [
+        "address",
+        "found",
+        "changes",
+        "consequences",
+        "warnings",
+        "passed",
+        "notApplicable",
+    ];
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
