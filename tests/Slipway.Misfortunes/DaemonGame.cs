@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Slipway.MachineConfig;
+using Slipway.Misfortunes.Recovery;
 using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes;
@@ -41,7 +42,7 @@ internal sealed partial class DaemonGame
             Policy = _random.OneIn(3) ? "repair" : "manage",
             HasWindow = _random.OneIn(3),
             Watches = 500_000,
-        };
+        }.WithFirstNodeAsEndpoint();
         _daemon = new Daemon(desk, _site, _daemons, _story);
         _daemon.Save(_spec);
         _delivered.Add(_spec);
@@ -62,6 +63,8 @@ internal sealed partial class DaemonGame
             _story.Fault("day 0 failed");
         }
 
+        var disasters = new Disasters(_desk, _site, _operators, _story, _random);
+        await disasters.BackUpAsync(_spec);
         await PassAsync(2);
         _daemon.Start();
         await PassAsync(1);
@@ -79,6 +82,7 @@ internal sealed partial class DaemonGame
 
         await (_story.Faults.Count == 0 ? ConvergeAsync() : Task.CompletedTask);
         await _daemon.KillAsync();
+        await disasters.StrikeAndRecoverAsync(_spec);
         return _story;
     }
 

@@ -50,6 +50,8 @@ internal sealed class Desk : IDisposable
 
     private readonly Dictionary<string, ClusterSession> _sessions = [];
 
+    private Dictionary<string, string> _stateBackup = [];
+
     public Desk()
     {
         using var random = System.Security.Cryptography.RandomNumberGenerator.Create();
@@ -61,10 +63,34 @@ internal sealed class Desk : IDisposable
     /// <summary>Prints all that the commands print; null for nothing.</summary>
     public TextWriter? Screen { get; init; }
 
+    public bool HasSecrets => File.Exists(SecretsPath);
+
+    private string SecretsPath => Path.Combine(_folder, "secrets.yaml");
+
+    private string StatePath => Path.Combine(_folder, ".slipway");
+
     public void Clear()
     {
         Dispose();
-        Core.Files.PrivateFiles.Write(Path.Combine(_folder, "secrets.yaml"), _secrets);
+        RestoreSecrets();
+    }
+
+    public void LoseSecrets() => File.Delete(SecretsPath);
+
+    public void RestoreSecrets() => Core.Files.PrivateFiles.Write(SecretsPath, _secrets);
+
+    public void BackUpState() =>
+        _stateBackup = Directory.GetFiles(StatePath, "*", SearchOption.AllDirectories).ToDictionary(path => path, File.ReadAllText);
+
+    public void LoseState() => Directory.Delete(StatePath, recursive: true);
+
+    public void RestoreState()
+    {
+        LoseState();
+        foreach (var (path, text) in _stateBackup)
+        {
+            Core.Files.PrivateFiles.Write(path, text);
+        }
     }
 
     public void Write(string name, string text) => File.WriteAllText(Path.Combine(_folder, name), text);
@@ -100,10 +126,11 @@ internal sealed class Desk : IDisposable
             Sessions = spec =>
             {
                 var kubernetes = new KubernetesPort(site, referee, killed.Token);
-                return Load(spec) with
+                var session = Load(spec);
+                return session with
                 {
                     Time = site.Clock,
-                    Fleet = new Fleet(site, referee, killed.Token),
+                    Fleet = new Fleet(site, referee, session.Desired.TalosCa, killed.Token),
                     Clusters = kubernetes,
                     Helm = kubernetes,
                     Factory = null,
@@ -128,7 +155,7 @@ internal sealed class Desk : IDisposable
             killed.IsCancellationRequested,
             lines.Count / 2,
             printed,
-            after == text ? call.Spec : call.Spec.WithNodesOf(after),
+            after == text ? call.Spec : call.Spec.WithEdits(SpecReader.Read("cluster.yaml", after).Spec!),
             run is not null && Rollback.IsOffered(run) ? Path.GetFileName(run) : null
         )
         {
@@ -151,7 +178,7 @@ internal sealed class Desk : IDisposable
         var kubernetes = new KubernetesPort(site, referee, killed);
         var ports = new RunPorts
         {
-            Fleet = new Fleet(site, referee, killed),
+            Fleet = new Fleet(site, referee, session.Desired.TalosCa, killed),
             Clusters = kubernetes,
             Helm = kubernetes,
             Reporter = new CompositeReporter(),
@@ -185,10 +212,16 @@ internal sealed class Desk : IDisposable
         }
 
         var read = _specs.GetValueOrDefault(input.Text) ?? (_specs[input.Text] = SpecReader.Read(input.File, input.Text));
-        var nodes = read.Spec is null ? [] : input.Place(read.Spec).Nodes;
-        var key = input.Text + string.Join(' ', nodes.Select(node => (node.Name, node.Address, node.Identity, node.Install.Serial)));
-        var session = _sessions.GetValueOrDefault(key)
-            ?? (_sessions[key] = ClusterSession.Load(input with { Read = read, Time = new SteppedClock() }));
+        var placed = read.Spec is null ? null : input.Place(read.Spec);
+        var nodes = placed?.Nodes ?? [];
+        var machines = string.Join(' ', nodes.Select(node => (node.Name, node.Address, node.Identity, node.Install.Serial)));
+        var key = $"{input.Text} {placed?.Endpoint} {machines} {(HasSecrets ? File.ReadAllText(SecretsPath) : "")}";
+        if (!_sessions.TryGetValue(key, out var session))
+        {
+            session = ClusterSession.Load(input with { Read = read, Time = new SteppedClock(), NewSecrets = SecretsOptions.ThrowAway });
+            _sessions[key] = session;
+        }
+
         var spec = ResetRecord.WithoutStale(session.Spec with { Nodes = nodes }, new ResetFile(session.Folder).Read());
         return session with { Desired = session.Desired with { Spec = spec } };
     }

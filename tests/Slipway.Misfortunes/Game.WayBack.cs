@@ -150,7 +150,7 @@ internal sealed partial class Game
         {
             _story.Step($"{machine} hangs, and has no system left that boots");
             machine.SwitchOff();
-            _mishaps.Scrap(machine);
+            machine.IsScrapped = true;
             return;
         }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using Slipway.Misfortunes.Recovery;
 using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes;
@@ -10,7 +11,7 @@ namespace Slipway.Misfortunes;
 /// </summary>
 internal sealed partial class Game
 {
-    private const int Moves = 6;
+    private const int MaxMoves = 6;
 
     private readonly Random _random;
     private readonly Desk _desk;
@@ -29,13 +30,12 @@ internal sealed partial class Game
     /// <summary>That move is costly and leads to no other, so few seeds play it, while their cluster is still whole.</summary>
     private readonly bool _triesHugeConfig;
 
-    /// <summary>That move ends the seed: no other is played on Talos 1.14.</summary>
+    /// <summary>That move is the only one of its seed: no other is played on Talos 1.14.</summary>
     private readonly bool _triesOlderEtcd;
 
     private Sheet _spec = new([]);
     private int _names;
     private bool _isEdited;
-    private bool _hasSnapshot;
 
     public Game(int seed, Desk desk)
     {
@@ -85,11 +85,9 @@ internal sealed partial class Game
     public async Task<Story> PlayAsync()
     {
         _desk.Clear();
-        var controlPlanes =
-            _random.OneIn(8) ? 1
-            : _random.OneIn(8) ? 5
-            : 3;
+        var controlPlanes = _random.Draw((3, 1), (8, 3), (1, 5));
         Add("cp", 1);
+        _spec = _random.OneIn(4) ? _spec : _spec.WithFirstNodeAsEndpoint();
         Add("w", _random.OneIn(6) ? 3 : 2);
         while (_spec.Nodes.Count(node => node.IsControlPlane) < controlPlanes)
         {
@@ -105,21 +103,23 @@ internal sealed partial class Game
 
         await _site.Clock.PassAsync(TimeSpan.FromMinutes(10));
         _isEdited = false;
-        if (_triesOlderEtcd)
-        {
-            await TryOlderEtcdAsync();
-            return _story;
-        }
+        var disasters = new Disasters(_desk, _site, _referee, _story, _random);
+        await disasters.BackUpAsync(_spec);
+        await (_triesOlderEtcd ? TryOlderEtcdAsync() : PlayMovesAsync());
+        await disasters.StrikeAndRecoverAsync(_spec);
+        return _story;
+    }
 
+    private async Task PlayMovesAsync()
+    {
         await (_triesHugeConfig ? TryHugeConfigAsync() : Task.CompletedTask);
-        for (var move = 0; move < Moves && _story.Faults.Count == 0; move++)
+        var moves = _random.Next(MaxMoves + 1);
+        for (var move = 0; move < moves && _story.Faults.Count == 0; move++)
         {
             await Draw()();
             _site.Machines.FindAll(machine => machine.Hangs).ForEach(ChooseFormerInBootMenu);
             await _site.Clock.PassAsync(_random.OneIn(3) ? TimeSpan.FromSeconds(30) : TimeSpan.FromMinutes(10));
         }
-
-        return _story;
     }
 
     private Func<Task> Draw()
@@ -161,7 +161,7 @@ internal sealed partial class Game
             ),
             (WeighWayBack(usual), TryWayBackAsync),
             (1, SnapshotAsync),
-            (_site.Serving is null ? (_hasSnapshot ? 24 : 0) : usual, RestoreAsync),
+            (_site.Serving is null ? 24 : usual, RestoreAsync),
             (6 * usual, AtOnce(() => _mishaps.Draw()())),
             (dead ? 3 : 0, AtOnce(_mishaps.SwitchOn)),
             (dead || blank ? 14 : 1, AtOnce(Rename)),
@@ -255,20 +255,18 @@ internal sealed partial class Game
 
     private async Task SnapshotAsync()
     {
-        if ((await ExecuteAsync(new Call(_spec, ["etcd", "snapshot", "etcd.db", "--force"]))).ExitCode == 0)
+        if ((await ExecuteAsync(new Call(_spec, ["etcd", "snapshot", Operator.Snapshot, "--force"]))).ExitCode == 0)
         {
-            _hasSnapshot = true;
             _story.Successes.Add("etcd snapshot");
         }
     }
 
     private async Task RestoreAsync()
     {
-        await (_hasSnapshot ? Task.CompletedTask : SnapshotAsync());
         var dead = Dead.Select(node => node.Name).ToList();
         // The plan tells the operator to keep them switched off.
-        Dead.ForEach(node => _mishaps.Scrap(MachineOf(node)));
-        string[] file = _site.Serving is null && _random.OneIn(2) ? [] : ["etcd.db"];
+        Dead.ForEach(node => MachineOf(node).IsScrapped = true);
+        string[] file = _site.Serving is null && _random.OneIn(2) ? [] : [Operator.Snapshot];
         await RunAsync("etcd restore", _ => ["etcd", "restore", .. file, .. dead.SelectMany(name => new[] { "--dead", name })]);
     }
 
@@ -385,7 +383,8 @@ internal sealed partial class Game
     {
         for (var i = 0; i < count; i++)
         {
-            var node = Entry.For(NextName(stem), _site.AddMachine(_spec.Talos), _identifies);
+            var machine = _site.AddMachine(_spec.Talos);
+            var node = Entry.For(NextName(stem), machine, _identifies) with { Fingerprint = _identifies ? machine.Fingerprint : null };
             _spec = _spec with { Nodes = _spec.Nodes.Add(node) };
             _story.Step($"spec: {node.Name} is {MachineOf(node)}{(_identifies ? "" : ", without its UUID")}");
         }

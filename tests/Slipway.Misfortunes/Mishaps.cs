@@ -5,8 +5,6 @@ namespace Slipway.Misfortunes;
 /// <summary>What happens to machines behind Slipway's back.</summary>
 internal sealed class Mishaps(Site site, Referee referee, Story story, Random random)
 {
-    private readonly HashSet<Machine> _scrapped = [];
-
     /// <param name="aim">The machine that it mostly hits, if that runs when it happens; null for any.</param>
     public Action Draw(Machine? aim = null) =>
         random.Draw<Action>(
@@ -17,20 +15,24 @@ internal sealed class Mishaps(Site site, Referee referee, Story story, Random ra
             (aim is null ? 2 : 6, () => SwapAddresses(aim))
         );
 
+    /// <summary>Takes a node out of the cluster, for a while or for good.</summary>
+    /// <inheritdoc cref="Draw"/>
+    public void Lose(Machine? aim) =>
+        random.Draw<Action>(
+            (2, () => Strike(aim, "is switched off", machine => machine.SwitchOff())),
+            (3, () => Strike(aim, "breaks for good", Break)),
+            (2, () => Strike(aim, "is wiped", machine => machine.Reset(wholeDisk: random.OneIn(2)))),
+            (1, () => Strike(aim, "is replaced by a blank machine at its address", Replace))
+        )();
+
     public void SwitchOn()
     {
-        if (
-            site.Machines.Except(_scrapped).FirstOrDefault(machine => machine.Power == Power.Off) is { } off
-            && site.At(off.Address) is null
-        )
+        if (site.Machines.Find(machine => machine is { Power: Power.Off, IsScrapped: false }) is { } off && site.At(off.Address) is null)
         {
             story.Step($"{off} is switched on");
             off.Reboot();
         }
     }
-
-    /// <summary>It never comes back.</summary>
-    public void Scrap(Machine machine) => _scrapped.Add(machine);
 
     /// <summary>A blank machine in the place of one that is off for good, mostly at its address.</summary>
     public Machine Succeed(Machine dead, string talos)
@@ -38,14 +40,19 @@ internal sealed class Mishaps(Site site, Referee referee, Story story, Random ra
         story.Step($"{dead} is taken out of the rack");
         referee.Excuse(dead);
         dead.SwitchOff();
-        Scrap(dead);
+        dead.IsScrapped = true;
         return site.AddMachine(talos, site.At(dead.Address) is null && !random.OneIn(3) ? dead.Address : null);
+    }
+
+    private static void Break(Machine machine)
+    {
+        machine.SwitchOff();
+        machine.IsScrapped = true;
     }
 
     private void Replace(Machine machine)
     {
-        machine.SwitchOff();
-        Scrap(machine);
+        Break(machine);
         site.AddMachine("v1.13.0", machine.Address);
     }
 

@@ -39,6 +39,7 @@ async Task<int> PlayAsync(int[] seeds, bool isSample = false)
     var count = seeds.Length;
     var operations = hasPairs ? PairGame.Operations.Concat(PairGame.Nights) : Game.Operations.Concat(DaemonGame.Operations);
     var (failed, successes) = (0, operations.Where(_ => !isSample).ToDictionary(operation => operation, _ => new List<int>()));
+    var maxSteps = 0;
     foreach (var seed in seeds)
     {
         var story = await PlayOneAsync(seed);
@@ -51,8 +52,10 @@ async Task<int> PlayAsync(int[] seeds, bool isSample = false)
         {
             failed++;
             Console.WriteLine($"seed {seed}: {fault}\n    replay: {Command}{(hasPairs ? " --pairs" : "")} --seed {seed}");
+            story.Lines.ForEach(line => Console.Error.WriteLine($"seed {seed}: {line}"));
         }
 
+        maxSteps = Math.Max(maxSteps, story.RecoverySteps);
         story.Successes.FindAll(successes.ContainsKey).ForEach(operation => successes[operation].Add(seed));
     }
 
@@ -62,6 +65,7 @@ async Task<int> PlayAsync(int[] seeds, bool isSample = false)
         Console.WriteLine($"{operation}: {outcome}");
     }
 
+    Console.WriteLine($"the longest recovery took {maxSteps} steps");
     using var process = Process.GetCurrentProcess();
     Console.WriteLine($"{count} seeds, {failed} failed, {process.TotalProcessorTime.TotalMilliseconds / count:0} ms of CPU each");
     return failed == 0 && successes.Values.All(good => good.Count > 0) ? 0 : 1;

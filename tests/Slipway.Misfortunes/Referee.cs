@@ -162,12 +162,17 @@ internal sealed partial class Referee(Site site, Story story)
         }
     }
 
-    public void JudgeNewEtcd(Machine machine)
+    public void JudgeNewEtcd(Machine machine, bool isEmpty)
     {
         story.Detail($"starts etcd: {machine}");
         if (Spec is not null)
         {
             story.Fault($"the daemon starts etcd on {machine}");
+        }
+
+        if (isEmpty && site.Machines.Find(other => other is { Runs: true, Etcd: not null }) is { } survivor)
+        {
+            story.Fault($"{machine} starts an empty etcd, although {survivor} has the cluster's data");
         }
 
         if (site.Serving is not null)

@@ -48,6 +48,9 @@ internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
     /// <summary>Time from the start of a seed.</summary>
     public static TimeSpan WindowOpens { get; } = TimeSpan.FromMinutes(20);
 
+    /// <summary>The host of the Kubernetes endpoint.</summary>
+    public string Endpoint { get; init; } = Site.LoadBalancer;
+
     public int TalosMinor { get; init; } = 13;
 
     public int TalosPatch { get; init; }
@@ -98,7 +101,7 @@ internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
     public string Text =>
         $$"""
             name: lab
-            endpoint: https://192.0.2.250:6443
+            endpoint: https://{{Endpoint}}:6443
             talos: {version: {{Talos}}{{ImageKeys}}}
             {{Profiles}}
             kubernetes: {version: v1.33.{{KubernetesPatch}}}
@@ -146,26 +149,23 @@ internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
         + $"variables {GetVariable(isControlPlane: true)} and {GetVariable(isControlPlane: false)}, {Nodes.Count} nodes"
         + $"{(Watches == 0 ? "" : $", limit {Watches}")}{(HasValidators ? "" : ", no validators")}";
 
-    /// <summary>With the nodes of a file that Slipway has edited.</summary>
-    public Sheet WithNodesOf(string text) =>
-        this with
+    /// <summary>Returns the spec with the first node as its endpoint, as 'slipway init' writes it.</summary>
+    public Sheet WithFirstNodeAsEndpoint() => this with { Endpoint = Nodes[0].Address };
+
+    /// <summary>Returns the spec with the edits that Slipway made in its file.</summary>
+    public Sheet WithEdits(ClusterSpec edited) => this with { Endpoint = edited.Endpoint.Host, Nodes = [.. edited.Nodes.Select(ToEntry)] };
+
+    private Entry ToEntry(NodeSpec node) =>
+        new(
+            node.Name,
+            node.Role == NodeRole.ControlPlane,
+            node.Address,
+            node.Identity.Uuid,
+            node.Install.Serial!,
+            node.Disks.GetValueOrDefault("ledger")?.Serial
+        )
         {
-            Nodes =
-            [
-                .. SpecReader
-                    .Read("cluster.yaml", text)
-                    .Spec!.Nodes.Select(node => new Entry(
-                        node.Name,
-                        node.Role == NodeRole.ControlPlane,
-                        node.Address,
-                        node.Identity.Uuid,
-                        node.Install.Serial!,
-                        node.Disks.GetValueOrDefault("ledger")?.Serial
-                    )
-                    {
-                        // Only a spec that had fingerprints keeps the one that 'node replace' writes.
-                        Fingerprint = Nodes.Exists(former => former.Fingerprint is not null) ? node.MaintenanceFingerprint : null,
-                    }),
-            ],
+            // Only a spec that had fingerprints keeps the one that 'node replace' writes.
+            Fingerprint = Nodes.Exists(former => former.Fingerprint is not null) ? node.MaintenanceFingerprint : null,
         };
 }

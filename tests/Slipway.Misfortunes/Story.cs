@@ -10,6 +10,9 @@ internal sealed class Story(SteppedClock clock)
     /// <summary>The moves that did their work.</summary>
     public List<string> Successes { get; } = [];
 
+    /// <summary>The number of steps in which the operator recovered the cluster.</summary>
+    public int RecoverySteps { get; set; }
+
     public void Step(string text) => Lines.Add($@"{clock.Elapsed:hh\:mm\:ss} {text}");
 
     public void Detail(string text) => Step($"    {text}");

@@ -14,6 +14,9 @@ internal sealed partial class Config(Sensitive text)
 
     public string Hostname { get; } = Find(text, "\nhostname: ");
 
+    /// <summary>The certificate of the Talos CA, in base64.</summary>
+    public string TalosCa { get; } = Find(text, " crt: ");
+
     public string InstallSerial { get; } = InstallDisk().Match(text.Reveal()).Groups[1].Value;
 
     public string Installer { get; } = InstallerImage().Match(text.Reveal()).Groups[1].Value;

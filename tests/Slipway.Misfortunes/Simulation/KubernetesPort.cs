@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Slipway.Core.Access;
 using Slipway.Core.Cilium;
@@ -8,6 +9,7 @@ using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Policies;
 using Slipway.Core.Ports;
+using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.Core.Upgrades.Effects;
 using Slipway.Core.Validators;
@@ -40,6 +42,9 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
 
     private string LeaseName { get; init; } = "";
 
+    /// <summary>Null for helm, and before a connection is made.</summary>
+    private KubernetesAccess? Access { get; init; }
+
     private SharedLease Lease => Data.Leases.GetValueOrDefault(LeaseName) ?? new(null, null);
 
     private bool IsAway => site.Serving is null || site.Clock.Elapsed < site.ApiReturns;
@@ -54,12 +59,30 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
         }
     }
 
-    public ICluster Connect(KubernetesAccess access) => this;
+    public SlipwayException? EndpointFailure
+    {
+        get
+        {
+            var host = new Uri(Access!.Server).Host;
+            if (site.ServesApi(host))
+            {
+                return null;
+            }
+
+            var isVacant = host != Site.LoadBalancer && site.At(host) is null;
+            var error = new SocketException((int)(isVacant ? SocketError.HostUnreachable : SocketError.ConnectionRefused));
+            return new(FailureReason.Unreachable, $"Kubernetes: {error.Message}", error);
+        }
+    }
+
+    public ICluster Connect(KubernetesAccess access) => new KubernetesPort(site, referee, killed) { Access = access };
+
+    public Task<SlipwayException?> ProbeEndpointAsync(CancellationToken cancellationToken) => Task.FromResult(EndpointFailure);
 
     public void Dispose() { }
 
     public Task<string?> NotReadyReasonAsync(CancellationToken cancellationToken) =>
-        site.Reply.WithAsync(() => IsAway ? "connection refused" : null, killed, cancellationToken);
+        site.Reply.WithAsync(FindNotReadyReason, killed, cancellationToken);
 
     public Task<IReadOnlyList<KubernetesNode>> NodesAsync(CancellationToken cancellationToken) =>
         ListAsync(
@@ -372,6 +395,21 @@ internal sealed class KubernetesPort(Site site, Referee referee, CancellationTok
 
     public Task ClearPendingAsync(HelmTarget target, ReleaseObservation pending, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
+
+    private string? FindNotReadyReason()
+    {
+        if (IsAway)
+        {
+            return "connection refused";
+        }
+
+        var config = site.Serving!.Running.First().Machine.Active!.Text.Reveal();
+        // From Talos 1.14 on, a config has the CA as PEM text instead of base64.
+        string[] forms = [SecretsYaml.Encode(Access!.Ca), Access.Ca.Split('\n')[1]];
+        return forms.Any(form => config.Contains(form, StringComparison.Ordinal))
+            ? null
+            : throw new SlipwayException(FailureReason.UntrustedPeer, "Kubernetes: its certificate is not from the cluster's CA");
+    }
 
     private CommandResult Run(string node, string container, IReadOnlyList<string> command, ReadOnlyMemory<byte> input)
     {

@@ -64,7 +64,7 @@ internal sealed class Machine(Site site, int number, string address, string imag
 
     public string Address { get; set; } = address;
 
-    public IReadOnlyList<Disk> Disks { get; } =
+    public List<Disk> Disks { get; } =
     [
         new("/dev/nvme0n1", $"M{number}-SMALL", 500_000_000_000),
         new("/dev/nvme1n1", $"M{number}-LARGE", 4_000_000_000_000),
@@ -72,6 +72,9 @@ internal sealed class Machine(Site site, int number, string address, string imag
     ];
 
     public Power Power { get; private set; } = Power.On;
+
+    /// <summary>True if the machine never starts again.</summary>
+    public bool IsScrapped { get; set; }
 
     public Reach Reach { get; set; }
 
@@ -128,6 +131,10 @@ internal sealed class Machine(Site site, int number, string address, string imag
     public bool Hangs => Power == Power.Starting && Slots.Default.Flaw == Flaw.Hangs;
 
     public bool IsBlank => Power == Power.On && Active is null;
+
+    public bool HasAllVolumes => Active?.Volumes.All(volume => HasVolume(volume.Name)) == true;
+
+    public bool HasVolume(string name) => Disks.Exists(disk => disk.Volume == name);
 
     public Disk? FindDisk(string serial) => Disks.FirstOrDefault(disk => disk.Serial == serial);
 
@@ -220,6 +227,13 @@ internal sealed class Machine(Site site, int number, string address, string imag
         Boots++;
         RunsInstaller = false;
         (Power, Active, ValidatorStarted, HasRegistered, HasLeftEtcd) = (Power.Off, null, null, false, false);
+    }
+
+    public void SwapDataDisk()
+    {
+        var slot = Disks.FindIndex(disk => disk.Volume is not null);
+        Disks[slot] = new(Disks[slot].Device, $"M{Number}-NEW", Disks[slot].Size);
+        Reboot();
     }
 
     public void WipeData()

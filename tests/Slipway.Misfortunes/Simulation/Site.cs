@@ -6,23 +6,6 @@ using Slipway.Core.Ports;
 
 namespace Slipway.Misfortunes.Simulation;
 
-internal sealed record Member(ulong Id, string Hostname, Machine Machine);
-
-/// <summary>One etcd cluster. A restore begins another.</summary>
-internal sealed class Etcd(KubernetesData data)
-{
-    public List<Member> Members { get; } = [];
-
-    public KubernetesData Data { get; set; } = data;
-
-    /// <summary>The minor version of its data, which moves on once all members run a newer etcd.</summary>
-    public int Version { get; set; }
-
-    public IEnumerable<Member> Running => Members.Where(member => member.Machine.Runs && member.Machine.Etcd == this);
-
-    public bool HasQuorum => Running.Count() > Members.Count / 2;
-}
-
 internal sealed record NodeObject(string Address, string Kubelet, bool IsCordoned = false, bool IsCordonedBySlipway = false)
 {
     public UpgradeMark? Upgrade { get; init; }
@@ -45,9 +28,16 @@ internal sealed record KubernetesData
 /// <summary>The machines in a rack, and what they do among themselves.</summary>
 internal sealed class Site(int seed)
 {
-    private readonly List<Etcd> _clusters = [];
+    /// <summary>The address of a load balancer in front of all control planes.</summary>
+    public const string LoadBalancer = "192.0.2.250";
 
-    private ulong _members;
+    private static readonly TimeSpan s_learnerPhase = TimeSpan.FromSeconds(38);
+
+    /// <summary>Every etcd cluster that was ever started, oldest first.</summary>
+    public List<Etcd> Clusters { get; } = [];
+
+    /// <summary>True once the members of an older etcd have replaced the data of a restored one.</summary>
+    public bool WasRestoreOverwritten { get; private set; }
 
     public SteppedClock Clock { get; } = new();
 
@@ -70,7 +60,7 @@ internal sealed class Site(int seed)
     public TimeSpan ApiReturns { get; set; }
 
     /// <summary>The cluster behind the Kubernetes API; null while none has a quorum.</summary>
-    public Etcd? Serving => _clusters.FindLast(etcd => etcd.HasQuorum);
+    public Etcd? Serving => Clusters.FindLast(etcd => etcd.HasQuorum);
 
     /// <param name="address">Null for one that no machine has had.</param>
     public Machine AddMachine(string talos, string? address = null)
@@ -82,22 +72,38 @@ internal sealed class Site(int seed)
 
     public Machine? At(string address) => Machines.Find(machine => machine.Address == address && machine.Power != Power.Off);
 
-    public Machine? Owning(string serial) => Machines.Find(machine => machine.FindDisk(serial) is not null);
+    public Machine? Owning(string serial) => Machines.Find(machine => serial.StartsWith($"M{machine.Number}-", StringComparison.Ordinal));
 
     /// <summary>The machine whose kubelet keeps this Node ready.</summary>
     public Machine? Behind(string node) =>
         Machines.Find(machine => machine is { Runs: true, Reach: Reach.All } && machine.Active!.Hostname == node);
 
-    public void StartEtcd(Machine first, KubernetesData data)
+    public bool ServesApi(string address) =>
+        Serving is not null && (address == LoadBalancer || At(address) is { Runs: true, Etcd.HasQuorum: true });
+
+    /// <summary>Describes all that a recovery can change. Two equal descriptions mean that there was no progress.</summary>
+    public string DescribeState()
     {
-        _clusters.Add(new Etcd(data));
-        Join(_clusters[^1], first);
+        var machines =
+            from machine in Machines
+            let config = machine.Active?.Text.Reveal().GetHashCode(StringComparison.Ordinal)
+            select $"{machine} {machine.Power} {machine.Image} {config} {machine.Etcd?.Members.Count} {machine.IsCaughtUp}";
+        var nodes = Serving?.Data.Nodes.Select(node => $"{node.Key} {node.Value.IsCordoned}") ?? [];
+        return string.Join('\n', [.. machines, .. nodes, $"{Serving?.Data.Objects.Count} {Pair?.Voter}"]);
+    }
+
+    /// <param name="snapshot">Null for a bootstrap.</param>
+    public void StartEtcd(Machine first, KubernetesData? snapshot)
+    {
+        first.Etcd = new Etcd(snapshot ?? new(), Member.Create(first, snapshot is null ? "etcd-cluster" : ""));
+        Clusters.Add(first.Etcd);
         Settle();
     }
 
     /// <summary>Call it after each change: members join, kubelets register, validators start.</summary>
     public void Settle()
     {
+        OverwriteRestore();
         if (Serving is { } etcd)
         {
             Settle(etcd);
@@ -106,15 +112,36 @@ internal sealed class Site(int seed)
         Pair?.Settle();
     }
 
+    /// <summary>The leader of an older etcd takes over a restored member that has the same cluster ID and member ID as its own.</summary>
+    private void OverwriteRestore()
+    {
+        foreach (var old in Clusters.SkipLast(1).Where(etcd => etcd.HasQuorum && etcd.Id == Clusters[^1].Id))
+        {
+            if (
+                Clusters[^1].Running.FirstOrDefault(member => member.Id == old.Id) is { } restored
+                && old.Members.Exists(member => member.Id == old.Id && member.Machine == restored.Machine)
+            )
+            {
+                restored.Machine.Etcd = old;
+                WasRestoreOverwritten = true;
+            }
+        }
+    }
+
     private void Settle(Etcd etcd)
     {
+        foreach (var learner in etcd.Running.Where(member => member.CatchesUpAt <= Clock.Elapsed))
+        {
+            learner.CatchesUpAt = null;
+        }
+
         foreach (var machine in Machines.Where(machine => machine.Runs))
         {
-            // etcd takes no member while one is away, nor a second one with the same peer URL.
+            // etcd takes no member while one is away or still a learner, nor a second one with the same peer URL.
             if (
                 machine is { Active.IsControlPlane: true, Etcd: null, HasLeftEtcd: false }
                 && etcd.Running.Count() == etcd.Members.Count
-                && etcd.Members.TrueForAll(member => member.Machine.Address != machine.Address)
+                && etcd.Members.TrueForAll(member => !member.IsLearner && member.Machine.Address != machine.Address)
             )
             {
                 Join(etcd, machine);
@@ -130,7 +157,10 @@ internal sealed class Site(int seed)
     private void Join(Etcd etcd, Machine machine)
     {
         machine.Etcd = etcd;
-        etcd.Members.Add(new Member(++_members, machine.Active!.Hostname, machine));
+        var learner = Member.Create(machine, $"{Clock.GetUtcNow().ToUnixTimeSeconds()}");
+        learner.CatchesUpAt = Clock.Elapsed + s_learnerPhase;
+        etcd.Members.Add(learner);
+        Clock.After(s_learnerPhase, Settle);
     }
 
     private void RunKubelet(Etcd etcd, Machine machine, Config config)
@@ -151,7 +181,7 @@ internal sealed class Site(int seed)
         node = node is null ? new(machine.Address, config.Kubelet) : node with { Address = machine.Address, Kubelet = config.Kubelet };
         etcd.Data = etcd.Data with { Nodes = etcd.Data.Nodes.SetItem(config.Hostname, node with { Uuid = machine.Uuid }) };
         machine.HasRegistered = true;
-        if (config.IsValidator && Pair is null && !node.IsCordoned && !etcd.Data.Releases.IsEmpty)
+        if (config.IsValidator && Pair is null && !node.IsCordoned && !etcd.Data.Releases.IsEmpty && machine.HasAllVolumes)
         {
             machine.ValidatorStarted ??= Clock.Elapsed;
         }

@@ -6,6 +6,7 @@ using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Ports;
+using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig;
 using Slipway.MachineConfig.Versions;
@@ -14,15 +15,17 @@ namespace Slipway.Misfortunes.Simulation;
 
 /// <summary>The connections of one command.</summary>
 /// <param name="killed">A process that was killed sends nothing.</param>
-internal sealed class Fleet(Site site, Referee referee, CancellationToken killed) : ITalosFleet
+internal sealed class Fleet(Site site, Referee referee, string talosCa, CancellationToken killed) : ITalosFleet
 {
-    public ITalosNode Node(NodeSpec node) => new TalosPort(node, site, referee, killed);
+    private readonly string _talosCa = SecretsYaml.Encode(talosCa);
+
+    public ITalosNode Node(NodeSpec node) => new TalosPort(node, site, referee, _talosCa, killed);
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 }
 
 /// <summary>The Talos API of whichever machine has the node's address at the moment of a call.</summary>
-internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, CancellationToken killed) : ITalosNode
+internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, string talosCa, CancellationToken killed) : ITalosNode
 {
     private const uint BoltMagic = 0xED0CDAED;
 
@@ -93,7 +96,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
         DoAsync(machine => machine.HasRegistered = false, cancellationToken);
 
     public Task BootstrapEtcdAsync(CancellationToken cancellationToken) =>
-        DoAsync(machine => StartEtcd(machine, new KubernetesData()), cancellationToken);
+        DoAsync(machine => StartEtcd(machine, snapshot: null), cancellationToken);
 
     public Task EtcdRecoverAsync(Stream snapshot, CancellationToken cancellationToken) =>
         DoAsync(machine => StartEtcd(machine, site.Snapshots[snapshot.ReadByte()]), cancellationToken);
@@ -124,7 +127,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
                             Hex(member),
                             member.Hostname,
                             [$"https://{member.Machine.Address}:2380"],
-                            IsLearner: false
+                            member.IsLearner
                         )),
                 ],
             cancellationToken
@@ -140,7 +143,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
                 DatabaseBytesInUse = 4096,
                 RaftIndex = 1000,
                 RaftAppliedIndex = 1000,
-                IsLearner = false,
+                IsLearner = MemberOn(machine)!.IsLearner,
             },
             cancellationToken
         );
@@ -182,6 +185,12 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
                         .Machines.Where(other => other is { Runs: true, Active.IsControlPlane: true })
                         .Select(other => other.Active!.Hostname),
                 ],
+            cancellationToken
+        );
+
+    public Task<IReadOnlyList<VolumeObservation>?> VolumesAsync(CancellationToken cancellationToken) =>
+        AskAsync<IReadOnlyList<VolumeObservation>?>(
+            machine => [.. machine.Active!.Volumes.Select(volume => DescribeVolume(machine, volume.Name))],
             cancellationToken
         );
 
@@ -251,6 +260,11 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
             return seen with { Failure = new(FailureReason.UntrustedPeer, "another fingerprint"), Fingerprint = machine.Fingerprint };
         }
 
+        if (machine.Runs && machine.Active!.TalosCa != talosCa)
+        {
+            return seen with { Failure = new(FailureReason.UntrustedPeer, "it belongs to another cluster") { IsOfOtherCluster = true } };
+        }
+
         machine.AnsweredWith.Add(machine.Active?.Resolver ?? 0);
         seen = seen with
         {
@@ -282,6 +296,11 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
                 TimeSynced = machine.IsBlank ? null : true,
             };
     }
+
+    private static VolumeObservation DescribeVolume(Machine machine, string name) =>
+        machine.HasVolume(name)
+            ? new(name, "ready", null, IsMounted: true)
+            : new(name, "failed", "no disks matched selector for volume", IsMounted: false);
 
     private static DiskObservation Describe(Machine machine, Disk disk) =>
         new(disk.Device, disk.Serial, null, "NVMe", disk.Size, disk == machine.System, ReadOnly: false)
@@ -408,7 +427,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
         throw Fail(FailureReason.Unreachable, "connection reset");
     }
 
-    private void StartEtcd(Machine machine, KubernetesData data)
+    private void StartEtcd(Machine machine, KubernetesData? snapshot)
     {
         if (machine is not { Active.IsControlPlane: true, Etcd: null })
         {
@@ -417,16 +436,16 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
                 : Fail(FailureReason.AlreadyDone, "etcd data directory is not empty");
         }
 
-        referee.JudgeNewEtcd(machine);
-        site.StartEtcd(machine, data);
+        referee.JudgeNewEtcd(machine, isEmpty: snapshot is null);
+        site.StartEtcd(machine, snapshot);
     }
 
     private void Remove(Etcd etcd, Member member)
     {
-        var (others, running) = (etcd.Members.Count - 1, etcd.Running.Count(other => other != member));
-        if (running <= others / 2)
+        var others = etcd.Voters.Except([member]).ToList();
+        if (etcd.Running.Intersect(others).Count() <= others.Count / 2)
         {
-            throw Fail(FailureReason.Unknown, "etcdserver: unhealthy cluster");
+            throw Fail(FailureReason.NotYet, "etcdserver: unhealthy cluster");
         }
 
         referee.JudgeRemoval(member);
@@ -442,14 +461,25 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, Cance
         : MemberOn(machine) is null ? throw Fail(FailureReason.NotYet, "etcd does not run")
         : machine.Etcd!;
 
-    private Etcd QuorumOf(Machine machine) =>
-        EtcdOf(machine) is { HasQuorum: true } etcd ? etcd : throw Fail(FailureReason.Unreachable, "etcdserver: no leader");
+    private Etcd QuorumOf(Machine machine)
+    {
+        var etcd = EtcdOf(machine);
+        if (MemberOn(machine)!.IsLearner)
+        {
+            throw Fail(FailureReason.Unknown, "etcdserver: rpc not supported for learner");
+        }
+
+        return etcd.HasQuorum ? etcd : throw Fail(FailureReason.Unreachable, "etcdserver: no leader");
+    }
 
     private Machine Reach() =>
         Answering switch
         {
             null => throw Fail(FailureReason.Unreachable, "connection refused"),
-            { IsBlank: true } => throw Fail(FailureReason.UntrustedPeer, "its certificate is not from the cluster's CA"),
+            var machine when machine.Active?.TalosCa != talosCa => throw Fail(
+                FailureReason.UntrustedPeer,
+                "its certificate is not from the cluster's CA"
+            ),
             var machine => machine,
         };
 

@@ -1,0 +1,203 @@
+using Slipway.Core.Failures;
+using Slipway.MachineConfig.Versions;
+using Slipway.Misfortunes.Simulation;
+
+namespace Slipway.Misfortunes.Recovery;
+
+/// <summary>
+/// Performs the parts of advice that are not commands: work at the rack, and edits of the spec. It uses only what a machine's console
+/// shows, and finds a node's machine by the serial number in the spec.
+/// </summary>
+internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story story)
+{
+    private const string Address = "ADDRESS";
+    private const string Fingerprint = "=FINGERPRINT";
+
+    /// <summary>The machines that the operator has chosen as replacements, by node name.</summary>
+    private readonly Dictionary<string, Machine> _replacements = [];
+
+    public Sheet Spec { get; set; } = new([]);
+
+    /// <summary>False if the option's condition does not hold, such as "if the machine is gone for good" for one that runs.</summary>
+    public bool IsPossible(NextStep option)
+    {
+        var words = option.Command?.Arguments.Split(' ') ?? [];
+        if (ListDead(words).Any(name => FindMachine(name) is { Runs: true }))
+        {
+            return false;
+        }
+
+        return option.Manual switch
+        {
+            ManualStep.PowerOn step => FindMachine(step.Node) is { } machine && CanStart(machine),
+            ManualStep.EditSpec step => Edit(step) is not null,
+            _ => true,
+        };
+    }
+
+    public async Task PerformAsync(ManualStep? manual)
+    {
+        if (manual is null or ManualStep.Retry)
+        {
+            return;
+        }
+
+        story.Step($"by hand: {manual}");
+        switch (manual)
+        {
+            case ManualStep.Wait:
+                await site.Clock.PassAsync(TimeSpan.FromMinutes(10));
+                break;
+            case ManualStep.PowerOn step:
+                var machine = FindMachine(step.Node)!;
+                machine.Boot(fromMenu: machine.Slots.Default.Flaw == Flaw.Hangs);
+                await site.Clock.PassAsync(TimeSpan.FromMinutes(1));
+                break;
+            case ManualStep.EditSpec step:
+                Spec = Edit(step)!;
+                break;
+            case ManualStep.RestoreSecrets:
+                desk.RestoreSecrets();
+                break;
+            default:
+                story.Fault($"the operator cannot perform {manual}");
+                break;
+        }
+    }
+
+    /// <summary>Does what the command's flags confirm, and fills in its placeholders.</summary>
+    public string[] Prepare(AdvisedCommand command)
+    {
+        var words = command.Arguments.Split(' ');
+        foreach (var name in ListDead(words))
+        {
+            Retire(FindMachine(name));
+        }
+
+        if (words is ["node", "replace", var node, ..])
+        {
+            PrepareReplacement(node, words);
+        }
+
+        return Array.ConvertAll(words, word => Fill(word, words));
+    }
+
+    /// <summary>The nodes of the spec, each with the machine that the command line means.</summary>
+    public IEnumerable<Entry> ListMeantNodes(IReadOnlyList<string> words) =>
+        Spec.Nodes.Select(node =>
+            words is ["node", "replace", var name, ..] && name == node.Name
+                ? node with
+                {
+                    Install = FindMeantMachine(name).Disks[0].Serial,
+                }
+                : node
+        );
+
+    private static IEnumerable<string> ListDead(string[] words) =>
+        words is ["node", "remove", ..] && words.Contains("--dead")
+            ? words.Skip(2).TakeWhile(word => !word.StartsWith('-'))
+            : ListValues(words, "--dead");
+
+    private static IEnumerable<string> ListValues(string[] words, string option) =>
+        words.Skip(1).Where((_, index) => words[index] == option);
+
+    private void PrepareReplacement(string name, string[] words)
+    {
+        var old = FindMachine(name);
+        var replacement = ListValues(words, "--with").SingleOrDefault() switch
+        {
+            Address when FindMeantMachine(name) is { Power: Power.On } running => running,
+            Address => site.AddMachine(Spec.Talos),
+            var address => site.At(address ?? FindEntry(name)!.Address),
+        };
+        if (replacement is null)
+        {
+            return;
+        }
+
+        _replacements[name] = replacement;
+        if (old != replacement && (old is { Power: not Power.On } || words.Contains("--switched-off")))
+        {
+            Retire(old);
+        }
+    }
+
+    private void Retire(Machine? machine)
+    {
+        if (machine is { IsScrapped: false })
+        {
+            story.Step($"by hand: {machine} is taken out of the rack");
+            referee.Excuse(machine);
+            machine.SwitchOff();
+            machine.IsScrapped = true;
+        }
+    }
+
+    private string Fill(string word, string[] words)
+    {
+        if (word.EndsWith(Fingerprint, StringComparison.Ordinal))
+        {
+            var name = word[..^Fingerprint.Length];
+            return $"{name}={FindMeantMachine(name).Fingerprint}";
+        }
+
+        return word switch
+        {
+            Address => FindMeantMachine(words[2]).Address,
+            "SNAPSHOT" => Operator.Snapshot,
+            _ => word,
+        };
+    }
+
+    private bool CanStart(Machine machine) =>
+        machine.Hangs || (machine is { Power: Power.Off, IsScrapped: false } && site.At(machine.Address) is null);
+
+    /// <returns>Null if the operator finds no other value than the spec has.</returns>
+    private Sheet? Edit(ManualStep.EditSpec step)
+    {
+        var edited = step.Node is null ? EditCluster(step) : EditNode(FindEntry(step.Node)!, step);
+        return edited.Text == Spec.Text ? null : edited;
+    }
+
+    private Sheet EditCluster(ManualStep.EditSpec step)
+    {
+        switch (step)
+        {
+            case { Key: "talos.version", Value: null }:
+                return Spec with { TalosPatch = Spec.TalosPatch + 1 };
+            case { Key: "talos.version" }:
+                var version = ReleaseVersion.Parse(step.Value);
+                return Spec with { TalosMinor = version.Minor, TalosPatch = version.Patch };
+            case { Key: "kubernetes.version", Value: not null }:
+                return Spec with { KubernetesPatch = ReleaseVersion.Parse(step.Value).Patch };
+            case { Key: "endpoint", Value: not null }:
+                return Spec with { Endpoint = new Uri(step.Value).Host };
+            default:
+                return Spec;
+        }
+    }
+
+    private Sheet EditNode(Entry node, ManualStep.EditSpec step)
+    {
+        var machine = FindMeantMachine(node.Name);
+        var edited = step.Key switch
+        {
+            "address" when step.Value is not null || machine.Power == Power.On => node with { Address = step.Value ?? machine.Address },
+            "install" => node with { Install = step.Value ?? (machine.System ?? machine.Disks[0]).Serial },
+            "disks.ledger" => node with { Ledger = step.Value ?? FindDataDisk(node, machine).Serial },
+            _ => node,
+        };
+        return Spec with { Nodes = Spec.Nodes.Replace(node, edited) };
+    }
+
+    private static Disk FindDataDisk(Entry node, Machine machine) =>
+        machine.Disks.Find(disk => disk.Volume is not null)
+        ?? machine.Disks.Skip(1).First(disk => disk != machine.System && disk.Serial != node.Install);
+
+    private Entry? FindEntry(string name) => Spec.Nodes.Find(node => node.Name == name);
+
+    private Machine? FindMachine(string name) =>
+        FindEntry(name) is { } node ? site.Owning(node.Install) : site.Machines.FindLast(machine => machine.Saved?.Hostname == name);
+
+    private Machine FindMeantMachine(string name) => _replacements.GetValueOrDefault(name) ?? FindMachine(name)!;
+}

@@ -1,0 +1,162 @@
+using Slipway.Cli.Failures;
+using Slipway.Core.Failures;
+using Slipway.Core.Observing.Effects;
+using Slipway.Misfortunes.Simulation;
+
+namespace Slipway.Misfortunes.Recovery;
+
+/// <summary>
+/// An operator who does not know what went wrong. The operator runs 'slipway status', follows the advice of its first finding, and
+/// follows the hint of each command that fails, until the status has no findings.
+/// </summary>
+internal sealed class Operator(Desk desk, Site site, Referee referee, Story story, Random random)
+{
+    /// <summary>The file name of the operator's etcd backup.</summary>
+    public const string Snapshot = "etcd.db";
+
+    /// <summary>Manual steps and commands count; 'slipway status' and interrupted commands do not.</summary>
+    private const int MaxSteps = 30;
+
+    private const int MaxInterruptions = 2;
+
+    private readonly ManualWork _work = new(desk, site, referee, story);
+
+    /// <summary>The options that the operator has taken, each with the state in which it was taken.</summary>
+    private readonly HashSet<(string State, ManualStep? Manual, string? Command)> _taken = [];
+
+    private AdvisedCommand _lastCommand = AdvisedCommand.Status;
+    private int _interruptions;
+
+    /// <returns>The spec as the recovery left it.</returns>
+    public async Task<Sheet> RecoverAsync(Sheet spec)
+    {
+        story.Step("the operator follows the advice");
+        _work.Spec = spec;
+        NextStep? option = null;
+        while (story.Faults.Count == 0)
+        {
+            option ??= await AskStatusAsync();
+            if (option is null)
+            {
+                break;
+            }
+
+            option = await FollowAsync(option);
+            if (_taken.Count > MaxSteps)
+            {
+                story.Fault($"the recovery needs more than {MaxSteps} steps");
+            }
+        }
+
+        return _work.Spec;
+    }
+
+    /// <returns>The option to follow; null if the recovery has ended.</returns>
+    private async Task<NextStep?> AskStatusAsync()
+    {
+        await site.Clock.PassAsync(TimeSpan.FromMinutes(3));
+        site.Settle();
+        var outcome = await RunAsync(new Call(_work.Spec, ["status", "--detailed-exitcode"]));
+        if (outcome.Results.OfType<ClusterStatus>().SingleOrDefault() is not { } status)
+        {
+            story.Fault($"'status' fails: {outcome.Output.ReplaceLineEndings(" ")}");
+            return null;
+        }
+
+        var findings = status.Findings;
+        if (findings.Count == 0)
+        {
+            CheckRecovered(outcome);
+            return null;
+        }
+
+        var finding = findings.FirstOrDefault(finding => finding.Step is not null) ?? findings[0];
+        story.Detail($"{finding.Problem}; {finding.Step}");
+        var option = Choose(finding.Step);
+        if (option is null)
+        {
+            story.Fault($"the advice makes no progress: {finding.Problem}; {finding.Step}");
+        }
+
+        return option;
+    }
+
+    private void CheckRecovered(Outcome status)
+    {
+        if (ClusterHealth.FindProblems(site, _work.Spec).FirstOrDefault() is { } problem)
+        {
+            story.Fault($"'status' has no finding, but {problem}");
+        }
+        else if (status.ExitCode != 0)
+        {
+            story.Fault($"'status' has no finding, but exits with code {status.ExitCode}");
+        }
+        else
+        {
+            story.Detail($"recovered in {_taken.Count} steps");
+            story.RecoverySteps = _taken.Count;
+        }
+    }
+
+    /// <summary>Picks an option at random, except one that is impossible or that has already left this state unchanged.</summary>
+    private NextStep? Choose(NextStep? advice)
+    {
+        var options = advice?.Options.Where(option => _work.IsPossible(option) && !_taken.Contains(CreateKey(option))).ToList();
+        return options is [_, ..] ? random.Pick(options) : null;
+    }
+
+    /// <returns>The option to follow next; null to ask for the status.</returns>
+    private async Task<NextStep?> FollowAsync(NextStep option)
+    {
+        var key = CreateKey(option);
+        var command = FindCommand(option);
+        _taken.Add(key);
+        await _work.PerformAsync(option.Manual);
+        if (command is null || command == AdvisedCommand.Status)
+        {
+            return null;
+        }
+
+        _lastCommand = command;
+        var words = _work.Prepare(command);
+        var isInterrupted = _interruptions < MaxInterruptions && random.OneIn(5);
+        var outcome = await RunAsync(new Call(_work.Spec, words) { KilledAt = isInterrupted ? random.Next(1, 17) : null });
+        if (outcome.WasKilled)
+        {
+            _interruptions++;
+            _taken.Remove(key);
+            return null;
+        }
+
+        var failure = outcome.Results.OfType<FailureReport>().SingleOrDefault();
+        if (failure is null)
+        {
+            return null;
+        }
+
+        story.Detail($"{failure.Message}; {failure.Hint}{string.Join("; ", failure.Findings)}");
+        return Choose(failure.Step);
+    }
+
+    private AdvisedCommand? FindCommand(NextStep option) =>
+        option.Manual switch
+        {
+            ManualStep.Retry { Option: { } flag } => _lastCommand.With(flag),
+            ManualStep.Retry => _lastCommand,
+            _ => option.Command,
+        };
+
+    private (string, ManualStep?, string?) CreateKey(NextStep option) =>
+        ($"{site.DescribeState()} {_work.Spec.Text} {desk.HasSecrets}", option.Manual, FindCommand(option)?.Arguments);
+
+    private async Task<Outcome> RunAsync(Call call)
+    {
+        story.Step($"slipway {string.Join(' ', call.Words)}");
+        referee.Begin(_work.ListMeantNodes(call.Words));
+        referee.Droppable = call.Spec.Droppable;
+        var outcome = await desk.RunAsync(call, site, referee, story);
+        story.Detail(outcome.WasKilled ? $"killed after {outcome.Effects} changes" : $"exit {outcome.ExitCode}");
+        _work.Spec = outcome.Spec;
+        return outcome;
+    }
+}
