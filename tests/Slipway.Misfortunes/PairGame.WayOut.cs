@@ -1,4 +1,4 @@
-using System.Text.RegularExpressions;
+using Slipway.Misfortunes.Recovery;
 using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes;
@@ -6,8 +6,6 @@ namespace Slipway.Misfortunes;
 /// <summary>These moves are the bad days of a pair. Each begins with a holder that works and a spare that has caught up.</summary>
 internal sealed partial class PairGame
 {
-    private const int MostHints = 4;
-
     private static readonly string[] s_switch = ["validator", "switch"];
 
     private bool IsWell => _pods.Voter is not null && Workers.TrueForAll(one => _pods.On(one) is { KeepsUp: true, Trouble: Trouble.None });
@@ -94,36 +92,20 @@ internal sealed partial class PairGame
             await PassAsync(60);
         }
 
-        string[] status = ["validator", "status"];
-        var words = status;
-        for (var hints = 0; _pods.Voter is null; hints++)
+        // No command frees a full disk, so somebody else does that once the switch is under way.
+        _pods.AtPrepare = () => _site.Clock.After(TimeSpan.FromMinutes(1), FreeDisks);
+        await new Operator(_desk, _site, _referee, _story, _random).RecoverAsync(_spec);
+        if (_story.Faults.Count == 0)
         {
-            var outcome = await ExecuteAsync(words);
-            if (_pods.Voter is not null)
-            {
-                _story.Successes.Add("pair: the hints lead back to voting");
-                return;
-            }
-
-            var next = FindHint(outcome.Output) ?? status;
-            if (next.SequenceEqual(words) || hints == MostHints)
-            {
-                _story.Fault($"law 7: no holder works, and the hints end at 'slipway {string.Join(' ', words)}'");
-                return;
-            }
-
-            words = next;
+            _story.Successes.Add("pair: the hints lead back to voting");
         }
     }
 
-    /// <summary>Finds the first command that would change something, in the error if there is one.</summary>
-    private static string[]? FindHint(string output) =>
-        HintedCommand().Match(output, Math.Max(0, output.LastIndexOf("\nerror: ", StringComparison.Ordinal))) is { Success: true } hint
-            ? hint.Groups[1].Value.Split(' ')
-            : null;
-
-    [GeneratedRegex(@"slipway ((?:validator switch|validator restart|up|reboot)\b(?: (?:main|w\d|--[a-z-]+))*)")]
-    private static partial Regex HintedCommand();
+    private void FreeDisks()
+    {
+        _pods.FullDisks.Clear();
+        _site.Settle();
+    }
 
     private async Task NeedWayOutAsync(string operation, string[] words)
     {

@@ -41,6 +41,9 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
     /// <summary>How often each pod's client has exited because it saw its duplicate, by the pod's uid.</summary>
     private readonly Dictionary<string, int> _crashes = [];
 
+    /// <summary>The machine on which each node's client last started. A replacement has an empty ledger.</summary>
+    private readonly Dictionary<string, Machine> _ledgerMachines = [];
+
     private long _lastBlock;
 
     private int _starts;
@@ -366,7 +369,14 @@ internal sealed class PairPods(Site site, Story story, PairReferee referee)
 
     private void Start(Machine machine, Manifest pod, JsonObject? mount)
     {
-        var container = VotingContainer.From(pod.Content, machine.Active!.Hostname, $"{++_starts}", _ => mount);
+        var node = machine.Active!.Hostname;
+        if (_ledgerMachines.GetValueOrDefault(node, machine) != machine)
+        {
+            Identities.ReplaceDisk(node, VoteAccount);
+        }
+
+        _ledgerMachines[node] = machine;
+        var container = VotingContainer.From(pod.Content, node, $"{++_starts}", _ => mount);
         _clients.Add(
             new(machine, site.Clock, container!, UidOf(pod)) { Trouble = machine == SlowStarter ? Trouble.LongStart : Trouble.None }
         );
