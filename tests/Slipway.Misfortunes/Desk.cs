@@ -215,7 +215,8 @@ internal sealed class Desk : IDisposable
         var placed = read.Spec is null ? null : input.Place(read.Spec);
         var nodes = placed?.Nodes ?? [];
         var machines = string.Join(' ', nodes.Select(node => (node.Name, node.Address, node.Identity, node.Install.Serial)));
-        var key = $"{input.Text} {placed?.Endpoint} {machines} {(HasSecrets ? File.ReadAllText(SecretsPath) : "")}";
+        var endpoints = $"{placed?.Endpoint} {string.Join(' ', placed?.PreviousEndpoints ?? [])}";
+        var key = $"{input.Text} {endpoints} {machines} {(HasSecrets ? File.ReadAllText(SecretsPath) : "")}";
         if (!_sessions.TryGetValue(key, out var session))
         {
             session = ClusterSession.Load(input with { Read = read, Time = new SteppedClock(), NewSecrets = SecretsOptions.ThrowAway });

@@ -51,6 +51,9 @@ internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
     /// <summary>The host of the Kubernetes endpoint.</summary>
     public string Endpoint { get; init; } = Site.LoadBalancer;
 
+    /// <summary>URLs, separated by commas.</summary>
+    public string PreviousEndpoints { get; init; } = "";
+
     public int TalosMinor { get; init; } = 13;
 
     public int TalosPatch { get; init; }
@@ -102,6 +105,7 @@ internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
         $$"""
             name: lab
             endpoint: https://{{Endpoint}}:6443
+            {{(PreviousEndpoints.Length == 0 ? "" : $"previousEndpoints: [{PreviousEndpoints}]")}}
             talos: {version: {{Talos}}{{ImageKeys}}}
             {{Profiles}}
             kubernetes: {version: v1.33.{{KubernetesPatch}}}
@@ -153,7 +157,13 @@ internal sealed partial record Sheet(ImmutableList<Entry> Nodes)
     public Sheet WithFirstNodeAsEndpoint() => this with { Endpoint = Nodes[0].Address };
 
     /// <summary>Returns the spec with the edits that Slipway made in its file.</summary>
-    public Sheet WithEdits(ClusterSpec edited) => this with { Endpoint = edited.Endpoint.Host, Nodes = [.. edited.Nodes.Select(ToEntry)] };
+    public Sheet WithEdits(ClusterSpec edited) =>
+        this with
+        {
+            Endpoint = edited.Endpoint.Host,
+            PreviousEndpoints = string.Join(", ", edited.PreviousEndpoints),
+            Nodes = [.. edited.Nodes.Select(ToEntry)],
+        };
 
     private Entry ToEntry(NodeSpec node) =>
         new(

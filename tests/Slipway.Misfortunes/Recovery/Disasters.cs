@@ -32,7 +32,13 @@ internal sealed class Disasters(Desk desk, Site site, Referee referee, Story sto
             StrikeMachines(spec, running);
         }
 
-        StrikeFiles();
+        await site.Clock.PassAsync(TimeSpan.FromMinutes(1));
+        // Only the state directory records a restore, so without it an overwritten restore cannot be detected.
+        if (!site.WasRestoreOverwritten)
+        {
+            StrikeFiles();
+        }
+
         await new Operator(desk, site, referee, story, random).RecoverAsync(spec);
     }
 

@@ -56,6 +56,13 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
             case ManualStep.EditSpec step:
                 Spec = Edit(step)!;
                 break;
+            case ManualStep.SwapAddresses step:
+                Spec = Move(FindEntry(step.Node)!, FindEntry(step.Other)!.Address);
+                break;
+            case ManualStep.AddControlPlane:
+                var added = site.AddMachine(Spec.Talos);
+                Spec = Spec with { Nodes = Spec.Nodes.Add(Entry.For($"cp{100 + added.Number}", added, identifies: true)) };
+                break;
             case ManualStep.RestoreSecrets:
                 desk.RestoreSecrets();
                 break;
@@ -155,7 +162,7 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
     /// <returns>Null if the operator finds no other value than the spec has.</returns>
     private Sheet? Edit(ManualStep.EditSpec step)
     {
-        var edited = step.Node is null ? EditCluster(step) : EditNode(FindEntry(step.Node)!, step);
+        var edited = FindEntry(step.Node) is { } node ? EditNode(node, step) : EditCluster(step);
         return edited.Text == Spec.Text ? null : edited;
     }
 
@@ -163,15 +170,15 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
     {
         switch (step)
         {
-            case { Key: "talos.version", Value: null }:
-                return Spec with { TalosPatch = Spec.TalosPatch + 1 };
-            case { Key: "talos.version" }:
+            case { Key: "talos.version", Value: not null }:
                 var version = ReleaseVersion.Parse(step.Value);
                 return Spec with { TalosMinor = version.Minor, TalosPatch = version.Patch };
             case { Key: "kubernetes.version", Value: not null }:
                 return Spec with { KubernetesPatch = ReleaseVersion.Parse(step.Value).Patch };
             case { Key: "endpoint", Value: not null }:
                 return Spec with { Endpoint = new Uri(step.Value).Host };
+            case { Key: "nodes", Value: { } name } when FindMachine(name) is { Runs: true } machine && !IsInSpec(machine):
+                return Spec with { Nodes = Spec.Nodes.Add(Entry.For(name, machine, identifies: true)) };
             default:
                 return Spec;
         }
@@ -180,21 +187,36 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
     private Sheet EditNode(Entry node, ManualStep.EditSpec step)
     {
         var machine = FindMeantMachine(node.Name);
-        var edited = step.Key switch
+        return step.Key switch
         {
-            "address" when step.Value is not null || machine.Power == Power.On => node with { Address = step.Value ?? machine.Address },
-            "install" => node with { Install = step.Value ?? (machine.System ?? machine.Disks[0]).Serial },
-            "disks.ledger" => node with { Ledger = step.Value ?? FindDataDisk(node, machine).Serial },
-            _ => node,
+            "name" => Replace(node with { Name = step.Value! }),
+            "address" when step.Value is not null => Replace(node with { Address = step.Value }),
+            "address" when FindMachine(node.Name) is { Power: Power.On } own => Move(node, own.Address),
+            "install" => Replace(node with { Install = step.Value ?? (machine.System ?? machine.Disks[0]).Serial }),
+            "disks.ledger" => Replace(node with { Ledger = step.Value ?? FindDataDisk(node, machine).Serial }),
+            // The operator takes the next release, which corrects the image.
+            "talos.installer" => Spec with { TalosPatch = Spec.TalosPatch + 1 },
+            _ => Spec,
         };
-        return Spec with { Nodes = Spec.Nodes.Replace(node, edited) };
+
+        Sheet Replace(Entry edited) => Spec with { Nodes = Spec.Nodes.Replace(node, edited) };
     }
+
+    /// <summary>Gives the node an address. A node that has this address in the spec gets the first node's in exchange.</summary>
+    private Sheet Move(Entry node, string address)
+    {
+        var nodes = Spec.Nodes.ConvertAll(other => other.Address == address ? other with { Address = node.Address } : other);
+        return Spec with { Nodes = nodes.Replace(node, node with { Address = address }) };
+    }
+
+    private bool IsInSpec(Machine machine) =>
+        Spec.Nodes.Exists(node => node.Address == machine.Address || site.Owning(node.Install) == machine);
 
     private static Disk FindDataDisk(Entry node, Machine machine) =>
         machine.Disks.Find(disk => disk.Volume is not null)
         ?? machine.Disks.Skip(1).First(disk => disk != machine.System && disk.Serial != node.Install);
 
-    private Entry? FindEntry(string name) => Spec.Nodes.Find(node => node.Name == name);
+    private Entry? FindEntry(string? name) => Spec.Nodes.Find(node => node.Name == name);
 
     private Machine? FindMachine(string name) =>
         FindEntry(name) is { } node ? site.Owning(node.Install) : site.Machines.FindLast(machine => machine.Saved?.Hostname == name);

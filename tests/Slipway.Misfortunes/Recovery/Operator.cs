@@ -1,6 +1,8 @@
+using System.Diagnostics.CodeAnalysis;
 using Slipway.Cli.Failures;
 using Slipway.Core.Failures;
 using Slipway.Core.Observing.Effects;
+using Slipway.Core.Verdicts;
 using Slipway.Misfortunes.Simulation;
 
 namespace Slipway.Misfortunes.Recovery;
@@ -64,22 +66,37 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
         }
 
         var findings = status.Findings;
+        // Nothing can prevent this on the only survivor, so a report is all that the test demands.
+        site.WasRestoreOverwritten &= findings.All(finding => finding.Kind != FindingKind.Etcd);
         if (findings.Count == 0)
         {
             CheckRecovered(outcome);
             return null;
         }
 
-        var finding = findings.FirstOrDefault(finding => finding.Step is not null) ?? findings[0];
-        story.Detail($"{finding.Problem}; {finding.Step}");
-        var option = Choose(finding.Step);
-        if (option is null)
+        foreach (var finding in findings)
         {
-            story.Fault($"the advice makes no progress: {finding.Problem}; {finding.Step}");
+            story.Detail($"{finding.Problem}; {finding.Step}");
+            if (Choose(finding.Step) is { } option)
+            {
+                return option;
+            }
+
+            if (finding.Step?.Options.All(IsPassive) == false)
+            {
+                break;
+            }
         }
 
-        return option;
+        story.Fault($"the advice makes no progress: {findings[0].Problem}");
+        return null;
     }
+
+    /// <summary>True for advice to wait or to look, after which the operator goes on to the next finding.</summary>
+    private static bool IsPassive(NextStep option) => option.Manual is null or ManualStep.Wait && !ChangesCluster(option.Command);
+
+    private static bool ChangesCluster([NotNullWhen(true)] AdvisedCommand? command) =>
+        command?.Arguments.Split(' ') is not (null or ["status" or "plan" or "doctor", ..] or [_, "status" or "logs", ..]);
 
     private void CheckRecovered(Outcome status)
     {
@@ -112,7 +129,7 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
         var command = FindCommand(option);
         _taken.Add(key);
         await _work.PerformAsync(option.Manual);
-        if (command is null || command == AdvisedCommand.Status)
+        if (!ChangesCluster(command))
         {
             return null;
         }
@@ -135,6 +152,11 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
         }
 
         story.Detail($"{failure.Message}; {failure.Hint}{string.Join("; ", failure.Findings)}");
+        if (failure.Step?.Options is not [_, ..])
+        {
+            Console.WriteLine($"DEADEND {words[0]} {words.ElementAtOrDefault(1)} {failure.Message}; {failure.Hint}");
+        }
+
         return Choose(failure.Step);
     }
 
@@ -155,6 +177,7 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
         referee.Begin(_work.ListMeantNodes(call.Words));
         referee.Droppable = call.Spec.Droppable;
         var outcome = await desk.RunAsync(call, site, referee, story);
+        site.Settle();
         story.Detail(outcome.WasKilled ? $"killed after {outcome.Effects} changes" : $"exit {outcome.ExitCode}");
         _work.Spec = outcome.Spec;
         return outcome;

@@ -36,8 +36,8 @@ internal sealed class Site(int seed)
     /// <summary>Every etcd cluster that was ever started, oldest first.</summary>
     public List<Etcd> Clusters { get; } = [];
 
-    /// <summary>True once the members of an older etcd have replaced the data of a restored one.</summary>
-    public bool WasRestoreOverwritten { get; private set; }
+    /// <summary>True if the members of an older etcd have replaced the data of the last restore.</summary>
+    public bool WasRestoreOverwritten { get; set; }
 
     public SteppedClock Clock { get; } = new();
 
@@ -45,7 +45,7 @@ internal sealed class Site(int seed)
 
     public List<Machine> Machines { get; } = [];
 
-    public List<KubernetesData> Snapshots { get; } = [];
+    public Snapshots Snapshots { get; } = new();
 
     /// <summary>Bad installer images, by their tag.</summary>
     public Dictionary<string, Flaw> Flaws { get; } = [];
@@ -97,6 +97,7 @@ internal sealed class Site(int seed)
     {
         first.Etcd = new Etcd(snapshot ?? new(), Member.Create(first, snapshot is null ? "etcd-cluster" : ""));
         Clusters.Add(first.Etcd);
+        WasRestoreOverwritten = false;
         Settle();
     }
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using Slipway.Core.ControlPlane;
 using Slipway.Core.Doctor;
 using Slipway.Core.Failures;
@@ -27,8 +26,6 @@ internal sealed class Fleet(Site site, Referee referee, string talosCa, Cancella
 /// <summary>The Talos API of whichever machine has the node's address at the moment of a call.</summary>
 internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, string talosCa, CancellationToken killed) : ITalosNode
 {
-    private const uint BoltMagic = 0xED0CDAED;
-
     private static readonly Dictionary<string, IReadOnlyList<string>> s_folders = new()
     {
         ["/sys/kernel/btf"] = ["vmlinux"],
@@ -99,24 +96,20 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, strin
         DoAsync(machine => StartEtcd(machine, snapshot: null), cancellationToken);
 
     public Task EtcdRecoverAsync(Stream snapshot, CancellationToken cancellationToken) =>
-        DoAsync(machine => StartEtcd(machine, site.Snapshots[snapshot.ReadByte()]), cancellationToken);
+        DoAsync(machine => StartEtcd(machine, site.Snapshots.Read(snapshot)), cancellationToken);
 
-    /// <summary>A machine whose etcd does not answer has lost its data here.</summary>
     public Task CopyFileAsync(string path, Stream target, CancellationToken cancellationToken) =>
-        DoAsync(_ => throw Fail(FailureReason.NotFound, $"lstat {path}: no such file or directory"), cancellationToken);
-
-    public Task EtcdSnapshotAsync(Stream target, CancellationToken cancellationToken) =>
         DoAsync(
             machine =>
             {
-                var page = new byte[512];
-                page[0] = checked((byte)site.Snapshots.Count);
-                BitConverter.TryWriteBytes(page.AsSpan(16), BoltMagic);
-                site.Snapshots.Add(EtcdOf(machine).Data);
-                target.Write([.. page, .. SHA256.HashData(page)]);
+                var etcd = machine.Etcd ?? throw Fail(FailureReason.NotFound, $"lstat {path}: no such file or directory");
+                target.Write(site.Snapshots.WriteDatabase(etcd));
             },
             cancellationToken
         );
+
+    public Task EtcdSnapshotAsync(Stream target, CancellationToken cancellationToken) =>
+        DoAsync(machine => target.Write(site.Snapshots.Write(EtcdOf(machine))), cancellationToken);
 
     public Task<IReadOnlyList<EtcdMember>> EtcdMembersAsync(bool local, CancellationToken cancellationToken) =>
         AskAsync<IReadOnlyList<EtcdMember>>(
@@ -209,7 +202,16 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, strin
     public Task<IReadOnlyDictionary<string, IReadOnlyList<string>>> ListFoldersAsync(
         IReadOnlyCollection<string> folders,
         CancellationToken cancellationToken
-    ) => Task.FromResult<IReadOnlyDictionary<string, IReadOnlyList<string>>>(s_folders);
+    )
+    {
+        var found = s_folders.ToDictionary();
+        if (Answering?.Etcd is not null)
+        {
+            found["/var/lib/etcd/member/snap"] = ["db"];
+        }
+
+        return Task.FromResult<IReadOnlyDictionary<string, IReadOnlyList<string>>>(found);
+    }
 
     // A machine may keep these to itself, and Slipway then calls them unknown.
 
@@ -292,7 +294,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, strin
                 Config = machine.Saved?.Text,
                 ActiveConfig = machine.Active?.Text.Reveal() == machine.Saved?.Text.Reveal() ? null : machine.Active?.Text,
                 BootId = machine.IsBlank ? null : $"boot-{machine.Number}-{machine.Boots}",
-                EtcdMemberId = MemberOn(machine) is { } member ? Hex(member) : null,
+                EtcdMemberId = MemberOn(machine) is { IsLearner: false } member && machine.Etcd!.HasQuorum ? Hex(member) : null,
                 TimeSynced = machine.IsBlank ? null : true,
             };
     }
@@ -466,7 +468,7 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, strin
         var etcd = EtcdOf(machine);
         if (MemberOn(machine)!.IsLearner)
         {
-            throw Fail(FailureReason.Unknown, "etcdserver: rpc not supported for learner");
+            throw Fail(FailureReason.NotYet, "etcdserver: rpc not supported for learner");
         }
 
         return etcd.HasQuorum ? etcd : throw Fail(FailureReason.Unreachable, "etcdserver: no leader");

@@ -132,7 +132,7 @@ internal sealed class ClusterVerdict
             _ => FindingKind.HolderUnseen,
         };
         var fault = validator.Fault!;
-        var step = validator.NeedsSwitch ? fault.Step : FindApproval(fault.AwayNode) ?? fault.Step;
+        var step = validator.NeedsSwitch ? fault.Step : ChooseStep(fault, validator.Members);
         return new(kind, validator.Name, $"{validator.Title}: {fault.Cause}", step) { Title = validator.Title! };
     }
 
@@ -158,6 +158,19 @@ internal sealed class ClusterVerdict
                 _ => $"{name} does not answer",
             },
         };
+    }
+
+    /// <summary>Prefers the fix of a known problem on the validator's node, such as a failed volume, to reading its log.</summary>
+    private NextStep ChooseStep(Advice fault, IEnumerable<string> nodes)
+    {
+        var node = nodes.FirstOrDefault(name => fault.Step.Command == AdvisedCommand.ValidatorLogs(name));
+        if (node is null)
+        {
+            return FindApproval(fault.AwayNode) ?? fault.Step;
+        }
+
+        var problem = _facts.Pending.Problems.FirstOrDefault(problem => problem.Node == node && problem.Step is not null);
+        return problem?.Step ?? fault.Step;
     }
 
     /// <summary>Where the daemon has planned a node's install, approving it is the way.</summary>
@@ -191,7 +204,7 @@ internal sealed class ClusterVerdict
                 var (kind, title) = report.StoppedOnPurpose
                     ? (FindingKind.StoppedOnPurpose, $"the validator of {node} is stopped on purpose")
                     : (FindingKind.ValidatorDown, $"the validator of {node} is not seen to work");
-                var finding = new ClusterFinding(kind, node, fault.Cause, FindApproval(fault.AwayNode) ?? fault.Step);
+                var finding = new ClusterFinding(kind, node, fault.Cause, ChooseStep(fault, [node]));
                 yield return (
                     fault.AwayNode is null ? finding with { Title = title } : Describe(_away.First(IsOwn)),
                     [node],
@@ -314,7 +327,8 @@ internal sealed class ClusterVerdict
         foreach (var leftover in plan.Leftovers)
         {
             var name = plan.LeftoverNames.GetValueOrDefault(leftover, cluster);
-            yield return new(FindingKind.Leftover, name, leftover, null) { Title = $"{name} is not in the spec" };
+            var advice = plan.LeftoverAdvice.FirstOrDefault(known => known.Name == name);
+            yield return new(FindingKind.Leftover, name, advice?.Cause ?? leftover, advice?.Step) { Title = $"{name} is not in the spec" };
         }
     }
 }

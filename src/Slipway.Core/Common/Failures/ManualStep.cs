@@ -22,6 +22,12 @@ internal abstract record ManualStep
     /// <param name="Value">Null if the operator has to find the value, such as the serial number of a new disk.</param>
     public sealed record EditSpec(string? Node, string Key, string? Value) : ManualStep;
 
+    /// <summary>Give each of two nodes the other's address in the spec.</summary>
+    public sealed record SwapAddresses(string Node, string Other) : ManualStep;
+
+    /// <summary>Boot another machine, and add it to the spec as a control plane.</summary>
+    public sealed record AddControlPlane : ManualStep;
+
     /// <summary>Copy the secrets file from a backup.</summary>
     public sealed record RestoreSecrets : ManualStep;
 }

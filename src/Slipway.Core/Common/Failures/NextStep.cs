@@ -33,6 +33,9 @@ internal sealed record NextStep(string Text, AdvisedCommand? Command = null)
 
     public static NextStep SeeWhy(AdvisedCommand command) => new("see why with", command);
 
+    /// <summary>Creates a step that repeats the failed command, in the given words.</summary>
+    public static NextStep Retry(string text) => Do(new ManualStep.Retry(), text);
+
     /// <summary>Creates a step that starts with manual work, which <paramref name="text"/> describes.</summary>
     public static NextStep Do(ManualStep manual, string text, AdvisedCommand? command = null) => new(text, command) { Manual = manual };
 

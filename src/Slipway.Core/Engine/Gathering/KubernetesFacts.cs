@@ -141,6 +141,6 @@ internal sealed class KubernetesFacts(ICluster kubernetes, DesiredState desired,
         {
             Expected = "the Kubernetes API is ready",
             Found = reason,
-            Hint = "check the control planes with 'slipway status', then run the same command to continue",
+            Step = new NextStep("check the control planes with", AdvisedCommand.Status).Append(", then run the same command to continue"),
         };
 }

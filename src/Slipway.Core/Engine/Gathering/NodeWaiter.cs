@@ -89,10 +89,12 @@ internal sealed class NodeWaiter(ITalosFleet fleet, FailingServices services, Fa
                 Node = node.Name,
                 Expected = expected,
                 Found = last,
-                Hint =
+                Step = NextStep.Do(
+                    new ManualStep.PowerOn(node.Name),
                     latest.Nodes.GetValueOrDefault(node.Name)?.Failure?.IsLate == true
                         ? $"check the machine's console; {LateAnswer.Hint}"
-                        : "check the machine's console, then run the same command to continue",
+                        : "check the machine's console, then run the same command to continue"
+                ),
             };
         }
     }

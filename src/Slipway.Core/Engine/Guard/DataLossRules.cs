@@ -165,7 +165,7 @@ internal static class DataLossRules
                 $"{name} holds {held}, which the install would destroy",
                 "an install disk without data volumes",
                 held,
-                $"set install of {node.Name} in the spec to another disk. Slipway overwrites no data volume"
+                SetInstallDisk(node, "another disk. Slipway overwrites no data volume")
             );
         }
 
@@ -178,7 +178,7 @@ internal static class DataLossRules
                 $"Talos is installed on {old} already, so it would stay there and ignore {name}",
                 "Talos on the install disk, or on no disk",
                 old,
-                $"set install of {node.Name} in the spec to {old}. To move Talos, take that disk out of the machine and boot Talos' ISO"
+                SetInstallDisk(node, $"{old}. To move Talos, take that disk out of the machine and boot Talos' ISO")
             );
         }
 
@@ -239,6 +239,9 @@ internal static class DataLossRules
     /// <summary>An address alone does not tell: a new control plane may have got that of one which the spec still names.</summary>
     private static bool IsOn(EtcdMember member, NodeSpec node, NodeObservation? seen) =>
         member.Hostname == node.Name || (member.IsOn(node) && (member.Hostname.Length == 0 || member.Id == seen?.EtcdMemberId));
+
+    private static NextStep SetInstallDisk(NodeSpec node, string disk) =>
+        NextStep.Do(new ManualStep.EditSpec(node.Name, "install", Value: null), $"set install of {node.Name} in the spec to {disk}");
 
     private static ChangeRefusal OldSpec(string found, string otherwise) =>
         new(

@@ -15,6 +15,8 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     private bool IsUnlisted =>
         IsControlPlane && Observed.Cluster.Etcd is { Count: > 0 } members && !members.Any(member => member.IsOn(Node));
 
+    private ManualStep.EditSpec CorrectAddress => new(Node.Name, "address", Value: null);
+
     private bool MayVote => NameRules.MayVote(Node, Observed);
 
     /// <summary>For a control plane without which etcd has no quorum.</summary>
@@ -46,14 +48,14 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     public NextStep AcceptStranger =>
         Replace($"if it shall take the place of {Node.Name}", address: null)
-            .Or(NextStep.Do(SetAddress(null), "otherwise correct the address in the spec"));
+            .Or(NextStep.Do(CorrectAddress, "otherwise correct the address in the spec"));
 
     public NextStep KeepRole =>
         $"set its role back in the spec; to change the role, then run 'slipway node remove {Node.Name}' and 'slipway node add'";
 
     public NextStep CorrectEntry =>
         NextStep.Do(
-            SetAddress(null),
+            CorrectAddress,
             $"correct the address or the identity of {Node.Name} in the spec: 'kubectl get nodes -o wide' shows the addresses"
         );
 
@@ -63,12 +65,12 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     /// <summary>Returns the step for a node that runs at another address than the spec says.</summary>
     public NextStep FollowTo(string address)
     {
-        if (Spec.Nodes.Any(other => other.Address == address))
+        if (Spec.Nodes.FirstOrDefault(other => other.Address == address) is { } owner)
         {
             // No command gives a node the address of another, because the spec in between would be invalid.
             return NextStep.Do(
-                SetAddress(address),
-                $"set the address of {Node.Name} in the spec to {address}, then run",
+                new ManualStep.SwapAddresses(Node.Name, owner.Name),
+                $"set the address of {Node.Name} in the spec to {address}, and that of {owner.Name} to {Node.Address}, then run",
                 AdvisedCommand.Up
             );
         }
@@ -112,8 +114,6 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     /// <summary>Asks the operator to bring the node's machine back, in the given words.</summary>
     public NextStep PowerOn(string text) => NextStep.Do(new ManualStep.PowerOn(Node.Name), text);
-
-    private ManualStep.EditSpec SetAddress(string? address) => new(Node.Name, "address", address);
 
     private NextStep Replace(string condition, string? address) =>
         new(

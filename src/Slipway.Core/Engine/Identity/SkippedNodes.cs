@@ -79,23 +79,23 @@ internal static class SkippedNodes
             Phase = PhaseIds.Connect,
             Expected = "every node answers on its Talos API",
             Found = ShortList.Sentences([.. skipped.Select(DescribeFound)], MostNames),
-            Hint = isFirstRun
-                ? LeasedMachine
-                    .AddStep(
+            Step = isFirstRun
+                ? LeasedMachine.AddStep(
+                    NextStep.Retry(
                         "run the same command again: a worker that has its config from an earlier run is silent until a control plane "
-                            + "runs. If it stays silent, check the machine's console and the network",
-                        desired.Spec,
-                        skipped[0].Node,
-                        observed.Nodes[skipped[0].Node.Name]
-                    )
-                    .ToString()
-                : string.Join("; ", skipped.Take(MostNames).Select(DescribeFix)),
+                            + "runs. If it stays silent, check the machine's console and the network"
+                    ),
+                    desired.Spec,
+                    skipped[0].Node,
+                    observed.Nodes[skipped[0].Node.Name]
+                )
+                : skipped.Take(MostNames).Select(SuggestFix).Aggregate((first, next) => first.Or(next)),
         };
 
-        string DescribeFix(NodeCondition condition) =>
+        NextStep SuggestFix(NodeCondition condition) =>
             desired.Spec.ValidatorOn(condition.Node.Name) is { VoteAccount: not null } validator
-                ? $"first see with 'slipway status' whether {validator.Name} votes; {condition.Fix}"
-                : condition.Fix!;
+                ? condition.Advice!.Step.After($"first see with 'slipway status' whether {validator.Name} votes")
+                : condition.Advice!.Step;
 
         string DescribeFound(NodeCondition condition) =>
             observed.Nodes[condition.Node.Name].Fingerprint is { } fingerprint

@@ -97,7 +97,7 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
             throw new SlipwayException(deferral.Reason, $"{deferral}; the other nodes that answer are done")
             {
                 Phase = PhaseIds.Connect,
-                Hint = deferral.Hint,
+                Step = deferral.Step,
             };
         }
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Slipway.Core.Failures;
 using Slipway.Core.Spec;
 using Slipway.MachineConfig.Diagnostics;
 
@@ -9,9 +10,10 @@ namespace Slipway.Core.Observing;
 public static class Leftovers
 {
     /// <summary>One message for each, with the commands that remove it.</summary>
-    public static IEnumerable<string> Find(ClusterSpec spec, ClusterObservation seen) => Describe(spec, seen).Select(found => found.Text);
+    public static IEnumerable<string> Find(ClusterSpec spec, ClusterObservation seen) =>
+        Describe(spec, seen).Select(found => found.ToString());
 
-    internal static IEnumerable<(string Name, string Text)> Describe(ClusterSpec spec, ClusterObservation seen)
+    internal static IEnumerable<Leftover> Describe(ClusterSpec spec, ClusterObservation seen)
     {
         var members = Members(spec, seen).ToList();
         var nodes = (seen.Nodes ?? []).Except(spec.Nodes.Select(seen.NodeFor)).OfType<KubernetesNode>().ToList();
@@ -20,34 +22,39 @@ public static class Leftovers
         {
             var address = node.InternalAddresses is [var first, ..] ? first : null;
             var isMember = members.RemoveAll(member => member.Hostname == node.Name) > 0;
-            var text =
+            var cause =
                 $"{node.Name}{(address is null ? "" : $" ({address})")} is a node of the cluster"
-                + $"{(isMember ? " and an etcd member" : "")}, but not in the spec: add it to the spec, or remove it with "
-                + $"'slipway node remove {node.Name}'"
-                // An older spec shows a colleague's new node as a leftover.
-                + (
-                    !node.IsLost
-                        ? $" (it {(node.Ready ? "is Ready" : "runs")}, and that command wipes its machine: "
-                            + "first check that the spec is the current one)"
-                        : " (add --dead if its machine is gone for good)"
-                );
-            yield return (node.Name, text);
+                + $"{(isMember ? " and an etcd member" : "")}, but not in the spec";
+            yield return new(node.Name, cause, AddOrRemove(node.Name, SuggestRemoval(node)));
         }
 
         foreach (var member in members)
         {
             var name = member.Hostname.Length > 0 ? member.Hostname : member.Id;
-            var text =
-                $"{name} is an etcd member, but not in the spec: add it "
-                + "to the spec, or remove it with "
-                + (
-                    member.Hostname.Length > 0
-                        ? $"'slipway node remove {ShellText.Quote(member.Hostname)}'"
-                        : $"'talosctl -n {spec.ControlPlanes.First().Address} etcd remove-member {member.Id}'"
-                );
-            yield return (name, text);
+            yield return new(name, $"{name} is an etcd member, but not in the spec", AddOrRemove(name, SuggestRemoval(spec, member)));
         }
     }
+
+    private static NextStep AddOrRemove(string name, NextStep remove) =>
+        NextStep.Do(new ManualStep.EditSpec(null, "nodes", name), "add it to the spec").Or(remove, ", or ");
+
+    private static NextStep SuggestRemoval(KubernetesNode node)
+    {
+        var remove = new NextStep("remove it with", AdvisedCommand.RemoveNode(node.Name));
+        if (node.IsLost)
+        {
+            return remove.Or(new("if its machine is gone for good, run", AdvisedCommand.RemoveDeadNode(node.Name, switchedOff: false)));
+        }
+
+        // An older spec shows a colleague's new node as a leftover.
+        var state = node.Ready ? "is Ready" : "runs";
+        return remove.Append($" (it {state}, and that command wipes its machine: first check that the spec is the current one)");
+    }
+
+    private static NextStep SuggestRemoval(ClusterSpec spec, EtcdMember member) =>
+        member.Hostname.Length > 0
+            ? new("remove it with", AdvisedCommand.RemoveNode(ShellText.Quote(member.Hostname)))
+            : new($"remove it with 'talosctl -n {spec.ControlPlanes.First().Address} etcd remove-member {member.Id}'");
 
     /// <summary>
     /// A node that no spec names any more, as far as the cluster tells: its address, and by its place in etcd its role. Null when the
@@ -75,4 +82,10 @@ public static class Leftovers
     /// <summary>Members of etcd on machines that the spec does not have.</summary>
     public static IEnumerable<EtcdMember> Members(ClusterSpec spec, ClusterObservation seen) =>
         (seen.Etcd ?? []).Where(member => !spec.ControlPlanes.Any(member.IsOn));
+}
+
+/// <summary>A node or an etcd member that the spec does not have.</summary>
+internal sealed record Leftover(string Name, string Cause, NextStep Step)
+{
+    public override string ToString() => $"{Cause}: {Step}";
 }

@@ -1,4 +1,3 @@
-using System.Collections.ObjectModel;
 using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Slipway.Core.Failures;
@@ -15,11 +14,22 @@ public sealed record Plan(IReadOnlyList<PlannedAction> Actions, IReadOnlyList<st
     public IReadOnlyList<UnknownPart> Unknown { get; init; } = [];
 
     /// <summary>Objects in the cluster but not in the spec, each with a remedy. A run leaves them alone.</summary>
-    public IReadOnlyList<string> Leftovers { get; init; } = [];
+    public IReadOnlyList<string> Leftovers
+    {
+        get => field ?? [.. LeftoverAdvice.Select(leftover => leftover.ToString())];
+        init;
+    }
 
     /// <summary>The node or etcd member that each of <see cref="Leftovers"/> is about.</summary>
     [JsonIgnore]
-    public IReadOnlyDictionary<string, string> LeftoverNames { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+    public IReadOnlyDictionary<string, string> LeftoverNames
+    {
+        get => field ?? LeftoverAdvice.ToDictionary(leftover => leftover.ToString(), leftover => leftover.Name);
+        init;
+    }
+
+    /// <summary>The <see cref="Leftovers"/> as values.</summary>
+    internal IReadOnlyList<Leftover> LeftoverAdvice { get; init; } = [];
 
     /// <summary>Edits of Cilium's objects that were made outside helm; the document is the object. They cause no action.</summary>
     public IReadOnlyList<ConfigChange> Edits { get; init; } = [];

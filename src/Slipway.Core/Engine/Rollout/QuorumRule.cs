@@ -12,8 +12,11 @@ namespace Slipway.Core.Etcd;
 internal static class QuorumRule
 {
     /// <summary>The way out for a cluster of two control planes, of which none can reboot.</summary>
-    public const string AddThird =
-        "add a third control plane with 'slipway node add ADDRESS --control-plane', and install it with 'slipway up --node NAME'";
+    public static NextStep AddThird { get; } =
+        NextStep.Do(
+            new ManualStep.AddControlPlane(),
+            "add a third control plane with 'slipway node add ADDRESS --control-plane', and install it with 'slipway up --node NAME'"
+        );
 
     /// <summary>A member that is further behind gets a copy of all data from the leader (etcd: DefaultSnapshotCatchUpEntries).</summary>
     private const ulong MostEntriesBehind = 5000;

@@ -38,6 +38,7 @@ internal static class NodeTasks
             Expected = first.Expected,
             Found = first.Found,
             Hint = first.Hint,
+            Step = first.Step,
         };
     }
 }

@@ -36,17 +36,17 @@ internal static class DeferralRule
                 ofControlPlanes.Where(action => !EndpointChanges.IsOnlyMove(action)),
                 away.IsSilent ? FailureReason.Unreachable : FailureReason.Unsafe,
                 away.IsSilent ? $"the control plane {away.Node.Name} does not answer" : away.Problem!,
-                $"run 'slipway up' again when it is back: {away.Fix}"
+                away.Advice!.Step.After("run 'slipway up' again when it is back")
             );
         }
 
         var reboots = ofControlPlanes.Where(action => action.Cost is ActionCost.Reboot or ActionCost.Upgrade);
-        var third = missing.Find(condition => condition.State == NodeState.Wiped)?.Fix ?? QuorumRule.AddThird;
+        var third = missing.Find(condition => condition.State == NodeState.Wiped)?.Advice?.Step ?? QuorumRule.AddThird;
         return all.Count - missing.Count == 2
             ? Defer(reboots, FailureReason.Unsafe, "etcd loses its quorum when one of two control planes reboots", third)
             : null;
 
-        Deferral? Defer(IEnumerable<PlannedAction> waiting, FailureReason reason, string cause, string hint)
+        Deferral? Defer(IEnumerable<PlannedAction> waiting, FailureReason reason, string cause, NextStep step)
         {
             var nodes = waiting.Select(action => action.Target).Distinct().ToList();
             var upgrades = ofMachines.FindAll(action => action.Phase == PhaseIds.Kubernetes);
@@ -57,7 +57,7 @@ internal static class DeferralRule
                 nodes = [.. nodes.Union(followers.Select(action => action.Target))];
             }
 
-            return nodes.Count == 0 ? null : new(nodes, reason, cause, hint);
+            return nodes.Count == 0 ? null : new(nodes, reason, cause, step);
         }
     }
 
@@ -69,12 +69,12 @@ internal static class DeferralRule
                 $"Cilium's network settings change after the nodes, and {deferral}",
                 "all nodes change",
                 deferral.Cause,
-                deferral.Hint
+                deferral.Step
             )
             : null;
 
     public static string Warning(Deferral deferral, IReadOnlyList<PlannedAction> actions) =>
         FindRefusal(deferral, actions) is { } refusal
             ? $"'slipway up' refuses this plan: {refusal}; {refusal.Hint}"
-            : $"{deferral}; {deferral.Hint}";
+            : $"{deferral}; {deferral.Step}";
 }

@@ -73,8 +73,7 @@ public static class Planner
             ConditionWarnings = ofConditions,
             SawNoNode = own.Nodes.Values.All(node => node.Mode == NodeMode.Unreachable),
             Unknown = [.. UnknownParts.Find(desired, own, KubernetesCas.ExplainSilentApi(desired, own))],
-            Leftovers = [.. leftovers.Select(found => found.Text)],
-            LeftoverNames = leftovers.ToDictionary(found => found.Text, found => found.Name),
+            LeftoverAdvice = leftovers,
             Edits = own.Cluster.ReleaseDrift.Edits,
         };
     }

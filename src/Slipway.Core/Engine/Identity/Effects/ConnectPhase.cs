@@ -143,6 +143,6 @@ internal sealed class ConnectPhase(RunContext run) : Phase
             Node = condition.Node.Name,
             Expected = Answers,
             Found = _reported[condition.Node.Name],
-            Hint = $"run the same command again when it answers; {condition.Fix}",
+            Step = condition.Advice!.Step.After("run the same command again when it answers"),
         };
 }

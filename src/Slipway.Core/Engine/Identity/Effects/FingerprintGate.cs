@@ -56,14 +56,21 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
                 Node = other.Node.Name,
                 Expected = $"the machine of {other.Node.Name}",
                 Found = "another machine in maintenance mode",
-                Hint = $"nothing was sent to the machine; {other.Fix}",
+                Step = other.Advice!.Step.After("nothing was sent to the machine"),
             };
         }
 
         var names = string.Join(", ", unproven.Select(machine => machine.Node.Name));
         var reasons = unproven.GroupBy(machine => machine.Reason, machine => $"{machine.Node.Name} ({machine.Address})");
         // Only that command takes a wiped control plane's old member out of etcd.
-        var command = conditions is [{ State: NodeState.Wiped, CanBeSpared: true }] ? $"reprovision {names}" : "up";
+        var command = conditions is [{ State: NodeState.Wiped, CanBeSpared: true }]
+            ? AdvisedCommand.Reprovision(names, needsFingerprint: false)
+            : AdvisedCommand.Up;
+        foreach (var machine in unproven)
+        {
+            command = command.With("--trust-fingerprint", $"{machine.Node.Name}={machine.Fingerprint}");
+        }
+
         return new SlipwayException(
             FailureReason.Unsafe,
             string.Join("; ", reasons.Select(group => $"{string.Join(", ", group)}: in maintenance mode, and {group.Key}"))
@@ -72,12 +79,11 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
             Node = unproven[0].Node.Name,
             Expected = "a fingerprint that was compared with the machine's console",
             Found = string.Join(", ", unproven.Select(machine => $"{machine.Node.Name}={machine.Fingerprint}")),
-            Hint =
+            Step = new(
                 $"nothing was sent to {names}. Compare the fingerprint with the one on the machine's console. "
-                + $"{BlankMachineCheck.KeyRenewal}. If they match, set it as the node's maintenanceFingerprint in the spec, "
-                + $"or run 'slipway {command} "
-                + string.Join(' ', unproven.Select(machine => $"--trust-fingerprint {machine.Node.Name}={machine.Fingerprint}"))
-                + "'",
+                    + $"{BlankMachineCheck.KeyRenewal}. If they match, set it as the node's maintenanceFingerprint in the spec, or run",
+                command
+            ),
         };
     }
 }

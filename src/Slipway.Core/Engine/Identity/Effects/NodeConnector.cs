@@ -80,7 +80,7 @@ internal sealed class NodeConnector(
         var (node, seen) = (condition.Node, latest.Nodes[condition.Node.Name]);
         if (Answers(node, seen) && NodeCondition.FindForeignMark(desired.Spec, node, seen, latest.Cluster) is { } mark)
         {
-            throw OtherMachine(node, NodeIdentityCheck.Mismatches(node, seen) is [_, ..] marks ? marks : [mark], condition.Fix!);
+            throw OtherMachine(node, NodeIdentityCheck.Mismatches(node, seen) is [_, ..] marks ? marks : [mark], condition.Advice!.Step);
         }
     }
 
@@ -104,11 +104,15 @@ internal sealed class NodeConnector(
     {
         if (NodeIdentityCheck.Mismatches(node, seen) is [_, ..] mismatches)
         {
-            throw OtherMachine(node, mismatches, "correct its address or identity in the spec");
+            throw OtherMachine(
+                node,
+                mismatches,
+                new NextStep("correct its address or identity in the spec: see how with", AdvisedCommand.Status)
+            );
         }
     }
 
-    private static SlipwayException OtherMachine(NodeSpec node, IReadOnlyList<IdentityMismatch> marks, string fix) =>
+    private static SlipwayException OtherMachine(NodeSpec node, IReadOnlyList<IdentityMismatch> marks, NextStep fix) =>
         new(
             FailureReason.WrongNode,
             marks is [{ Mark: "hostname" } name]
@@ -120,7 +124,7 @@ internal sealed class NodeConnector(
             Node = node.Name,
             Expected = $"{marks[0].Mark} {marks[0].Expected}",
             Found = marks[0].Found,
-            Hint = $"nothing was sent to the machine; {fix}",
+            Step = fix.After("nothing was sent to the machine"),
         };
 
     /// <summary>Without its secrets every node of a running cluster looks like a stranger.</summary>

@@ -43,7 +43,7 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
 
                 if (reason is not null && FindMissing() is { State: not NodeState.Unknown } missing)
                 {
-                    throw Refuse(node, missing.Problem!, missing.Fix!);
+                    throw Refuse(node, missing.Problem!, missing.Advice!.Step);
                 }
 
                 if (reason is not null)
@@ -53,7 +53,7 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
 
                 return reason;
             },
-            reason => Refuse(node, reason, $"start the other control planes again, then run the same command to continue{WayOut()}"),
+            reason => Refuse(node, reason, SuggestAfterTimeout()),
             cancellationToken
         );
 
@@ -84,18 +84,25 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
                 cancellationToken
             );
 
-    private static SlipwayException Refuse(NodeSpec node, string reason, string hint) =>
+    private static SlipwayException Refuse(NodeSpec node, string reason, NextStep step) =>
         new(FailureReason.Unsafe, $"{node.Name} ({node.Address}) was not rebooted, because etcd could lose quorum")
         {
             Node = node.Name,
             Expected = "every other control plane is a running member of etcd",
             Found = reason,
-            Hint = $"this node was not changed; {hint}",
+            Step = step.After("this node was not changed"),
         };
 
     /// <summary>True when waiting brings no third member: every other control plane, if there is one, is still blank.</summary>
     private bool StaysAtTwoMembers() =>
         latest.Cluster.Etcd is { Count: 2 } && desired.Spec.ControlPlanes.Count(node => !latest.Nodes[node.Name].IsBlank) == 2;
+
+    private NextStep SuggestAfterTimeout()
+    {
+        const string Text = "bring back the other control planes, then run the same command to continue";
+        var step = FindMissing()?.Advice?.Step ?? new("see their state with", AdvisedCommand.Status);
+        return step.After(Text);
+    }
 
     private string WayOut() => FindMissing() is { } missing ? $"; {missing.Fix}" : "";
 

@@ -46,8 +46,7 @@ internal static class KeylessCheck
         {
             Unknown = [.. UnknownParts.Find(desired, observed).Where(part => !IsUnreadConfig(part))],
             Problems = [.. unmet.OfType<UnmetVerification>()],
-            Leftovers = [.. leftovers.Select(found => found.Text)],
-            LeftoverNames = leftovers.ToDictionary(found => found.Text, found => found.Name),
+            LeftoverAdvice = leftovers,
         };
         return ClusterStatus.From(run, observed, pending) with
         {

@@ -72,7 +72,7 @@ public static class RefusedPlan
 
         if (DeferralRule.Find(desired, observed, plan.Actions) is { } deferral)
         {
-            return new(deferral.Reason, $"{deferral}") { Hint = deferral.Hint };
+            return new(deferral.Reason, $"{deferral}") { Step = deferral.Step };
         }
 
         return conditions[true].Where(condition => desired.Concerns(condition.Node.Name)).ToList() is [_, ..] skipped
