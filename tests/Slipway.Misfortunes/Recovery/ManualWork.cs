@@ -58,6 +58,7 @@ internal sealed class ManualWork(Desk desk, Site site, Referee referee, Story st
                 break;
             case ManualStep.SwapAddresses step:
                 Spec = Move(FindEntry(step.Node)!, FindEntry(step.Other)!.Address);
+                Spec = EditCluster(new(Node: null, "endpoint", step.Endpoint));
                 break;
             case ManualStep.AddControlPlane:
                 var added = site.AddMachine(Spec.Talos);

@@ -154,7 +154,7 @@ internal sealed class Operator(Desk desk, Site site, Referee referee, Story stor
         story.Detail($"{failure.Message}; {failure.Hint}{string.Join("; ", failure.Findings)}");
         if (failure.Step?.Options is not [_, ..])
         {
-            Console.WriteLine($"DEADEND {words[0]} {words.ElementAtOrDefault(1)} {failure.Message}; {failure.Hint}");
+            story.Fault($"an advised command fails without a next step: {failure.Message}; {failure.Hint}");
         }
 
         return Choose(failure.Step);

@@ -110,6 +110,9 @@ internal sealed class Machine(Site site, int number, string address, string imag
     /// <summary>An etcd that has left its cluster does not start again before the next boot.</summary>
     public bool HasLeftEtcd { get; set; }
 
+    /// <summary>etcd serves no client until it has had a quorum since its start (etcd: server/embed/serve.go).</summary>
+    public bool HasSeenQuorum { get; set; }
+
     /// <summary>A kubelet registers its node once, when it starts.</summary>
     public bool HasRegistered { get; set; }
 
@@ -225,6 +228,7 @@ internal sealed class Machine(Site site, int number, string address, string imag
     public void SwitchOff()
     {
         Boots++;
+        HasSeenQuorum = false;
         RunsInstaller = false;
         (Power, Active, ValidatorStarted, HasRegistered, HasLeftEtcd) = (Power.Off, null, null, false, false);
     }

@@ -110,6 +110,11 @@ internal sealed class Site(int seed)
             Settle(etcd);
         }
 
+        foreach (var member in Clusters.Where(cluster => cluster.HasQuorum).SelectMany(cluster => cluster.Running))
+        {
+            member.Machine.HasSeenQuorum = true;
+        }
+
         Pair?.Settle();
     }
 
@@ -138,14 +143,9 @@ internal sealed class Site(int seed)
 
         foreach (var machine in Machines.Where(machine => machine.Runs))
         {
-            // etcd takes no member while one is away or still a learner, nor a second one with the same peer URL.
-            if (
-                machine is { Active.IsControlPlane: true, Etcd: null, HasLeftEtcd: false }
-                && etcd.Running.Count() == etcd.Members.Count
-                && etcd.Members.TrueForAll(member => !member.IsLearner && member.Machine.Address != machine.Address)
-            )
+            if (machine is { Active.IsControlPlane: true, Etcd: null, HasLeftEtcd: false })
             {
-                Join(etcd, machine);
+                TryJoin(etcd, machine);
             }
 
             RunKubelet(etcd, machine, machine.Active!);
@@ -155,8 +155,18 @@ internal sealed class Site(int seed)
         etcd.Version = Math.Max(etcd.Version, oldest);
     }
 
-    private void Join(Etcd etcd, Machine machine)
+    private void TryJoin(Etcd etcd, Machine machine)
     {
+        // Talos first removes a member with the same hostname (services/etcd.go, addMember).
+        etcd.Members.RemoveAll(member => member.Hostname == machine.Active!.Hostname && etcd.Members.Count > 1);
+
+        // etcd accepts no member while another is down or still a learner, nor a second one with the same peer URL.
+        var isBlocked = etcd.Members.Exists(member => member.IsLearner || member.Machine.Address == machine.Address);
+        if (isBlocked || etcd.Running.Count() < etcd.Members.Count)
+        {
+            return;
+        }
+
         machine.Etcd = etcd;
         var learner = Member.Create(machine, $"{Clock.GetUtcNow().ToUnixTimeSeconds()}");
         learner.CatchesUpAt = Clock.Elapsed + s_learnerPhase;

@@ -458,10 +458,20 @@ internal sealed class TalosPort(NodeSpec spec, Site site, Referee referee, strin
 
     private static string Hex(Member member) => member.Id.ToString("x", CultureInfo.InvariantCulture);
 
-    private Etcd EtcdOf(Machine machine) =>
-        !machine.Active!.IsControlPlane ? throw Fail(FailureReason.NotSupported, "only available on control plane nodes")
-        : MemberOn(machine) is null ? throw Fail(FailureReason.NotYet, "etcd does not run")
-        : machine.Etcd!;
+    private Etcd EtcdOf(Machine machine)
+    {
+        if (!machine.Active!.IsControlPlane)
+        {
+            throw Fail(FailureReason.NotSupported, "only available on control plane nodes");
+        }
+
+        if (MemberOn(machine) is null)
+        {
+            throw Fail(FailureReason.NotYet, "etcd does not run");
+        }
+
+        return machine.HasSeenQuorum ? machine.Etcd! : throw Fail(FailureReason.TimedOut, "context deadline exceeded");
+    }
 
     private Etcd QuorumOf(Machine machine)
     {

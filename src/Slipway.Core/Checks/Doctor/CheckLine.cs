@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Slipway.Core.Failures;
 using Slipway.Core.Running;
 
 namespace Slipway.Core.Doctor;
@@ -31,6 +32,9 @@ public sealed record CheckLine
     /// <summary>Suggested fix; null when nothing is to be done.</summary>
     public string? Fix { get; init; }
 
+    /// <inheritdoc cref="Verdict.Step"/>
+    internal NextStep? Step { get; init; }
+
     /// <summary>A finding of the verdict tells its cause, so a person need not read this line.</summary>
     internal bool IsExplained { get; init; }
 
@@ -62,6 +66,7 @@ public sealed record CheckLine
             Reason = wasSeen ? null : verdict.Reason,
             Why = why,
             Fix = verdict.Fix,
+            Step = verdict.Step,
         };
     }
 

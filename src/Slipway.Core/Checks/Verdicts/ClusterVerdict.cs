@@ -97,7 +97,7 @@ internal sealed class ClusterVerdict
     /// <summary>Tells whether a finding says what has become of the node, so that its errors would only repeat that.</summary>
     public bool ExplainsNode(string? name) => _away.Exists(node => node.Node.Name == name);
 
-    public bool Explains(UnknownPart part) => part.Node is null ? LacksControlPlanes : ExplainsNode(part.Node);
+    public bool Explains(UnknownPart part) => part.Node is null ? LacksControlPlanes && part.Advice is null : ExplainsNode(part.Node);
 
     public bool Explains(ValidatorReport report) =>
         IsUnasked(report) || _explainedReports.Contains(report.Node) || (report.Identity is null && ExplainsNode(report.Node));
@@ -160,16 +160,16 @@ internal sealed class ClusterVerdict
         };
     }
 
-    /// <summary>Prefers the fix of a known problem on the validator's node, such as a failed volume, to reading its log.</summary>
-    private NextStep ChooseStep(Advice fault, IEnumerable<string> nodes)
+    /// <summary>Prefers the fix of a known problem on the validator's node, such as a failed volume, to waiting or reading its log.</summary>
+    private NextStep ChooseStep(Advice fault, IReadOnlyCollection<string> nodes)
     {
-        var node = nodes.FirstOrDefault(name => fault.Step.Command == AdvisedCommand.ValidatorLogs(name));
-        if (node is null)
+        var hasNoFix = fault.Step.Manual is ManualStep.Wait || nodes.Any(node => fault.Step.Command == AdvisedCommand.ValidatorLogs(node));
+        if (fault.AwayNode is not null || !hasNoFix)
         {
             return FindApproval(fault.AwayNode) ?? fault.Step;
         }
 
-        var problem = _facts.Pending.Problems.FirstOrDefault(problem => problem.Node == node && problem.Step is not null);
+        var problem = _facts.Pending.Problems.FirstOrDefault(problem => nodes.Contains(problem.Node) && problem.Step is not null);
         return problem?.Step ?? fault.Step;
     }
 

@@ -33,8 +33,6 @@ internal sealed record AdvisedCommand
 
     public static AdvisedCommand Doctor(string? node) => new("doctor", Option("--node", node), "--brief");
 
-    public static AdvisedCommand Install(string node) => new("up", Trust(node));
-
     public static AdvisedCommand UpNode(string node) => new("up", Option("--node", node));
 
     public static AdvisedCommand Reprovision(string node, bool needsFingerprint) =>
@@ -77,6 +75,9 @@ internal sealed record AdvisedCommand
 
     /// <summary>Returns the same command with another option.</summary>
     public AdvisedCommand With(string option, string? value = null) => new(Arguments, option, value);
+
+    /// <summary>Returns the same command with a placeholder for the fingerprint of the node's machine.</summary>
+    public AdvisedCommand Trusting(string node) => new(Arguments, Trust(node));
 
     public override string ToString() => $"slipway {Arguments}";
 

@@ -23,7 +23,8 @@ internal abstract record ManualStep
     public sealed record EditSpec(string? Node, string Key, string? Value) : ManualStep;
 
     /// <summary>Give each of two nodes the other's address in the spec.</summary>
-    public sealed record SwapAddresses(string Node, string Other) : ManualStep;
+    /// <param name="Endpoint">The endpoint to set in the same edit; null if it stays.</param>
+    public sealed record SwapAddresses(string Node, string Other, string? Endpoint) : ManualStep;
 
     /// <summary>Boot another machine, and add it to the spec as a control plane.</summary>
     public sealed record AddControlPlane : ManualStep;

@@ -16,8 +16,7 @@ namespace Slipway.Core.Guard;
 /// </summary>
 internal static class DataLossRules
 {
-    private static NextStep NewPlan { get; } =
-        NextStep.Do(new ManualStep.Retry(), "run the same command again, and read its new plan before you approve it");
+    private static NextStep NewPlan { get; } = NextStep.Retry("run the same command again, and read its new plan before you approve it");
 
     /// <summary>Null when the machine is the node.</summary>
     /// <param name="spec">Its other nodes are not to be hit. A node that it lacks has no marks, and its role is a guess.</param>
@@ -105,12 +104,14 @@ internal static class DataLossRules
             || observed.Nodes.GetValueOrDefault(leaving.Name)?.MachineType == NodeIdentityCheck.TalosName(NodeRole.ControlPlane)
         )
             ? null
-            : FindUnknownMembers(spec, observed.Cluster.Etcd ?? [], observed.Nodes);
+            : FindUnknownMembers(spec, observed.Cluster.Etcd ?? [], observed.Nodes, Leftovers.FindMemberStep(spec, observed.Cluster));
 
+    /// <param name="fix">The step for one of these members, if the caller knows it.</param>
     public static ChangeRefusal? FindUnknownMembers(
         ClusterSpec spec,
         IEnumerable<EtcdMember> members,
-        IReadOnlyDictionary<string, NodeObservation> nodes
+        IReadOnlyDictionary<string, NodeObservation> nodes,
+        NextStep? fix = null
     ) =>
         members
             .Where(member => !spec.ControlPlanes.Any(node => IsOn(member, node, nodes.GetValueOrDefault(node.Name))))
@@ -119,7 +120,7 @@ internal static class DataLossRules
             is [_, ..] unknown
             ? OldSpec(
                 $"etcd has members that the spec lacks: {string.Join(", ", unknown)}",
-                "Only if they shall leave the cluster, remove them first: 'slipway plan' names the commands"
+                fix ?? "Only if they shall leave the cluster, remove them first: 'slipway plan' names the commands"
             )
             : null;
 
@@ -243,13 +244,13 @@ internal static class DataLossRules
     private static NextStep SetInstallDisk(NodeSpec node, string disk) =>
         NextStep.Do(new ManualStep.EditSpec(node.Name, "install", Value: null), $"set install of {node.Name} in the spec to {disk}");
 
-    private static ChangeRefusal OldSpec(string found, string otherwise) =>
+    private static ChangeRefusal OldSpec(string found, NextStep otherwise) =>
         new(
             [],
             $"the spec is out of date, so no data is deleted: {found}",
             "a spec with every control plane of the cluster",
             found,
-            $"use the current spec, or add the missing control planes to this one. {otherwise}"
+            new NextStep("use the current spec, or add the missing control planes to this one").Or(otherwise, ". ")
         );
 
     private static bool Covers(PlannedDisk then, PlannedDisk now) =>

@@ -17,7 +17,8 @@ internal static class NewCluster
     /// True if the state directory records a cluster of which no machine is left. A worker that still runs, or is only unreachable, could
     /// go on voting beside the validator of a new cluster.
     /// </summary>
-    public static bool CanStartOver(ClusterSpec spec, ObservedState observed) => HadCluster(observed) && AreBlank(spec.Nodes, observed);
+    public static bool CanStartOver(ClusterSpec spec, ObservedState observed) =>
+        HasRecordedCluster(observed) && AreBlank(spec.Nodes, observed);
 
     /// <summary>Returns the advice for machines that are all blank; null if they are not, or if they never had a cluster.</summary>
     public static NextStep? FindStep(ClusterSpec spec, ObservedState observed)
@@ -48,16 +49,13 @@ internal static class NewCluster
         var pinned = spec.Nodes.Where(node =>
             IsBlank(node, observed) && (node.Role == NodeRole.ControlPlane || node.MaintenanceFingerprint is not null)
         );
-        return new(
-            WithFingerprints,
-            pinned.Aggregate(up, (command, node) => command.With("--trust-fingerprint", $"{node.Name}=FINGERPRINT"))
-        );
+        return new(WithFingerprints, pinned.Aggregate(up, (command, node) => command.Trusting(node.Name)));
     }
 
     /// <summary>Returns the refusal of an 'up' that would install control planes and then wait for an etcd that is gone.</summary>
     public static SlipwayException? FindRefusal(ClusterSpec spec, ObservedState observed)
     {
-        if (!HadCluster(observed) || !AreBlank(spec.ControlPlanes, observed))
+        if (!HasRecordedCluster(observed) || !AreBlank(spec.ControlPlanes, observed))
         {
             return null;
         }
@@ -97,7 +95,7 @@ internal static class NewCluster
     private static NextStep Restore(ClusterSpec spec) =>
         new("run", AdvisedCommand.RestoreEtcd("SNAPSHOT", [], spec.ControlPlanes.First().Name));
 
-    private static bool HadCluster(ObservedState observed) => observed.Local.Bootstrap is { Confirmed: true };
+    private static bool HasRecordedCluster(ObservedState observed) => observed.Local.Bootstrap is { Confirmed: true };
 
     private static bool AreConfirmed(ClusterSpec spec, ObservedState observed) =>
         spec

@@ -102,6 +102,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
                     { IsBlank: true } when fixes.LacksQuorum && HadCluster(observed) => fixes.RestoreEtcd,
                     { IsBlank: true } => fixes.AcceptStranger,
                     _ when HasOnlyOtherRole(node, machine) => fixes.KeepRole,
+                    _ when machine.Hostname == node.Name && HasSuccessor(node, observed.Cluster) => fixes.AcceptSuccessor(node.Address),
                     _ => fixes.CorrectEntry,
                 }
             ),
@@ -259,7 +260,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
                 node,
                 NodeState.Stranger,
                 $"Kubernetes has {node.Name} on another machine than the spec, at {address}",
-                new("use the current spec, or finish an interrupted replacement with", fixes.Follow(address))
+                fixes.AcceptSuccessor(address)
             )
             : Create(
                 node,

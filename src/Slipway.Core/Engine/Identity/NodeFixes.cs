@@ -12,7 +12,8 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     private bool IsControlPlane => Node.Role == NodeRole.ControlPlane;
 
-    private bool IsUnlisted =>
+    /// <summary>True for a control plane that the current etcd does not list.</summary>
+    public bool IsUnlisted =>
         IsControlPlane && Observed.Cluster.Etcd is { Count: > 0 } members && !members.Any(member => member.IsOn(Node));
 
     private ManualStep.EditSpec CorrectAddress => new(Node.Name, "address", Value: null);
@@ -59,8 +60,19 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             $"correct the address or the identity of {Node.Name} in the spec: 'kubectl get nodes -o wide' shows the addresses"
         );
 
-    public NextStep Install(bool isConfirmed) =>
-        isConfirmed ? NextStep.Run(AdvisedCommand.Up) : new(WithFingerprint, AdvisedCommand.Install(Node.Name));
+    /// <summary>Returns the step that installs a new node in a running cluster.</summary>
+    public NextStep Install(bool isConfirmed)
+    {
+        // A full run would stop at another unconfirmed machine, or at a control plane that cannot reboot before there is a third.
+        var hasUnconfirmed = BlankMachineCheck.Find(Spec, Spec.Nodes, Observed).Any(machine => machine.Node.Name != Node.Name);
+        var isThird = IsControlPlane && Observed.Cluster.Etcd is { Count: 2 };
+        var up = hasUnconfirmed || isThird ? AdvisedCommand.UpNode(Node.Name) : AdvisedCommand.Up;
+        return isConfirmed ? NextStep.Run(up) : new(WithFingerprint, up.Trusting(Node.Name));
+    }
+
+    /// <summary>Returns the step for a node that has joined the cluster on another machine than the spec describes.</summary>
+    public NextStep AcceptSuccessor(string address) =>
+        new("use the current spec, or finish an interrupted replacement with", Follow(address));
 
     /// <summary>Returns the step for a node that runs at another address than the spec says.</summary>
     public NextStep FollowTo(string address)
@@ -68,11 +80,7 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
         if (Spec.Nodes.FirstOrDefault(other => other.Address == address) is { } owner)
         {
             // No command gives a node the address of another, because the spec in between would be invalid.
-            return NextStep.Do(
-                new ManualStep.SwapAddresses(Node.Name, owner.Name),
-                $"set the address of {Node.Name} in the spec to {address}, and that of {owner.Name} to {Node.Address}, then run",
-                AdvisedCommand.Up
-            );
+            return SwapAddresses(owner);
         }
 
         return LeasedMachine.HasStaticAddress(Spec, Node)
@@ -114,6 +122,20 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
 
     /// <summary>Asks the operator to bring the node's machine back, in the given words.</summary>
     public NextStep PowerOn(string text) => NextStep.Do(new ManualStep.PowerOn(Node.Name), text);
+
+    private NextStep SwapAddresses(NodeSpec other)
+    {
+        var edit = $"set the address of {Node.Name} in the spec to {other.Address}, and that of {other.Name} to {Node.Address}";
+        string? endpoint = null;
+        if (Node.Role != other.Role && NodeEndpoints.IsAddressOf(IsControlPlane ? Node : other, Spec.Endpoint))
+        {
+            // The endpoint follows its control plane, because a worker runs no API server.
+            endpoint = NodeEndpoints.Format(IsControlPlane ? other : Node);
+            edit += $"; set endpoint to {endpoint}";
+        }
+
+        return NextStep.Do(new ManualStep.SwapAddresses(Node.Name, other.Name, endpoint), $"{edit}, then run", AdvisedCommand.Up);
+    }
 
     private NextStep Replace(string condition, string? address) =>
         new(

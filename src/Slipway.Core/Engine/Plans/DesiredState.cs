@@ -92,6 +92,13 @@ public sealed record DesiredState
     /// <summary>Returns a copy that skips these nodes too. They stay in <see cref="Spec"/>.</summary>
     internal DesiredState Without(IReadOnlyList<NodeSpec> nodes) => this with { LeftOut = [.. LeftOut, .. nodes] };
 
+    /// <summary>Returns a copy in which this node replaces the spec's node of the same name.</summary>
+    internal DesiredState WithNode(NodeSpec node) =>
+        this with
+        {
+            Spec = Spec with { Nodes = [.. Spec.Nodes.Select(other => other.Name == node.Name ? node : other)] },
+        };
+
     /// <summary>One broken worker keeps nobody from bringing back another.</summary>
     internal DesiredState WithoutWorkersOutOfScope() => Without([.. ActiveWorkers.Where(worker => !Concerns(worker.Name))]);
 

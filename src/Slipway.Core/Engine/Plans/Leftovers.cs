@@ -35,6 +35,13 @@ public static class Leftovers
         }
     }
 
+    /// <summary>Returns the step for an etcd member that the spec lacks, which blocks work on other control planes; null if none.</summary>
+    internal static NextStep? FindMemberStep(ClusterSpec spec, ClusterObservation seen)
+    {
+        var leftover = Describe(spec, seen).FirstOrDefault(found => seen.Etcd?.Any(member => member.Hostname == found.Name) == true);
+        return leftover?.Step.After(leftover.Cause);
+    }
+
     private static NextStep AddOrRemove(string name, NextStep remove) =>
         NextStep.Do(new ManualStep.EditSpec(null, "nodes", name), "add it to the spec").Or(remove, ", or ");
 

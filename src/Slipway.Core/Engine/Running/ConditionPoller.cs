@@ -132,13 +132,13 @@ internal sealed class ConditionPoller(IReporter reporter, TimeProvider time, Run
     private static NextStep SuggestStep(FailureReason reason) =>
         reason switch
         {
-            FailureReason.Unfit => "run 'slipway doctor' for details and fixes, then run the same command again",
+            FailureReason.Unfit => NextStep.Retry("run 'slipway doctor' for details and fixes, then run the same command again"),
             FailureReason.UntrustedPeer or FailureReason.PermissionDenied or FailureReason.WrongNode => new NextStep(
                 "retrying will not help: check the node's address and the secrets file; see the current state with",
                 AdvisedCommand.Status
             ),
             FailureReason.TimedOut => NextStep
-                .Do(new ManualStep.Retry(), "run the same command to continue")
+                .Retry("run the same command to continue")
                 .Or(new("see the current state with", AdvisedCommand.Status)),
             _ => "retrying will not help: fix the cause, then run the same command again",
         };

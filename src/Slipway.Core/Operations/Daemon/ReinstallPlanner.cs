@@ -44,10 +44,7 @@ internal static class ReinstallPlanner
             return new Reinstall.Refused(node.Name, reason);
         }
 
-        var wanted = desired with
-        {
-            Spec = desired.Spec with { Nodes = [.. desired.Spec.Nodes.Select(other => other.Name == node.Name ? pinned : other)] },
-        };
+        var wanted = desired.WithNode(pinned);
         var departure = new Departure(pinned) { Returns = true, Validators = DeployedValidator.Find(node, observed.Cluster.StatefulSets) };
         var (plan, refusal) = LeavingPlan.Create([departure], wanted, wanted, observed, goesOn: true);
         if (refusal is not null)

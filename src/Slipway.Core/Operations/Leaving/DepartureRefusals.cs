@@ -50,7 +50,7 @@ public static class DepartureRefusals
                     "it is still a member of etcd, so it is not wiped",
                     "etcd without this member",
                     $"member {member.Id}",
-                    NextStep.Do(new ManualStep.Retry(), "run the same command again")
+                    NextStep.Retry("run the same command again")
                 )
                 : null
         );
@@ -203,7 +203,8 @@ public static class DepartureRefusals
     private static NextStep SuggestRecovery(ClusterSpec spec, NodeSpec leaving, ObservedState observed, string text)
     {
         var others = NodeCondition.DecideAll(spec, spec.ControlPlanes.Where(other => other.Name != leaving.Name), observed);
-        return others.FirstOrDefault(other => other.IsMissing)?.Advice?.Step?.After(text) ?? NextStep.Do(new ManualStep.Wait(), text);
+        var fix = others.FirstOrDefault(other => other.IsMissing)?.Advice?.Step ?? Leftovers.FindMemberStep(spec, observed.Cluster);
+        return fix?.After(text) ?? NextStep.Do(new ManualStep.Wait(), text);
     }
 
     /// <summary>Refuses to remove a node whose address would remain the endpoint.</summary>
@@ -247,9 +248,11 @@ public static class DepartureRefusals
         var names = string.Join(", ", away);
         var powerOn = new ManualStep.PowerOn(away[0]);
         var remove = AdvisedCommand.RemoveDeadNode(string.Join(' ', away.Prepend(node.Name)), switchedOff: false);
-        var wayOut = isControlPlane
-            ? new NextStep("if it is gone for good, first", remove).Append(", then 'slipway node add'")
-            : new NodeFixes(wanted, wanted.ControlPlanes.First(other => other.Name == away[0]), observed).WayOut;
+        var removeAll = new NextStep("if it is gone for good, first", remove).Append(", then 'slipway node add'");
+        // Without a quorum, an unreachable control plane may be an old member that must stay off.
+        var bringBack = observed.Cluster.Etcd is { Count: > 0 }
+            ? NextStep.Do(powerOn, $"start {names}").Or(removeAll)
+            : new QuorumRecovery(wanted, observed).Suggest();
         var mayBeSlow = away.Exists(name =>
             observed.Nodes[name].Failure?.IsLate == true
             && observed.Cluster.Nodes?.Any(known => known.Name == name && known.IsKubeletSilent) != true
@@ -259,9 +262,7 @@ public static class DepartureRefusals
             $"{names} {(away.Count == 1 ? "does" : "do")} not answer, and a machine joins only while all control planes do",
             "all other control planes answer",
             names,
-            mayBeSlow
-                ? NextStep.Do(powerOn, $"check the console of {names}; {LateAnswer.Hint}")
-                : NextStep.Do(powerOn, $"start {names}").Or(wayOut)
+            mayBeSlow ? NextStep.Do(powerOn, $"check the console of {names}; {LateAnswer.Hint}") : bringBack
         );
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Slipway.Core.Configs;
+using Slipway.Core.Failures;
 using Slipway.Core.Guard;
 using Slipway.Core.Observing;
 using Slipway.Core.Running;
@@ -82,15 +83,19 @@ internal static partial class DiskChecks
                 );
         }
 
+        var expected = $"{wanted} is the system disk";
+        if (disk.IsSystemDisk)
+        {
+            return Pass(expected, disk.Device);
+        }
+
         var system = subject.Seen.Disks.FirstOrDefault(other => other.IsSystemDisk);
-        return PassIf(
-            disk.IsSystemDisk,
-            $"{wanted} is the system disk",
-            disk.IsSystemDisk ? disk.Device
-                : system is null ? "no system disk"
-                : $"{system.Device} (serial {system.Serial ?? "none"})",
+        var found = system is null ? "no system disk" : $"{system.Device} (serial {system.Serial ?? "none"})";
+        var step = NextStep.Do(
+            new ManualStep.EditSpec(subject.Node.Name, "install", Value: null),
             "Talos is installed on another disk: correct the spec. An ISO halts while a disk has Talos: to move it, erase that disk first"
         );
+        return Fail(expected, found, fix: null) with { Step = step };
     }
 
     private static IEnumerable<Verdict> JudgeArrays(NodeSubject subject) =>

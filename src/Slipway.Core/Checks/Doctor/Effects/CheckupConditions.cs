@@ -75,9 +75,11 @@ internal sealed class CheckupConditions(ITalosFleet fleet, NodeFacts facts, Desi
     {
         var all = GroupByNodes(failed).ToList();
         var text = ShortList.Sentences([.. all.Select(pair => $"{pair.Of}: {pair.Line}")], NamedFailures);
-        return isSettled && failed.TrueForAll(pair => pair.Line.Check != NodeExaminer.SilentCheck)
-            ? Verdict.Failed(text, failed[0].Node, FailureReason.Unfit)
-            : Verdict.Waiting(text, failed[0].Node);
+        var verdict =
+            isSettled && failed.TrueForAll(pair => pair.Line.Check != NodeExaminer.SilentCheck)
+                ? Verdict.Failed(text, failed[0].Node, FailureReason.Unfit)
+                : Verdict.Waiting(text, failed[0].Node);
+        return verdict with { Step = failed[0].Line.Step };
     }
 
     private static List<(string Node, CheckLine Line)> Lines(IEnumerable<NodeCheckup> checkups, CheckOutcome outcome) =>

@@ -115,7 +115,7 @@ internal sealed class EndpointCheck(ICluster kubernetes, DesiredState desired, I
             : null;
     }
 
-    private bool IsEndpoint(NodeSpec node) => desired.Spec.NodesWith(desired.Spec.Endpoint.DnsSafeHost).Contains(node);
+    private bool IsEndpoint(NodeSpec node) => NodeEndpoints.IsAddressOf(node, desired.Spec.Endpoint);
 
     private string? FindHolder(ObservedState observed) =>
         desired

@@ -62,15 +62,6 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
 
         var names = string.Join(", ", unproven.Select(machine => machine.Node.Name));
         var reasons = unproven.GroupBy(machine => machine.Reason, machine => $"{machine.Node.Name} ({machine.Address})");
-        // Only that command takes a wiped control plane's old member out of etcd.
-        var command = conditions is [{ State: NodeState.Wiped, CanBeSpared: true }]
-            ? AdvisedCommand.Reprovision(names, needsFingerprint: false)
-            : AdvisedCommand.Up;
-        foreach (var machine in unproven)
-        {
-            command = command.With("--trust-fingerprint", $"{machine.Node.Name}={machine.Fingerprint}");
-        }
-
         return new SlipwayException(
             FailureReason.Unsafe,
             string.Join("; ", reasons.Select(group => $"{string.Join(", ", group)}: in maintenance mode, and {group.Key}"))
@@ -79,11 +70,30 @@ internal sealed class FingerprintGate(KubernetesFacts facts, DesiredState desire
             Node = unproven[0].Node.Name,
             Expected = "a fingerprint that was compared with the machine's console",
             Found = string.Join(", ", unproven.Select(machine => $"{machine.Node.Name}={machine.Fingerprint}")),
-            Step = new(
+            Step = SuggestConfirmation(
+                unproven,
+                conditions,
                 $"nothing was sent to {names}. Compare the fingerprint with the one on the machine's console. "
-                    + $"{BlankMachineCheck.KeyRenewal}. If they match, set it as the node's maintenanceFingerprint in the spec, or run",
-                command
+                    + $"{BlankMachineCheck.KeyRenewal}. If they match, set it as the node's maintenanceFingerprint in the spec, or run"
             ),
         };
     }
+
+    private NextStep SuggestConfirmation(IReadOnlyList<UnprovenMachine> unproven, IReadOnlyList<NodeCondition> conditions, string text)
+    {
+        var options = string.Join(' ', unproven.Select(machine => $"--trust-fingerprint {machine.Node.Name}={machine.Fingerprint}"));
+        if (conditions is [{ State: NodeState.Wiped, CanBeSpared: true } wiped])
+        {
+            // Only that command takes a wiped control plane's old member out of etcd.
+            return new(text, AdvisedCommand.Reprovision(wiped.Node.Name, needsFingerprint: false).With(options));
+        }
+
+        // Another machine may have been confirmed on this command line, and a new command would lack that confirmation.
+        return desired.ActiveNodes.Any(IsConfirmed)
+            ? NextStep.Do(new ManualStep.Retry(options), $"{text} the same command with {options}")
+            : new(text, AdvisedCommand.Up.With(options));
+    }
+
+    private bool IsConfirmed(NodeSpec node) =>
+        latest.Nodes.GetValueOrDefault(node.Name) is { IsBlank: true, Fingerprint: { } found } && found == node.MaintenanceFingerprint;
 }

@@ -38,7 +38,7 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
                 var reason = await ReasonAsync(node, token);
                 if (reason is not null && StaysAtTwoMembers())
                 {
-                    throw Refuse(node, reason, QuorumRule.AddThird);
+                    throw Refuse(node, reason, SuggestThirdMember());
                 }
 
                 if (reason is not null && FindMissing() is { State: not NodeState.Unknown } missing)
@@ -77,9 +77,10 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
                     Node = node.Name,
                     Expected = "every member of etcd follows the same leader",
                     Found = reason,
-                    Hint =
+                    Step = NextStep.Retry(
                         $"no other control plane was changed; look at 'talosctl -n {node.Address} logs etcd', then run the "
-                        + "same command again",
+                            + "same command again"
+                    ),
                 },
                 cancellationToken
             );
@@ -97,10 +98,17 @@ internal sealed class QuorumGuard(NodeFacts nodeFacts, ITalosFleet fleet, Desire
     private bool StaysAtTwoMembers() =>
         latest.Cluster.Etcd is { Count: 2 } && desired.Spec.ControlPlanes.Count(node => !latest.Nodes[node.Name].IsBlank) == 2;
 
+    private NextStep SuggestThirdMember() =>
+        desired.Spec.ControlPlanes.FirstOrDefault(node => latest.Nodes[node.Name].IsBlank) is { } blank
+            ? NodeCondition.Decide(desired, blank, latest.Snapshot()).Advice!.Step.After($"first install {blank.Name}")
+            : QuorumRule.AddThird;
+
     private NextStep SuggestAfterTimeout()
     {
         const string Text = "bring back the other control planes, then run the same command to continue";
-        var step = FindMissing()?.Advice?.Step ?? new("see their state with", AdvisedCommand.Status);
+        var step = FindMissing()?.Advice?.Step
+            ?? Leftovers.FindMemberStep(desired.Spec, latest.Cluster)
+            ?? new("see their state with", AdvisedCommand.Status);
         return step.After(Text);
     }
 

@@ -188,8 +188,7 @@ internal sealed class DepartureSteps(
             throw new SlipwayException(FailureReason.NotApproved, $"{_node.Name}: not in the approved plan: delete {other.StatefulSet}")
             {
                 Node = _node.Name,
-                Step = NextStep.Do(
-                    new ManualStep.Retry(),
+                Step = NextStep.Retry(
                     "it was created since, or Kubernetes did not answer before; run the same command again for a new plan"
                 ),
             };
@@ -235,14 +234,13 @@ internal sealed class DepartureSteps(
             var wayOut = departure.IsRemoved
                 ? NextStep.Do(new ManualStep.Retry("--dead"), "if it is gone for good, add --dead")
                 : fixes.WayOut;
+            var bringBack = fixes.IsUnlisted ? wayOut : fixes.PowerOn("start the machine and run the same command again").Or(wayOut);
             throw new SlipwayException(FailureReason.Unreachable, $"{_node.Name} ({_node.Address}) does not answer", error)
             {
                 Node = _node.Name,
                 Expected = error.Expected,
                 Found = error.Found,
-                Step = isLate
-                    ? fixes.PowerOn($"check the machine's console; {LateAnswer.Hint}")
-                    : fixes.PowerOn("start the machine and run the same command again").Or(wayOut),
+                Step = isLate ? fixes.PowerOn($"check the machine's console; {LateAnswer.Hint}") : bringBack,
             };
         }
 
@@ -308,7 +306,7 @@ internal sealed class DepartureSteps(
                 Node = _node.Name,
                 Expected = Blank,
                 Found = NodeDescription.Describe(after),
-                Step = NextStep.Do(new ManualStep.Retry(), "the machine's console says why; then run the same command to continue"),
+                Step = NextStep.Retry("the machine's console says why; then run the same command to continue"),
             };
         }
 

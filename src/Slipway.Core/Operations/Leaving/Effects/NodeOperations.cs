@@ -29,7 +29,7 @@ public static class NodeOperations
         async (readOnly, cancellationToken) =>
         {
             var node = await DepartingMachines.LocateAsync(readOnly, Find(readOnly, name), cancellationToken);
-            var located = readOnly.For(WithNode(readOnly.Desired, node));
+            var located = readOnly.For(readOnly.Desired.WithNode(node));
             return await ProposeAsync(located, located.Desired, new([new(node)], GoesOn: false), false, cancellationToken);
         };
 
@@ -44,7 +44,7 @@ public static class NodeOperations
         {
             var node = Find(readOnly, name);
             var known = hasFingerprint ? node : await DepartingMachines.RecogniseAsync(readOnly, node, cancellationToken);
-            var wanted = WithNode(readOnly.Desired, known);
+            var wanted = readOnly.Desired.WithNode(known);
             var leaving = new LeavingRun([new(known) { Returns = true }], GoesOn: true);
             var proposal = await ProposeAsync(readOnly, wanted, leaving, switchedOff: false, cancellationToken);
 
@@ -211,7 +211,7 @@ public static class NodeOperations
             };
             var leaving = new LeavingRun([departure], GoesOn: true, source.Edit(text, summary));
             // A node that has moved may be the only control plane, so etcd must be queried at the new address.
-            var before = hasMoved ? readOnly.For(WithNode(readOnly.Desired, node with { Address = final })) : readOnly;
+            var before = hasMoved ? readOnly.For(readOnly.Desired.WithNode(node with { Address = final })) : readOnly;
             var proposal = await ProposeDayZeroAsync(readOnly.For(wanted), leaving, switchedOff, cancellationToken)
                 ?? RemovalRecord.AddTo(await ProposeAsync(before, wanted, leaving, switchedOff, cancellationToken), [name]);
             return node.Role == NodeRole.ControlPlane && seen is { Mode: NodeMode.Maintenance, Fingerprint: { } fingerprint }
@@ -314,12 +314,6 @@ public static class NodeOperations
         await NodeFacts.For(readOnly).ObserveEtcdAsync(nodes, cancellationToken);
         return readOnly.Facts.Snapshot();
     }
-
-    private static DesiredState WithNode(DesiredState desired, NodeSpec node) =>
-        desired with
-        {
-            Spec = desired.Spec with { Nodes = [.. desired.Spec.Nodes.Select(other => other.Name == node.Name ? node : other)] },
-        };
 
     /// <summary>No run has begun, and all control planes that were asked are blank.</summary>
     private static bool HasNeverRun(RunContext asked) =>

@@ -61,7 +61,10 @@ public static class ClusterExaminer
         from node in report.Nodes
         from line in node.Checks
         where line.Outcome == CheckOutcome.Fail
-        select new UnmetVerification(PhaseIds.Verify, $"{line.Name} on {node.Node}: {line.Expected}", node.Node, line.Got ?? "");
+        select new UnmetVerification(PhaseIds.Verify, $"{line.Name} on {node.Node}: {line.Expected}", node.Node, line.Got ?? "")
+        {
+            Step = line.Step,
+        };
 
     private static bool IsAboutCondition(CheckLine line) =>
         line is { Check: NodeExaminer.SilentCheck } or { Check: "node.identity", Outcome: CheckOutcome.Fail };

@@ -189,7 +189,9 @@ public sealed record ClusterStatus
 
         // A run goes on without the nodes that it can spare, and so does this: they must hide nothing about the others.
         var skipped = seen.Conditions.Where(one => one.CanBeSpared).ToList();
-        var missing = skipped.Where(one => one.IsAway && one.State != NodeState.Unknown).Select(DescribeMissing);
+        var missing = skipped
+            .Where(one => one.IsAway && one.State is not (NodeState.Unknown or NodeState.StaleMember))
+            .Select(DescribeMissing);
         var present = run.Without([.. skipped.Select(one => one.Node)]);
         var pending = present == run ? seen.Pending : Planner.Plan(present.Wanted, present.Facts.Snapshot());
         var check = new SingleCheck(phase => phase.Create(present), checkups);

@@ -96,7 +96,7 @@ internal static class GateTexts
             Expected = "a holder that keeps voting and makes its blocks",
             Found = found,
             Step = NextStep
-                .Do(new ManualStep.Retry(), "'slipway validator status' shows its state; the same command tries again")
+                .Retry("'slipway validator status' shows its state; the same command tries again")
                 .Or(RetryWith(SkipCatchUp, "and --skip-catch-up goes on without a proof"), ", "),
         };
 

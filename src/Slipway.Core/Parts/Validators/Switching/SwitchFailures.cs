@@ -65,7 +65,7 @@ internal static class SwitchFailures
     /// <summary>Adds where the identity is now.</summary>
     public static SlipwayException WithOutcome(SlipwayException error, string validator, string? holder)
     {
-        var step = error.Step ?? Retry(error.Hint ?? "mend the cause, and run the same command again");
+        var step = error.Step ?? NextStep.Retry(error.Hint ?? "mend the cause, and run the same command again");
         return new(error.Reason, error.Message, error)
         {
             Kind = error.Kind,
@@ -82,7 +82,7 @@ internal static class SwitchFailures
             Kind = SwitchFault.CannotVote,
             Node = node,
             Found = $"its validator {reason}",
-            Step = Retry("run the same command again when the cluster goes on; docs/cluster-restart.md says what works meanwhile"),
+            Step = NextStep.Retry("run the same command again when the cluster goes on; docs/cluster-restart.md says what works meanwhile"),
         };
 
     public static void ThrowIfWrongKey(PairObservation pair, PairMember target)
@@ -98,7 +98,7 @@ internal static class SwitchFailures
                 Node = target.Node,
                 Expected = $"{wanted} as identity.json in its Secret",
                 Found = key,
-                Step = Retry("put the right key into the Secret; a pod sees it within 2 minutes; then run the same command again"),
+                Step = NextStep.Retry("put the right key into the Secret; a pod sees it within 2 minutes; then run the same command again"),
             };
         }
     }
@@ -114,7 +114,7 @@ internal static class SwitchFailures
             )
             {
                 Found = problem,
-                Step = Retry(
+                Step = NextStep.Retry(
                     "check that 'kubectl exec' reaches its pod, which needs the node's port 10250; then run the same command again"
                 ),
             };
@@ -139,7 +139,7 @@ internal static class SwitchFailures
             Node = target,
             Expected = "a validator that has caught up, and a moment between leader slots",
             Found = reason,
-            Step = Retry("'slipway validator status' shows the validators; the same command tries again"),
+            Step = NextStep.Retry("'slipway validator status' shows the validators; the same command tries again"),
         };
 
     public static SlipwayException Stopped(string name, string node) =>
@@ -211,7 +211,7 @@ internal static class SwitchFailures
         )
         {
             Found = $"{pair.Identity} votes, and the Secret has {pair.AccountIdentity}",
-            Step = Retry(
+            Step = NextStep.Retry(
                 "run the same command when the votes have stopped; to move the old identity now, put its key back into the Secret"
             ),
         };
@@ -226,7 +226,9 @@ internal static class SwitchFailures
                         "a shorter gap may cost blocks; to use one, run",
                         AdvisedCommand.Switch(validator, target).With("--skip-restart-window")
                     )
-                    : Retry("a shorter gap can crash the client; 'solana leader-schedule' shows when to run the same command again"),
+                    : NextStep.Retry(
+                        "a shorter gap can crash the client; 'solana leader-schedule' shows when to run the same command again"
+                    ),
         };
 
     public static SlipwayException NothingFinal(string validator, string target, string found) =>
@@ -245,7 +247,9 @@ internal static class SwitchFailures
             Kind = SwitchFault.VotesElsewhere,
             Expected = $"no new votes in the vote account {pair.VoteAccount}",
             Found = $"a vote for slot {slot}",
-            Step = Retry("stop that validator, make sure that it does not start again with this identity, and run the same command again"),
+            Step = NextStep.Retry(
+                "stop that validator, make sure that it does not start again with this identity, and run the same command again"
+            ),
         };
 
     public static SlipwayException SilentButVoting(string validator, PairMember silent, string spare) =>
@@ -257,7 +261,8 @@ internal static class SwitchFailures
             Found = silent.Problem,
             Step = silent.Problem is null
                 ? new("to end it and vote on the spare, run", AdvisedCommand.Switch(validator, spare))
-                : Retry("when 'kubectl exec' reaches its pod, run the same command again")
+                : NextStep
+                    .Retry("when 'kubectl exec' reaches its pod, run the same command again")
                     .Or(SwitchHint.Create(validator, spare, silent.Node), ". To move the identity before that, "),
         };
 
@@ -275,6 +280,4 @@ internal static class SwitchFailures
                     AdvisedCommand.ValidatorLogs(holder)
                 ),
         };
-
-    private static NextStep Retry(string text) => NextStep.Do(new ManualStep.Retry(), text);
 }

@@ -340,7 +340,7 @@ internal static class IdentityOperations
         {
             Node = node,
             Step = new NextStep("to switch without --switched-off, run", AdvisedCommand.Switch(validator, target)).Or(
-                NextStep.Do(new ManualStep.Retry(), "or switch the machine off and run the same command again"),
+                NextStep.Retry("or switch the machine off and run the same command again"),
                 ", "
             ),
         };

@@ -47,10 +47,7 @@ internal sealed partial class NodeUpgrader
                         progress == UpgradeProgress.Unknown
                             ? "the node tells nothing in which that system and the new one differ"
                             : $"Talos {upgrade.Running.Talos} from another image",
-                    Step = NextStep.Do(
-                        new ManualStep.Retry(),
-                        "run the same command again: its plan says whether the former system is overwritten"
-                    ),
+                    Step = NextStep.Retry("run the same command again: its plan says whether the former system is overwritten"),
                 };
         }
     }
@@ -78,10 +75,7 @@ internal sealed partial class NodeUpgrader
                     Node = node.Name,
                     Expected = "the installer ends",
                     Found = found,
-                    Step = NextStep.Do(
-                        new ManualStep.Retry(),
-                        $"check 'talosctl -n {node.Address} logs machined', then run the same command to continue"
-                    ),
+                    Step = NextStep.Retry($"check 'talosctl -n {node.Address} logs machined', then run the same command to continue"),
                 },
             cancellationToken
         );

@@ -169,7 +169,7 @@ internal sealed partial class NodeUpgrader(
                     Node = node.Name,
                     Expected = "the former system stays, as the plan showed",
                     Found = harm,
-                    Step = NextStep.Do(new ManualStep.Retry(), "the node was not upgraded; run the same command again for a new plan"),
+                    Step = NextStep.Retry("the node was not upgraded; run the same command again for a new plan"),
                 };
             }
         }
@@ -354,7 +354,7 @@ internal sealed partial class NodeUpgrader(
             Node = node.Name,
             Expected = $"the node accepts {image.Name}",
             Found = $"failed {Resend.Attempts} times in a row: {error.Found ?? error.Message}",
-            Step = NextStep.Do(new ManualStep.Retry(), "the node was not upgraded; run the same command to continue"),
+            Step = NextStep.Retry("the node was not upgraded; run the same command to continue"),
         };
 
     /// <summary>One node's upgrade, while it goes on.</summary>

@@ -91,10 +91,7 @@ internal sealed class SwitchBarrier(ClusterSpec spec, PairAccess pairs, Identity
         new(FailureReason.Unsafe, $"{node.Name} was not taken down: it became the holder of {validator.Name} while this run waited")
         {
             Node = node.Name,
-            Step = NextStep.Do(
-                new ManualStep.Retry(),
-                "run the same command again when 'slipway validator status' shows a spare that has caught up"
-            ),
+            Step = NextStep.Retry("run the same command again when 'slipway validator status' shows a spare that has caught up"),
             IsBusy = true,
         };
 }
