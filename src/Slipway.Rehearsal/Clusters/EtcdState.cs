@@ -37,6 +37,9 @@ internal sealed class EtcdState
     /// <summary>Those whose etcd runs now.</summary>
     public HashSet<RehearsedNode> Running { get; } = [];
 
+    /// <summary>Members that have had no quorum since they started. They serve no client (etcd: server/embed/serve.go).</summary>
+    public HashSet<RehearsedNode> AwaitingQuorum { get; } = [];
+
     /// <summary>Control planes that wait to become members; etcd takes in one at a time.</summary>
     public Queue<RehearsedNode> Joining { get; } = [];
 

@@ -91,6 +91,12 @@ internal sealed class RehearsedCluster(SimulationState world, string key)
         if (etcd.Members.Exists(member => member.Node == node))
         {
             etcd.Running.Add(node);
+            etcd.AwaitingQuorum.Add(node);
+        }
+
+        if (etcd.HasQuorum)
+        {
+            etcd.AwaitingQuorum.Clear();
         }
 
         OverwriteRestoredMember(etcd);

@@ -100,7 +100,8 @@ internal sealed partial class RehearsedNode
             )
         : _etcd is not { } etcd || EtcdExits ? throw new Refusal(RefusalCode.DeadlineExceeded, "context deadline exceeded")
         // Talos hands the call's deadline on to etcd, and passes the error back without its code.
-        : Has(Misconfiguration.SlowEtcd) ? throw new Refusal(RefusalCode.Unknown, "context deadline exceeded")
+        : Has(Misconfiguration.SlowEtcd) || etcd.AwaitingQuorum.Contains(this)
+            ? throw new Refusal(RefusalCode.Unknown, "context deadline exceeded")
         : etcd;
 
     /// <exception cref="Refusal">No member runs here.</exception>

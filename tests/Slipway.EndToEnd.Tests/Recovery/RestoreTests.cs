@@ -46,7 +46,11 @@ public sealed class RestoreTests
         await RestoreAndReturnAsync();
 
         Assert.Equal(4, (await lab.SlipwayAsync("etcd", "status")).ExitCode);
-        Assert.Contains("from cp1", (await lab.SlipwayAsync("etcd", "snapshot", "etcd.db")).Out, StringComparison.Ordinal);
+        var snapshot = await lab.SlipwayAsync("etcd", "snapshot", "etcd.db");
+        Assert.Equal(4, snapshot.ExitCode);
+        Assert.Contains("from cp1", snapshot.Out, StringComparison.Ordinal);
+        Assert.Equal(7, (await lab.SlipwayAsync("etcd", "snapshot", "old.db", "--node", "cp2")).ExitCode);
+        Assert.Equal(7, (await lab.SlipwayAsync("etcd", "restore", "--resume", "--yes")).ExitCode);
         var refused = await lab.UpAsync();
         Assert.Equal(7, refused.ExitCode);
         Assert.Contains("slipway node reset cp2", refused.Error, StringComparison.Ordinal);

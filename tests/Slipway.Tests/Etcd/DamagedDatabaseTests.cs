@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using Slipway.Core.Etcd.Effects;
 using Slipway.Core.Failures;
 using Slipway.Rehearsal.Clusters;
@@ -11,7 +12,7 @@ public sealed class DamagedDatabaseTests : IDisposable
 
     // Two meta pages, the free list, the root, and a leaf that has keys on pages 4 to 6.
     private readonly byte[] _database = BoltFile.Write(
-        ([.. "key"u8], [.. Enumerable.Range(1, 8).Select(key => (new[] { (byte)key }, new byte[1400]))])
+        ([.. "lease"u8], [.. Enumerable.Range(1, 8).Select(key => (new[] { (byte)key }, new byte[1400]))])
     );
 
     public void Dispose() => File.Delete(_path);
@@ -40,6 +41,22 @@ public sealed class DamagedDatabaseTests : IDisposable
 
         _database[ChecksumOffset] ^= 0xff;
         await Assert.ThrowsAsync<SlipwayException>(() => CheckAsync(_database));
+    }
+
+    [Theory]
+    [InlineData("00000001_0000000", "0A0161")]
+    [InlineData("00000001-00000000", "0A0161")]
+    [InlineData("00000001_00000000", "0000")]
+    [InlineData("00000001_00000000", "0A0261")]
+    [InlineData("00000001_00000000", "1080")]
+    public async Task A_revision_that_etcd_cannot_parse_is_refused(string key, string value)
+    {
+        await CheckAsync(Write("00000001_00000000t", "0A0161"));
+
+        await Assert.ThrowsAsync<SlipwayException>(() => CheckAsync(Write(key, value)));
+
+        static byte[] Write(string revision, string hex) =>
+            BoltFile.Write(([.. "key"u8], [(Encoding.ASCII.GetBytes(revision), Convert.FromHexString(hex))]));
     }
 
     private async Task CheckAsync(byte[] content)

@@ -1,5 +1,7 @@
+using Slipway.Core.Daemon;
 using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
+using Slipway.Core.Leaving;
 using Slipway.Core.Observing;
 using Slipway.Core.Spec;
 using Slipway.Tests.Planning;
@@ -54,6 +56,7 @@ public sealed class EtcdMembershipTests
             var health = Decide(first, Runs(2, "a2", s_old), Runs(3, "a3", s_old));
 
             Assert.True(health.IsSplit);
+            Assert.NotNull(health.FindSnapshotConflict(restore: null));
             Assert.Null(health.Members);
             Assert.Empty(health.StaleMembers);
         }
@@ -66,11 +69,15 @@ public sealed class EtcdMembershipTests
         var first = s_controlPlanes.IndexOf(EtcdBootstrap.Choose(s_spec, observed.Nodes));
         var health = new EtcdHealth([Runs(first + 1, EtcdMemberIds.ForRestore(s_old[first].PeerUrls))], Members: null);
 
-        Assert.NotEqual(s_controlPlanes[first], RestoreOrigin.Choose(s_spec, s_controlPlanes, health, observed));
+        Assert.NotEqual(s_controlPlanes[first], RestoreOrigin.Choose(s_controlPlanes, health, observed));
+        var unknown = RestoreOrigin.FindWarning(s_controlPlanes[first], new([], Members: null), observed);
+        Assert.StartsWith("it is unknown", unknown, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("data off off", "cp2", "etcd restore --dead cp2 --dead cp3")]
+    [InlineData("late off off", "cp2", "etcd restore --dead cp2 --dead cp3")]
+    [InlineData("late empty blank", null, "etcd restore")]
     [InlineData("data blank other", null, "etcd restore")]
     [InlineData("empty blank off", "cp3", "etcd restore SNAPSHOT --dead cp3")]
     [InlineData("off blank off", "cp1", "etcd restore SNAPSHOT --dead cp1 --dead cp3 --trust-fingerprint cp2=FINGERPRINT")]
@@ -95,6 +102,96 @@ public sealed class EtcdMembershipTests
         Assert.Equal([new("cp3")], options.Select(option => option.Manual).OfType<ManualStep.PowerOn>());
     }
 
+    [Theory]
+    [InlineData("late late off", true)]
+    [InlineData("late empty empty", false)]
+    public void Timeouts_are_waited_for_only_while_a_majority_may_be_left(string machines, bool waits)
+    {
+        var observed = LoseQuorum(machines);
+
+        Assert.Equal(waits, new QuorumRecovery(s_spec, observed).SuggestRestore().Manual is ManualStep.Wait);
+        Assert.NotEqual(waits, EtcdProblems.Find(s_spec, observed).Any());
+        Assert.NotEqual(waits, Decide([.. observed.Cluster.EtcdNodes!]).AwaitsQuorum);
+    }
+
+    [Theory]
+    [InlineData("foreign foreign blank", true)]
+    [InlineData("foreign foreign off", true)]
+    [InlineData("off off off", false)]
+    public void Missing_or_wrong_secrets_lead_to_no_restore(string machines, bool hasSecrets)
+    {
+        var observed = LoseQuorum(machines);
+        observed = observed with { Local = observed.Local with { HasSecrets = hasSecrets } };
+
+        var step = NodeCondition.Decide(s_spec with { Nodes = s_controlPlanes }, s_controlPlanes[2], observed).Advice!.Step;
+
+        Assert.IsType<ManualStep.RestoreSecrets>(Assert.Single(step.Options).Manual);
+    }
+
+    [Fact]
+    public void A_restored_member_that_follows_an_old_leader_is_a_split()
+    {
+        var restored = Runs(1, "a1", s_old) with { Members = [s_old[0]] };
+        EtcdNode[] nodes = [restored, Runs(2, "a2", s_old), Runs(3, "a3", s_old)];
+        var record = new RestoreRecord(RestoreStage.Finished, default, "cp1", "etcd.db", "") { PreviousMembers = ["a2"] };
+
+        var health = Decide([.. nodes.Select(node => node with { Status = node.Status! with { LeaderId = "a2" } })]);
+
+        Assert.True(health.IsSplit);
+        Assert.Equal(["cp2", "cp3"], health.StaleMembers);
+        Assert.True(record.IsUndoneBy(health.Nodes));
+    }
+
+    [Fact]
+    public void A_split_blocks_repairs_and_the_removal_of_a_current_node()
+    {
+        var observed = Sample.Converged(Sample.Desired());
+        observed = observed with { Cluster = observed.Cluster with { IsEtcdSplit = true, StaleMembers = ["cp2", "cp3"] } };
+
+        var refusal = DepartureRefusals.Find(new Departure(s_spec.Workers.First()), s_spec, s_spec, observed);
+
+        Assert.Contains("node reset cp2", refusal?.Hint, StringComparison.Ordinal);
+        Assert.Contains("two etcd clusters", RepairBlocks.FindGap(Sample.Desired(), new([], []), observed), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_snapshot_is_preferred_to_the_data_of_a_member_that_the_last_restore_left_out(bool reportsId)
+    {
+        var observed = AfterRestore(LoseQuorum("off late off"));
+        if (reportsId)
+        {
+            observed = observed with { Cluster = new() { EtcdNodes = [Runs(2, "a2")] } };
+        }
+
+        var options = new QuorumRecovery(s_spec, observed).SuggestRestore().Options;
+
+        Assert.Equal("etcd restore SNAPSHOT --dead cp1 --dead cp3", options[0].Command!.Arguments);
+        Assert.Equal(reportsId ? 1 : 2, options.Count);
+    }
+
+    [Fact]
+    public void An_undone_restore_blocks_snapshots_and_the_removal_of_the_restored_node()
+    {
+        var health = Decide(Runs(2, "a2", s_old), Runs(3, "a3", s_old));
+        var observed = AfterRestore(LoseQuorum("off data data")) with
+        {
+            Cluster = new() { Etcd = s_old, EtcdNodes = health.Nodes },
+        };
+
+        var refusal = DepartureRefusals.Find(new Departure(s_controlPlanes[0]) { IsDead = true }, s_spec, s_spec, observed);
+
+        Assert.Contains("etcd restore --resume", refusal?.Hint, StringComparison.Ordinal);
+        Assert.NotNull(health.FindSnapshotConflict(observed.Local.Restore));
+    }
+
+    private static ObservedState AfterRestore(ObservedState observed)
+    {
+        var restore = new RestoreRecord(RestoreStage.Finished, default, "cp1", "etcd.db", "") { Dead = ["cp2"], PreviousMembers = ["a2"] };
+        return observed with { Local = observed.Local with { Restore = restore } };
+    }
+
     private static ObservedState LoseQuorum(string machines)
     {
         var observed = Sample.Converged(Sample.Desired());
@@ -105,11 +202,18 @@ public sealed class EtcdMembershipTests
             nodes[node.Name] = state switch
             {
                 "off" => new() { Name = node.Name, Mode = NodeMode.Unreachable },
+                "foreign" => new()
+                {
+                    Name = node.Name,
+                    Mode = NodeMode.Unreachable,
+                    Failure = new(FailureReason.Rejected, "unknown authority") { IsOfOtherCluster = true },
+                },
                 "blank" => Sample.Maintenance(node),
                 "other" => Sample.Maintenance(node) with { Uuid = "11111111-0000-0000-0000-000000000000" },
                 _ => nodes[node.Name],
             };
-            answers.Add(new(node.Name, null, null) { HasData = state == "data" });
+            FailureReason? cause = state == "late" ? FailureReason.TimedOut : null;
+            answers.Add(new(node.Name, null, null) { HasData = state is "data" or "late", Cause = cause });
         }
 
         return observed with

@@ -382,6 +382,98 @@ public sealed class EtcdRestoreTests : RunTests
         Assert.Equal(bytes, Fake.Nodes["cp1"].Snapshot);
     }
 
+    [Fact]
+    public async Task The_database_of_a_survivor_that_rebooted_without_a_quorum_is_copied_and_restored()
+    {
+        await LoseQuorumAsync();
+        CrashWithNewestData();
+        Fake.Nodes["cp2"].OnEtcdRequest = TimeOut;
+        var newest = Fake.Nodes["cp2"].Snapshot;
+
+        await RunAsync(await FromSurvivorsAsync());
+
+        Assert.Equal(newest, Fake.Nodes["cp1"].Snapshot);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_unlisted_member_that_times_out_is_stale_unless_it_has_joined_meanwhile(bool joins)
+    {
+        await UpAsync();
+        var node = Fake.Nodes["cp3"];
+        node.EtcdMember = false;
+        node.Folders[EtcdSurvey.DatabaseFolder] = [EtcdSurvey.DatabaseFile];
+        node.OnEtcdRequest = () =>
+        {
+            node.EtcdMember = joins;
+            TimeOut();
+        };
+
+        var health = await EtcdSurvey.AskAsync(Fake, [.. Fake.Desired.Spec.ControlPlanes], Cancel);
+
+        Assert.NotEqual(joins, health.StaleMembers.Contains("cp3"));
+    }
+
+    [Fact]
+    public async Task The_backup_of_a_run_does_not_come_from_an_old_member()
+    {
+        await UpAsync();
+        var path = await SaveAsync();
+        Fake.Nodes["cp1"].HasOldEtcd = true;
+        Fake.Nodes["cp1"].Snapshot = global::Slipway.Rehearsal.Clusters.EtcdSnapshot.Write([2]);
+
+        await RunAsync(await PrepareAsync(path));
+
+        var backup = Directory.GetFiles(Fake.Folder.Path, "etcd-*.db", SearchOption.AllDirectories).Single();
+        Assert.Equal(Fake.Nodes["cp2"].Snapshot, await File.ReadAllBytesAsync(backup, Cancel));
+    }
+
+    [Fact]
+    public async Task Only_a_restore_that_can_load_its_snapshot_or_has_loaded_it_is_continued()
+    {
+        await UpAsync();
+        var file = await SnapshotFile.CheckAsync(await SaveAsync(), Cancel);
+        var records = new RestoreFile(Fake.Folder);
+        var record = new RestoreRecord(RestoreStage.Wiping, Fake.Time.GetUtcNow(), "cp1", "saved.db", file.Sha256) { Dead = ["cp3"] };
+        Fake.Nodes["cp3"].IsDead = true;
+
+        records.Write(record);
+        var notLoaded = await Assert.ThrowsAsync<SlipwayException>(ResumeAsync);
+        Assert.EndsWith("did not load its snapshot", notLoaded.Message, StringComparison.Ordinal);
+
+        records.Write(record with { Stage = RestoreStage.Wiped, Started = record.Started.AddDays(-14) });
+        Assert.Contains((await PrepareAsync(file.Path, "cp3")).Plan.Actions, action => action.Target == "etcd");
+        Assert.Equal(["cp3"], (await ResumeAsync()).Dead);
+
+        records.Write(record with { Started = record.Started.AddDays(-14), Earlier = record with { Stage = RestoreStage.Finished } });
+        Assert.True((await ResumeAsync()).WasFinished);
+
+        Fake.EtcdLeaderFrom = DateTimeOffset.MaxValue;
+        records.Write(record with { Sha256 = "other" });
+        var changed = await Assert.ThrowsAsync<SlipwayException>(ResumeAsync);
+        Assert.EndsWith("is missing or has changed", changed.Message, StringComparison.Ordinal);
+
+        Task<EtcdRestore> ResumeAsync() =>
+            EtcdRestore.PrepareAsync(Fake.Context(new ReadOnlyJournal("")), new RestoreRequest(null, []) { Resumes = true }, Cancel);
+    }
+
+    [Fact]
+    public async Task The_data_of_an_old_member_is_saved_but_not_restored()
+    {
+        await LoseQuorumAsync();
+        Fake.Nodes["cp2"].HasOldEtcd = true;
+        new RestoreFile(Fake.Folder).Write(new(RestoreStage.Finished, default, "cp3", "etcd.db", "") { PreviousMembers = ["old"] });
+        var current = Fake.Nodes["cp1"].Snapshot;
+
+        await RunAsync(await FromSurvivorsAsync());
+
+        Assert.Equal(current, Fake.Nodes["cp1"].Snapshot);
+        Assert.Single(Directory.GetFiles(Fake.Folder.Path, "etcd-of-cp2.db", SearchOption.AllDirectories));
+    }
+
+    private static void TimeOut() => throw new SlipwayException(FailureReason.TimedOut, "no answer in time") { IsLate = true };
+
     /// <summary>cp3 is dead, and cp2 has applied more of the log than cp1.</summary>
     private async Task LoseQuorumAsync()
     {

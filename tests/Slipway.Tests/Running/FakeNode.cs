@@ -208,7 +208,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         ThrowUnless(!Away && EtcdMember && world.Time.GetUtcNow() >= world.EtcdLeaderFrom && ListsMembers);
         return Task.FromResult<IReadOnlyList<EtcdMember>>([
             .. world
-                .Nodes.Values.Where(node => node.EtcdMember || node.StillListed)
+                .Nodes.Values.Where(node => (node.EtcdMember && !node.HasOldEtcd) || node.StillListed)
                 .Select(node => new EtcdMember("1", node.Spec.Name, node.PeerUrls, false)),
         ]);
     }
@@ -316,14 +316,21 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
         return Answer();
     }
 
+    /// <summary>Its etcd belongs to the cluster from before a restore, and has no leader.</summary>
+    public bool HasOldEtcd { get; set; }
+
+    /// <summary>Runs before each request for etcd's status or a snapshot, until the node is wiped.</summary>
+    public Action? OnEtcdRequest { get; set; }
+
     public Task<EtcdStatus> EtcdStatusAsync(CancellationToken cancellationToken)
     {
+        OnEtcdRequest?.Invoke();
         ThrowUnless(!Away && EtcdMember);
         return Task.FromResult(
             new EtcdStatus
             {
-                MemberId = "1",
-                LeaderId = world.Time.GetUtcNow() >= world.EtcdLeaderFrom ? "1" : null,
+                MemberId = HasOldEtcd ? "old" : "1",
+                LeaderId = !HasOldEtcd && world.Time.GetUtcNow() >= world.EtcdLeaderFrom ? "1" : null,
                 DatabaseBytes = 4096,
                 DatabaseBytesInUse = 4096,
                 RaftIndex = RaftIndex,
@@ -342,6 +349,7 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
     public async Task EtcdSnapshotAsync(Stream target, CancellationToken cancellationToken)
     {
         ThrowUnless(!Away && EtcdMember);
+        OnEtcdRequest?.Invoke();
         await target.WriteAsync(Snapshot, cancellationToken);
     }
 
@@ -363,6 +371,8 @@ internal sealed class FakeNode(NodeSpec spec, FakeCluster world) : ITalosNode
 
     public Task WipeDataAsync(CancellationToken cancellationToken)
     {
+        OnEtcdRequest = null;
+        HasOldEtcd = false;
         EtcdMember = false;
         return RebootAsync(cancellationToken);
     }

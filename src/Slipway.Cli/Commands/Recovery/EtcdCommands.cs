@@ -121,14 +121,26 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         var named = context.Get(_node) is { } name ? ChosenNodes.SelectOne(session.Spec, [name]) : null;
         // Only the other control planes can tell that a named one is no longer a member.
         var health = await EtcdSurvey.AskAsync(session.Fleet, [.. session.Spec.ControlPlanes], cancellationToken);
-        var conflict = health.FindConflict(new RestoreFile(session.Folder).Read(session.Time.GetUtcNow()));
-        if (conflict is not null && health.Members is null && named is null)
+        var restore = new RestoreFile(session.Folder).Read(session.Time.GetUtcNow());
+        if (named is null && health.FindSnapshotConflict(restore) is { } refusal)
         {
-            throw new SlipwayException(FailureReason.Unsafe, $"no snapshot was saved: {conflict.Cause}") { Step = conflict.Step };
+            throw new SlipwayException(FailureReason.Unsafe, $"no snapshot was saved: {refusal.Cause}") { Step = refusal.Step };
         }
 
-        var (node, member) = await ChooseAsync(session, health, named, cancellationToken);
-        var saved = await MemberData.SaveAsync(session.Fleet.Node(node), member, path, context.Get(_force), cancellationToken);
+        var (node, member) = await ChooseAsync(session, health, restore, named, cancellationToken);
+        if (named is null && restore?.IsOldMember(member) == true)
+        {
+            var cause = $"no snapshot was saved: {node.Name} has the data from before the last restore";
+            throw new SlipwayException(FailureReason.Unsafe, cause) { Hint = $"to save it anyway, add --node {node.Name}" };
+        }
+
+        if (restore?.FindDataWarning(member) is { } warning)
+        {
+            context.Output.Warn(warning);
+        }
+
+        var machine = session.Fleet.Node(node);
+        var saved = await MemberData.SaveAsync(machine, member, health.AwaitsQuorum, path, context.Get(_force), cancellationToken);
         if (!member.IsUp)
         {
             context.Output.Warn($"etcd on {node.Name} is not seen to have a leader, so another member may have newer data");
@@ -139,7 +151,7 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         );
         context.Output.Note($"It holds every secret of Kubernetes. Keep {session.Spec.SecretsFile} too: a restore needs both.");
         GitWarning.Print(context, path);
-        if (conflict is null)
+        if (health.FindConflict(restore) is not { } conflict)
         {
             return ExitCodes.Ok;
         }
@@ -151,6 +163,7 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
     private static async Task<(NodeSpec Node, EtcdNode Member)> ChooseAsync(
         ClusterSession session,
         EtcdHealth health,
+        RestoreRecord? restore,
         NodeSpec? named,
         CancellationToken cancellationToken
     )
@@ -172,7 +185,11 @@ internal sealed class EtcdSnapshotCommand : SlipwayCommand
         }
 
         var found = await MemberData.FindAsync(session.Fleet, asked, health, cancellationToken);
-        return found.Where(one => named is not null || !one.Member.IsLate).ToList() is [var newest, ..]
+        var usable = found.Where(one => named is not null || !one.Member.IsLate || (health.AwaitsQuorum && one.Member.IsUnresponsive));
+        var ranked = usable
+            .OrderBy(one => restore?.IsOldMember(one.Member) == true)
+            .ThenBy(one => restore?.FindDataWarning(one.Member) is not null);
+        return ranked.ToList() is [var newest, ..]
             ? newest
             : throw new SlipwayException(
                 FailureReason.Unreachable,

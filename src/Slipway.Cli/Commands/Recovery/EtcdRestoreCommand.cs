@@ -64,14 +64,16 @@ internal sealed class EtcdRestoreCommand : OperationCommand
             ? await SnapshotFile.CheckAsync(context.FullPath(path), mayBeCopy: true, cancellationToken)
             : null;
         var names = ChosenNodes.ToNames(session.Spec, context.Get(_dead) ?? [], _dead.Name);
-        var dead = session.Spec.Nodes.Where(node => names.Contains(node.Name)).ToList();
         var request = new RestoreRequest(snapshot, names) { Resumes = context.Get(_resume) };
-        if (!await RunAsync(context, session, RestoreOperation.Create(request), cancellationToken))
+        EtcdRestore? prepared = null;
+        var operation = RestoreOperation.Create(request, onPrepared: restore => prepared = restore);
+        if (!await RunAsync(context, session, operation, cancellationToken) || prepared is not { WasFinished: false })
         {
             return ExitCodes.Ok;
         }
 
         context.Output.Hint("restart your own pods that watch Kubernetes: they may not notice that its data went back");
+        var dead = session.Spec.Nodes.Where(node => prepared.Dead.Contains(node.Name)).ToList();
         if (dead.Count > 0)
         {
             context.Output.Hint(

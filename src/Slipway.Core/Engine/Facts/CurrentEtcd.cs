@@ -35,8 +35,9 @@ internal static class CurrentEtcd
         var nodes = answers.Select(answer => answer with { IsStale = IsOutside(answer, current) || WasRemoved(answer) });
         return new([.. nodes], current.Members) { IsSplit = isSplit };
 
-        // A removed member exits at every start. A failed etcd without data has never joined.
-        bool WasRemoved(EtcdNode node) => (node.HasLeft || node is { HasStopped: true, HasData: true }) && !ListsMachine(current, node);
+        // A removed member exits at every start, and a single old one waits for its peers. A failed etcd without data has never joined.
+        bool WasRemoved(EtcdNode node) =>
+            (node.HasLeft || node.IsUnresponsive || node is { HasStopped: true, HasData: true }) && !ListsMachine(current, node);
 
         bool ListsMachine(EtcdNode witness, EtcdNode other)
         {
@@ -48,13 +49,20 @@ internal static class CurrentEtcd
     private static bool IsOutside(EtcdNode node, EtcdNode witness)
     {
         // The answers are not simultaneous, so a list may lack a member that is joining or leaving.
-        if (node.Status is null or { IsLearner: true, LeaderId: null } || node.Status.LeaderId == witness.Status!.LeaderId)
+        if (node.Status is null or { IsLearner: true, LeaderId: null } || HaveSameLeader(node, witness))
         {
             return false;
         }
 
         return !ListsId(witness, node) || (node.Members is { Count: > 0 } && !ListsId(node, witness));
     }
+
+    /// <summary>After a second restore at one address, the restored member can follow an old leader that it does not list.</summary>
+    private static bool HaveSameLeader(EtcdNode node, EtcdNode witness) =>
+        node.Status!.LeaderId == witness.Status!.LeaderId && !OmitsLeader(node) && !OmitsLeader(witness);
+
+    private static bool OmitsLeader(EtcdNode node) =>
+        node.Members is { Count: > 0 } members && members.All(member => member.Id != node.Status!.LeaderId);
 
     private static bool ListsId(EtcdNode witness, EtcdNode other) => witness.Members!.Any(member => member.Id == other.Status!.MemberId);
 }

@@ -37,6 +37,10 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
     /// <summary>True if the control planes run two clusters. <see cref="Members"/> is null if neither is known to be current.</summary>
     internal bool IsSplit { get; init; }
 
+    /// <summary>True if a member does not respond, and too few others are left to form a quorum with it.</summary>
+    internal bool AwaitsQuorum =>
+        Up == 0 && Nodes.Any(node => node.IsUnresponsive) && 2 * Nodes.Count(node => node.MayFormQuorum) <= Nodes.Count;
+
     internal IReadOnlyList<string> StaleMembers => [.. Nodes.Where(node => node.IsStale).Select(node => node.Node)];
 
     /// <summary>Returns what makes the data of etcd doubtful: two clusters, or a restore that old members have undone.</summary>
@@ -47,8 +51,11 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
             return EtcdAdvice.ForSplit(StaleMembers, Silent);
         }
 
-        return restore?.IsUndoneBy(Members) == true ? EtcdAdvice.ForUndoneRestore([.. Silent]) : null;
+        return restore?.IsUndoneBy(Nodes) == true ? EtcdAdvice.ForUndoneRestore([.. Silent]) : null;
     }
+
+    /// <summary>Returns the conflict if a snapshot might not have the current data.</summary>
+    internal Advice? FindSnapshotConflict(RestoreRecord? restore) => IsSplit && Members is not null ? null : FindConflict(restore);
 
     private IEnumerable<string> Silent =>
         Nodes.Where(node => node is { Status: null, Cause: FailureReason.Unreachable }).Select(node => node.Node);
@@ -77,6 +84,11 @@ public sealed record EtcdHealth(IReadOnlyList<EtcdNode> Nodes, IReadOnlyList<Etc
                         : "Start the control planes that are away; if they are lost for good, "
                             + $"'{AdvisedCommand.RestoreEtcd(file: null, Silent, blank: null)}' starts again from the others' data"
                 );
+        }
+        else if (AwaitsQuorum)
+        {
+            yield return "too few members are seen for a quorum, and an etcd that starts without one does not respond: "
+                + $"'{AdvisedCommand.Status}' shows the next step";
         }
         else if (!HasQuorum && Nodes.FirstOrDefault(node => node.IsStarting) is { } starting)
         {
@@ -144,6 +156,15 @@ public sealed record EtcdNode(string Node, EtcdStatus? Status, string? Problem)
     internal bool IsUp => !IsStale && Status is { IsLearner: false, LeaderId: not null };
 
     internal bool IsLate => Cause == FailureReason.TimedOut;
+
+    /// <summary>
+    /// The node responds and has data, but its etcd times out. Either etcd is slow, or it has had no quorum since it started: until then
+    /// it serves no client (etcd: server/embed/serve.go, ReadyNotify).
+    /// </summary>
+    internal bool IsUnresponsive => IsLate && Status is null && HasData == true;
+
+    /// <summary>The member is part of a quorum, or may turn out to be once it responds.</summary>
+    internal bool MayFormQuorum => IsUp || IsUnresponsive || (IsStarting && HasData != false);
 
     /// <summary>The node says that its etcd service has failed or was stopped.</summary>
     internal bool HasStopped { get; init; }

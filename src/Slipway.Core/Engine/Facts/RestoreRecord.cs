@@ -1,4 +1,4 @@
-using Slipway.Core.Observing;
+using System.Text.Json.Serialization;
 
 namespace Slipway.Core.Etcd;
 
@@ -33,12 +33,29 @@ internal sealed record RestoreRecord(RestoreStage Stage, DateTimeOffset Started,
         init;
     }
 
-    /// <summary>Returns true if the members are those of a cluster that this restore replaced.</summary>
-    public bool IsUndoneBy(IEnumerable<EtcdMember>? members) =>
-        Stage != RestoreStage.Wiping && members?.Any(member => PreviousMembers.Contains(member.Id)) == true;
+    /// <summary>The record that applies again if this restore is abandoned before the previous data is deleted.</summary>
+    public RestoreRecord? Earlier { get; init; }
+
+    /// <summary>The restore is so old that a new outage or a new restore is unlikely to be related to it.</summary>
+    [JsonIgnore]
+    public bool HasExpired { get; init; }
+
+    /// <summary>Returns true if the node's member ID shows that it has the data from before this restore.</summary>
+    public bool IsOldMember(EtcdNode? node) =>
+        Stage != RestoreStage.Wiping && node?.Status is { } status && PreviousMembers.Contains(status.MemberId);
+
+    /// <summary>Returns a warning about a node that this restore left out, unless it is part of a quorum.</summary>
+    public string? FindDataWarning(EtcdNode? node) =>
+        Stage != RestoreStage.Wiping && node is { IsUp: false } && Dead.Contains(node.Node)
+            ? $"the last restore left out {node.Node}: unless it was reinstalled since, it has the data from before that restore"
+            : null;
+
+    /// <summary>Returns true if any node lists a member of a cluster that this restore replaced.</summary>
+    public bool IsUndoneBy(IEnumerable<EtcdNode> nodes) =>
+        Stage != RestoreStage.Wiping && nodes.SelectMany(node => node.Members ?? []).Any(member => PreviousMembers.Contains(member.Id));
 
     /// <summary>For an etcd without a quorum: returns true if the restore has yet to start it from the snapshot.</summary>
     /// <param name="survivors">The control planes that have etcd data.</param>
     public bool AwaitsStart(IEnumerable<string> survivors) =>
-        Stage == RestoreStage.Wiping || (Stage == RestoreStage.Wiped && !survivors.Except(Dead).Any());
+        Stage == RestoreStage.Wiping || (Stage == RestoreStage.Wiped && !HasExpired && !survivors.Except(Dead).Any());
 }

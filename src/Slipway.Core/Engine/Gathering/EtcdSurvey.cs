@@ -22,7 +22,21 @@ public static class EtcdSurvey
     )
     {
         var answers = await InParallel.SelectAsync(controlPlanes, (node, token) => AskAsync(fleet, node, token), cancellationToken);
-        return CurrentEtcd.Decide(controlPlanes, [.. answers]);
+        var health = CurrentEtcd.Decide(controlPlanes, [.. answers]);
+        if (!health.Nodes.Any(node => node.IsStale && node.IsUnresponsive))
+        {
+            return health;
+        }
+
+        // The node may have joined during its timeout. A member is listed before it has data, so lists that are read now settle that.
+        var refreshed = await InParallel.SelectAsync(controlPlanes, RefreshAsync, cancellationToken);
+        return CurrentEtcd.Decide(controlPlanes, [.. refreshed]);
+
+        async Task<EtcdNode> RefreshAsync(NodeSpec node, CancellationToken token)
+        {
+            var previous = answers.First(answer => answer.Node == node.Name);
+            return previous.Members is null ? previous : await AskAsync(fleet, node, token);
+        }
     }
 
     /// <returns>Null if the node does not tell.</returns>
@@ -56,6 +70,13 @@ public static class EtcdSurvey
             var names = error.Message.StartsWith($"{node.Name} (", StringComparison.Ordinal);
             var problem = names ? error.Message.Split("): ", 2)[^1] : error.Message;
             var answer = new EtcdNode(node.Name, status, problem) { Cause = error.IsLate ? FailureReason.TimedOut : error.Reason };
+            if (answer.IsLate && error.Reason != FailureReason.Unreachable)
+            {
+                // A missing database proves nothing here, because its volume may not be mounted yet.
+                var hasData = await HasDatabaseAsync(fleet.Node(node), cancellationToken) == true;
+                return hasData ? answer with { HasData = true } : answer;
+            }
+
             if (error.Reason != FailureReason.NotYet || await FindServiceAsync(fleet.Node(node), cancellationToken) is not { } service)
             {
                 return answer;

@@ -52,6 +52,19 @@ internal static class EtcdProblems
             ? EtcdAdvice.ForSplit(observed.Cluster.StaleMembers, new QuorumRecovery(spec, observed).Unreachable)
             : null;
 
+    public static Advice? FindUndoneRestore(ClusterSpec spec, ObservedState observed)
+    {
+        if (observed.Local.Restore?.IsUndoneBy(observed.Cluster.EtcdNodes ?? []) != true)
+        {
+            return null;
+        }
+
+        // A control plane that is off may still have the restored data.
+        var recovery = new QuorumRecovery(spec, observed);
+        var undone = EtcdAdvice.ForUndoneRestore(recovery.Unreachable);
+        return undone with { Step = recovery.OfferPowerOn(undone.Step) };
+    }
+
     /// <summary>Finds a restore that was interrupted or undone.</summary>
     private static Advice? FindAfterRestore(ClusterSpec spec, ObservedState observed)
     {
@@ -61,17 +74,15 @@ internal static class EtcdProblems
         }
 
         var recovery = new QuorumRecovery(spec, observed);
-        if (observed.Cluster.Etcd is not { Count: > 0 } members)
+        if (observed.Cluster.Etcd is not { Count: > 0 })
         {
             var isPending = recovery.IsRestorePending && !observed.Cluster.ApiReady;
             return isPending ? new("an etcd restore has not finished, and etcd has no quorum", recovery.Suggest()) : null;
         }
 
-        if (restore.IsUndoneBy(members))
+        if (FindUndoneRestore(spec, observed) is { } undone)
         {
-            // A control plane that is off may still have the restored data.
-            var undone = EtcdAdvice.ForUndoneRestore(recovery.Unreachable);
-            return undone with { Step = recovery.OfferPowerOn(undone.Step) };
+            return undone;
         }
 
         return restore.Stage == RestoreStage.Wiped
@@ -83,7 +94,7 @@ internal static class EtcdProblems
     private static Advice? FindLostQuorum(ClusterSpec spec, ObservedState observed)
     {
         if (
-            observed.Cluster is not { Etcd: null, ApiReady: false, IsEtcdLate: false, EtcdNodes: { } answers }
+            observed.Cluster is not { Etcd: null, ApiReady: false, EtcdNodes: { } answers }
             || answers.Count < spec.ControlPlanes.Count()
             || observed.Local.IsDayZero
         )

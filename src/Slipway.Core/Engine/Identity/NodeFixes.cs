@@ -36,8 +36,9 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
             var condition = $"if {Node.Name} is gone for good";
             if (LacksQuorum)
             {
-                var restore = new QuorumRecovery(Spec, Observed).SuggestRestore();
-                return restore with { Text = $"{condition}, {restore.Text}" };
+                var recovery = new QuorumRecovery(Spec, Observed);
+                var restore = recovery.SuggestRestore();
+                return recovery.SuggestSecrets() ?? restore with { Text = $"{condition}, {restore.Text}" };
             }
 
             var replace = Replace(condition, "ADDRESS");

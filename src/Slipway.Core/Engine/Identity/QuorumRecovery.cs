@@ -1,5 +1,6 @@
 using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
+using Slipway.Core.Secrets;
 using Slipway.Core.Spec;
 
 namespace Slipway.Core.Observing;
@@ -9,7 +10,8 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
 {
     private List<NodeSpec> Configured => [.. spec.ControlPlanes.Where(node => FindMachine(node)?.Mode == NodeMode.Configured)];
 
-    private List<NodeSpec> Survivors => Configured.FindAll(node => FindEtcd(node)?.HasData != false);
+    private List<NodeSpec> Survivors =>
+        Configured.FindAll(node => FindEtcd(node)?.HasData != false && observed.Local.Restore?.IsOldMember(FindEtcd(node)) != true);
 
     private List<NodeSpec> Silent => [.. spec.ControlPlanes.Where(node => FindMachine(node)?.IsSilent == true)];
 
@@ -21,7 +23,26 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     public bool IsRestorePending => observed.Local.Restore?.AwaitsStart(Survivors.Select(node => node.Name)) == true;
 
     /// <summary>Returns the options: starting the control planes that are off, or a restore.</summary>
-    public NextStep Suggest() => OfferPowerOn(SuggestRestore());
+    public NextStep Suggest() => SuggestSecrets() ?? OfferPowerOn(SuggestRestore());
+
+    /// <summary>Returns null unless the secrets are missing or wrong. Running nodes then look unreachable.</summary>
+    public NextStep? SuggestSecrets()
+    {
+        var machines = spec.Nodes.Select(FindMachine).ToList();
+        if (machines.Exists(machine => machine?.Mode == NodeMode.Configured))
+        {
+            return null;
+        }
+
+        if (!observed.Local.HasSecrets)
+        {
+            return MissingSecrets.Step;
+        }
+
+        return machines.Exists(ForeignSecrets.IsForeign)
+            ? NextStep.Do(new ManualStep.RestoreSecrets(), $"use the cluster's secrets file: no node accepts {spec.SecretsFile}")
+            : null;
+    }
 
     /// <summary>Puts the option of starting the control planes that are off before another step.</summary>
     public NextStep OfferPowerOn(NextStep otherwise) => OfferPowerOn(Silent.FindAll(MayBeStarted), otherwise);
@@ -37,8 +58,12 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
     /// <summary>Returns the restore that fits the machines that are left, or a wait while etcd may recover by itself.</summary>
     public NextStep SuggestRestore()
     {
-        // A dead machine can time out too, so only a node that responds shows that etcd is slow.
-        if (Configured.Exists(node => FindEtcd(node)?.IsLate == true))
+        if (SuggestSecrets() is { } secrets)
+        {
+            return secrets;
+        }
+
+        if (MayHaveSlowQuorum())
         {
             return NextStep.Do(new ManualStep.Wait(), "check again in a minute: a control plane is slow, so etcd may have a quorum");
         }
@@ -56,7 +81,7 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
 
         if (Survivors.Count > 0)
         {
-            return new("restore etcd from the data that are left with", AdvisedCommand.RestoreEtcd(file: null, Unreachable, blank: null));
+            return RestoreFromSurvivors();
         }
 
         if (Configured.Count > 0)
@@ -92,6 +117,29 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
         var names = string.Join(", ", nodes.Select(node => node.Name));
         var powerOn = NextStep.Do(new ManualStep.PowerOn(nodes[0].Name), $"check the console, the power and the network of {names}");
         return powerOn.Or(otherwise, $"; if {names} {(nodes.Count == 1 ? "is" : "are")} gone for good, ");
+    }
+
+    private NextStep RestoreFromSurvivors()
+    {
+        var command = AdvisedCommand.RestoreEtcd(file: null, Unreachable, blank: null);
+        var warnings = Survivors.ConvertAll(node => observed.Local.Restore?.FindDataWarning(FindEtcd(node)));
+        if (warnings.Contains(null))
+        {
+            return new("restore etcd from the data that are left with", command);
+        }
+
+        var fromSurvivors = new NextStep("or from the data that is left with", command);
+        return RestoreSnapshot("restore etcd from a snapshot with").Or(fromSurvivors, ", ").Append($" ({warnings[0]})");
+    }
+
+    /// <summary>An etcd that starts without a quorum times out forever, so waiting helps only if a majority may be left.</summary>
+    private bool MayHaveSlowQuorum()
+    {
+        // A dead machine can time out too, so only a node that responds shows that etcd is slow.
+        var answers = Configured.Select(FindEtcd).OfType<EtcdNode>().ToList();
+        var possibleVoters = answers.Count(answer => answer.IsLate || answer.MayFormQuorum);
+        var hasLeader = answers.Exists(answer => answer.IsUp);
+        return answers.Exists(answer => answer.IsLate) && (hasLeader || 2 * possibleVoters > spec.ControlPlanes.Count());
     }
 
     /// <summary>

@@ -7,12 +7,11 @@ namespace Slipway.Core.Etcd.Effects;
 /// <summary>restore.json: how far the last etcd restore got.</summary>
 internal sealed class RestoreFile(StateFolder folder)
 {
-    /// <summary>A restore may be abandoned before it wipes anything. Its snapshot must not be suggested in a later outage.</summary>
-    private static readonly TimeSpan MaxWipingAge = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxAge = TimeSpan.FromDays(1);
 
     private string FilePath => folder.RestoreRecord;
 
-    /// <returns>Null if the file is missing, damaged or expired.</returns>
+    /// <returns>Null if the file is missing or damaged, or has only an abandoned restore.</returns>
     public RestoreRecord? Read(DateTimeOffset now)
     {
         if (!File.Exists(FilePath))
@@ -23,8 +22,13 @@ internal sealed class RestoreFile(StateFolder folder)
         try
         {
             var record = JsonSerializer.Deserialize(RegularFile.ReadText(FilePath), StateJson.Default.RestoreRecord);
-            var hasExpired = record?.Stage == RestoreStage.Wiping && now - record.Started > MaxWipingAge;
-            return hasExpired || record?.Source is null ? null : record;
+            // A restore may be abandoned before it wipes anything. Its snapshot must not be suggested in a later outage.
+            if (record?.Stage == RestoreStage.Wiping && now - record.Started > MaxAge)
+            {
+                record = record.Earlier;
+            }
+
+            return record?.Source is null ? null : record with { HasExpired = now - record.Started > MaxAge };
         }
         catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
         {

@@ -23,7 +23,7 @@ public static class DepartureRefusals
         var isLeftover = DeparturePlanner.HasLostAddress(departure, observed) && spec.Nodes.All(known => known.Name != node.Name);
         var isDead = departure.IsDead || isLeftover;
         return (isLeftover ? null : DataLossRules.FindOtherMachine(spec, node, seen))
-            ?? FindSplit(node, spec, observed)
+            ?? FindEtcdConflict(node, spec, observed)
             ?? (departure.IsDead && EtcdBootstrap.IsYetToCome(spec, observed) ? BeforeBootstrap(node, spec, observed) : null)
             ?? (departure is { IsDead: true, Returns: false } && !isLeftover && seen is { Mode: NodeMode.Configured } ? Alive(node) : null)
             ?? (isDead && DeparturePlanner.FindNode(departure, observed) is { Ready: true } ? Ready(node) : null)
@@ -58,11 +58,14 @@ public static class DepartureRefusals
     private static bool Destroys(Departure departure, ObservedState observed) =>
         DeparturePlanner.Runs(departure, observed) || DeparturePlanner.FindMember(departure, observed) is not null;
 
-    /// <summary>While there are two etcd clusters, only the members of the older one may leave.</summary>
-    private static ChangeRefusal? FindSplit(NodeSpec node, ClusterSpec spec, ObservedState observed) =>
-        !observed.Cluster.StaleMembers.Contains(node.Name) && EtcdProblems.FindSplit(spec, observed) is { } split
-            ? new([node.Name], split.Cause, "one etcd cluster", "two", split.Step)
-            : null;
+    /// <summary>While there are two etcd clusters, or old members have undone a restore, only stale members may leave.</summary>
+    private static ChangeRefusal? FindEtcdConflict(NodeSpec node, ClusterSpec spec, ObservedState observed)
+    {
+        var conflict = EtcdProblems.FindSplit(spec, observed) ?? EtcdProblems.FindUndoneRestore(spec, observed);
+        return conflict is null || observed.Cluster.StaleMembers.Contains(node.Name)
+            ? null
+            : new([node.Name], conflict.Cause, "one etcd cluster with the current data", "members of an older cluster", conflict.Step);
+    }
 
     private static ChangeRefusal? Unlisted(NodeSpec node, ObservedState observed) =>
         observed.Cluster.Etcd is { Count: > 0 }

@@ -10,7 +10,7 @@ namespace Slipway.Core.Etcd;
 internal static class RestoreOrigin
 {
     /// <param name="controlPlanes">Those that take part in the restore.</param>
-    public static NodeSpec Choose(ClusterSpec spec, IReadOnlyList<NodeSpec> controlPlanes, EtcdHealth health, ObservedState observed)
+    public static NodeSpec Choose(IReadOnlyList<NodeSpec> controlPlanes, EtcdHealth health, ObservedState observed)
     {
         // An interrupted run may have sent the snapshot already, and must not start a second cluster on another node.
         var unfinished = observed.Local.Restore is { Stage: not RestoreStage.Finished } restore ? restore.Node : null;
@@ -20,16 +20,38 @@ internal static class RestoreOrigin
         }
 
         var unused = controlPlanes.Where(node => !RepeatsClusterId(node, health, observed)).ToList();
-        return EtcdBootstrap.Choose(spec with { Nodes = unused.Count > 0 ? unused : controlPlanes }, observed.Nodes);
+        return EtcdBootstrap.Choose(unused.Count > 0 ? unused : controlPlanes, observed.Nodes);
+    }
+
+    /// <summary>Returns null if a restore on this node is known to get another cluster ID than the dead members have.</summary>
+    public static string? FindWarning(NodeSpec node, EtcdHealth health, ObservedState observed)
+    {
+        const string Risk = "dead control planes that start with their old disks will overwrite the restored data";
+        if (RepeatsClusterId(node, health, observed))
+        {
+            return $"etcd was restored on {node.Name} before, so it gets the same cluster ID again: {Risk}";
+        }
+
+        return FindId(node, health) is null ? $"it is unknown whether etcd was restored on {node.Name} before; if it was, {Risk}" : null;
     }
 
     /// <summary>Returns true if the cluster that is being replaced was itself restored on this node.</summary>
-    public static bool RepeatsClusterId(NodeSpec node, EtcdHealth health, ObservedState observed) =>
+    private static bool RepeatsClusterId(NodeSpec node, EtcdHealth health, ObservedState observed) =>
         HasRestoredId(node, health) || (observed.Local.Restore is { Stage: RestoreStage.Finished } last && last.Node == node.Name);
 
     private static bool HasRestoredId(NodeSpec node, EtcdHealth health)
     {
-        var id = health.Nodes.FirstOrDefault(answer => answer.Node == node.Name)?.Status?.MemberId;
-        return NodeAddresses.List(node).Any(address => EtcdMemberIds.ForRestore([EtcdMemberIds.PeerUrl(address)]) == id);
+        var id = FindId(node, health);
+        if (health.Members?.FirstOrDefault(member => member.Id == id) is { } listed && EtcdMemberIds.ForRestore(listed.PeerUrls) == id)
+        {
+            return true;
+        }
+
+        // Without a member list, the advertised addresses are unknown.
+        var urls = NodeAddresses.List(node).Distinct().Select(EtcdMemberIds.PeerUrl).ToList();
+        return EtcdMemberIds.ForRestore(urls) == id || urls.Exists(url => EtcdMemberIds.ForRestore([url]) == id);
     }
+
+    private static string? FindId(NodeSpec node, EtcdHealth health) =>
+        health.Nodes.FirstOrDefault(answer => answer.Node == node.Name)?.Status?.MemberId;
 }

@@ -21,7 +21,7 @@ internal static class RestorePlanner
 
     public static IReadOnlyList<PlannedAction> Plan(RestoreRequest request, DesiredState desired, ObservedState observed) =>
         [
-            .. request.StartNode is null ? [] : PlanStart(request, desired, observed),
+            .. request.Mode == RestoreMode.FinishOnly ? [] : PlanStart(request, desired, observed),
             .. desired.ActiveWorkers.Select(worker =>
                 Action(worker.Name, ActionCost.Live, "restart kubelet, which does not notice by itself that the data went back")
             ),
@@ -30,7 +30,7 @@ internal static class RestorePlanner
     private static IReadOnlyList<PlannedAction> PlanStart(RestoreRequest request, DesiredState desired, ObservedState observed) =>
         [
             .. desired
-                .ActiveControlPlanes.Where(node => !request.SkipsWipe && !request.Installed.Contains(node.Name))
+                .ActiveControlPlanes.Where(node => request.Mode == RestoreMode.Full && !request.Installed.Contains(node.Name))
                 .Select(node =>
                     Action(
                         node.Name,

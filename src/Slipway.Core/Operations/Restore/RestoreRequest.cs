@@ -10,17 +10,19 @@ internal sealed record RestoreRequest(EtcdSnapshot? File, IReadOnlyCollection<st
     /// <summary>Continues the last restore instead of starting a new one.</summary>
     public bool Resumes { get; init; }
 
-    /// <summary>The control plane that starts from the snapshot; null if etcd runs already, so that only the restarts are left.</summary>
+    /// <summary>The control plane that starts from the snapshot.</summary>
     public string? StartNode { get; init; }
 
-    /// <summary>An interrupted run has deleted the previous data already.</summary>
-    public bool SkipsWipe { get; init; }
+    public RestoreMode Mode { get; init; }
 
     /// <summary>The data that an interrupted restore without a file has saved.</summary>
     public EtcdSnapshot? Unfinished { get; init; }
 
     /// <summary>The control planes that have data of etcd.</summary>
     public IReadOnlyList<string> Survivors { get; init; } = [];
+
+    /// <summary>The control planes with data from before the last restore, which is saved but not restored.</summary>
+    public IReadOnlyList<string> OldMembers { get; init; } = [];
 
     /// <summary>Blank control planes that the restore installs, because no other is left.</summary>
     public IReadOnlyList<string> Installed { get; init; } = [];

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Slipway.Core.Etcd.Effects;
 
 /// <summary>
-/// Checks the structure of etcd's database. Talos runs the same checks, but only after a restore has wiped the members. The rules are
-/// those of bbolt 1.4.3 (tx_check.go), and the layout is described in its internal/common. bbolt has no checksum for values.
+/// Checks the structure of etcd's database, which Talos does only after a restore has wiped the members. The rules are those of bbolt
+/// 1.4.3 (tx_check.go; the layout is in internal/common) and <see cref="EtcdRevisions"/>. bbolt has no checksum for values.
 /// </summary>
 internal sealed class BoltPages
 {
@@ -126,7 +126,7 @@ internal sealed class BoltPages
         for (var index = page.Count - 1; index >= 0; index--)
         {
             var element = page.Start + HeaderSize + (index * ElementSize);
-            var key = page.Type == PageType.Branch ? VisitBranchElement(page, element, upperBound) : VisitLeafElement(page, element);
+            var key = page.Type == PageType.Branch ? VisitBranchElement(subtree, element, upperBound) : VisitLeafElement(subtree, element);
             Require(upperBound is null || IsBefore(key, upperBound));
             Require(subtree.LowerBound is null || !IsBefore(key, subtree.LowerBound));
             upperBound = key;
@@ -134,39 +134,41 @@ internal sealed class BoltPages
     }
 
     /// <summary>Queues the element's child page, and returns its key.</summary>
-    private byte[] VisitBranchElement(Page page, long element, byte[]? upperBound)
+    private byte[] VisitBranchElement(Subtree parent, long element, byte[]? upperBound)
     {
-        var key = ReadKey(page, start: element + ReadUInt32(element), length: ReadUInt32(element + 4));
+        var key = ReadKey(parent.Page, start: element + ReadUInt32(element), length: ReadUInt32(element + 4));
         var child = OpenPage(ReadInt64(element + 8));
-        _pending.Push(new(child, key, upperBound));
+        _pending.Push(new(child, key, upperBound, parent.HasRevisions));
         return key;
     }
 
     /// <summary>Queues the element's bucket if it has one, and returns its key.</summary>
-    private byte[] VisitLeafElement(Page page, long element)
+    private byte[] VisitLeafElement(Subtree parent, long element)
     {
+        var page = parent.Page;
         var flags = ReadUInt32(element);
         var keyStart = element + ReadUInt32(element + 4);
         var key = ReadKey(page, keyStart, length: ReadUInt32(element + 8));
         var valueStart = keyStart + key.Length;
         var valueEnd = valueStart + ReadUInt32(element + 12);
         Require(valueEnd <= page.End);
+        if (parent.HasRevisions)
+        {
+            var length = valueEnd - valueStart;
+            Require(length <= Array.MaxLength && EtcdRevisions.IsValid(key, Read(valueStart, (int)length)));
+        }
+
         if ((flags & BucketFlag) == 0)
         {
             return key;
         }
 
         var root = ReadInt64(valueStart);
-        if (root == 0)
-        {
-            // A small bucket has its only leaf inside the value.
-            Require(ReadHeader(valueStart + BucketHeaderSize, valueEnd).Type == PageType.Leaf);
-        }
-        else
-        {
-            _pending.Push(new(OpenPage(root)));
-        }
-
+        // A small bucket has its only leaf inside the value.
+        var isInline = root == 0;
+        var bucket = isInline ? ReadHeader(valueStart + BucketHeaderSize, valueEnd) : OpenPage(root);
+        Require(!isInline || bucket.Type == PageType.Leaf);
+        _pending.Push(new(bucket, HasRevisions: key.AsSpan().SequenceEqual("key"u8)));
         return key;
     }
 
@@ -234,5 +236,5 @@ internal sealed class BoltPages
     private sealed record Page(long Start, long End, PageType Type, int Count);
 
     /// <summary>A page and the range of keys that its parent assigns to it. The lower bound is inclusive.</summary>
-    private sealed record Subtree(Page Page, byte[]? LowerBound = null, byte[]? UpperBound = null);
+    private sealed record Subtree(Page Page, byte[]? LowerBound = null, byte[]? UpperBound = null, bool HasRevisions = false);
 }

@@ -43,11 +43,12 @@ internal static class MemberData
     public static Task<EtcdSnapshot> SaveAsync(
         ITalosNode node,
         EtcdNode member,
+        bool lacksQuorum,
         string path,
         bool replace,
         CancellationToken cancellationToken
     ) =>
-        GivesSnapshot(member)
+        GivesSnapshot(member, lacksQuorum)
             ? SnapshotFile.SaveAsync(node, path, replace, cancellationToken)
             : SnapshotFile.SaveAsync(target => CopyAsync(node, target, cancellationToken), isCopy: true, path, replace, cancellationToken);
 
@@ -57,7 +58,8 @@ internal static class MemberData
 
     /// <summary>
     /// Talos holds the call for a snapshot while etcd does not run, and older versions of etcd give none of a learner. A member that is
-    /// only slow may be writing, which would tear a copy.
+    /// only slow may be writing, which would tear a copy. Without a quorum it commits nothing, and may never respond.
     /// </summary>
-    public static bool GivesSnapshot(EtcdNode member) => member is { Status.IsLearner: false } or { IsLate: true };
+    public static bool GivesSnapshot(EtcdNode member, bool lacksQuorum) =>
+        member.IsUnresponsive ? !lacksQuorum : member is { Status.IsLearner: false } or { IsLate: true };
 }

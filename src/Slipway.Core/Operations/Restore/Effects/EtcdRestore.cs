@@ -26,6 +26,12 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
     /// <summary>True when no control plane is left, so that the restore installs blank ones.</summary>
     internal bool Installs { get; private init; }
 
+    /// <summary>The dead nodes, including those of the interrupted restore that this one resumes.</summary>
+    internal IReadOnlyCollection<string> Dead { get; private init; } = [];
+
+    /// <summary>The request resumes a restore that has finished already.</summary>
+    internal bool WasFinished { get; private init; }
+
     /// <summary>Looks at the nodes; changes nothing.</summary>
     /// <param name="dead">Names of nodes that are gone for good.</param>
     /// <exception cref="SlipwayException">
@@ -89,32 +95,38 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
 
         await DataGuard.For(run, whole).CheckMembersAsync(health, cancellationToken);
         var survivors = await MemberData.FindAsync(run.Ports.Fleet, run.Wanted.ActiveControlPlanes, health, cancellationToken);
-        var mayHaveSavedData = request.File is null && seen.Local.Restore?.Stage != RestoreStage.Finished;
+        var origin = RestoreOrigin.Choose([.. run.Wanted.ActiveControlPlanes], health, seen);
+        var last = seen.Local.Restore;
+        var oldMembers = health.Nodes.Where(node => last?.IsOldMember(node) == true).Select(node => node.Node).ToList();
+        var mayHaveSavedData = request.File is null && last?.Stage != RestoreStage.Finished;
         request = request with
         {
             Unfinished = mayHaveSavedData ? await RestoreSource.FindUnfinishedAsync(run.Folder, cancellationToken) : null,
-            Survivors = [.. survivors.Select(one => one.Node.Name)],
+            Survivors = [.. survivors.Select(one => one.Node.Name).Except(oldMembers)],
+            OldMembers = oldMembers,
             Installed = [.. installed.Select(node => node.Name)],
+            StartNode = origin.Name,
             HadQuorum = health.HasQuorum,
         };
         ThrowIfSplit(request, health);
-        List<string> sourceWarnings = ["etcd runs, so nothing is wiped: this run only finishes the restore"];
-        if (progress.HasStartedEtcd(request, health))
+        request = request with { Mode = RestoreModes.Decide(request, last, health) };
+        var wasFinished = request.Resumes && last?.Stage == RestoreStage.Finished && !last.IsUndoneBy(health.Nodes);
+        List<string> sourceWarnings = wasFinished
+            ? ["the last restore has finished: this run restores no data, and only repeats the restarts"]
+            : ["etcd runs, so nothing is wiped: this run only finishes the restore"];
+        if (request.Mode == RestoreMode.FinishOnly)
         {
             run.LeaveOut([.. run.Wanted.ActiveControlPlanes.Where(node => health.StaleMembers.Contains(node.Name))]);
         }
         else
         {
-            var origin = RestoreOrigin.Choose(whole, [.. run.Wanted.ActiveControlPlanes], health, seen);
-            request = await progress.ContinueAsync(request with { StartNode = origin.Name }, health, cancellationToken);
+            request = await progress.InheritSnapshotAsync(request, cancellationToken);
             ThrowIfWithoutSource(request);
             sourceWarnings = [.. ListSourceWarnings(request, health, run.Desired)];
-            if (gone.Exists(node => node.Role == NodeRole.ControlPlane) && RestoreOrigin.RepeatsClusterId(origin, health, seen))
+            sourceWarnings.AddRange(survivors.Select(one => last?.FindDataWarning(one.Member)).OfType<string>());
+            if (gone.Exists(node => node.Role == NodeRole.ControlPlane) && RestoreOrigin.FindWarning(origin, health, seen) is { } warning)
             {
-                sourceWarnings.Add(
-                    $"etcd was restored on {origin.Name} before, so it gets the same cluster ID again: "
-                        + "dead control planes that start with their old disks will overwrite the restored data"
-                );
+                sourceWarnings.Add(warning);
             }
         }
 
@@ -164,7 +176,12 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
                 ),
         ];
         shown = new Plan(phases.Plan(run.Wanted, run.Facts.Snapshot()), warnings);
-        return new EtcdRestore(phases, shown, run.Wanted) { Installs = installed.Count > 0 };
+        return new EtcdRestore(phases, shown, run.Wanted)
+        {
+            Installs = installed.Count > 0,
+            Dead = dead,
+            WasFinished = wasFinished,
+        };
     }
 
     private static IEnumerable<string> ListSourceWarnings(RestoreRequest request, EtcdHealth health, DesiredState desired)
@@ -173,12 +190,12 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
         {
             yield return "etcd is well: a restore is for a cluster that lost it, or its data";
         }
-        else if (!health.HasLostQuorum && request is { Installed: [], SkipsWipe: false })
+        else if (!health.HasLostQuorum && request is { Installed: [], Mode: RestoreMode.Full })
         {
             yield return $"the state of etcd is unknown, and it may be well{(health.IsLate ? $"; {LateAnswer.Hint}" : "")}";
         }
 
-        if (request is { File: not null, HadQuorum: false, SkipsWipe: false, Survivors: [var survivor, ..] } && !health.IsSplit)
+        if (request is { File: not null, HadQuorum: false, Mode: RestoreMode.Full, Survivors: [var survivor, ..] } && !health.IsSplit)
         {
             var fromSurvivors = AdvisedCommand.RestoreEtcd(file: null, request.Dead, blank: null);
             yield return $"{survivor} has data that may be newer than the file; to start from those, run '{fromSurvivors}'";
@@ -216,7 +233,10 @@ public sealed record EtcdRestore(RunPhases Phases, Plan Plan, DesiredState Desir
 
         if (request is { File: null, Unfinished: null, Survivors: [] })
         {
-            throw RestoreSource.NoData("no database on the control planes that answer", fromFile);
+            var found = request.OldMembers is [var old, ..]
+                ? $"only data from before the last restore, which 'slipway etcd snapshot SNAPSHOT --node {old}' saves"
+                : "no database on the control planes that answer";
+            throw RestoreSource.NoData(found, fromFile);
         }
     }
 

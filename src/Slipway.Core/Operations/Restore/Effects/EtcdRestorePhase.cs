@@ -65,7 +65,7 @@ internal sealed class EtcdRestorePhase(
     public override async Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken)
     {
         var planned = actions.ToLookup(action => action.Node);
-        if (restore.StartNode is not null)
+        if (restore.Mode != RestoreMode.FinishOnly)
         {
             NodeSpec[] wiped = [.. desired.ActiveControlPlanes.Where(node => planned.Contains(node.Name))];
             var snapshot = await source.PrepareAsync(restore, wiped, cancellationToken);
@@ -88,7 +88,7 @@ internal sealed class EtcdRestorePhase(
     private Task StartAsync(PlannedAction start, EtcdSnapshot snapshot, CancellationToken cancellationToken)
     {
         var first = desired.ActiveControlPlanes.First(node => node.Name == restore.StartNode);
-        var hasStartedMeanwhile = restore.SkipsWipe && IsMember(first);
+        var hasStartedMeanwhile = restore.Mode == RestoreMode.SkipWipe && IsMember(first);
         if (!hasStartedMeanwhile && desired.ActiveControlPlanes.FirstOrDefault(IsMember) is { } member)
         {
             throw new SlipwayException(FailureReason.Unsafe, $"{member.Name} still is a member of etcd, so no other cluster was started")

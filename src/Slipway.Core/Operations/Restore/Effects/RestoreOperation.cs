@@ -13,7 +13,7 @@ public static class RestoreOperation
     /// <param name="dead">Names of nodes that are gone for good.</param>
     public static Operation Create(EtcdSnapshot snapshot, IReadOnlyCollection<string> dead) => Create(new RestoreRequest(snapshot, dead));
 
-    internal static Operation Create(RestoreRequest request) =>
+    internal static Operation Create(RestoreRequest request, Action<EtcdRestore>? onPrepared = null) =>
         async (readOnly, cancellationToken) =>
         {
             if (!File.Exists(readOnly.Desired.SecretsPath))
@@ -30,6 +30,7 @@ public static class RestoreOperation
             }
 
             var restore = await EtcdRestore.PrepareAsync(readOnly, request, cancellationToken);
+            onPrepared?.Invoke(restore);
             var installs = restore.Installs ? BlankControlPlanes.Narrow(readOnly) : null;
             return new Proposal(restore.Plan, restore.Phases)
             {

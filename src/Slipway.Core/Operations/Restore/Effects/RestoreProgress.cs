@@ -6,7 +6,7 @@ using Slipway.Core.Spec;
 
 namespace Slipway.Core.Etcd.Effects;
 
-/// <summary>Records how far a restore got, and decides what is left of an interrupted one.</summary>
+/// <summary>Records how far a restore got, and reads the inputs of an interrupted one.</summary>
 internal sealed class RestoreProgress(StateFolder folder, TimeProvider time)
 {
     private readonly RestoreFile _file = new(folder);
@@ -27,32 +27,14 @@ internal sealed class RestoreProgress(StateFolder folder, TimeProvider time)
         return request with { Dead = [.. request.Dead.Union(last.Dead.Intersect(unreachable))] };
     }
 
-    /// <summary>Returns true if the request continues a restore whose etcd runs already.</summary>
-    public bool HasStartedEtcd(RestoreRequest request, EtcdHealth health) =>
-        health.Members is not null && (request.Resumes || (IsWipedFor(request) && Last?.IsUndoneBy(health.Members) == false));
-
-    /// <summary>Completes a request that has to start etcd with the snapshot and the progress of the interrupted restore.</summary>
-    /// <exception cref="SlipwayException">Unsafe: the request resumes a restore that cannot be resumed.</exception>
-    public async Task<RestoreRequest> ContinueAsync(RestoreRequest request, EtcdHealth health, CancellationToken cancellationToken)
+    /// <summary>Adds the snapshot of the interrupted restore to a request that continues it and names no file.</summary>
+    /// <exception cref="SlipwayException">Unsafe: that snapshot is missing or has changed.</exception>
+    public async Task<RestoreRequest> InheritSnapshotAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
-        var last = Last;
-        // The control planes still wait for etcd, and only the node that was sent the snapshot can have data.
-        var skipsWipe =
-            IsWipedFor(request)
-            && request.StartNode == last?.Node
-            && health.Nodes.All(node => node.IsStarting)
-            && request.Survivors.All(name => name == request.StartNode);
-        if (!request.Resumes && (!skipsWipe || request.File is not null))
+        var continues = request.Resumes || request.Mode == RestoreMode.SkipWipe;
+        if (!continues || request.File is not null || Last is not { } last)
         {
-            return request with { SkipsWipe = skipsWipe };
-        }
-
-        if (last is null || !(skipsWipe || last.AwaitsStart(request.Survivors)))
-        {
-            throw new SlipwayException(FailureReason.Unsafe, "etcd has no quorum, and no interrupted restore is waiting to start it")
-            {
-                Step = new("see the next step with", AdvisedCommand.Status),
-            };
+            return request;
         }
 
         var path = Path.GetFullPath(last.Source, folder.Path);
@@ -68,7 +50,6 @@ internal sealed class RestoreProgress(StateFolder folder, TimeProvider time)
         return request with
         {
             File = snapshot,
-            SkipsWipe = skipsWipe,
         };
     }
 
@@ -76,18 +57,20 @@ internal sealed class RestoreProgress(StateFolder folder, TimeProvider time)
     /// <param name="runFolder">Contains the databases that the run has saved.</param>
     public async Task BeginAsync(RestoreRequest request, EtcdSnapshot source, string runFolder, CancellationToken cancellationToken)
     {
-        var members = new SortedSet<string>(Last?.PreviousMembers ?? [], StringComparer.Ordinal);
+        var last = Last;
+        var members = new SortedSet<string>(last?.PreviousMembers ?? [], StringComparer.Ordinal);
         foreach (var path in Directory.GetFiles(runFolder, "etcd-*.db", SearchOption.AllDirectories).Union([source.Path]))
         {
             members.UnionWith(await SnapshotMembers.ReadJoinedAsync(path, cancellationToken));
         }
 
-        var stage = request.SkipsWipe ? RestoreStage.Wiped : RestoreStage.Wiping;
+        var stage = request.Mode == RestoreMode.SkipWipe ? RestoreStage.Wiped : RestoreStage.Wiping;
         _file.Write(
             new(stage, time.GetUtcNow(), request.StartNode!, Path.GetRelativePath(folder.Path, source.Path), source.Sha256)
             {
                 Dead = [.. request.Dead],
                 PreviousMembers = [.. members],
+                Earlier = last?.Stage == RestoreStage.Wiping ? last.Earlier : last,
             }
         );
     }
@@ -96,7 +79,7 @@ internal sealed class RestoreProgress(StateFolder folder, TimeProvider time)
     {
         if (Last is { } last)
         {
-            _file.Write(last with { Stage = RestoreStage.Wiped });
+            _file.Write(last with { Stage = RestoreStage.Wiped, Earlier = null });
         }
     }
 
@@ -109,7 +92,4 @@ internal sealed class RestoreProgress(StateFolder folder, TimeProvider time)
             _file.Write(last with { Stage = RestoreStage.Finished, PreviousMembers = [.. previous] });
         }
     }
-
-    private bool IsWipedFor(RestoreRequest request) =>
-        Last is { Stage: RestoreStage.Wiped } last && (request.File is null || request.File.Sha256 == last.Sha256);
 }

@@ -57,7 +57,10 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
                 if (await SaveAsync(node, member, cancellationToken) is { } data)
                 {
                     log.Notice($"the data of {node.Name} ({data.Age}) were saved to {data.Path}");
-                    saved.Add(data);
+                    if (!request.OldMembers.Contains(node.Name))
+                    {
+                        saved.Add(data);
+                    }
                 }
             }
         }
@@ -83,7 +86,7 @@ internal sealed class RestoreSource(ITalosFleet fleet, IJournal journal, EtcdBac
         {
             log.Report(node, "saving its data of etcd");
             await effects.StepAsync(node.Name, "save its data of etcd", async () =>
-                saved = MemberData.GivesSnapshot(member)
+                saved = MemberData.GivesSnapshot(member, lacksQuorum: true)
                     ? await SnapshotFile.SaveAsync(machine, path, replace: false, cancellationToken)
                     : await CopyAsync(machine, path, cancellationToken)
             );
