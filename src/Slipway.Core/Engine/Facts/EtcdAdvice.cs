@@ -14,7 +14,7 @@ internal static class EtcdAdvice
     {
         if (stale.Count > 0)
         {
-            return new($"there are two etcd clusters: the one from before a restore runs on {string.Join(", ", stale)}", Wipe(stale[0]));
+            return new($"there are two etcd clusters: a restored one, and an outdated one on {string.Join(", ", stale)}", Wipe(stale[0]));
         }
 
         return new(

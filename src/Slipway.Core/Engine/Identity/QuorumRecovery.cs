@@ -125,10 +125,10 @@ internal sealed class QuorumRecovery(ClusterSpec spec, ObservedState observed)
         var warnings = Survivors.ConvertAll(node => observed.Local.Restore?.FindDataWarning(FindEtcd(node)));
         if (warnings.Contains(null))
         {
-            return new("restore etcd from the data that are left with", command);
+            return new("to restore etcd from the remaining data, run", command);
         }
 
-        var fromSurvivors = new NextStep("or from the data that is left with", command);
+        var fromSurvivors = new NextStep("or, to use the remaining data, run", command);
         return RestoreSnapshot("restore etcd from a snapshot with").Or(fromSurvivors, ", ").Append($" ({warnings[0]})");
     }
 
