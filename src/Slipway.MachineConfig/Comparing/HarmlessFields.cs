@@ -29,6 +29,7 @@ internal static class HarmlessFields
     private static readonly FrozenSet<string> s_untyped = Split(
         """
         apiVersion kind name namespace type mode image repository tag digest pullPolicy imagePullPolicy level feature-gates
+        service-account-issuer api-audiences
         cpuManagerPolicy memoryManagerPolicy topologyManagerPolicy topologyManagerScope defaultAction action names architectures effect
         operator hostname-override node-ip enforce enforce-version audit audit-version warn warn-version
         k8sServiceHost routingMode tunnelProtocol policyEnforcementMode dsrDispatch acceleration algorithm hostRoot devices

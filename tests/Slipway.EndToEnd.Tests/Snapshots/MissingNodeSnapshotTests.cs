@@ -42,6 +42,11 @@ public sealed partial class MissingNodeSnapshotTests
 
         lab.Host.Machines[3].PowerOn();
         await lab.PassAsync(TimeSpan.FromMinutes(10), Cancel);
+        lab.Host.Machines[0].Shutdown();
+        actual.AddRange(await ObserveAsync(lab, "cp1 down"));
+
+        lab.Host.Machines[0].PowerOn();
+        await lab.PassAsync(TimeSpan.FromMinutes(10), Cancel);
         await lab.WipeAsync(3, Cancel);
         actual.AddRange(await ObserveAsync(lab, "w1 wiped"));
 

@@ -4,7 +4,7 @@ using Slipway.Rehearsal.Clusters;
 
 namespace Slipway.Misfortunes.Simulation;
 
-/// <summary>Writes etcd snapshots as bolt files that list the members. The data stays here, and the file's last byte identifies it.</summary>
+/// <summary>Writes snapshots as bolt files that list etcd's members. A file's last byte identifies its data, which stays here.</summary>
 internal sealed class Snapshots
 {
     private readonly List<KubernetesData> _data = [];

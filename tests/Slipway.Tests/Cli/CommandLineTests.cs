@@ -30,7 +30,7 @@ public sealed class CommandLineTests
     [InlineData("apply --help", "did you mean 'slipway up'?")]
     [InlineData("failover", "did you mean 'slipway validator switch'?")]
     [InlineData("validator failover main", "did you mean 'slipway validator switch'?")]
-    [InlineData("up --dry-run --bootstrap-etcd", "leave out --bootstrap-etcd")]
+    [InlineData("up --dry-run --bootstrap-etcd", "without --dry-run and --yes")]
     [InlineData("version --ouptut json", "did you mean '--output'?")]
     [InlineData("validate my.yaml", "did you mean 'slipway validate -f my.yaml'?")]
     [InlineData("version -o xml", "--help")]

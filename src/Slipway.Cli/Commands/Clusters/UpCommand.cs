@@ -73,7 +73,7 @@ public sealed class UpCommand : SlipwayCommand
         {
             throw new SlipwayException(FailureReason.BadInput, "--bootstrap-etcd has no dry run, because the state folder remembers it")
             {
-                Hint = "leave out --bootstrap-etcd to see the rest of the plan",
+                Hint = "run it without --dry-run and --yes: it shows the plan, and asks before it changes a machine",
             };
         }
 

@@ -1,3 +1,5 @@
+using Slipway.Core.Etcd;
+using Slipway.Core.Leaving;
 using Slipway.Core.Planning;
 using Slipway.Core.Running;
 using Slipway.MachineConfig.Diagnostics;
@@ -47,7 +49,8 @@ public static class ReportView
             var many => $"{many} changes",
         };
         // Only some runs look at the whole cluster in the end.
-        var result = report.Phases.Any(phase => phase.Phase == PhaseIds.Verify) ? $"{report.Cluster} is up" : "done";
+        var isVerified = report.Phases.Any(phase => phase.Phase == PhaseIds.Verify);
+        var result = isVerified ? $"{report.Cluster} is up" : "done";
         console.Line($"[green]{result}:[/] {effects} in {Durations.Format(report.Elapsed)}");
         if (!keepsFiles)
         {
@@ -63,6 +66,13 @@ public static class ReportView
 
         console.WriteLine($"  talosconfig  {report.Talosconfig}");
         console.WriteLine($"  kubeconfig   {report.Kubeconfig}");
+        if (!isVerified && report.Phases.Any(phase => phase.Phase is RestorePlanner.Phase or DeparturePlanner.ResetId))
+        {
+            // Nodes may still be missing, including the one at the endpoint that kubectl needs.
+            console.WriteLine($"  next         {CommandPrinter.Line(console, "slipway status")}");
+            return;
+        }
+
         console.WriteLine($"  next         kubectl --kubeconfig {ShellText.Quote(report.Kubeconfig)} get nodes");
         console.WriteLine($"               {CommandPrinter.Line(console, "slipway verify")}    (tries connections and policies)");
     }

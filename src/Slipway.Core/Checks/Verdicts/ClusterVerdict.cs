@@ -239,6 +239,18 @@ internal sealed class ClusterVerdict
             },
         ];
 
+    private NextStep SuggestApplying()
+    {
+        if (_facts.HasOtherKubernetesCa)
+        {
+            return "update the secrets file first";
+        }
+
+        return LacksControlPlanes
+            ? "bring back the control planes first"
+            : NextStep.Run(AdvisedCommand.Up).Append(", which shows the plan and asks");
+    }
+
     private IEnumerable<ClusterFinding> FindInPlan()
     {
         var (plan, cluster) = (_facts.Pending, _facts.Cluster);
@@ -298,9 +310,7 @@ internal sealed class ClusterVerdict
         {
             var title = $"{Count(changes.Count, "change is", "changes are")} pending";
             var text = $"{title}: {ShortList.Sentences(changes, MostChanges)}";
-            var apply = NextStep.Run(AdvisedCommand.Up).Append(", which shows the plan and asks");
-            var step = _facts.HasOtherKubernetesCa ? "update the secrets file first" : apply;
-            yield return new(FindingKind.Pending, cluster, text, step) { Title = title };
+            yield return new(FindingKind.Pending, cluster, text, SuggestApplying()) { Title = title };
         }
 
         var told = problems.Select(problem => problem.Node).Concat(actions.Select(action => action.Node)).OfType<string>();

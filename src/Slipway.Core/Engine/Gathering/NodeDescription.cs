@@ -7,6 +7,8 @@ namespace Slipway.Core.Observing.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeDescription
 {
+    internal const string StaleMember = "not in etcd";
+
     internal const string Silent = "not answering";
 
     public static string Describe(NodeObservation seen) =>

@@ -215,7 +215,7 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
             Elapsed = elapsed,
             Phases = _phases,
             Done = [.. run.Effects.Done],
-            Nodes = [.. run.Wanted.ActiveNodes.Select(node => Row(node, run.Facts.Nodes.GetValueOrDefault(node.Name)))],
+            Nodes = [.. run.Wanted.ActiveNodes.Select(DescribeNode)],
             Kubeconfig = run.Folder.Kubeconfig,
             Talosconfig = run.Folder.Talosconfig,
             JournalFolder = run.Journal.Folder,
@@ -238,6 +238,14 @@ internal sealed class PhaseRunner(RunContext run, RunPhases phases)
             seen?.Talos?.ToString(),
             seen is null ? "not contacted" : NodeDescription.Brief(seen)
         );
+
+    private NodeReport DescribeNode(NodeSpec node)
+    {
+        var seen = run.Facts.Nodes.GetValueOrDefault(node.Name);
+        var row = Row(node, seen);
+        var isStale = seen?.Mode == NodeMode.Configured && run.Facts.Cluster.StaleMembers.Contains(node.Name);
+        return isStale ? row with { State = NodeDescription.StaleMember } : row;
+    }
 
     private static string Changes(int count) => count == 1 ? "1 change" : $"{count} changes";
 }

@@ -35,7 +35,7 @@ public static class Leftovers
         }
     }
 
-    /// <summary>Returns the step for an etcd member that the spec lacks, which blocks work on other control planes; null if none.</summary>
+    /// <summary>Returns the step for an etcd member that the spec lacks, which blocks work on control planes; null if none.</summary>
     internal static NextStep? FindMemberStep(ClusterSpec spec, ClusterObservation seen)
     {
         var leftover = Describe(spec, seen).FirstOrDefault(found => seen.Etcd?.Any(member => member.Hostname == found.Name) == true);

@@ -113,7 +113,7 @@ public sealed record NodeOverview
             NodeState.New when condition.IsMissing => "in maintenance mode",
             NodeState.Wiped => "wiped",
             NodeState.Moved => "at another address",
-            NodeState.StaleMember => "not in etcd",
+            NodeState.StaleMember => NodeDescription.StaleMember,
             NodeState.Dead => "down",
             NodeState.Stranger when seen.Failure?.IsOfOtherCluster != true => "another machine",
             _ => NodeDescription.Brief(seen),

@@ -87,7 +87,11 @@ public static class UpOperation
         };
         return await ProposeAsync(withoutState, cancellationToken) with
         {
-            Notes = [$"This builds an empty cluster. The previous cluster's journals and etcd snapshots move to {archive.Target.Path}."],
+            Notes =
+            [
+                $"This builds an empty cluster. The previous cluster's journals and etcd snapshots move to {archive.Target.Path}.",
+                "warning: power off or reset every machine of the previous cluster that is not in the spec: its validator may still vote",
+            ],
             RunRefusesItself = false,
             Begin = archive.MoveRecords,
         };

@@ -75,7 +75,7 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
             .. from node in desired.ActiveNodes
             let seen = observed.Nodes.GetValueOrDefault(node.Name)
             where seen is { NetworkKey: { } key, Stage: not NodeStage.Resetting } && IsOurs(key)
-            select Delete(node, seen.NetworkKey!, desired.Configs.GetValueOrDefault(node.Name)),
+            select Delete(node, seen, desired.Configs.GetValueOrDefault(node.Name)),
         ];
 
     public static bool IsOurs(string? key) => key?.StartsWith(Mark, StringComparison.Ordinal) == true;
@@ -83,15 +83,18 @@ internal sealed record KeptNetwork(string? Key = null, string? Summary = null, s
     /// <summary>
     /// Kubelet and etcd may have chosen an address that only the key has, and after its removal the new one may not answer before a reboot.
     /// </summary>
-    private static PlannedAction Delete(NodeSpec node, string key, Sensitive? wanted)
+    private static PlannedAction Delete(NodeSpec node, NodeObservation seen, Sensitive? wanted)
     {
         const string Summary = "delete the network that META kept for the wipe";
-        var held = key.Split('\n').Where(line => line.StartsWith(Holds, StringComparison.Ordinal)).Select(line => line[Holds.Length..]);
+        var held = seen.NetworkKey!.Split('\n')
+            .Where(line => line.StartsWith(Holds, StringComparison.Ordinal))
+            .Select(line => line[Holds.Length..]);
         List<string> stale = wanted is null ? [] : [.. held.Except(Read(wanted, node).Links.SelectMany(Describe)).Select(Clean)];
         return stale.Count == 0
             ? PlannedAction.Execute(node.Name, Summary)
             : PlannedAction.Execute(node.Name, Summary, ActionCost.Reboot) with
             {
+                Disks = PendingVolumes.FindDisksAtBoot(node, seen),
                 Consequences = [$"reboots, because its config does not have {string.Join(", ", stale)}"],
             };
     }

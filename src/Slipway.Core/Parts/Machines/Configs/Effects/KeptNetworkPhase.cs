@@ -1,3 +1,4 @@
+using Slipway.Core.Guard.Effects;
 using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
@@ -10,14 +11,26 @@ using Slipway.Core.Validators.Effects;
 namespace Slipway.Core.Configs.Effects;
 
 /// <summary>Deletes the <see cref="KeptNetwork"/> of nodes that have their config again.</summary>
-internal sealed class KeptNetworkPhase(Rollout rollout, DownRequest request, NodeWaiter waiter, ITalosFleet fleet, RunOptions options)
-    : Phase,
-        INodeChanger
+internal sealed class KeptNetworkPhase(
+    Rollout rollout,
+    DownRequest request,
+    NodeWaiter waiter,
+    DataGuard guard,
+    ITalosFleet fleet,
+    RunOptions options
+) : Phase, INodeChanger
 {
     private const string Expected = "the node answers without a network in META";
 
     public static KeptNetworkPhase For(RunContext run) =>
-        new(Rollout.For(run, ValidatorGate.For(run)), DownRequest.For(run), NodeWaiter.For(run), run.Ports.Fleet, run.Options);
+        new(
+            Rollout.For(run, ValidatorGate.For(run)),
+            DownRequest.For(run),
+            NodeWaiter.For(run),
+            DataGuard.For(run),
+            run.Ports.Fleet,
+            run.Options
+        );
 
     public override Task ApplyAsync(IReadOnlyList<PlannedAction> actions, CancellationToken cancellationToken) =>
         actions.Count == 0 ? Task.CompletedTask : rollout.RunAsync(actions, this, cancellationToken);
@@ -31,8 +44,14 @@ internal sealed class KeptNetworkPhase(Rollout rollout, DownRequest request, Nod
 
         var change = new NodeChange { Act = token => DeleteAsync(node, token), Expected = Expected };
         return Task.FromResult<NodeChange?>(
-            action.Cost == ActionCost.Reboot ? change with { Stage = change.Act, Act = RebootAsync } : change
+            action.Cost == ActionCost.Reboot ? change with { Stage = PrepareRebootAsync, Act = RebootAsync } : change
         );
+
+        async Task PrepareRebootAsync(CancellationToken token)
+        {
+            await guard.CheckRebootAsync(node, action, token);
+            await DeleteAsync(node, token);
+        }
 
         Task RebootAsync(CancellationToken token) =>
             request.StepAsync(node, before, "reboot", () => fleet.Node(node).RebootAsync(CancellationToken.None), token);
