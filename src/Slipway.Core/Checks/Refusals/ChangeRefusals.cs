@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Slipway.Core.Cilium;
 using Slipway.Core.Configs;
 using Slipway.Core.Etcd;
+using Slipway.Core.Failures;
 using Slipway.Core.Guard;
 using Slipway.Core.KubernetesUpgrades;
 using Slipway.Core.Observing;
@@ -237,13 +238,17 @@ public static class ChangeRefusals
             $"the node {name} cannot be renamed to {wanted}: its pods, volumes and certificates would keep the old name",
             name,
             wanted,
-            $"keep the name {name} in the spec"
-                + (
-                    node.Role == NodeRole.Worker
-                        ? $"; or run 'slipway node remove {name}', which wipes the machine, and 'slipway up' lets it join as {wanted}"
-                        : ""
-                )
+            SuggestForRename(node, name, wanted)
         );
+
+    private static NextStep SuggestForRename(NodeSpec node, string name, string wanted)
+    {
+        var keep = NextStep.Do(new ManualStep.EditSpec(node.Name, "name", name), $"keep the name {name} in the spec");
+        var remove = new NextStep("or run", AdvisedCommand.RemoveNode(name));
+        return node.Role == NodeRole.Worker
+            ? keep.Or(remove).Append($", which wipes the machine, and 'slipway up' lets it join as {wanted}")
+            : keep;
+    }
 
     private static ChangeRefusal Renamed(IReadOnlyList<string> nodes, string runs, string wanted, string hint) =>
         new(

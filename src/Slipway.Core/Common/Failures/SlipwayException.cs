@@ -24,11 +24,11 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
     /// <summary>Suggested next step.</summary>
     public string? Hint
     {
-        get => field ?? Step?.ToString();
-        init;
+        get => Step?.ToString();
+        init => Step = value is null ? null : new NextStep(value);
     }
 
-    /// <summary>The <see cref="Hint"/> as a value; null if the hint is only text.</summary>
+    /// <summary>The <see cref="Hint"/> as a value. It has no options if the hint is only text.</summary>
     internal NextStep? Step { get; init; }
 
     /// <summary>Another run is changing the cluster. Nothing is wrong with this one.</summary>
@@ -43,6 +43,18 @@ public sealed class SlipwayException(FailureReason reason, string message, Excep
         get => field || Reason == FailureReason.TimedOut;
         init;
     }
+
+    /// <summary>Returns the same failure with other advice.</summary>
+    /// <param name="found">Null keeps <see cref="Found"/>.</param>
+    internal SlipwayException WithStep(NextStep? step, string? found = null) =>
+        new(Reason, Message, this)
+        {
+            Node = Node,
+            Phase = Phase,
+            Expected = Expected,
+            Found = found ?? Found,
+            Step = step,
+        };
 }
 
 /// <summary>The only advice for a machine that did not answer in time: it may be slow, so nothing that destroys is suggested.</summary>

@@ -64,6 +64,11 @@ internal sealed record NodeFixes(ClusterSpec Spec, NodeSpec Node, ObservedState 
     /// <summary>Returns the step that installs a new node in a running cluster.</summary>
     public NextStep Install(bool isConfirmed)
     {
+        if (IsControlPlane && Leftovers.FindMemberStep(Spec, Observed.Cluster) is { } leftover)
+        {
+            return leftover.After("etcd accepts a new member only while all its members run");
+        }
+
         // A full run would stop at another unconfirmed machine, or at a control plane that cannot reboot before there is a third.
         var hasUnconfirmed = BlankMachineCheck.Find(Spec, Spec.Nodes, Observed).Any(machine => machine.Node.Name != Node.Name);
         var isThird = IsControlPlane && Observed.Cluster.Etcd is { Count: 2 };

@@ -24,6 +24,14 @@ internal static class ImageFixes
 
     public static NextStep CorrectOrRollBack(string node) => Correct(node).Or(RollBack(node));
 
+    /// <summary>For a node that has not responded since it rebooted into a new image.</summary>
+    public static NextStep AfterLostBoot(string node) =>
+        NextStep.Do(
+            SetInstaller(node),
+            "check the machine's console. If the new image hangs, correct the image in the spec and choose the previous system in the "
+                + "boot menu. Then run the same command to continue"
+        );
+
     /// <summary>For a node that runs its previous system again.</summary>
     public static NextStep KeepRunning(NodeSpec node, ReleaseVersion? running, ReleaseVersion wanted)
     {

@@ -70,24 +70,17 @@ internal sealed class FailingServices(ITalosFleet fleet, DesiredState desired, I
             (NodeSpec node, CancellationToken token) => ExplainClockAsync(node, token),
             cancellationToken
         );
-        var hint = timeout.Hint;
+        var step = timeout.Step;
         if (clocks.Any(problem => problem is not null))
         {
             lines.InsertRange(0, clocks.OfType<string>());
             var fix = $"etcd and the kubelet wait for a synchronized clock: {NtpAdvice.Fix}";
-            hint = hint is null ? fix : $"{fix}; {hint}";
+            step = step?.After(fix) ?? fix;
         }
 
         return lines.Count == 0
             ? timeout
-            : new SlipwayException(timeout.Reason, timeout.Message, timeout)
-            {
-                Node = timeout.Node,
-                Phase = timeout.Phase,
-                Expected = timeout.Expected,
-                Found = $"{(timeout.Found is null ? "" : $"{timeout.Found}; ")}{ShortList.Sentences(lines, MostNamed)}",
-                Hint = hint,
-            };
+            : timeout.WithStep(step, $"{(timeout.Found is null ? "" : $"{timeout.Found}; ")}{ShortList.Sentences(lines, MostNamed)}");
     }
 
     private async Task<string?> ExplainClockAsync(NodeSpec node, CancellationToken cancellationToken)

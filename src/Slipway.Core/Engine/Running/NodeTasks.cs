@@ -37,7 +37,6 @@ internal static class NodeTasks
             Node = first.Node,
             Expected = first.Expected,
             Found = first.Found,
-            Hint = first.Hint,
             Step = first.Step,
         };
     }

@@ -1,6 +1,7 @@
 using Slipway.Core.Cilium.Effects;
 using Slipway.Core.Etcd;
 using Slipway.Core.Failures;
+using Slipway.Core.Observing;
 using Slipway.Core.Observing.Effects;
 using Slipway.Core.Planning;
 using Slipway.Core.Policies.Effects;
@@ -70,7 +71,19 @@ internal sealed class HarmfulChangesCheck(
     public void ThrowIfRefused() => ThrowIfAny(desired, latest);
 
     /// <exception cref="SlipwayException">Unsafe: the first of them; its message has the others too.</exception>
-    public static void ThrowIfAny(DesiredState desired, IFacts latest) => ThrowIfAny(ChangeRefusals.Find(desired, latest.Snapshot()));
+    public static void ThrowIfAny(DesiredState desired, IFacts latest)
+    {
+        var observed = latest.Snapshot();
+        var refusals = ChangeRefusals.Find(desired, observed);
+        var refused = desired.Spec.Nodes.Where(node => refusals.Any(refusal => refusal.Nodes.Contains(node.Name)));
+        var misplaced = NodeCondition.DecideAll(desired.Spec, refused, observed).FirstOrDefault(HasOtherRunningMachine);
+
+        // A node's config was compared with another node's machine, so the differences are only a symptom.
+        ThrowIfAny(misplaced is null ? refusals : [DescribeMisplaced(misplaced)]);
+
+        bool HasOtherRunningMachine(NodeCondition condition) =>
+            condition.State is NodeState.Moved or NodeState.Stranger && observed.Nodes[condition.Node.Name].Mode == NodeMode.Configured;
+    }
 
     /// <inheritdoc cref="ThrowIfAny(DesiredState, IFacts)"/>
     public static void ThrowIfAny(IReadOnlyList<ChangeRefusal> refusals)
@@ -88,7 +101,10 @@ internal sealed class HarmfulChangesCheck(
             Expected = first.Expected,
             Found = first.Found,
             // A hint may end with a patch that is to be copied.
-            Step = steps.Aggregate((all, next) => all.Append($" And: {next}")).After("nothing was changed"),
+            Step = steps.Aggregate((all, next) => all.Or(next, " And: ")).After("nothing was changed"),
         };
     }
+
+    private static ChangeRefusal DescribeMisplaced(NodeCondition condition) =>
+        new([condition.Node.Name], condition.Problem!, $"the machine of {condition.Node.Name}", "another machine", condition.Advice!.Step);
 }

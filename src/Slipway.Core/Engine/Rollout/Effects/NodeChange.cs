@@ -1,3 +1,4 @@
+using Slipway.Core.Failures;
 using Slipway.Core.Observing;
 using Slipway.Core.Planning;
 using Slipway.Core.Spec;
@@ -33,6 +34,9 @@ internal sealed record NodeChange
     /// <summary>True where <see cref="Check"/> alone judges the boot. Otherwise the node must come back with all that it had.</summary>
     public bool BootsAnotherSystem { get; init; }
 
+    /// <summary>The advice for a node that does not come back; null for the usual one.</summary>
+    public NextStep? IfLost { get; init; }
+
     /// <summary>Throws when the node has booted without something that was wanted.</summary>
     public Func<NodeObservation, CancellationToken, Task>? Check { get; init; }
 
@@ -65,7 +69,7 @@ internal interface IValidatorGate
     Task AwaitTurnAsync(NodeSpec node, CancellationToken cancellationToken);
 
     /// <summary>This method keeps switches away until its result is disposed, while a validator is told to stop.</summary>
-    /// <exception cref="Failures.SlipwayException">Unsafe: the node has become the holder since it was let through.</exception>
+    /// <exception cref="SlipwayException">Unsafe: the node has become the holder since it was let through.</exception>
     Task<IAsyncDisposable?> BlockSwitchesAsync(NodeSpec node, CancellationToken cancellationToken);
 
     /// <summary>Returns when a validator that was let through has caught up again, unless it was down before.</summary>

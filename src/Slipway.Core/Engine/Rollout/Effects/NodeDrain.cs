@@ -344,7 +344,7 @@ internal sealed class NodeDrain(
             {
                 Expected = error.Expected,
                 Found = error.Found,
-                Hint = $"Slipway needs it to drain nodes before a reboot; --no-drain reboots them without evicting pods; {error.Hint}",
+                Step = error.Step?.After("Slipway needs it to drain nodes before a reboot; --no-drain reboots them without evicting pods"),
             };
         }
     }

@@ -247,7 +247,16 @@ internal sealed class Rollout(
         CancellationToken cancellationToken
     )
     {
-        var booted = await WaitAsync(node, change.Expected, HasRebooted, cancellationToken);
+        NodeObservation booted;
+        try
+        {
+            booted = await WaitAsync(node, change.Expected, HasRebooted, cancellationToken);
+        }
+        catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && change.IfLost is not null)
+        {
+            throw error.WithStep(change.IfLost);
+        }
+
         NodeConnector.Identify(node, booted);
         await (change.Check?.Invoke(booted, cancellationToken) ?? Task.CompletedTask);
         if (!change.BootsAnotherSystem && BootLosses.Find(desired.Spec, node, before, booted, held) is { } lost)

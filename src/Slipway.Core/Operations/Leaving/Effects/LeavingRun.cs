@@ -183,7 +183,7 @@ public sealed record LeavingRun(IReadOnlyList<Departure> Departures, bool GoesOn
 
         StartMoment? moment = departure.IsDead || departure.SkipsDrain ? null : StartMoment.AfterDrain;
         return departure.Returns && await SuccessorCheck.For(readOnly).FindRefusalAsync(node, moment, cancellationToken) is { } refusal
-            ? new([node.Name], refusal.Message, "a validator that can start again", refusal.Found!, refusal.Step ?? refusal.Hint!)
+            ? new([node.Name], refusal.Message, "a validator that can start again", refusal.Found!, refusal.Step!)
             : null;
     }
 

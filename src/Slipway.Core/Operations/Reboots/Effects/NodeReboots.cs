@@ -77,7 +77,7 @@ public sealed record NodeReboots(RunPhases Phases, Plan Plan)
                 Node = silent[0].Name,
                 Expected = "nodes that answer and have their config",
                 Found = condition.State == NodeState.Unknown ? silent[0].Failure?.Message : condition.Problem,
-                Hint = condition.Fix,
+                Step = condition.Advice?.Step,
             };
         }
 

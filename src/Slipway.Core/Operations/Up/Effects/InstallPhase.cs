@@ -205,39 +205,24 @@ internal sealed class InstallPhase(
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && watch.FindPullFailure(node) is { } pull)
         {
-            throw Explain(
-                error,
-                $"{error.Found}; last error of a pull: {pull}",
+            var step = NextStep.Retry(
                 "check that the machine reaches the registry (DNS, proxy, mirrors, credentials), then run the same command to continue"
             );
+            throw error.WithStep(step, $"{error.Found}; last error of a pull: {pull}");
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && MayLackCertificate(node))
         {
-            throw Explain(
-                error,
-                error.Found,
-                $"{error.Hint}. If {node.Name} stays unreachable, the next 'slipway up' finishes the cluster without it. "
-                    + $"If the machine runs: {DescribeWayToCertificate()}. Also, {MemoryBoot.IfHalted}"
-            );
+            var remark =
+                $". If {node.Name} stays unreachable, the next 'slipway up' finishes the cluster without it. "
+                + $"If the machine runs: {DescribeWayToCertificate()}. Also, {MemoryBoot.IfHalted}";
+            throw error.WithStep(error.Step?.Append(remark));
         }
         catch (SlipwayException error) when (error.Reason == FailureReason.TimedOut && latest.Blank.Contains(node.Name))
         {
-            throw Explain(
-                error,
-                error.Found,
-                $"{error.Hint}; {MemoryBoot.IfHalted}; {new NodeFixes(desired.Spec, node, latest.Snapshot()).WayOut}"
-            );
+            var wayOut = new NodeFixes(desired.Spec, node, latest.Snapshot()).WayOut.After(MemoryBoot.IfHalted);
+            throw error.WithStep(error.Step?.Or(wayOut) ?? wayOut);
         }
     }
-
-    private static SlipwayException Explain(SlipwayException timeout, string? found, string hint) =>
-        new(timeout.Reason, timeout.Message, timeout)
-        {
-            Node = timeout.Node,
-            Expected = timeout.Expected,
-            Found = found,
-            Hint = hint,
-        };
 
     /// <summary>
     /// A worker asks trustd for its certificate at the endpoint and at addresses from discovery (Talos: controllers/secrets/api.go).

@@ -66,7 +66,7 @@ public static class RefusedPlan
             return new(FailureReason.Unreachable, $"a run would wait for it: {needed.Problem}")
             {
                 Node = needed.Node.Name,
-                Hint = needed.Fix,
+                Step = needed.Advice?.Step,
             };
         }
 

@@ -69,7 +69,8 @@ internal sealed class EtcdPhase(NodeFacts nodes, DesiredState desired, IFacts la
         if (away is null)
         {
             // The step is shown only after the timeout: a healthy join can hide the members for a moment.
-            return Verdict.Waiting(found) with { Step = EtcdProblems.Find(desired.Spec, latest.Snapshot()).FirstOrDefault()?.Step };
+            var step = EtcdProblems.Find(desired.Spec, latest.Snapshot()).FirstOrDefault()?.Step;
+            return Verdict.Waiting(found) with { Step = step ?? Leftovers.FindMemberStep(desired.Spec, latest.Cluster) };
         }
 
         var seen = latest.Nodes.GetValueOrDefault(away.Name);

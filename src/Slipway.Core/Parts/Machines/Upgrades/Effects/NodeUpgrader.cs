@@ -88,6 +88,7 @@ internal sealed partial class NodeUpgrader(
                 await (upgrade.Pulled.DoesTheRest ? WriteAndBootAsync(upgrade, token) : BootAsync(upgrade, token));
             },
             Expected = $"the node is running {upgrade.Image.Name}",
+            IfLost = ImageFixes.AfterLostBoot(node.Name),
             BootsAnotherSystem = true,
             Check = (seen, token) => CheckAsync(upgrade, seen, token),
             AwaitServing = token =>
