@@ -36,6 +36,7 @@ internal static partial class VariableReference
         ("PATH", "where programs are searched; relative entries are ignored"),
         ("NO_COLOR", "as `--no-color`, with any value that is not empty"),
         ("TERM", "unset or `dumb`: plain lines, as without a terminal"),
+        ("KUBERNETES_SERVICE_HOST", "set by Kubernetes: `serve` leaves the pod's paths out of the commands that it suggests"),
         ("JOURNAL_STREAM", "set by systemd: `serve` formats its log for the journal"),
     ];
 

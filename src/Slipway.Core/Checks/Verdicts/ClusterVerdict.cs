@@ -160,7 +160,7 @@ internal sealed class ClusterVerdict
         };
     }
 
-    /// <summary>Prefers the fix of a known problem on the validator's node, such as a failed volume, to waiting or reading its log.</summary>
+    /// <summary>Prefers the fix of a problem on the validator's node, such as a failed volume, to waiting or reading its log.</summary>
     private NextStep ChooseStep(Advice fault, IReadOnlyCollection<string> nodes)
     {
         var hasNoFix = fault.Step.Manual is ManualStep.Wait || nodes.Any(node => fault.Step.Command == AdvisedCommand.ValidatorLogs(node));

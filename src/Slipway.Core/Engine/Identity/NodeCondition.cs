@@ -176,7 +176,7 @@ internal sealed record NodeCondition(NodeSpec Node, NodeState State)
         return Create(node, NodeState.StaleMember, advice.Cause, advice.Step) with { CanBeSpared = true };
     }
 
-    /// <summary>Without a quorum, only the state folder, etcd's data and the nodes that have joined show that there was a cluster.</summary>
+    /// <summary>Without a quorum, only the state folder, etcd's data and running nodes show that there was a cluster.</summary>
     private static bool HadCluster(ObservedState observed) =>
         !observed.Local.IsDayZero
         && (

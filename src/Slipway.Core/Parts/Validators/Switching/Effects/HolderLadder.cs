@@ -102,7 +102,7 @@ internal sealed class HolderLadder(SwitchSteps steps, ICluster kubernetes, Effec
         }
     }
 
-    private Task KeepLogAsync(PairMember member, CancellationToken cancellationToken) =>
+    private Task<string?> KeepLogAsync(PairMember member, CancellationToken cancellationToken) =>
         new ClientLogKeeper(kubernetes, effects, log, time).KeepAsync(member, cancellationToken);
 
     private Task DeletePodAsync(PairMember member, CancellationToken cancellationToken) =>
